@@ -80,6 +80,6 @@ pub(crate) fn options(model: &str, properties: &[String]) -> CheckOptions {
 pub(crate) fn withhold_passes(results: &mut [CheckResult]) {
     for result in results.iter_mut().filter(|result| result.answer == Answer::Holds) {
         result.answer = Answer::Unknown;
-        result.cause = Some(Unknown::new("missing-data", "no violation, but the run has tested too little"));
+        result.cause = Some(Unknown::new("missing-data", "no violation, but the run has failed or tested too little"));
     }
 }

@@ -217,6 +217,12 @@ fn a_value_that_an_operation_takes_from_elsewhere_leaves_the_usual_one_unread() 
             "read 'input':2",
             "input",
         ),
+        (
+            "down = { f = 'add', input = '=-1' }\ninput = 'input'\noutput = 'sum|input'",
+            "down 'input':2",
+            "read 'input':2",
+            "input",
+        ),
         ("read = { f = 'read', output = 'sum' }", "add 'input':-1", "read 'output':1,'sum':2", "output"),
     ] {
         let (operations, options) = (["add 'input':3", down, read], &format!("{DENY} --model counter"));
@@ -261,4 +267,33 @@ fn each_process_may_number_its_own_calls() {
     };
     assert_eq!([answer(4, Some(1)), answer(5, Some(1))], [Some(Answer::Holds), Some(Answer::Violated)]);
     assert_eq!(answer(5, None), Some(Answer::Unknown));
+}
+
+#[test]
+fn a_return_ends_the_call_of_another_process_only_if_that_is_declared() {
+    let answer = |first_id: u8, section: &str| {
+        let lines = [
+            json!({"process": 0, "type": "invoke", "n": first_id, "f": "write", "value": 3}),
+            json!({"process": 1, "type": "invoke", "n": 1, "f": "write", "value": 4}),
+            json!({"process": 0, "type": "ok", "n": first_id}),
+            json!({"process": 0, "type": "fail", "n": 1}),
+            json!({"process": 2, "type": "invoke", "n": 2, "f": "read"}),
+            json!({"process": 2, "type": "ok", "n": 2, "value": 4}),
+        ];
+        report(&lines.map(|line| line.to_string() + "\n").concat(), section, UnknownFields::Deny).answer().unwrap()
+    };
+    let declared = "id = 'n'\nignore = ['return.process']";
+    assert_eq!(
+        [answer(0, "id = 'n'"), answer(0, declared), answer(1, declared)],
+        [Answer::Unknown, Answer::Violated, Answer::Unknown]
+    );
+}
+
+#[test]
+fn compare_and_delete_takes_its_value_from_a_role() {
+    for (code, expected) in [(0, 4), (1, 5)] {
+        let operations =
+            ["put 'input':4", &format!("compareAndDelete 'when':{expected},'output':true"), "get 'output':null"];
+        check("compared", &operations, ("roles.when = 'if-value'", &format!("{DENY} --model map")), code, &[]);
+    }
 }

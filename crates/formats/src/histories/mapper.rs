@@ -9,6 +9,7 @@ use super::infer;
 use super::infer::Inferred;
 use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
+use super::pending::PendingCalls;
 use super::refusal::Refusal;
 use super::roles::{Leftovers, Roles};
 use super::selectors::Selectors;
@@ -25,7 +26,6 @@ use causet_checkers::vocabulary::operations::{
     COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
 };
 use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
-use foldhash::HashMap;
 use std::collections::BTreeMap;
 
 /// The process of a history without processes that is merged with others, which gives it the name of its file.
@@ -38,10 +38,7 @@ pub(super) struct Mapper {
     pub(super) has_tuples: bool,
     merges: bool,
     is_literal: bool,
-    /// The calls that have not returned, by their id or else their process, and by their process: each may number its own.
-    calls: HashMap<Value, BTreeMap<String, Call>>,
-    /// By process: which of its lanes have a pending call. Calls with ids may overlap, and each lane is a process.
-    lanes: HashMap<String, Vec<bool>>,
+    pending: PendingCalls,
     clock: Clock,
     /// The first word of an unknown outcome that the recorder may mean as a failure.
     doubtful: Option<String>,
@@ -53,13 +50,6 @@ pub(super) struct Mapper {
     /// The conditions that some records lack. Null in the others may then demand an absent key.
     optional_conditions: Vec<String>,
     pub(super) unused: Unused,
-}
-
-struct Call {
-    process: String,
-    lane: usize,
-    /// The recorder's name of the operation.
-    name: Option<String>,
 }
 
 /// What a status of HTTP says, if all servers agree on it. After an error of the server, a change may have happened.
@@ -84,7 +74,6 @@ impl Mapper {
         let conditions =
             inferred.mapping.roles.iter().filter(|(_, role)| matches!(role, Role::IfValue | Role::IfVersion));
         let optional_conditions = conditions.map(|(path, _)| path).filter(is_optional).cloned().collect();
-        let (calls, lanes) = Default::default();
         let (merges, is_literal) = (options.merges, options.is_literal);
         let evidence = (!is_literal && !has_tuples).then(|| Evidence::of(&inferred.mapping, sample));
         let roles = Roles::new(&inferred.mapping, evidence);
@@ -95,8 +84,7 @@ impl Mapper {
             has_tuples,
             merges,
             is_literal,
-            calls,
-            lanes,
+            pending: PendingCalls::default(),
             clock,
             doubtful: None,
             reads_empty_text: false,
@@ -127,7 +115,7 @@ impl Mapper {
             Some(_) => Some(Kind::Ok),
             None => self.outcome(at_record, record, kind)?,
         };
-        let (process, name) = self.pair(record, kind, process, name)?;
+        let (process, name) = self.pair((at_record, record), kind, process, name)?;
         let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
         let mut fields = Fields {
             process: Some(process.into()),
@@ -423,7 +411,7 @@ impl Mapper {
     /// The process and the recorder's name of the operation, which a return may leave to its call.
     fn pair(
         &mut self,
-        record: &Value,
+        (at, record): (At, &Value),
         kind: Option<Meaning>,
         process: Option<String>,
         name: Option<String>,
@@ -437,69 +425,30 @@ impl Mapper {
         let id = mapping.id.as_ref().filter(|_| kind.is_some());
         let id = id
             .map(|path| {
-                field(record, path)
-                    .cloned()
-                    .ok_or_else(|| expected(&mapping.id, "id", "which pairs a call with its return"))
+                field(record, path).ok_or_else(|| expected(&mapping.id, "id", "which pairs a call with its return"))
             })
             .transpose()?;
-        let has_id = id.is_some();
-        let id = id.or_else(|| process.as_deref().map(Value::str)).unwrap_or_default();
         let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
-        let call = if is_return { Self::take_call(&mut self.calls, &id, process.as_deref())? } else { None };
-        if has_id && is_return && call.is_none() {
-            return Err(format!("a return of the call {}, which is not pending", brief(&id)));
-        }
+        let call = if is_return { self.pending.end(id, process.as_deref())? } else { None };
         let (process, mut lane, name) = match call {
             Some(call) => {
+                if process.is_some_and(|process| process != call.process) {
+                    let line = "# this return has the id of a call of another process";
+                    self.unused.inventory.advise(at, "return.process", || line.to_owned());
+                }
                 // A return need not repeat all parts of the name.
-                let is_part = |name: &str| {
-                    call.name
-                        .as_ref()
-                        .and_then(|whole| whole.strip_prefix(name))
-                        .is_some_and(|rest| rest.starts_with(' '))
-                };
-                (Some(call.process), call.lane, name.filter(|name| !is_part(name)).or(call.name))
+                let is_part = |name: &str| call.name.strip_prefix(name).is_some_and(|rest| rest.starts_with(' '));
+                (Some(call.process), call.lane, name.filter(|name| !is_part(name)).or(Some(call.name)))
             }
             None => (process, 0, name),
         };
         let process = process.ok_or_else(|| expected(&mapping.process, "process", "text or a number"))?;
         let name =
             name.ok_or_else(|| expected(&mapping.name_paths().first().cloned(), "f", "the name of the operation"))?;
-        if has_id {
-            if !is_return && self.calls.get(&id).is_some_and(|calls| calls.contains_key(&process)) {
-                return Err(format!("a second call with the id {}", brief(&id)));
-            }
-            let lanes = self.lanes.entry(process.clone()).or_default();
-            if !is_return {
-                lane = lanes.iter().position(|is_busy| !is_busy).unwrap_or(lanes.len());
-                lanes.resize(lanes.len().max(lane + 1), false);
-            }
-            lanes[lane] = !is_return;
-        }
         if kind == Some(Meaning::Invoke) {
-            let call = Call { process: process.clone(), lane, name: Some(name.clone()) };
-            self.calls.entry(id).or_default().insert(process.clone(), call);
+            lane = self.pending.begin(id, &process, &name)?;
         }
         Ok((if lane == 0 { process } else { format!("{process}#{}", lane + 1) }, name))
-    }
-
-    /// The pending call with an id. If there is only one, another process may record its return.
-    fn take_call(
-        pending: &mut HashMap<Value, BTreeMap<String, Call>>,
-        id: &Value,
-        process: Option<&str>,
-    ) -> Result<Option<Call>, String> {
-        match pending.get_mut(id) {
-            Some(calls) if calls.len() > 1 => {
-                process.and_then(|process| calls.remove(process)).map(Some).ok_or_else(|| {
-                    format!(
-                        "several pending calls have the id {}, and this return names none of their processes",
-                        brief(id)
-                    )
-                })
-            }
-            _ => Ok(pending.remove(id).and_then(|calls| calls.into_values().next())),
-        }
     }
 
     /// Says what was assumed, and which fields were not understood.

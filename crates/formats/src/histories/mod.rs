@@ -21,6 +21,7 @@ mod jsonl_line;
 mod kind;
 mod mapper;
 mod operation;
+mod pending;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
 pub(super) mod propose;

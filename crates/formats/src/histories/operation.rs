@@ -252,7 +252,7 @@ impl Operation {
             }
             Role::IfVersion if value.is_nil() => self.guard(name, &Value::Int(0)),
             Role::IfVersion => self.guard(name, value),
-            Role::IfValue if DELETES.contains(&&*self.function) => {
+            Role::IfValue if DELETES.contains(&&*self.function) || self.function == "compareanddelete" => {
                 (self.input, self.is_guarded, self.name) = (Some(value.clone()), true, Some("compare-and-delete"));
             }
             Role::IfValue => {

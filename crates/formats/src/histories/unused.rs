@@ -136,7 +136,7 @@ impl Unused {
             with_role: at(&self.roles),
             ..Further::default()
         };
-        let displaced = displaced(mapping, name, found.kind).into_iter().filter_map(|path| field(record, path));
+        let displaced = displaced(mapping, (record, name), found.kind).into_iter();
         for value in displaced.filter(|value| !(value.is_nil() || self.has_structs && is_zero(value))) {
             // It occurs again if another key or `ignore` names it.
             let first = further.used.iter().position(|used| std::ptr::eq(*used, value));

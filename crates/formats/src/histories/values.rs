@@ -81,8 +81,12 @@ pub(super) fn read(
     Ok(reads_empty_text)
 }
 
-/// The paths of all operations that [`read`] passes over because this one has its own. An empty list states that it has no value.
-pub(super) fn displaced<'m>(mapping: &'m HistoryMapping, name: &str, kind: Option<Kind>) -> Vec<&'m str> {
+/// The usual values that [`read`] passes over because this operation has its own. An empty list states that it has no value.
+pub(super) fn displaced<'r>(
+    mapping: &HistoryMapping,
+    (record, name): (&'r Value, &str),
+    kind: Option<Kind>,
+) -> Vec<&'r Value> {
     let Some(OperationMapping::Fields { input, output, .. }) = mapping.operations.get(name) else { return Vec::new() };
     let [input, output] = [(input, Kind::Invoke), (output, Kind::Ok)].map(|(own, event)| {
         own.as_ref().is_some_and(|own| !own.paths().is_empty()) && kind.is_none_or(|kind| kind == event)
@@ -90,12 +94,13 @@ pub(super) fn displaced<'m>(mapping: &'m HistoryMapping, name: &str, kind: Optio
     let value = kind.is_some() && (input || output);
     let sides =
         [(input, &mapping.input, "input"), (output, &mapping.output, "output"), (value, &mapping.value, "value")];
-    let paths = |(_, paths, own): (bool, &'m Option<OneOrMore>, &'m str)| {
-        paths.as_ref().map_or(vec![own], |paths| paths.all().iter().map(String::as_str).collect())
+    let values = |(_, paths, own): (bool, &Option<OneOrMore>, &str)| {
+        let paths = paths.as_ref().map_or(vec![own], |paths| paths.all().iter().map(String::as_str).collect());
+        Vec::from_iter(paths.into_iter().filter_map(|path| field(record, path)))
     };
-    let displaced: Vec<&str> = sides.into_iter().filter(|(has_own, ..)| *has_own).flat_map(paths).collect();
+    let displaced: Vec<&Value> = sides.into_iter().filter(|(has_own, ..)| *has_own).flat_map(values).collect();
     // Once for each side that has it: a field that is both input and output is not read by being the other.
-    sides.into_iter().flat_map(paths).filter(|path| displaced.contains(path)).collect()
+    sides.into_iter().flat_map(values).filter(|value| displaced.iter().any(|it| std::ptr::eq(*it, *value))).collect()
 }
 
 /// The model's name of an operation, and the paths of its input and output if it has its own.
