@@ -50,9 +50,10 @@ fn postgres_keeps_its_promises_and_no_more() {
     violation(&mut run("--property snapshot-isolation"));
     violation(&mut run("--isolation repeatable-read --property serializable"));
 
-    // Sessions end at any point of their transactions, also during the commit.
+    // Sessions end at any point of their transactions, also during the commit. Unoptimized clients may need over a second
+    // to log in again.
     let end_sessions = postgres.psql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'");
-    let mut disturbed = probe(&out, &with_tls(&url), "--isolation serializable --duration 3s --fault-interval 700ms");
+    let mut disturbed = probe(&out, &with_tls(&url), "--isolation serializable --duration 12s --fault-interval 3s");
     let report = finish(disturbed.args(["--fault-command", &end_sessions]), 0);
     assert_eq!(verdicts(&report), ["serializable holds"]);
     assert_eq!(report["run"]["faults"][0]["kind"], "command");
