@@ -44,9 +44,10 @@ fn try_run(context: &Context) -> Result<u8, String> {
     say("\n2. The requests of a ride service became slow. What do its recorded traces blame?\n\n");
     let options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
     let analysis = text.render_full(&pipeline::analyze(&rides, &options, context)?.into(), &Look::default());
-    // The first paragraph names the cause; the tables follow.
-    say(analysis.split("\n\n").next().unwrap_or_default());
-    say("\n\nNow with your own data: causet analyze traces.jsonl, causet check history.edn, causet --help\n");
+    // The first line names the cause, and its evidence is indented below it.
+    let mut lines = analysis.split_inclusive('\n');
+    lines.next().into_iter().chain(lines.take_while(|line| line.starts_with(' '))).for_each(say);
+    say("\nNow with your own data: causet analyze traces.jsonl, causet check history.edn, causet --help\n");
     Ok(code.get())
 }
 
