@@ -200,15 +200,16 @@ fn overview(store: &SpanStore, graph: &CausalOutline, part: Part, filter: &Filte
 fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) -> Analysis {
     let compares = options.normal.is_some() || options.searches();
     let mut analysis = Analysis::default();
-    let (mut findings, ()) = rayon::join(
-        || {
-            let view = View::new(store, graph, &options.thresholds);
-            detect::detect(&view, options.reference.as_ref(), &options.thresholds)
-        },
+    // The search for causes begins first: it takes longest, and most of it runs on one thread.
+    let ((), mut findings) = rayon::join(
         || {
             if compares {
                 root_cause::compare(store, graph.family(), options.normal.as_ref(), &mut analysis);
             }
+        },
+        || {
+            let view = View::new(store, graph, &options.thresholds);
+            detect::detect(&view, options.reference.as_ref(), &options.thresholds)
         },
     );
     findings.append(&mut analysis.findings);
