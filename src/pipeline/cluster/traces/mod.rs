@@ -119,10 +119,12 @@ pub(super) fn analysis(
         if let Some(by) = job.by {
             let (order, mut seen) = (to_json(&Order::Values(agreed.clone(), by.key.clone()))?, SeenValues::default());
             let round = Round { order, source: BY_TRACE, partitions: 0 };
-            replies(engine, &round, partitions)?.iter().for_each(|part| seen.merge(part));
+            // A partition without selected traces has no part.
+            let parts: Vec<Option<SeenValues>> = replies(engine, &round, partitions)?;
+            parts.iter().flatten().for_each(|part| seen.merge(part));
             let keys: BTreeSet<_> =
                 survey.contents.iter().flat_map(|split| &split.synopsis.keys).map(String::as_str).collect();
-            agreed.divider = Some(by.divider(seen, keys)?);
+            agreed.divider = parts.iter().any(Option::is_some).then(|| by.divider(seen, keys)).transpose()?;
         }
         (totals, normal) = count((job, &agreed), &survey.contents, (engine, division), context, &mut report)?;
     }

@@ -85,7 +85,8 @@ impl SentOn {
 pub(super) fn values(agreed: &Agreed, key: &str, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
     let (store, _) = agreed.prepared(decode(task, false, &[])?.store, false, task)?;
     task.unless_stopped()?;
-    task.reply(Vec::new(), &SeenValues::of(key, (&store, &vec![true; store.len()]), &options.filter))
+    let seen = (!store.is_empty()).then(|| SeenValues::of(key, (&store, &vec![true; store.len()]), &options.filter));
+    task.reply(Vec::new(), &seen)
 }
 
 /// Counts the traces of a partition that stand alone. Those that are related to others, and those of the sample, are sent on.
