@@ -302,7 +302,8 @@ fn a_diff_within_one_input_is_that_from_memory() {
     let by = Division { key: "http.request.method".to_owned(), values: Some(["GET", "POST"].map(str::to_owned)) };
     let [period, _, window, of_service] = filters();
     let nothing = Filter { since: Some(Moment::At(u64::MAX)), ..window.clone() };
-    let divided = [period, Filter { reference: None, ..nothing.clone() }].map(|filter| (filter, Some(by.clone())));
+    let unread = Filter { reference: None, ..nothing.clone() };
+    let divided = [period, nothing.clone(), unread].map(|filter| (filter, Some(by.clone())));
     for (filter, division) in [(window, None), (of_service, None), (nothing, None)].into_iter().chain(divided) {
         let options = DiffOptions { filter, division, fail_on: Some(Severity::Medium) };
         let found = pipeline::diff_in_partitions((&inputs, &[]), &options, (SMALL, &folder), &context).unwrap();

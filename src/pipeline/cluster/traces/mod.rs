@@ -114,7 +114,7 @@ pub(super) fn analysis(
         splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
     let mut agreed = Agreed::new(job, &survey, division, partitions)?;
     let mut report = FullReport::from(Report { fail_on: options.fail_on, ..survey.data.report("analyze") });
-    let (mut totals, mut normal) = Default::default();
+    let (mut totals, mut normal) = (Totals::default(), Reference::default());
     if survey.contents.iter().any(|split| split.spans > 0) {
         if let Some(by) = job.by {
             let (order, mut seen) = (to_json(&Order::Values(agreed.clone(), by.key.clone()))?, SeenValues::default());
@@ -127,6 +127,8 @@ pub(super) fn analysis(
             agreed.divider = parts.iter().any(Option::is_some).then(|| by.divider(seen, keys)).transpose()?;
         }
         (totals, normal) = count((job, &agreed), &survey.contents, (engine, division), context, &mut report)?;
+    } else {
+        totals.preparation.filtered = job.filter.select_in_part(&Default::default())?.account;
     }
     if !job.filter.is_empty() || job.by.is_some() {
         let mut account = std::mem::take(&mut totals.preparation.filtered);
