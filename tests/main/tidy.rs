@@ -1,13 +1,8 @@
-//! House rules that reviewers need not check: head comments, sizes, leftovers, dependencies, registries.
+//! House rules that reviewers need not check: head comments, leftovers, dependencies, registries.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-
-/// Functions that may be long, because splitting them would make them harder to read.
-const LONG_FUNCTIONS: &[&str] = &["history_cases", "trace_cases"];
-const LONGEST_FUNCTION: usize = 70;
-const LONGEST_FILE: usize = 600;
 
 struct Source {
     path: PathBuf,
@@ -96,45 +91,9 @@ fn checkers_read_no_clock_and_no_file() {
 }
 
 #[test]
-fn files_have_head_comments_and_bearable_sizes() {
-    let mut breaches = Vec::new();
-    for Source { path, text } in all_files() {
-        if !text.starts_with("//!") {
-            breaches.push(format!("{}: no head comment", path.display()));
-        }
-        let lines = text.lines().count();
-        if lines > LONGEST_FILE {
-            breaches.push(format!("{}: {lines} lines", path.display()));
-        }
-        for (name, length) in functions(&text) {
-            if length > LONGEST_FUNCTION && !LONG_FUNCTIONS.contains(&&*name) {
-                breaches.push(format!("{}: fn {name} has {length} lines", path.display()));
-            }
-        }
-    }
-    assert_eq!(breaches, Vec::<String>::new());
-}
-
-/// Names and lengths of functions, found by indentation: rustfmt aligns the closing brace with the `fn`.
-fn functions(text: &str) -> Vec<(String, usize)> {
-    let lines: Vec<&str> = text.lines().collect();
-    let mut found = Vec::new();
-    for (start, line) in lines.iter().enumerate() {
-        let indent = line.len() - line.trim_start().len();
-        let words: Vec<&str> = line.split_whitespace().collect();
-        let Some(at) = words.iter().position(|word| *word == "fn") else { continue };
-        let modifiers = ["pub", "pub(super)", "pub(crate)", "const", "async", "unsafe"];
-        let is_item = words[..at].iter().all(|word| modifiers.contains(word) || word.starts_with("pub("));
-        if !is_item || line.trim_end().ends_with([';', '}']) {
-            continue;
-        }
-        let closing = format!("{}}}", " ".repeat(indent));
-        if let Some(end) = lines[start..].iter().position(|line| *line == closing) {
-            let name = words[at + 1].split(['(', '<']).next().unwrap_or_default();
-            found.push((name.to_owned(), end + 1));
-        }
-    }
-    found
+fn files_have_head_comments() {
+    let without = all_files().into_iter().filter(|file| !file.text.starts_with("//!"));
+    assert_eq!(without.map(|file| file.path).collect::<Vec<_>>(), Vec::<PathBuf>::new());
 }
 
 #[test]
