@@ -37,6 +37,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("python-models"),
     topic!("query-rules"),
     topic!("recorders"),
+    topic!("recording-races"),
     topic!("repairs"),
     topic!("results"),
     topic!("run-details"),

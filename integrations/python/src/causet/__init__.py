@@ -1,10 +1,11 @@
 """Records histories in tests, checks them against consistency models, and analyzes traces.
 
 `Recorder` collects the operations of a test's clients. `check` and `analyze` run the command `causet` on files and
-return a `Report`.
+return a `Report`. `instrument_databases` records what `causet races` needs to know about SQL statements.
 """
 
 from causet._command import CausetError, analyze, check, executable
+from causet._databases import instrument_databases
 from causet._recorder import Call, Client, Recorder
 from causet._report import (
     Cause,
@@ -49,4 +50,5 @@ __all__ = [
     "analyze",
     "check",
     "executable",
+    "instrument_databases",
 ]
