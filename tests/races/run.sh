@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# run.sh lint | drivers | record FOLDER; see README.md.
+# Installs its dependencies, in fixed versions, into a cache outside of the repository.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+root=$(cd "$here/../.." && pwd)
+cache=$(realpath -m "${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/causet-target}/orms")
+mkdir -p "$cache"
+
+use_node() {
+    cmp -s "$here/package-lock.json" "$cache/installed.json" || {
+        cp "$here"/package{,-lock}.json "$cache"
+        (cd "$cache" && npm ci --silent --no-audit --no-fund --ignore-scripts && cp package-lock.json installed.json)
+    }
+    export NODE_PATH=$cache/node_modules
+}
+
+use_python() {
+    cmp -s "$here/requirements.txt" "$cache/python/requirements.txt" || {
+        python3 -m venv --clear "$cache/python"
+        "$cache/python/bin/pip" install --quiet --disable-pip-version-check --no-compile --no-deps --requirement "$here/requirements.txt"
+        cp "$here/requirements.txt" "$cache/python"
+    }
+    unset PYTHONDONTWRITEBYTECODE
+    export PATH=$cache/python/bin:$PATH PYTHONPATH=$root/integrations/python/src PYTHONPYCACHEPREFIX=$cache/bytecode
+}
+
+case ${1:-} in
+lint)
+    use_node
+    # Both tools look for modules above the files that they check.
+    rm -rf "$cache/sources" && mkdir "$cache/sources"
+    (cd "$root" && cp -r --parents integrations/node tests/races/apps "$cache/sources")
+    cp "$here/eslint.config.mjs" "$cache"
+    cd "$cache"
+    node_modules/.bin/eslint --max-warnings 0 sources
+    find sources -name '*.js' -exec node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module node16 --target es2023 {} +
+    ;;
+drivers)
+    use_node
+    use_python
+    python "$here/servers.py" pytest --quiet -p no:cacheprovider "$root/integrations/python/tests/on_postgres.py"
+    python "$here/servers.py" node --test-reporter spec "$root/integrations/node/test/postgres.test.js"
+    ;;
+record)
+    folder=${2:?name a folder for the recordings}
+    use_node
+    use_python
+    python "$here/record_tutorial.py" "$folder/tutorial"
+    python "$here/record.py" "$folder/stock"
+    python "$here/record.py" "$folder/setup" --setup
+    ;;
+*)
+    echo 'usage: run.sh lint | drivers | record FOLDER' >&2
+    exit 2
+    ;;
+esac
