@@ -19,6 +19,8 @@ pub mod extract;
 pub mod latency;
 pub mod overview;
 pub mod root_cause;
+#[doc(hidden)]
+pub mod statements;
 pub mod store;
 pub mod trace_context;
 

@@ -2,10 +2,9 @@
 //! `POST /graphql`. The attributes are those of OpenTelemetry's semantic conventions.
 
 use super::Family;
+use crate::statements;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
-use regex::Regex;
-use std::sync::LazyLock;
 
 /// Attributes that name an operation, the most specific first. All have few values.
 const OPERATIONS: [&str; 5] =
@@ -60,6 +59,16 @@ impl Databases {
 
     pub(super) fn system(&self, span: StoredSpan<'_>) -> Option<Sym> {
         text(span, &self.systems).filter(|_| span.kind() == SpanKind::Client)
+    }
+
+    /// The system that a span of any kind names; empty if there is none.
+    pub(crate) fn named_system(&self, span: StoredSpan<'_>) -> Sym {
+        text(span, &self.systems).unwrap_or(Sym::EMPTY)
+    }
+
+    /// The statement as it was recorded; empty if there is none.
+    pub(crate) fn statement(&self, span: StoredSpan<'_>) -> Sym {
+        self.statements.recorded(span)
     }
 
     /// Whether a span of any kind names a database or a statement.
@@ -135,7 +144,7 @@ impl Works {
                 command if databases.is_key_value_store(span) => {
                     command.split(' ').next().unwrap_or_default().to_owned()
                 }
-                statement => without_lists(&without_values(statement)),
+                statement => statements::shape(statement, store.text(databases.named_system(span))),
             };
             let mut number = || {
                 *numbers.entry(label()).or_insert_with_key(|label| {
@@ -164,53 +173,5 @@ impl Works {
     /// The label of a span; empty if its name says what it does.
     pub(crate) fn label(&self, span: StoredSpan<'_>) -> &str {
         &self.labels[self.number(span)]
-    }
-}
-
-/// A statement without comments, and with one row of one value for each list, whose length depends on the data.
-fn without_lists(statement: &str) -> String {
-    static COMMENT: LazyLock<Regex> = LazyLock::new(|| Regex::new(r" ?/\*.*?\*/").expect("it is valid"));
-    static LISTS: LazyLock<Regex> = LazyLock::new(|| {
-        let list = r"\( ?(\?|%s|\$\d+)( ?, ?(\?|%s|\$\d+))* ?\)";
-        Regex::new(&format!(r"(IN|in|VALUES|values) ?{list}( ?, ?{list})*")).expect("it is valid")
-    });
-    LISTS.replace_all(COMMENT.replace_all(statement, "").trim(), "$1 (?)").into_owned()
-}
-
-/// A statement on one line, with `?` for numbers and quoted texts.
-fn without_values(statement: &str) -> String {
-    // Elsewhere, double quotes surround a name.
-    static COMPARED: LazyLock<Regex> = LazyLock::new(|| Regex::new(r#"([=:] ?)"[^"]*"($|[^.])"#).expect("it is valid"));
-    let statement = COMPARED.replace_all(statement, "$1?$2");
-    let mut shape = String::with_capacity(statement.len());
-    for (at, part) in statement.split('\'').enumerate() {
-        if at % 2 == 1 {
-            shape.push('?');
-            continue;
-        }
-        let is_separator = |letter: char| !letter.is_alphanumeric() && !"_$".contains(letter);
-        for piece in part.split_inclusive(is_separator) {
-            let word = piece.trim_end_matches(is_separator);
-            shape += if word.starts_with(|letter: char| letter.is_ascii_digit()) { "?" } else { word };
-            shape += &piece[word.len()..];
-        }
-    }
-    shape.split_whitespace().collect::<Vec<_>>().join(" ")
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn values_are_removed_and_names_kept() {
-        let shape = super::without_values("SELECT a1\n  FROM t2 WHERE id = 17 AND name = 'Ann 3' AND x = $1");
-        assert_eq!(shape, "SELECT a1 FROM t2 WHERE id = ? AND name = ? AND x = $1");
-        assert_eq!(super::without_values(r#"WHERE "n"="u7" AND a = "t"."b""#), r#"WHERE "n"=? AND a = "t"."b""#);
-    }
-
-    #[test]
-    fn the_length_of_a_list_makes_no_other_statement() {
-        let same = ["/* id 7 */ INSERT INTO t VALUES ($1, $2), ($3, $4)", "INSERT INTO t VALUES (?) /* id 8 */"];
-        assert_eq!(same.map(super::without_lists), ["INSERT INTO t VALUES (?)"; 2]);
-        assert_eq!(super::without_lists("WHERE a IN (%s,%s) AND f(%s)"), "WHERE a IN (?) AND f(%s)");
     }
 }

@@ -3,7 +3,8 @@
 //! Attributes have the names of OpenTelemetry's conventions for database spans, or their older names.
 
 use super::Reader;
-use super::redis::{CommandLine, Effect};
+use super::redis::Effect;
+use crate::statements::CommandLine;
 use crate::store::{Any, StatusCode, StoredSpan};
 use causet_checkers::history::{Status, Value};
 use std::collections::{BTreeMap, BTreeSet};

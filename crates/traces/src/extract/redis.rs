@@ -1,7 +1,8 @@
 //! What a command of Redis, Valkey or Memcached does to string keys, as far as the text in a span shows it.
 //!
-//! The text follows the syntax of `redis-cli`. Instrumentations redact arguments as `?`, or replace the last ones by
-//! `[2 other arguments]`. A command that is in none of the lists here may write each key that it names.
+//! A command that is in none of the lists here may write each key that it names.
+
+use crate::statements::CommandLine;
 
 /// What a command does.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,15 +63,6 @@ pub(super) struct Reach {
     pub any_database: bool,
 }
 
-/// A command in words.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct CommandLine {
-    /// In upper case.
-    pub name: String,
-    /// `None`: redacted.
-    arguments: Vec<Option<String>>,
-}
-
 const REDACTED: &str = "is redacted";
 const NOT_MODELED: &str = "is not understood";
 const UNEXPECTED_ARGUMENTS: &str = "has arguments that are not understood";
@@ -101,40 +93,11 @@ const WRITES_COLLECTION: &str = "BLMOVE BLPOP BRPOP BRPOPLPUSH BZPOPMAX BZPOPMIN
 const SECOND: i64 = 1_000_000_000;
 const MILLISECOND: i64 = 1_000_000;
 
-/// A statement of at least this length that ends with `...` was truncated.
-const TRUNCATED_LENGTH: usize = 200;
-
 fn is_among(list: &str, name: &str) -> bool {
     list.split(' ').any(|known| known == name)
 }
 
 impl CommandLine {
-    /// Splits a command into words; `None` if it has none.
-    pub(super) fn parse(text: &str) -> Option<Self> {
-        let text = text.trim();
-        let counted = text.strip_suffix(" other arguments]").and_then(|rest| rest.rsplit_once('['));
-        let (shown, hidden) = match counted.and_then(|(shown, count)| Some((shown, count.parse::<usize>().ok()?))) {
-            Some((shown, count)) => (shown, count.min(4)),
-            None if text.len() >= TRUNCATED_LENGTH && text.ends_with("...") => {
-                (text.rsplit_once(' ').map_or(text, |(shown, _)| shown), 2)
-            }
-            None => (text, 0),
-        };
-        let mut words = words(shown).into_iter();
-        let name = words.next()?.unwrap_or_else(|| "?".to_owned()).to_ascii_uppercase();
-        Some(Self { name, arguments: words.chain(std::iter::repeat_n(None, hidden)).collect() })
-    }
-
-    /// A command of which only the name was recorded.
-    pub(super) fn without_arguments(name: &str) -> Self {
-        Self { name: name.to_ascii_uppercase(), arguments: vec![None; 2] }
-    }
-
-    /// The number of words, with the name.
-    pub(super) fn length(&self) -> usize {
-        self.arguments.len() + 1
-    }
-
     fn argument(&self, at: usize) -> Option<String> {
         self.arguments.get(at)?.clone()
     }
@@ -321,71 +284,5 @@ impl Effect {
             Self::Flush { .. } => Self::anything(why),
             other => other,
         }
-    }
-}
-
-/// The words of a command; `None` for a redacted one.
-fn words(text: &str) -> Vec<Option<String>> {
-    let mut words = Vec::new();
-    let mut rest = text.trim_start();
-    // After a quote that is never closed, looking for more would take quadratic time.
-    let mut has_quotes = true;
-    while !rest.is_empty() {
-        let quoted = has_quotes.then(|| quoted(rest)).flatten();
-        has_quotes &= quoted.is_some() || !rest.starts_with(['"', '\'']);
-        let (word, after) = match quoted {
-            Some((word, after)) => (Some(word), after),
-            None => {
-                let (word, after) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
-                ((word != "?").then(|| word.to_owned()), after)
-            }
-        };
-        words.push(word);
-        rest = after.trim_start();
-    }
-    words
-}
-
-/// The quoted word at the start of a text, and the rest of the text.
-fn quoted(text: &str) -> Option<(String, &str)> {
-    let quote = text.chars().next().filter(|c| ['"', '\''].contains(c))?;
-    let mut word = String::new();
-    let mut chars = text[1..].chars();
-    loop {
-        match chars.next()? {
-            c if c == quote => break,
-            '\\' => match (quote, chars.next()?) {
-                (_, c) if c == quote => word.push(c),
-                ('"', '\\') => word.push('\\'),
-                ('"', 'n') => word.push('\n'),
-                ('"', 'r') => word.push('\r'),
-                ('"', 't') => word.push('\t'),
-                (_, other) => word.extend(['\\', other]),
-            },
-            c => word.push(c),
-        }
-    }
-    let rest = chars.as_str();
-    (rest.is_empty() || rest.starts_with(char::is_whitespace)).then_some((word, rest))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn words_follow_the_syntax_of_redis_cli() {
-        let some = |word: &str| Some(word.to_owned());
-        for (text, expected) in [
-            ("set k 'a b'", vec![some("k"), some("a b")]),
-            (r#"SET k "a\"\n""#, vec![some("k"), some("a\"\n")]),
-            ("SET k \"?\" ?", vec![some("k"), some("?"), None]),
-            ("SET k 'open", vec![some("k"), some("'open")]),
-            ("set k [2 other arguments]", vec![some("k"), None, None]),
-            (&format!("SET k {}...", "x".repeat(300)), vec![some("k"), None, None]),
-        ] {
-            assert_eq!(CommandLine::parse(text), Some(CommandLine { name: "SET".to_owned(), arguments: expected }));
-        }
-        assert_eq!(CommandLine::parse(" \n"), None);
     }
 }

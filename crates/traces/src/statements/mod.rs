@@ -1,0 +1,126 @@
+//! The reader of statements: SQL, commands of Redis, and their recorded parameters.
+//!
+//! `UPDATE accounts SET balance = %s WHERE id = 7` with the parameters `(30,)` becomes a [`Template`], which says that
+//! `balance` gets slot 0 in the rows whose `id` is slot 1, and the values `[30, 7]`. Literals and placeholders are both slots,
+//! so statements that differ only in their values are parsed once.
+
+mod command_line;
+mod commands;
+mod expressions;
+mod lexer;
+mod parameters;
+mod schema;
+mod sql;
+mod tables;
+mod template;
+mod text;
+
+pub(crate) use command_line::CommandLine;
+pub use commands::KEY_COLUMN;
+pub use parameters::SlotValue;
+pub use schema::{SchemaError, UniqueKeys};
+pub use template::*;
+pub use text::{replace_literals, shape};
+
+use crate::calls::Databases;
+use crate::store::{SpanStore, StoredSpan, Sym};
+use foldhash::HashMap;
+use lexer::{Flavor, Slot};
+use parameters::ParameterKeys;
+use std::sync::Arc;
+
+/// Texts with literals may never repeat, so the cache of texts starts over at this size.
+const MAX_CACHED_TEXTS: usize = 1 << 16;
+
+/// What one span asked a database to do.
+pub struct BoundStatement {
+    /// The statement without its values.
+    pub template: Arc<Template>,
+    /// The values by slot, for each execution. Only a batch has several.
+    pub executions: Vec<Vec<SlotValue>>,
+}
+
+/// A text, divided into what it shares with others and its own values.
+struct Prepared {
+    template: Arc<Template>,
+    slots: Vec<Slot>,
+}
+
+/// Reads the statements in the spans of a store.
+pub struct Statements {
+    databases: Databases,
+    parameters: ParameterKeys,
+    /// By system and text.
+    texts: HashMap<(Sym, Sym), Prepared>,
+    /// By system and text without values.
+    templates: HashMap<(Sym, String), Arc<Template>>,
+}
+
+impl Statements {
+    /// A reader for the spans of this store.
+    pub fn new(store: &SpanStore) -> Self {
+        Self {
+            databases: Databases::new(store),
+            parameters: ParameterKeys::new(store),
+            texts: HashMap::default(),
+            templates: HashMap::default(),
+        }
+    }
+
+    /// Whether a span has the text of a statement.
+    pub fn has_text(&self, span: StoredSpan<'_>) -> bool {
+        self.databases.runs_statement(span)
+    }
+
+    /// The statement of a span, with its parameters.
+    pub fn read(&mut self, span: StoredSpan<'_>) -> Option<BoundStatement> {
+        if !self.has_text(span) {
+            return None;
+        }
+
+        let key = (self.databases.named_system(span), self.databases.statement(span));
+        if !self.texts.contains_key(&key) {
+            if self.texts.len() == MAX_CACHED_TEXTS {
+                self.texts.clear();
+            }
+            let prepared = self.prepare(span);
+            self.texts.insert(key, prepared);
+        }
+
+        let Prepared { template, slots } = &self.texts[&key];
+        Some(BoundStatement { template: Arc::clone(template), executions: self.parameters.bind(span, slots) })
+    }
+
+    /// The one value that a span's statement assigns to a column, or selects its rows by. `None` if it is not recorded, or if
+    /// there are several. The column may be qualified, as in `orders.id`.
+    pub fn column_value(&mut self, span: StoredSpan<'_>, column: &str) -> Option<String> {
+        let statement = self.read(span)?;
+        let column = column.to_lowercase();
+        let (table, column) = column.rsplit_once('.').unwrap_or(("", &column));
+
+        let uses = statement.template.table_uses().filter(|used| table.is_empty() || used.table == table);
+        let operands = uses.flat_map(|used| used.operands_of(column));
+        let mut values = operands.flat_map(|operand| statement.executions.iter().map(|slots| operand.text(slots)));
+
+        let first = values.next()??;
+        values.all(|other| other == Some(first)).then(|| first.to_owned())
+    }
+
+    fn prepare(&mut self, span: StoredSpan<'_>) -> Prepared {
+        let system = self.databases.named_system(span);
+        let text = span.store().text(self.databases.statement(span));
+
+        if self.databases.is_key_value_store(span) {
+            let lines = commands::split(text);
+            let known = self.templates.entry((system, commands::signature(&lines)));
+            let template = Arc::clone(known.or_insert_with(|| Arc::new(commands::template(&lines))));
+            return Prepared { template, slots: commands::slots(lines) };
+        }
+
+        let flavor = Flavor::of(span.store().text(system), text);
+        let lexemes = lexer::lex(text, flavor);
+        let known = self.templates.entry((system, text::without_values(&lexemes)));
+        let template = Arc::clone(known.or_insert_with(|| Arc::new(sql::template(&lexemes, flavor))));
+        Prepared { template, slots: lexemes.into_iter().filter_map(|lexeme| lexeme.slot).collect() }
+    }
+}

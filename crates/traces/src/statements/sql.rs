@@ -1,0 +1,210 @@
+//! Parses SQL with `sqlparser`. Statements that control a transaction or a session are read from their tokens: they are
+//! short, and the parser lacks some of their forms.
+
+use super::lexer::{Flavor, Lexeme, is_anonymous_block};
+use super::{IfPresent, SlotValue, SqlIsolation, SqlOperand, StatementStep, Template, tables, text};
+use sqlparser::ast::Statement;
+use sqlparser::dialect::{Dialect, GenericDialect, MySqlDialect, PostgreSqlDialect, SQLiteDialect};
+use sqlparser::keywords::Keyword;
+use sqlparser::parser::Parser;
+use sqlparser::tokenizer::Token;
+use std::sync::Arc;
+
+/// The parser nests a chain of operators without a limit, and dropping the tree is recursive.
+const MAX_OPERATORS: usize = 4_000;
+
+const WRITES: [&str; 3] = ["INSERT", "UPDATE", "DELETE"];
+
+pub(super) fn template(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Template {
+    let is_block = is_anonymous_block(lexemes);
+
+    let mut steps = Vec::new();
+    let mut first_slot = 0;
+    for lexemes in lexemes.split(|lexeme| lexeme.is(";")).filter(|lexemes| !lexemes.is_empty()) {
+        let statement = OneStatement { lexemes, first_slot, flavor };
+        steps.extend(if is_block { statement.in_block() } else { statement.steps() });
+        first_slot += count_slots(lexemes);
+    }
+
+    Template { shape: text::shape_of(lexemes), is_key_value: false, steps }
+}
+
+fn count_slots(lexemes: &[Lexeme<'_>]) -> usize {
+    lexemes.iter().filter(|lexeme| lexeme.slot.is_some()).count()
+}
+
+/// The lexemes between two semicolons.
+#[derive(Clone, Copy)]
+struct OneStatement<'a> {
+    lexemes: &'a [Lexeme<'a>],
+    first_slot: usize,
+    flavor: Flavor,
+}
+
+impl OneStatement<'_> {
+    fn find(self, words: &[&str]) -> Option<usize> {
+        self.lexemes.iter().position(|lexeme| lexeme.is_any(words))
+    }
+
+    fn has(self, words: &[&str]) -> bool {
+        self.find(words).is_some()
+    }
+
+    fn steps(self) -> Vec<StatementStep> {
+        let last_name = || self.lexemes.last().and_then(Lexeme::name).unwrap_or_default();
+        match &*self.lexemes[0].text.to_uppercase() {
+            _ if self.flavor == Flavor::Json => vec![StatementStep::Unreadable { may_write: true }],
+            "SELECT" | "WITH" | "(" | "INSERT" | "REPLACE" | "UPDATE" | "DELETE" => {
+                self.called_functions().into_iter().chain(self.table_uses(None)).collect()
+            }
+            "BEGIN" | "START" => [StatementStep::Begin].into_iter().chain(self.isolation()).collect(),
+            "COMMIT" | "END" => vec![StatementStep::Commit],
+            "ROLLBACK" if self.has(&["TO"]) => vec![StatementStep::RollbackTo(last_name())],
+            "ROLLBACK" | "ABORT" => vec![StatementStep::Rollback],
+            "SAVEPOINT" => vec![StatementStep::Savepoint(last_name())],
+            "RELEASE" => vec![StatementStep::Release(last_name())],
+            "LOCK" => vec![StatementStep::Lock { is_of_session: self.flavor == Flavor::MySql }],
+            "UNLOCK" => vec![StatementStep::Unlock],
+            "USE" => vec![StatementStep::UseSchema(self.operand(1))],
+            "SET" => self.isolation().or_else(|| self.setting()).into_iter().collect(),
+            // These change no rows, or all of them between two tests.
+            "ALTER" | "ANALYZE" | "CLOSE" | "COMMENT" | "CREATE" | "DEALLOCATE" | "DESCRIBE" | "DISCARD" | "DROP"
+            | "EXPLAIN" | "FETCH" | "GRANT" | "LISTEN" | "NOTIFY" | "PRAGMA" | "RESET" | "SHOW" | "TRUNCATE"
+            | "UNLISTEN" | "VACUUM" => Vec::new(),
+            verb => vec![StatementStep::Unreadable { may_write: verb != "DECLARE" }],
+        }
+    }
+
+    /// The write in a statement of PL/pgSQL. The block's conditions and handlers decide whether it takes effect.
+    fn in_block(self) -> Vec<StatementStep> {
+        let Some(start) = self.find(&WRITES) else { return Vec::new() };
+        let end = self.find(&["RETURNING"]).filter(|end| *end > start).unwrap_or(self.lexemes.len());
+
+        let first_slot = self.first_slot + count_slots(&self.lexemes[..start]);
+        Self { lexemes: &self.lexemes[start..end], first_slot, ..self }.table_uses(Some(IfPresent::MaybeSkip))
+    }
+
+    fn isolation(self) -> Option<StatementStep> {
+        // SQLite has one writer, and aborts a transaction whose snapshot is stale.
+        if self.has(&["SERIALIZABLE"]) || self.flavor == Flavor::Sqlite {
+            return Some(StatementStep::Isolate(SqlIsolation::Serializable));
+        }
+        self.has(&["REPEATABLE"]).then_some(StatementStep::Isolate(SqlIsolation::RepeatableRead))
+    }
+
+    fn setting(self) -> Option<StatementStep> {
+        let value = self.operand(self.find(&["=", "TO", "SCHEMA", "ROLE"])? + 1);
+        if self.has(&["search_path", "SCHEMA"]) {
+            return Some(StatementStep::UseSchema(value));
+        }
+        self.has(&[".", "ROLE"]).then_some(StatementStep::SetVariable(value))
+    }
+
+    /// The effects of the functions for advisory locks and settings.
+    fn called_functions(self) -> Vec<StatementStep> {
+        let calls = self.lexemes.windows(3).enumerate().filter(|(_, call)| call[1].is("("));
+        let steps = calls.filter_map(|(at, call)| match &*call[0].name()? {
+            "set_config" if call[2].is("'search_path'") => Some(StatementStep::UseSchema(self.operand(at + 4))),
+            "set_config" => Some(StatementStep::SetVariable(self.operand(at + 4))),
+            "pg_advisory_xact_lock" | "pg_try_advisory_xact_lock" => Some(StatementStep::Lock { is_of_session: false }),
+            "pg_advisory_lock" | "pg_try_advisory_lock" | "get_lock" => {
+                Some(StatementStep::Lock { is_of_session: true })
+            }
+            "pg_advisory_unlock" | "pg_advisory_unlock_all" | "release_lock" => Some(StatementStep::Unlock),
+            _ => None,
+        });
+        steps.collect()
+    }
+
+    fn operand(self, at: usize) -> SqlOperand {
+        match self.lexemes.get(at) {
+            Some(lexeme) if lexeme.slot.is_some() => {
+                SqlOperand::Slot(self.first_slot + count_slots(&self.lexemes[..at]))
+            }
+            lexeme => SqlOperand::Constant(lexeme.and_then(Lexeme::name).map_or(SlotValue::Unknown, SlotValue::Text)),
+        }
+    }
+
+    fn table_uses(self, if_present: Option<IfPresent>) -> Vec<StatementStep> {
+        let Some(uses) = self.parse().and_then(|statement| tables::uses(&statement)) else {
+            let may_write = !self.lexemes[0].is("SELECT") && (self.has(&WRITES) || self.lexemes[0].is("REPLACE"));
+            return vec![StatementStep::Unreadable { may_write }];
+        };
+
+        let steps = uses.into_iter().map(|mut used| {
+            if let Some(if_present) = if_present {
+                used.if_present = if_present;
+                used.is_result = false;
+            }
+            StatementStep::Use(Arc::new(used))
+        });
+        steps.collect()
+    }
+
+    fn parse(self) -> Option<Statement> {
+        let is_truncated = self.lexemes.last()?.token == Token::EOF;
+        if is_truncated || self.lexemes.iter().filter(|lexeme| is_operator(lexeme)).count() > MAX_OPERATORS {
+            return None;
+        }
+
+        let own: &dyn Dialect = match self.flavor {
+            Flavor::MySql => &MySqlDialect {},
+            Flavor::Sqlite => &SQLiteDialect {},
+            _ => &PostgreSqlDialect {},
+        };
+        [own, &GenericDialect {}].into_iter().find_map(|dialect| {
+            let mut parser = Parser::new(dialect).with_tokens(self.tokens());
+            parser.parse_statement().ok().filter(|_| parser.peek_token().token == Token::EOF)
+        })
+    }
+
+    /// The tokens for the parser. Each value is replaced by the number of its slot, in a token that is valid in its place.
+    fn tokens(self) -> Vec<Token> {
+        let mut tokens = Vec::with_capacity(self.lexemes.len());
+        let mut next_slot = self.first_slot;
+        let mut at = 0;
+        while let Some(lexeme) = self.lexemes.get(at) {
+            if let Some(length) = locking_clause(&self.lexemes[at..]) {
+                tokens.extend(["FOR", "UPDATE"].map(Token::make_keyword));
+                at += length;
+                continue;
+            }
+
+            let follows = |word| at > 0 && self.lexemes[at - 1].is(word);
+            if lexeme.slot.is_some() {
+                let value = match lexeme.token {
+                    Token::Number(..) => Token::Number(next_slot.to_string(), false),
+                    _ if follows("FIRST") || follows("NEXT") => Token::Number(next_slot.to_string(), false),
+                    _ => Token::SingleQuotedString(next_slot.to_string()),
+                };
+                // psycopg2 expands a tuple in `IN %s`.
+                tokens.extend(if follows("IN") { vec![Token::LParen, value, Token::RParen] } else { vec![value] });
+                next_slot += 1;
+            } else if lexeme.is("?") {
+                tokens.push(Token::Question);
+            } else if !(lexeme.is("%") && follows("%")) {
+                tokens.push(lexeme.token.clone());
+            }
+            at += 1;
+        }
+        tokens
+    }
+}
+
+fn is_operator(lexeme: &Lexeme<'_>) -> bool {
+    match &lexeme.token {
+        Token::Word(word) => !matches!(word.keyword, Keyword::NoKeyword | Keyword::DEFAULT | Keyword::NULL),
+        Token::Comma | Token::LParen | Token::RParen | Token::Period => false,
+        _ => lexeme.slot.is_none(),
+    }
+}
+
+/// The length of the locking clause that the lexemes begin with. The parser knows neither all strengths nor a list of tables.
+fn locking_clause(lexemes: &[Lexeme<'_>]) -> Option<usize> {
+    let [first, second, third, ..] = lexemes else { return None };
+    let locks = first.is("FOR") && second.is_any(&["UPDATE", "SHARE", "NO", "KEY"])
+        || first.is("LOCK") && second.is("IN") && third.is("SHARE");
+    locks.then(|| {
+        lexemes.iter().take_while(|lexeme| lexeme.slot.is_none() && !lexeme.is_any(&[")", "LIMIT", "OFFSET"])).count()
+    })
+}

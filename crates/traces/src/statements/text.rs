@@ -1,0 +1,73 @@
+//! A statement as text for people: on one line, without comments, and without its values.
+
+use super::lexer::{Flavor, Lexeme, Slot, lex};
+
+/// A statement with `?` for each literal, and with one value for each list, whose length depends on the data. `system` is the
+/// value of `db.system.name`.
+pub fn shape(text: &str, system: &str) -> String {
+    shape_of(&lex(text, Flavor::of(system, text)))
+}
+
+/// A statement in which a function has replaced each literal, which it gets without its quotes.
+pub fn replace_literals(text: &str, system: &str, replace: &mut dyn FnMut(&str) -> String) -> String {
+    let mut replaced = String::with_capacity(text.len());
+    for lexeme in lex(text, Flavor::of(system, text)) {
+        match &lexeme.slot {
+            Some(Slot::Literal(super::SlotValue::Text(value))) => push(&mut replaced, &lexeme, &replace(value)),
+            _ => push(&mut replaced, &lexeme, masked(&lexeme)),
+        }
+    }
+    replaced
+}
+
+pub(super) fn shape_of(mut lexemes: &[Lexeme<'_>]) -> String {
+    let mut shape = String::new();
+    while let Some((first, rest)) = lexemes.split_first() {
+        push(&mut shape, first, masked(first));
+        lexemes = rest;
+
+        if first.is_any(&["IN", "VALUES"])
+            && let Some(after) = skip_list(rest)
+        {
+            shape += " (?)";
+            lexemes = after;
+            while let [comma, rest @ ..] = lexemes
+                && comma.is(",")
+                && let Some(after) = skip_list(rest)
+            {
+                lexemes = after;
+            }
+        }
+    }
+    shape
+}
+
+/// A text that is equal for statements that are parsed alike.
+pub(super) fn without_values(lexemes: &[Lexeme<'_>]) -> String {
+    let mut text = String::new();
+    for (at, lexeme) in lexemes.iter().enumerate() {
+        let names_setting = at >= 2 && lexemes[at - 2].is("set_config");
+        let is_truncated = lexeme.token == sqlparser::tokenizer::Token::EOF;
+        push(&mut text, lexeme, if names_setting { lexeme.text } else { masked(lexeme) });
+        text.extend(is_truncated.then_some('…'));
+    }
+    text
+}
+
+fn masked<'a>(lexeme: &Lexeme<'a>) -> &'a str {
+    if matches!(lexeme.slot, Some(Slot::Literal(_))) { "?" } else { lexeme.text }
+}
+
+fn push(line: &mut String, lexeme: &Lexeme<'_>, text: &str) {
+    if lexeme.follows_space && !line.is_empty() {
+        line.push(' ');
+    }
+    line.push_str(text);
+}
+
+/// What follows a list of values in parentheses, if the lexemes begin with one.
+fn skip_list<'a, 'b>(lexemes: &'a [Lexeme<'b>]) -> Option<&'a [Lexeme<'b>]> {
+    let (open, rest) = lexemes.split_first()?;
+    let length = rest.iter().take_while(|lexeme| lexeme.slot.is_some() || lexeme.is(",")).count();
+    (open.is("(") && length > 0 && rest.get(length)?.is(")")).then(|| &rest[length + 1..])
+}
