@@ -191,6 +191,24 @@ pub fn component_roots(nodes: usize, edges: impl Iterator<Item = (u32, u32)>) ->
     roots
 }
 
+/// One cycle of each strongly connected component: the shortest through one of its edges. O(edges · log nodes).
+pub fn short_cycles(nodes: usize, edges: impl Iterator<Item = (u32, u32)>) -> Vec<Vec<u32>> {
+    let graph = Digraph::of_pairs(nodes, edges);
+    let all: Vec<u32> = (0..nodes as u32).collect();
+
+    let cycles = graph.components(&all, 1).into_iter().filter_map(|mut members| {
+        // A search allocates for all nodes of its graph, so each component gets its own.
+        members.sort_unstable();
+        let edges = (0..).zip(&members).flat_map(|(from, &node)| graph.next(node, 1).map(move |(to, _)| (from, to)));
+        let inner = edges.filter_map(|(from, to)| Some((from, members.binary_search(&to).ok()? as u32)));
+        let component = Digraph::of_pairs(members.len(), inner);
+
+        let (second, _) = component.next(0, 1).find(|(to, _)| *to != 0)?;
+        Some(component.path(second, 0, 1)?.into_iter().map(|at| members[at as usize]).collect())
+    });
+    cycles.collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

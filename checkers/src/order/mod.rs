@@ -8,8 +8,8 @@ mod lists;
 mod sort;
 
 pub(crate) use dag::{Checkpoint, Dag, Direction, Shift};
-pub use digraph::component_roots;
 pub(crate) use digraph::{Digraph, Edges};
+pub use digraph::{component_roots, short_cycles};
 pub(crate) use list::OrderedList;
 pub use lists::PackedLists;
 pub use sort::{NumericKey, Sort};

@@ -25,6 +25,12 @@ pub struct FullReport {
     /// The fields of histories that nothing has read. A definite verdict on their input is right if they do not matter.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unread_fields: Vec<UnreadField>,
+    /// The races between requests, the best evidence first; absent if there was no search.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub races: Option<Vec<super::Race>>,
+    /// What that search has examined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub race_coverage: Option<super::RaceCoverage>,
     /// What only the `html` page shows.
     #[serde(skip)]
     #[doc(hidden)]
@@ -129,6 +135,11 @@ impl FullReport {
         self.span_events.extend(other.span_events);
         self.span_nodes.extend(other.span_nodes);
         self.add_why(other.why);
+        // A race can span both parts, so searches don't merge either.
+        if self.races.is_none() {
+            self.races = other.races;
+            self.race_coverage = other.race_coverage;
+        }
         if self.rows.is_none() {
             (self.by, self.measures, self.rows) = (other.by, other.measures, other.rows);
         }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Issue {
-    /// `finding`, `violation` or `expectation`.
+    /// `finding`, `violation`, `expectation` or `race`.
     pub kind: String,
     /// Id of the detector or property, or the name of the expectation.
     pub rule: String,
@@ -26,6 +26,12 @@ pub struct Issue {
 }
 
 impl Issue {
+    /// Whether it depends on timing, so that a run without it does not show that it is fixed.
+    #[doc(hidden)]
+    pub fn is_race(&self) -> bool {
+        self.kind == "race"
+    }
+
     /// The issue in one line.
     pub fn show(&self) -> String {
         let severity = self.severity.map_or_else(String::new, |severity| format!(" ({severity})"));
@@ -104,8 +110,8 @@ impl Report {
             })
         });
         let expectations = self.gate.iter().flat_map(|gate| &gate.expectations);
-        let failed = expectations.filter(|each| each.answer == Answer::Violated).map(|expectation| Issue {
-            kind: "expectation".to_owned(),
+        let failed = expectations.filter(|each| each.is_excusable()).map(|expectation| Issue {
+            kind: if expectation.is_race() { "race" } else { "expectation" }.to_owned(),
             rule: expectation.name.clone(),
             check: String::new(),
             place: expectation.expression.clone(),

@@ -19,6 +19,8 @@ mod live_run;
 mod merge;
 mod order;
 mod query;
+mod race;
+mod race_verdict;
 mod root_cause;
 mod simulation;
 mod span;
@@ -55,6 +57,9 @@ pub use live_run::{
 };
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
 pub use query::QueryRow;
+pub use race::{
+    Certainty, MissingFact, Race, RaceCoverage, RaceExample, RaceKind, RaceRequest, RaceStep, UnexaminedStatement,
+};
 pub use root_cause::{Comparison, Confidence, Impact, RootCause, TimeWindow};
 pub use simulation::{
     ExhaustiveRun, FaultSummary, LabReport, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
@@ -195,7 +200,7 @@ impl Report {
         });
         let expectations = self.gate.iter().flat_map(|gate| &gate.expectations);
         results.chain(expectations.map(|expectation| match expectation.answer {
-            Answer::Violated if self.excuse(&expectation.fingerprint).is_some() => Answer::Holds,
+            _ if expectation.is_excusable() && self.excuse(&expectation.fingerprint).is_some() => Answer::Holds,
             answer => answer,
         }))
     }

@@ -7,7 +7,7 @@ use super::numbers::{count, counted, duration};
 use super::timeline::timeline;
 use crate::outcome::{
     Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
-    OperationValue, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation, fingerprint,
+    OperationValue, Race, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation, fingerprint,
 };
 
 /// A check that was made, or a reason why it could not be made.
@@ -35,6 +35,7 @@ pub(super) struct Case<'a> {
     pub line: u64,
     pub spans: Vec<SpanRef>,
     pub counterexample: Option<&'a Violation>,
+    pub race: Option<&'a Race>,
     pub fingerprint: String,
     pub seconds: f64,
 }
@@ -110,6 +111,9 @@ impl Case<'_> {
 
     /// The severity of a finding; the verdict of other cases.
     pub(super) fn word(&self) -> &'static str {
+        if let Some(race) = self.race {
+            return race.certainty.id();
+        }
         if self.group == "findings" && self.answer != Answer::Holds { self.severity.id() } else { self.answer.id() }
     }
 
@@ -152,8 +156,15 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
         }
         all[first].text.extend(report.choices(result).into_iter().map(|line| line + "\n"));
     }
+    all.extend(report.races.iter().flatten().map(|race| of_race(report, race)));
     if let Some(gate) = &report.gate {
-        all.extend(gate.expectations.iter().map(|each| of_expectation(report, &gate.config, each)));
+        let is_listed = |each: &&Expectation| report.races.is_some() && each.is_race() && each.answer != Answer::Holds;
+        all.extend(
+            gate.expectations
+                .iter()
+                .filter(|each| !is_listed(each))
+                .map(|each| of_expectation(report, &gate.config, each)),
+        );
     }
     let findings = &report.analysis.findings;
     all.extend(findings.iter().map(|finding| of_finding(report, finding)));
@@ -212,6 +223,7 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         line: 1,
         spans: Vec::new(),
         counterexample: None,
+        race: None,
         fingerprint: String::new(),
         seconds: 0.0,
     }
@@ -391,16 +403,39 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
     });
     Case {
         weight: match report.excuse(&each.fingerprint) {
-            Some(excuse) if each.answer == Answer::Violated => Weight::Excused(excuse),
+            Some(excuse) if each.is_excusable() => Weight::Excused(excuse),
             _ => Weight::Counts,
         },
         headline: format!("{}: {}", each.name, each.detail),
         path: config.to_owned(),
-        line: each.line,
+        line: each.line.max(1),
         spans: each.exemplars.clone(),
         fingerprint: each.fingerprint.clone(),
         text,
         ..plain("expectations", "expectation", each.name.clone(), each.answer, each.detail.clone())
+    }
+}
+
+fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
+    let requests = &race.example.requests;
+    let mut places =
+        requests.iter().flat_map(|request| &request.steps).filter_map(|step| step.code.as_ref()?.rsplit_once(':'));
+    let first_input = report.inputs.iter().find(|input| input.spans > 0).map_or("", |input| &input.path);
+    let (path, line) = places.next_back().unwrap_or((first_input, "1"));
+
+    let name = format!("{}: {}", race.kind.id(), race.object);
+    Case {
+        weight: match race.answer() {
+            Some(_) => report.excuse(&race.fingerprint).map_or(Weight::Counts, Weight::Excused),
+            None => Weight::Tolerated,
+        },
+        text: super::races::details(race, &|statement| super::text::shortened(statement, 200)).join("\n") + "\n",
+        path: path.to_owned(),
+        line: line.parse().unwrap_or(1),
+        spans: requests.iter().map(|request| request.span.clone()).collect(),
+        race: Some(race),
+        fingerprint: race.fingerprint.clone(),
+        ..plain("races", race.kind.id(), name, race.answer().unwrap_or(Answer::Unknown), race.title())
     }
 }
 

@@ -9,7 +9,12 @@ use crate::outcome::{Answer, FullReport, LabReport, Order, RemarkKind, Report, R
 pub fn headline(report: &FullReport) -> String {
     let word = |answer: Answer| if lattice::is_only_partial(report) { lattice::PARTIAL } else { answer.id() };
     let verdict = report.answer().map(|answer| format!("{}{}", word(answer), condition(report)));
-    let mut parts = [findings(report), results(report), other(report)];
+    let mut parts = [
+        findings(report),
+        results(report).filter(|_| report.command != "races"),
+        other(report),
+        super::races::totals(report),
+    ];
     if report.judged().any(|answer| answer != Answer::Holds) {
         parts.swap(0, 1);
     }

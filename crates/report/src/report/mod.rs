@@ -18,6 +18,7 @@ mod markup;
 mod ndjson;
 mod numbers;
 mod printable;
+mod races;
 mod style;
 mod text;
 mod timeline;

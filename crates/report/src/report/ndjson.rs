@@ -30,6 +30,7 @@ fn render(report: &FullReport, _: &Look) -> String {
         ("unread_field", "/unread_fields"),
         ("repair", "/repairs"),
         ("expectation", "/gate/expectations"),
+        ("race", "/races"),
         ("finding", "/findings"),
         ("change", "/diff/calls"),
         ("row", "/rows"),
@@ -38,7 +39,7 @@ fn render(report: &FullReport, _: &Look) -> String {
             items.into_iter().for_each(|item| line(kind, item));
         }
     }
-    for kind in ["order", "run"] {
+    for kind in ["order", "run", "race_coverage"] {
         if let Some(object) = report.get_mut(kind) {
             line(kind, object.take());
         }

@@ -13,7 +13,7 @@ const keysIn = (text) => [...text.matchAll(/(?:read|write|wrote) (\S+) =|append(
 
 /** `T1 (process 3): read x = 1, write y = 2` as a box. @param {HTMLElement} item */
 function transactionBox(item) {
-  const [, name = "", about = "", rest = item.textContent] = /^(T\d+)(?: \((.*?)\))?: (.*)$/s.exec(item.textContent) ?? [];
+  const [, name = "", about = "", rest = item.textContent] = /^([A-Z]\d*)(?: \((.*?)\))?: (.*)$/s.exec(item.textContent) ?? [];
   const parts = rest.split(/, (?=read |write |append |delete |\d+ more steps$)/).map((text) => html("li", {}, text));
   return html("div", { class: "transaction" }, html("p", {}, html("b", {}, name), " ", about), html("ul", {}, ...parts));
 }

@@ -14,8 +14,8 @@ pub(super) fn is_of_transactions(example: &Violation) -> bool {
 }
 
 /// At most `most` steps.
-pub(super) fn argument(out: &mut String, example: &Violation, most: usize) {
-    let steps = &example.because[..most.min(example.because.len())];
+pub(super) fn argument(out: &mut String, because: &[Reason], most: usize) {
+    let steps = &because[..most.min(because.len())];
     let (cast, steps): (Vec<&Reason>, Vec<&Reason>) = steps.iter().partition(|step| step.kind == "transaction");
     out.push_str("<div class=\"argument\">\n");
     if !cast.is_empty() {
@@ -28,7 +28,7 @@ pub(super) fn argument(out: &mut String, example: &Violation, most: usize) {
         if !cast.is_empty() && steps.first().is_some_and(|step| step.kind == "anomaly") { &steps[1..] } else { &steps };
     tree(out, steps);
     out.push_str("</div>\n");
-    omitted(out, most.min(example.because.len()), example.because.len());
+    omitted(out, most.min(because.len()), because.len());
 }
 
 /// Each branch of an argument repeats all its assumptions; those that it shares with the branch before it are shown once.

@@ -41,7 +41,8 @@ pub(super) fn of<'a>(report: &'a FullReport, all: &'a [Case<'a>]) -> Vec<Card<'a
         let examples = result.counterexamples.iter().enumerate();
         results.extend(examples.map(|(at, example)| (std::ptr::from_ref(example), (result, explains && at == 0))));
     }
-    let mut cases: Vec<&Case<'_>> = all.iter().filter(|case| case.is_open() || case.counterexample.is_some()).collect();
+    let mut cases: Vec<&Case<'_>> =
+        all.iter().filter(|case| case.is_open() || case.counterexample.is_some() || case.race.is_some()).collect();
     cases.order_by_key(|case| std::cmp::Reverse((case.level(), case.answer, case.severity)));
     let mut uses: BTreeMap<&str, usize> = BTreeMap::new();
     let card = |case: &'a Case<'a>| {
@@ -64,7 +65,7 @@ pub(super) fn of<'a>(report: &'a FullReport, all: &'a [Case<'a>]) -> Vec<Card<'a
 /// one, follow in a folded list.
 pub(super) fn open(out: &mut String, report: &Report, cards: &[Card<'_>], links: Links<'_>, most: Most) {
     let (analysis, mut folded) = (&report.analysis, Vec::new());
-    let open: Vec<&Card<'_>> = cards.iter().filter(|card| card.case.is_open()).collect();
+    let open: Vec<&Card<'_>> = cards.iter().filter(|card| card.case.is_open() && card.case.race.is_none()).collect();
     // Each finding that fails a gate is shown.
     for group in if report.gate.is_none() { groups(analysis, true) } else { Vec::new() } {
         let first = &analysis.findings[group.findings[0]];
@@ -96,6 +97,12 @@ pub(super) fn of_levels(out: &mut String, cards: &[Card<'_>], links: Links<'_>, 
     list(out, &cards.iter().filter(|card| card.explains_level).collect::<Vec<_>>(), links, most);
 }
 
+/// The races, also those that are predicted or in the baseline.
+pub(super) fn of_races(out: &mut String, cards: &[Card<'_>], links: Links<'_>, most: Most) {
+    let races = cards.iter().filter(|card| card.case.race.is_some() && !card.case.is_suppressed());
+    list(out, &races.collect::<Vec<_>>(), links, most);
+}
+
 fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
     if cards.is_empty() {
         return;
@@ -105,7 +112,8 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
         let (class, word) = (case.level().id(), case.word());
         let refusal =
             case.counterexample.and_then(|example| example.because.iter().find(|step| step.kind == "refused"));
-        let is_unfolded = at < UNFOLDED && (case.counterexample.is_some() || cards.len() <= UNFOLDED);
+        let is_unfolded =
+            at < UNFOLDED && (case.counterexample.is_some() || case.race.is_some() || cards.len() <= UNFOLDED);
         put!(
             out,
             "<details class=\"card {class}\" id=\"{id}\"{}><summary><h3><span class=\"{word}\">{word}</span> {}</h3>\n\
@@ -114,9 +122,12 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
             name(&case.name),
             prose(refusal.map_or(&case.why, |step| &step.text))
         );
-        match case.counterexample {
-            Some(example) => counterexample(out, &case.name, example, most.rows, at < svg::PICTURES.min(most.cases)),
-            None => facts(out, case, most.text),
+        match (case.counterexample, case.race) {
+            (_, Some(race)) => super::race::race(out, race),
+            (Some(example), _) => {
+                counterexample(out, &case.name, example, most.rows, at < svg::PICTURES.min(most.cases));
+            }
+            (None, None) => facts(out, case, most.text),
         }
         links.examples(out, if case.counterexample.is_none() { &case.spans } else { &[] });
         put!(out, "<p class=\"actions\"><a href=\"#{id}\">Link to this</a></p>\n</details>");
@@ -134,7 +145,7 @@ fn facts(out: &mut String, case: &Case<'_>, most: usize) {
 }
 
 fn counterexample(out: &mut String, title: &str, example: &Violation, most: usize, has_room: bool) {
-    argument::argument(out, example, most);
+    argument::argument(out, &example.because, most);
     let faults: String = meanwhile(example).iter().map(|line| format!("<li>{}</li>", name(line))).collect();
     if !faults.is_empty() {
         put!(out, "<ul class=\"faults\">{faults}</ul>");

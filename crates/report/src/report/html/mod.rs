@@ -15,6 +15,7 @@ pub mod live;
 mod live_run;
 mod parts;
 mod plot;
+mod race;
 pub(super) mod svg;
 mod tables;
 mod waterfall;
@@ -85,6 +86,7 @@ fn main(report: &FullReport, setting: &Setting<'_>) -> String {
 fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
     let (mut page, links) = (Page::default(), setting.links);
     page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
+    page.part("races", "Races", Fold::Never, |out| cards::of_races(out, cards, links, most));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, links));
     let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
     page.part("findings", title, Fold::Never, |out| cards::open(out, report, cards, links, most));
@@ -131,7 +133,11 @@ fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &
         (None, Some(Level::Warning)) => "unknown",
         (None, _) => "dim",
     };
-    let config = report.gate.as_ref().map_or_else(String::new, |gate| format!("{} · ", gate.config));
+    let config = report
+        .gate
+        .as_ref()
+        .filter(|gate| !gate.config.is_empty())
+        .map_or_else(String::new, |gate| format!("{} · ", gate.config));
     let command = escape(&format!("{config}causet {}", report.command));
     put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
     let summary = setting.headline.map_or_else(|| headline(report), str::to_owned);

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 /// Everything except the results of checks.
 pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Look) {
-    for expectation in &gate.expectations {
+    for expectation in gate.expectations.iter().filter(|each| !each.is_race()) {
         let excuse = report.excuse(&expectation.fingerprint).filter(|_| expectation.answer == Answer::Violated);
         if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
             continue;
@@ -37,7 +37,10 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
             put!(out, "{ODD}!{ODD:#} {}: {}", warning.place, warning.message);
         }
     }
-    last_line(out, report, gate);
+    match &*report.command {
+        "races" => super::laboratory::afterwards(out, &[], &report.next, look),
+        _ => last_line(out, report, gate),
+    }
 }
 
 fn findings(out: &mut String, report: &Report, look: &Look) {
@@ -71,7 +74,8 @@ fn last_line(out: &mut String, report: &FullReport, gate: &Gate) {
         }
     };
     add(report.results.len(), "check result");
-    add(gate.expectations.len(), "expectation");
+    add(gate.expectations.iter().filter(|each| !each.is_race()).count(), "expectation");
+    add(report.races.as_ref().map_or(0, Vec::len), "race");
     add(report.analysis.findings.len(), "finding");
     add(report.analysis.spans() as usize, "span");
     let conditions: BTreeSet<&str> = gate.expectations.iter().filter_map(Expectation::condition).collect();

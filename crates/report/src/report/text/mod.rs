@@ -10,6 +10,7 @@ pub(super) mod live_run;
 mod order;
 pub(super) mod overview;
 mod query;
+mod races;
 pub(super) mod root_causes;
 pub(super) mod waterfall;
 pub(super) mod why;
@@ -42,6 +43,7 @@ fn render(report: &FullReport, look: &Look) -> String {
             results(&mut out, report, look);
         }
         repairs(&mut out, report, look);
+        races::text(&mut out, report, look);
         gate::gate(&mut out, report, gate, look);
         cause(&mut out, report);
         return out;

@@ -1,0 +1,103 @@
+//! A race in plain lines, for the terminal and the formats for CI.
+
+use crate::outcome::{Certainty, ExcuseKind, FullReport, Race, RaceExample, RaceStep};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The races that no suppression hides.
+pub(super) fn shown(report: &FullReport) -> impl Iterator<Item = &Race> + Clone {
+    let races = report.races.iter().flatten();
+    races.filter(|race| report.excuse(&race.fingerprint).is_none_or(|excuse| excuse.kind != ExcuseKind::Suppressed))
+}
+
+/// `races: 2 observed, 1 possible; examined …`. It never says that there are none, because only recorded overlaps were examined.
+pub(super) fn totals(report: &FullReport) -> Option<String> {
+    let coverage = report.race_coverage.as_ref()?.sentence();
+    let words = report.races.iter().flatten().map(|race| match report.excuse(&race.fingerprint) {
+        Some(_) => "accepted",
+        None => race.certainty.id(),
+    });
+
+    let kinds = Certainty::ALL.map(Certainty::id).into_iter().chain(["accepted"]);
+    let counts = kinds.map(|kind| (words.clone().filter(|word| *word == kind).count(), kind));
+    let counts: Vec<String> =
+        counts.filter(|(count, _)| *count > 0).map(|(count, kind)| format!("{count} {kind}")).collect();
+    Some(if counts.is_empty() {
+        format!("races: {coverage}")
+    } else {
+        format!("races: {}; {coverage}", counts.join(", "))
+    })
+}
+
+/// All but the title. `shorten` fits a statement into its line.
+pub(super) fn details(race: &Race, shorten: &dyn Fn(&str) -> String) -> Vec<String> {
+    let mut lines = vec![format!("  {}", race.summary())];
+    if race.certainty != Certainty::Predicted {
+        lines.extend(picture(&race.example));
+    }
+
+    let mut seen = BTreeSet::new();
+    for step in race.example.requests.iter().flat_map(|request| &request.steps) {
+        let Some(statement) = &step.statement else { continue };
+        if seen.insert((statement, &step.values, &step.code)) {
+            lines.push(format!("  {}", shorten(statement)));
+            lines.extend(notes(step).map(|note| format!("    {note}")));
+        }
+    }
+
+    lines.extend(advice(race).map(|line| format!("  {line}")));
+    lines
+}
+
+/// The values of a statement, and its place in the code.
+pub(super) fn notes(step: &RaceStep) -> impl Iterator<Item = String> {
+    let values = (!step.values.is_empty()).then(|| format!("with {}", step.values.join(", ")));
+    values.into_iter().chain(step.code.as_ref().map(|code| format!("at {code}")))
+}
+
+pub(super) fn advice(race: &Race) -> impl Iterator<Item = String> {
+    let missing = race.missing.iter().map(|fact| format!("unknown: {}", fact.advice()));
+    missing.chain([format!("to prevent it: {}", race.remedy)])
+}
+
+/// The start or the end of a step.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Boundary {
+    time: u64,
+    pub lane: usize,
+    pub step: usize,
+    pub is_end: bool,
+}
+
+/// The boundaries of all steps in the order of time. The steps of one request never overlap in a picture.
+pub(super) fn boundaries(example: &RaceExample) -> BTreeSet<Boundary> {
+    let mut all = BTreeSet::new();
+    for (lane, request) in example.requests.iter().enumerate() {
+        for (step, RaceStep { start_ns, end_ns, .. }) in request.steps.iter().enumerate() {
+            let next_start = request.steps.get(step + 1).map_or(u64::MAX, |next| next.start_ns);
+            all.insert(Boundary { time: *start_ns, lane, step, is_end: false });
+            all.insert(Boundary { time: next_start.min(*end_ns).max(*start_ns), lane, step, is_end: true });
+        }
+    }
+    all
+}
+
+/// A line for each request. It shows the order of starts and ends, and not their distances.
+fn picture(example: &RaceExample) -> Vec<String> {
+    let mut lanes: BTreeMap<usize, String> = BTreeMap::new();
+    let mut column = 0;
+    for Boundary { lane, step, is_end, .. } in boundaries(example) {
+        let step = &example.requests[lane].steps[step];
+        let line = lanes.entry(lane).or_default();
+        let width = line.chars().count();
+        column = column.max(width);
+
+        match (is_end, step.span_id.is_some()) {
+            (false, true) => *line += &format!("{}├ {} ", " ".repeat(column - width), step.verb),
+            (false, false) => *line += &format!("{} {}", " ".repeat(column - width), step.verb),
+            (true, true) => *line += &format!("{}┤", "─".repeat(column - width)),
+            (true, false) => {}
+        }
+        column += 1;
+    }
+    lanes.into_iter().map(|(lane, line)| format!("{}  {line}", RaceExample::label(lane))).collect()
+}
