@@ -33,6 +33,8 @@ pub mod algorithms {
 
 /// Happens-before between spans: the graph, exact events, vector clocks and clock offsets.
 pub mod causal {
+    #[doc(hidden)]
+    pub use causet_traces::causal::before;
     pub use causet_traces::causal::{
         At, CausalGraph, CausalOutline, ClockKind, ClockOffsets, Comparer, Diagnosis, Disagreement, EdgeKind, EventId,
         EventKind, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, Relation, RelationAnswer,

@@ -1,13 +1,13 @@
 //! The claims in expectations, such as `before("A", "B")`: what traces show about each, and its answer.
 
+use super::precedence::{Preceded, TraceOrder};
 use super::subject::{Judged, Subject, arguments};
 use super::tally::Count;
-use crate::causal::EventId;
+use crate::causal::before::Finished;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Names, condition};
 use crate::outcome::Answer;
 use crate::store::StoredSpan;
-use foldhash::{HashSet, HashSetExt};
 
 pub(super) const CLAIMS: [&str; 6] = ["unbroken", "service", "operation", "before", "requires", "none"];
 
@@ -20,6 +20,10 @@ pub(super) struct Claim {
     is_proven: bool,
     /// The cases that only timestamps decide.
     by_clock: usize,
+    /// Those of them that are closer than the resolution of the clock.
+    within_resolution: usize,
+    /// The cases whose order the clocks can't tell.
+    unordered: Count,
     /// What is wrong in the first one.
     fault: Option<String>,
 }
@@ -51,6 +55,8 @@ impl Claim {
         self.cases.merge(other.cases);
         self.is_proven |= other.is_proven;
         self.by_clock += other.by_clock;
+        self.within_resolution += other.within_resolution;
+        self.unordered.merge(other.unordered);
         self.fault = self.fault.take().or(other.fault);
     }
 
@@ -62,8 +68,18 @@ impl Claim {
             _ => format!("a span of the {which} condition"),
         });
         let verb = |one: &'static str, several: &'static str| if *found == 1 { one } else { several };
-        let clocks =
-            if self.by_clock > 0 { format!(" ({} by timestamps alone)", self.by_clock) } else { String::new() };
+        if *found == 0 && self.unordered.found > 0 {
+            let detail = format!(
+                "the clocks are too coarse or too far apart to tell whether {first} happens before {second} in {} of {all} cases",
+                self.unordered.found
+            );
+            return (Judged { answer: Answer::Unknown, detail, exemplars: self.unordered.examples.spans() }, true);
+        }
+        let clocks = match (self.by_clock, self.within_resolution) {
+            (0, _) => String::new(),
+            (cases, 0) => format!(" ({cases} by timestamps alone)"),
+            (cases, close) => format!(" ({cases} by timestamps alone, {close} within the clock's resolution of 1 ms)"),
+        };
         let holds = |detail: String| (Answer::Holds, detail, *unseen == 0);
         let violated = |detail: String| (Answer::Violated, detail, self.is_proven);
         let (answer, detail, is_certain) = match (name, &self.fault, *all, *found) {
@@ -121,7 +137,12 @@ impl Traces<'_> {
             fault.get_or_insert(why);
         }
         // Missing spans are what it is about.
-        Ok(Claim { cases: Count::of(store, &broken, store.traces().len(), 0), is_proven: true, by_clock: 0, fault })
+        Ok(Claim {
+            cases: Count::of(store, &broken, store.traces().len(), 0),
+            is_proven: true,
+            fault,
+            ..Claim::default()
+        })
     }
 
     fn none(&self, node: &Node) -> Result<Claim, SyntaxError> {
@@ -163,43 +184,29 @@ impl Traces<'_> {
     /// For each span B there is a span A that happens before it: A is an ancestor of B, or ended before B started.
     fn before(&self, first: &Node, second: &Node) -> Result<Claim, SyntaxError> {
         let ((firsts, more_firsts), (seconds, more_seconds)) = (self.by_trace(first)?, self.by_trace(second)?);
-        let (store, mut all, mut late, mut by_clock) = (self.subject.store, 0, Vec::new(), 0);
+        let store = self.subject.store;
+        let order = TraceOrder::new(store, self.subject.graph);
+
+        let mut claim = Claim::default();
+        let (mut late, mut unordered) = (Vec::new(), Vec::new());
         for (firsts, seconds) in firsts.iter().zip(&seconds).filter(|(_, seconds)| !seconds.is_empty()) {
-            for (&second, order) in seconds.iter().zip(self.preceded(firsts, seconds)) {
-                all += 1;
-                match order {
-                    Some(causal) => by_clock += usize::from(!causal),
-                    None => late.push(second),
+            for (&second, preceded) in seconds.iter().zip(order.preceded(firsts, seconds)) {
+                match preceded {
+                    Preceded::Causally => {}
+                    Preceded::ByClocks(Finished::No) => late.push(second),
+                    Preceded::ByClocks(Finished::Unknown) => unordered.push(second),
+                    Preceded::ByClocks(finished) => {
+                        claim.by_clock += 1;
+                        claim.within_resolution += usize::from(finished == Finished::WithinResolution);
+                    }
                 }
             }
         }
-        let cases = Count::of(store, &late, all, usize::from(more_seconds.contains(&true)));
-        let is_proven = late.iter().any(|span| !more_firsts[store.span(*span).trace()]);
-        Ok(Claim { cases, is_proven, by_clock, fault: None })
-    }
 
-    /// For each second span of a trace, whether a first one happens before it: `Some(true)` by the causal order,
-    /// `Some(false)` only by timestamps.
-    fn preceded(&self, firsts: &[usize], seconds: &[usize]) -> Vec<Option<bool>> {
-        let (store, graph) = (self.subject.store, self.subject.graph);
-        let mut ended: Vec<(u64, usize)> = firsts.iter().map(|&first| (store.span(first).end(), first)).collect();
-        ended.retain(|(end, _)| *end != 0);
-        ended.sort_unstable();
-        let ends: Vec<EventId> = ended.iter().filter_map(|(_, first)| graph.end(*first)).collect();
-        let starts: Vec<EventId> = seconds.iter().map(|&second| graph.start(second)).collect();
-        let after = graph.follow_any(&ends, &starts);
-        let mut descendants = HashSet::new();
-        let mut todo = firsts.to_vec();
-        while let Some(span) = todo.pop() {
-            let children = graph.family().children(span).iter().map(|&child| child as usize);
-            todo.extend(children.filter(|child| descendants.insert(*child)));
-        }
-        let order = |(&second, after): (&usize, bool)| {
-            // The earliest one may be the second span itself.
-            let earlier = |&&(end, first): &&(u64, usize)| first != second && end <= store.span(second).start();
-            let causal = after || descendants.contains(&second);
-            (causal || ended.iter().take(2).any(|first| earlier(&first))).then_some(causal)
-        };
-        seconds.iter().zip(after).map(order).collect()
+        let all = seconds.iter().map(Vec::len).sum();
+        claim.cases = Count::of(store, &late, all, usize::from(more_seconds.contains(&true)));
+        claim.unordered = Count::of(store, &unordered, all, 0);
+        claim.is_proven = late.iter().any(|span| !more_firsts[store.span(*span).trace()]);
+        Ok(claim)
     }
 }

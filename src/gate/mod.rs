@@ -13,6 +13,7 @@ pub mod judge;
 mod limit;
 mod measure;
 mod metrics;
+mod precedence;
 mod requests;
 pub mod rules;
 mod subject;

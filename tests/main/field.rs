@@ -92,6 +92,11 @@ fn listings_and_predicates() {
 }
 
 #[test]
+fn coarse_clocks_and_late_ends() {
+    run("before");
+}
+
+#[test]
 fn everyday_use() {
     run("everyday");
 }

@@ -26,6 +26,7 @@ mod inputs;
 mod install;
 mod isolation;
 mod jepsen_runs;
+mod laws;
 mod licenses;
 mod logs;
 mod looking;
@@ -53,6 +54,7 @@ mod scripts;
 #[cfg(all(unix, feature = "serve"))]
 mod serving;
 mod simulation;
+mod sketch;
 mod tidy;
 mod trace_context;
 mod tracers;

@@ -92,7 +92,7 @@ fn causal(history: &History, spans: &SpanStore) -> Result<HappensBefore, String>
         (0..).zip(spans_of(history)).map(of).collect::<Result<Vec<_>, String>>()
     };
     let Some(exact) = ExactOrder::new(spans) else {
-        let graph = CausalGraph::new(spans);
+        let graph = CausalGraph::beyond_resolution(spans);
         let vertices = graph.linear_extension();
         let is_awaited = |to, kind| kind != EdgeKind::ChildEnd || got_response(spans.span(graph.span_of(to)));
         let next = |&from: &_| {

@@ -1,9 +1,10 @@
 //! Compares spans by the causal order and builds the reports of the result.
 
+use super::before::{ClockOrder, Finished, SpanMoments, SpanTimes, answered_client};
 use super::exact::{ExactEdge, ExactEvent, ExactOrder};
 use super::extent::{Extent, Standing, Truth, stand};
 use super::graph::gaps::Gaps;
-use super::graph::{CausalGraph, EventId};
+use super::graph::{CausalGraph, EdgeKind, EventId};
 use super::relation::Relation;
 use super::span_ref;
 use crate::outcome::{Concurrent, Evidenced, Pair, SpanEvent, Step};
@@ -66,7 +67,8 @@ impl<'a> Comparer<'a> {
         let [x, y] = [self.extent(a)?, self.extent(b)?];
         let around = self.around(x);
         let before = |from, to| self.before(&around, from, to);
-        let relation = stand(x, y, before);
+        let by_events = stand(x, y, before);
+        let relation = self.with_times(by_events, x, y, &around, self.times().as_ref());
         let facts = match relation {
             Standing::Before => self.precedence(x, y),
             Standing::After => self.precedence(y, x),
@@ -80,7 +82,10 @@ impl<'a> Comparer<'a> {
             }
             Standing::Concurrent | Standing::Equal => Vec::new(),
         };
-        let why = (relation == Standing::Unknown).then(|| self.why(x, y));
+        let why = (relation == Standing::Unknown).then(|| match by_events {
+            Standing::Unknown => self.why(x, y),
+            _ => "their clock has whole milliseconds, and they are too close to tell".to_owned(),
+        });
         let certain = match relation {
             Standing::Unknown => None,
             Standing::Before | Standing::After => facts.first().map(|fact| fact.certain),
@@ -93,9 +98,87 @@ impl<'a> Comparer<'a> {
         Ok((pair, why))
     }
 
+    fn times(&self) -> Option<SpanTimes<'_>> {
+        let Order::Rebuilt(graph) = &self.order else { return None };
+        Some(SpanTimes::new(self.store, graph.family()))
+    }
+
+    /// Of a whole server span: the event at which its client had the reply.
+    fn reply(&self, x: Extent) -> Option<u32> {
+        let Order::Rebuilt(graph) = &self.order else { return None };
+        let client = answered_client(self.store.span(x.span), graph.family()).filter(|_| x.first != x.last)?;
+        graph.end(client.index()).map(|end| end.0)
+    }
+
+    fn is_ancestor(&self, ancestor: usize, span: usize) -> bool {
+        let Order::Rebuilt(graph) = &self.order else { return false };
+        std::iter::successors(Some(span), |span| graph.family().parent(*span)).any(|span| span == ancestor)
+    }
+
+    /// Corrects the relation of two whole spans for late ends and coarse clocks.
+    fn with_times(
+        &self,
+        by_events: Standing,
+        x: Extent,
+        y: Extent,
+        around: &[Around],
+        times: Option<&SpanTimes<'_>>,
+    ) -> Standing {
+        let Some(times) = times.filter(|_| x.first != x.last && y.first != y.last) else { return by_events };
+
+        let mut standing = by_events;
+        for (first, second, ordered) in [(x, y, Standing::Before), (y, x, Standing::After)] {
+            let has_replied =
+                self.reply(first).is_some_and(|reply| self.before(around, reply, second.first) == Truth::Yes);
+            let [earlier, later] = [first, second].map(|extent| times.of(self.store.span(extent.span)));
+
+            // The causal order never compares the clocks of two processes.
+            let mut ends = [Some(earlier.end), earlier.reply].into_iter().flatten();
+            let coarse_end =
+                ends.find(|end| end.clock == later.start.clock && end.is_recorded() && end.latest > end.earliest);
+            let finished = match coarse_end {
+                Some(end) => ClockOrder::default().finished(&SpanMoments { end, reply: None, ..earlier }, &later),
+                None => Finished::No,
+            };
+
+            let corrected = match finished {
+                Finished::Unknown => Standing::Unknown,
+                Finished::WithinResolution => ordered,
+                _ if has_replied => ordered,
+                _ => continue,
+            };
+            if corrected == by_events && corrected == ordered
+                || self.is_ancestor(x.span, y.span)
+                || self.is_ancestor(y.span, x.span)
+            {
+                return by_events;
+            }
+            standing = corrected;
+            if corrected == ordered {
+                break;
+            }
+        }
+        standing
+    }
+
+    /// Evidence that `x` precedes `y` although no path leads from its end to the start of `y`.
+    fn evidence_of_times(&self, x: Extent, y: Extent) -> Evidenced {
+        let end = self.reply(x).unwrap_or(x.last);
+        let reply = self.reply(x).map(|reply| self.assumed_step(EdgeKind::ChildEnd, reply));
+        let rest = self
+            .evidence(end, y.first)
+            .map_or_else(|| vec![self.assumed_step(EdgeKind::Local, y.first)], |rest| rest.path);
+        let path = reply.into_iter().chain(rest).collect();
+        Evidenced { earlier: self.place(x.last), later: self.place(y.first), certain: false, path }
+    }
+
+    fn assumed_step(&self, edge: EdgeKind, event: u32) -> Step {
+        Step { edge: edge.id().to_owned(), certain: false, place: self.place(event) }
+    }
+
     /// Evidence that all of `x` is before all of `y`. If that is only assumed, also what is certain.
     fn precedence(&self, x: Extent, y: Extent) -> Vec<Evidenced> {
-        let mut facts: Vec<Evidenced> = self.evidence(x.last, y.first).into_iter().collect();
+        let mut facts = vec![self.evidence(x.last, y.first).unwrap_or_else(|| self.evidence_of_times(x, y))];
         if facts.iter().any(|fact| !fact.certain) {
             facts.extend(self.certain(x, y));
         }
@@ -117,10 +200,12 @@ impl<'a> Comparer<'a> {
         let around = self.around(x);
         let exact = matches!(self.order, Order::Exact(_));
         let mut found = Concurrent { with: self.named(with), exact, ..Concurrent::default() };
+        let times = self.times();
         for span in (0..self.store.len()).filter(|span| *span != with.0) {
             // Spans without an exact event are not ordered.
             let Ok(y) = self.extent((span, At::Whole)) else { continue };
-            match stand(x, y, |from, to| self.before(&around, from, to)) {
+            let by_events = stand(x, y, |from, to| self.before(&around, from, to));
+            match self.with_times(by_events, x, y, &around, times.as_ref()) {
                 Standing::Before => found.after += 1,
                 Standing::After => found.before += 1,
                 Standing::Overlapping => found.overlapping += 1,
@@ -191,7 +276,11 @@ impl<'a> Comparer<'a> {
                     let [past, future] = [graph.past(of), graph.future(of)];
                     Around { event, past, future, may_precede: gaps.may_precede(of), may_follow: gaps.may_follow(of) }
                 };
-                if x.first == x.last { vec![around(x.first)] } else { vec![around(x.first), around(x.last)] }
+                [Some(x.first), (x.first != x.last).then_some(x.last), self.reply(x)]
+                    .into_iter()
+                    .flatten()
+                    .map(around)
+                    .collect()
             }
         }
     }

@@ -14,6 +14,8 @@
 //! Broken traces are not rejected: `diagnose.rs` lists their problems, and the order is built from the valid parts.
 //! Nothing here recurses, so that deep traces can't overflow the stack.
 
+#[doc(hidden)]
+pub mod before;
 mod clocks;
 mod compare;
 pub(super) mod diagnose;
@@ -24,6 +26,7 @@ mod graph;
 mod names;
 pub(super) mod recorded_clocks;
 mod relation;
+pub(crate) mod resolution;
 mod span_ref;
 mod to_petgraph;
 

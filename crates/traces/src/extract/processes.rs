@@ -1,17 +1,11 @@
 //! The processes that recorded spans: their names, and the resolution of their clocks.
 //!
-//! The JavaScript SDK takes the start of a span from a clock in whole milliseconds and adds a precise duration, so each
-//! span may have run up to 1 ms later than recorded. Java's SDK does the same for a whole tree of spans if the JVM's clock
-//! has milliseconds. Such a span's operation ends that much later, so that no order is invented.
+//! The operation of a span with a coarse clock ends as late as the span may have, so that no order is invented.
 
 use super::{Draft, rules};
+use crate::causal::resolution::{MILLISECOND, Resolutions};
 use crate::store::{Resource, SpanStore, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
-
-const MILLISECOND: u64 = 1_000_000;
-
-/// With this many starts at whole milliseconds and no other, chance is ruled out.
-const MIN_ROUND_STARTS: usize = 3;
 
 /// By resource.
 pub(super) struct Processes {
@@ -19,17 +13,7 @@ pub(super) struct Processes {
     identities: Vec<String>,
     /// As short as it can be without naming two processes.
     names: Vec<String>,
-    is_coarse: Vec<bool>,
-}
-
-/// The timestamps of one process.
-#[derive(Clone, Copy, Default)]
-struct Timestamps {
-    starts: usize,
-    round_starts: usize,
-    roots: usize,
-    round_roots: usize,
-    has_precise_end: bool,
+    resolutions: Resolutions,
 }
 
 impl Processes {
@@ -45,8 +29,7 @@ impl Processes {
             if is_partial || bearers[&**name].len() > 1 { identity.clone() } else { name.clone() }
         };
         let names = short.iter().zip(&identities).map(name).collect();
-        let is_coarse = coarse_clocks(store, &identities);
-        Self { identities, names, is_coarse }
+        Self { identities, names, resolutions: Resolutions::new(store) }
     }
 
     pub(super) fn identity(&self, span: StoredSpan<'_>) -> &str {
@@ -59,7 +42,7 @@ impl Processes {
 
     /// How many nanoseconds later than recorded a span may have ended.
     pub(super) fn lateness(&self, span: StoredSpan<'_>) -> u64 {
-        if self.is_coarse[span.resource_id().index()] { MILLISECOND - 1 } else { 0 }
+        self.resolutions.lateness(span)
     }
 }
 
@@ -76,36 +59,6 @@ fn identity(store: &SpanStore, resource: &Resource) -> String {
     let namespace = rules::named(store, resource.attributes, &["service.namespace"]).map(|any| super::text(store, any));
     let service = (resource.instance != Sym::EMPTY).then(|| store.text(resource.service).to_owned());
     namespace.into_iter().chain(service).chain([short_name(store, resource)]).collect::<Vec<_>>().join("/")
-}
-
-fn coarse_clocks(store: &SpanStore, identities: &[String]) -> Vec<bool> {
-    // Some formats have a resource for each span, so the evidence is pooled by process.
-    let numbers: BTreeMap<&str, usize> = identities.iter().map(String::as_str).zip(0..).collect();
-    let numbers: Vec<usize> = identities.iter().map(|identity| numbers[&**identity]).collect();
-    let mut timestamps = vec![Timestamps::default(); identities.len()];
-    for span in store.iter() {
-        let own = &mut timestamps[numbers[span.resource_id().index()]];
-        let is_round = span.start().is_multiple_of(MILLISECOND);
-        own.starts += 1;
-        own.round_starts += usize::from(is_round);
-        own.roots += usize::from(span.parent() == 0);
-        own.round_roots += usize::from(span.parent() == 0 && is_round);
-        own.has_precise_end |= !span.end().is_multiple_of(MILLISECOND);
-    }
-    let has_precise_start = timestamps.iter().any(|own| own.round_starts < own.starts);
-    let is_coarse = |(resource, number): (&Resource, &usize)| {
-        let own = timestamps[*number];
-        let language = rules::named(store, resource.attributes, &["telemetry.sdk.language"]);
-        match language.map(|any| super::text(store, any)).as_deref() {
-            Some("nodejs" | "webjs") => own.round_starts > 0,
-            Some("java") if own.round_starts < own.starts => own.roots > 0 && own.round_roots == own.roots,
-            // If every time of every process is truncated alike, what ends before another span starts did come first.
-            _ if !own.has_precise_end && !has_precise_start => false,
-            Some(_) => own.round_starts == own.starts,
-            None => own.round_starts == own.starts && own.starts >= MIN_ROUND_STARTS,
-        }
-    };
-    store.resources().iter().zip(&numbers).map(is_coarse).collect()
 }
 
 /// Keeps the order of each client that `is_sequential`: its operation ended before its next one began. The recorded start

@@ -5,6 +5,7 @@
 //! each other. Clocks are assumed to be wrong by a constant.
 
 use crate::calls::{Call, Family};
+use crate::causal::before::SpanTimes;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
@@ -21,11 +22,12 @@ impl ClockOffsets {
     /// From all calls whose client waited for the response, as spans of the kind CLIENT do by their definition. O(spans · log processes).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
         let mut made = Self::default();
+        let times = SpanTimes::new(store, family);
         let devices = family.devices(store);
         let is_bound = |call: &Call<'_>| call.is_synchronous() && devices.are_comparable(call.caller, call.callee);
         for call in Call::all(store, family).filter(is_bound) {
             let (from, to) = (made.number(call.caller), made.number(call.callee));
-            let Some(bounds) = call.skew_bounds().filter(|_| from != to) else { continue };
+            let Some(bounds) = times.offset(call).filter(|_| from != to) else { continue };
             made.bound(from, to, bounds.most);
             if let Some(least) = bounds.least {
                 made.bound(to, from, -least);
@@ -39,7 +41,8 @@ impl ClockOffsets {
         *self.processes.entry(span.process()).or_insert(next)
     }
 
-    fn bound(&mut self, from: usize, to: usize, most: i64) {
+    fn bound(&mut self, from: usize, to: usize, most: i128) {
+        let most = most.clamp((-i64::MAX).into(), i64::MAX.into()) as i64;
         let known = self.bounds.entry((from, to)).or_insert(most);
         *known = most.min(*known);
     }
@@ -104,10 +107,10 @@ mod tests {
 
     #[test]
     fn calls_bound_the_differences_of_clocks() {
-        // The clock of b is 1,000 fast. A call takes 10 each way.
+        // The clock of b is 1,000 fast. A call takes 10 each way, but a server may have replied as soon as it started.
         let calls =
             [("a", "b", [100, 1_110, 1_120, 130]), ("c", "b", [100, 1_105, 1_120, 140]), ("d", "e", [1, 2, 3, 4])];
-        assert_eq!(bounds(&store(&calls)), Ok(vec![Some(0), Some(1_010), Some(30), Some(1_010), None, None]));
+        assert_eq!(bounds(&store(&calls)), Ok(vec![Some(0), Some(1_010), Some(45), Some(1_010), None, None]));
         // It was 5,000 fast later.
         let changed = [calls[0], ("a", "b", [200, 5_210, 5_220, 230])];
         assert!(bounds(&store(&changed)).is_err());

@@ -9,18 +9,30 @@ use super::{CausalGraph, EdgeKind, ranks};
 use crate::calls::Family;
 use crate::calls::waiting::ends_inside;
 use crate::causal::diagnose::{Diagnoses, TraceProblem};
+use crate::causal::resolution::Resolutions;
 use crate::store::{Lists, SpanStore};
 use causet_checkers::order::component_roots;
 
 impl CausalGraph {
     /// The causal order of everything in a store. O(n log n) in spans, events and links.
     pub fn new(store: &SpanStore) -> Self {
+        Self::build(store, None)
+    }
+
+    /// The order without the edges between events that are closer than the resolution of their clock. The events of a process
+    /// then form no chain, which vector clocks need.
+    #[doc(hidden)]
+    pub fn beyond_resolution(store: &SpanStore) -> Self {
+        Self::build(store, Some(&Resolutions::new(store)))
+    }
+
+    fn build(store: &SpanStore, resolutions: Option<&Resolutions>) -> Self {
         let family = Family::new(store);
         let stated = Stated::new(store, &family);
         let mut edges = stated_edges(&stated);
         let Stated { layout, process, processes, incomplete, mut problems, .. } = stated;
         child_end_edges(store, &layout, &family, &mut edges);
-        let vertices = local_edges(store, &layout, &process, processes, &mut edges);
+        let vertices = local_edges(store, &layout, &process, processes, resolutions, &mut edges);
         drop_contradictions(&layout, vertices, &mut edges, &mut problems);
 
         let forward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (from, (to, kind))));
@@ -75,15 +87,29 @@ fn child_end_edges(store: &SpanStore, layout: &Layout, family: &Family, edges: &
 /// Orders the events of each process by its clock. Events at the same time stay unordered; if there
 /// are several, an extra vertex separates them from the next ones, so that the number of edges stays linear.
 /// Returns the number of vertices.
-fn local_edges(store: &SpanStore, layout: &Layout, process: &[u32], processes: usize, edges: &mut Vec<Edge>) -> usize {
+fn local_edges(
+    store: &SpanStore,
+    layout: &Layout,
+    process: &[u32],
+    processes: usize,
+    resolutions: Option<&Resolutions>,
+    edges: &mut Vec<Edge>,
+) -> usize {
     let mut by_process: Vec<Vec<(u64, u32)>> = vec![Vec::new(); processes];
+    let mut lateness = vec![0; processes];
     for span in store.iter() {
+        lateness[process[span.index()] as usize] = resolutions.map_or(0, |known| known.lateness(span));
         let events = &mut by_process[process[span.index()] as usize];
         local_events(span, layout, |time, event| events.push((time, event)));
     }
     let mut vertices = layout.event_span.len() as u32;
-    for events in &mut by_process {
+    for (events, lateness) in by_process.iter_mut().zip(lateness) {
         events.sort_unstable();
+        if lateness > 0 {
+            coarse_edges(events, lateness, vertices, edges);
+            vertices += events.len() as u32;
+            continue;
+        }
         let mut groups = events.chunk_by(|a, b| a.0 == b.0).peekable();
         while let Some(group) = groups.next() {
             let Some(next) = groups.peek() else { break };
@@ -98,6 +124,22 @@ fn local_edges(store: &SpanStore, layout: &Layout, process: &[u32], processes: u
         }
     }
     vertices as usize
+}
+
+/// Orders sorted events that may each have happened `lateness` after their time. Each gets a vertex for its recorded time, from
+/// `first_tick` on; these form a chain.
+fn coarse_edges(events: &[(u64, u32)], lateness: u64, first_tick: u32, edges: &mut Vec<Edge>) {
+    for (tick, &(time, event)) in (first_tick..).zip(events) {
+        edges.push((tick, event, EdgeKind::Local));
+        if tick > first_tick {
+            edges.push((tick - 1, tick, EdgeKind::Local));
+        }
+
+        let next = events.partition_point(|(other, _)| *other <= time.saturating_add(lateness));
+        if next < events.len() {
+            edges.push((event, first_tick + next as u32, EdgeKind::Local));
+        }
+    }
 }
 
 /// Removes the edges that were derived from timestamps inside each cycle that contains any.

@@ -1,0 +1,382 @@
+//! The definition of "before" for recorded times. Comparing two timestamps is wrong in three ways:
+//!
+//! - *Resolution.* A span of Node.js that is recorded from 5.0 to 5.6 ms may have run from 5.9 to 6.5 ms. So a [`Moment`] is a
+//!   range of readings.
+//! - *Offsets.* Each process has a clock of its own. A server starts between the start and the end of the client's span, which
+//!   bounds the offset of their clocks (R. Cristian, 1989). Clocks are assumed to be wrong by a constant.
+//! - *Late ends.* A server's span may end after its reply. So its end bounds no offset, and it is before all that follows the
+//!   end of the client's span.
+//!
+//! [`SpanTimes`] reads moments and [`ClockEvidence`] from a store. Both outlive it, and the evidence of several stores merges.
+//! The resulting [`ClockOrder`] compares moments of any traces.
+
+use super::resolution::{MILLISECOND, Resolutions, process_name};
+use crate::calls::{Call, Family, got_response};
+use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use foldhash::HashMap;
+use foldhash::quality::FixedState;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher;
+use std::time::Duration;
+
+/// Chains of calls take cubic time, so with more clocks only direct calls bound an offset.
+const MAX_CHAINED_CLOCKS: usize = 256;
+
+/// Beyond any difference of two timestamps.
+const UNBOUNDED: i128 = 1 << 80;
+
+/// The clock of a process. It has the same id in every store.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct ClockId(u64);
+
+/// When something happened: between two readings of a clock, in nanoseconds since the Unix epoch.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Moment {
+    pub clock: ClockId,
+    /// The recorded time.
+    pub earliest: u64,
+    /// `u64::MAX` if no time was recorded.
+    pub latest: u64,
+}
+
+impl Moment {
+    /// False for the end of a span that has not ended.
+    pub fn is_recorded(self) -> bool {
+        self.latest != u64::MAX
+    }
+}
+
+/// Whether one moment is before another; the weakest answer first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum Before {
+    /// It is later, or too close to tell.
+    NotKnown,
+    /// Only if the two clocks agree, which nothing shows or refutes.
+    IfClocksAgree,
+    /// By one clock, by measured offsets, or by the declared uncertainty.
+    Certainly,
+}
+
+/// Whether a span had finished when another started; the weakest answer first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum Finished {
+    No,
+    Unknown,
+    /// It started first in the same trace, and any overlap is below the resolution. That is how an awaited call looks.
+    WithinResolution,
+    Yes,
+}
+
+/// Bounds for a difference of times, in nanoseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Elapsed {
+    pub least: i128,
+    pub most: i128,
+}
+
+impl Elapsed {
+    const ZERO: Self = Self { least: 0, most: 0 };
+
+    fn within(nanos: i128) -> Self {
+        Self { least: -nanos, most: nanos }
+    }
+
+    fn may_be_zero(self) -> bool {
+        self.least <= 0 && self.most >= 0
+    }
+
+    /// The time between two moments, if the clock of `to` is ahead by `offset`.
+    fn between(from: Moment, to: Moment, offset: Self) -> Self {
+        Self {
+            least: i128::from(to.earliest) - i128::from(from.latest) - offset.most,
+            most: i128::from(to.latest) - i128::from(from.earliest) - offset.least,
+        }
+    }
+}
+
+/// The moments of one span.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct SpanMoments {
+    pub trace_id: u128,
+    pub start: Moment,
+    pub end: Moment,
+    /// Of a server's span: when its client had the reply.
+    pub reply: Option<Moment>,
+}
+
+/// Reads the moments of the spans of one store.
+#[doc(hidden)]
+pub struct SpanTimes<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    resolutions: Resolutions,
+    /// By resource.
+    clocks: Vec<ClockId>,
+}
+
+impl<'a> SpanTimes<'a> {
+    /// O(spans).
+    pub fn new(store: &'a SpanStore, family: &'a Family) -> Self {
+        let names = store.resources().iter().map(|resource| (process_name(store, resource), store.text(resource.host)));
+        let clocks = names.map(|name| ClockId(FixedState::default().hash_one(name))).collect();
+        Self { store, family, resolutions: Resolutions::new(store), clocks }
+    }
+
+    fn clock(&self, span: StoredSpan<'_>) -> ClockId {
+        let clock = self.clocks[span.resource_id().index()];
+        // All browsers and phones have one name, so only a trace is known to have one clock.
+        match span.process().1 == Sym::EMPTY && self.family.devices(self.store).has(span) {
+            true => ClockId(FixedState::default().hash_one((clock, span.trace_id()))),
+            false => clock,
+        }
+    }
+
+    fn moment(&self, span: StoredSpan<'_>, earliest: u64, is_recorded: bool) -> Moment {
+        let latest = if is_recorded { earliest.saturating_add(self.resolutions.lateness(span)) } else { u64::MAX };
+        Moment { clock: self.clock(span), earliest, latest }
+    }
+
+    /// When a span started.
+    pub fn start(&self, span: StoredSpan<'_>) -> Moment {
+        self.moment(span, span.start(), span.start() != 0)
+    }
+
+    /// When a span ended; without a valid end, at any time from its start on.
+    pub fn end(&self, span: StoredSpan<'_>) -> Moment {
+        self.moment(span, span.end().max(span.start()), span.end() != 0 && span.end() >= span.start())
+    }
+
+    /// The start, the end and the reply of a span.
+    pub fn of(&self, span: StoredSpan<'_>) -> SpanMoments {
+        let reply = answered_client(span, self.family).map(|client| self.end(client));
+        SpanMoments { trace_id: span.trace_id(), start: self.start(span), end: self.end(span), reply }
+    }
+
+    /// How far the callee's clock is ahead of the caller's, as far as this call shows.
+    pub(super) fn offset(&self, call: Call<'_>) -> Option<CallOffset> {
+        let arrival = self.start(call.callee);
+        let departure = self.start(call.caller);
+        let reply = answered_client(call.callee, self.family).map(|client| self.end(client));
+
+        // A consumer's span may begin with its wait, before the message was sent.
+        (call.is_synchronous() && departure.is_recorded() && arrival.is_recorded()).then(|| CallOffset {
+            most: Elapsed::between(departure, arrival, Elapsed::ZERO).most,
+            least: reply.map(|reply| Elapsed::between(reply, arrival, Elapsed::ZERO).least),
+        })
+    }
+
+    /// What the store shows about the offsets of its clocks. O(spans · log processes).
+    pub fn evidence(&self) -> ClockEvidence {
+        let mut evidence = ClockEvidence::default();
+        for (resource, clock) in self.store.resources().iter().zip(&self.clocks) {
+            let host = self.store.text(resource.host);
+            if !host.is_empty() && !host.starts_with("localhost") {
+                evidence.hosts.insert(*clock, FixedState::default().hash_one(host));
+            }
+        }
+
+        for call in Call::all(self.store, self.family) {
+            let caller = self.clock(call.caller);
+            let callee = self.clock(call.callee);
+            let Some(offset) = self.offset(call).filter(|_| caller != callee) else { continue };
+            evidence.bound(caller, callee, offset.most);
+            if let Some(least) = offset.least {
+                evidence.bound(callee, caller, -least);
+            }
+        }
+        evidence
+    }
+}
+
+/// What one call shows of an offset. Only a reply gives a lower bound.
+pub(super) struct CallOffset {
+    pub least: Option<i128>,
+    pub most: i128,
+}
+
+/// The client span that ended with the reply of this server span. Of several attempts, any may have been abandoned.
+pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Option<StoredSpan<'a>> {
+    let store = server.store();
+    let client = store.span(family.parent(server.index())?);
+    let children = family.children(client.index()).iter();
+    let mut attempts = children.filter(|child| store.span(**child as usize).kind() == SpanKind::Server);
+
+    let is_answered = server.kind() == SpanKind::Server && got_response(client) && client.is_timed();
+    (is_answered && attempts.nth(1).is_none()).then_some(client)
+}
+
+/// By two clocks: how far the second is ahead of the first, at most.
+type Leads = BTreeMap<(ClockId, ClockId), i128>;
+
+/// What some traces show about the offsets of clocks.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct ClockEvidence {
+    leads: Leads,
+    /// The processes of one host read one clock.
+    hosts: HashMap<ClockId, u64>,
+}
+
+impl ClockEvidence {
+    fn bound(&mut self, from: ClockId, to: ClockId, lead: i128) {
+        let known = self.leads.entry((from, to)).or_insert(lead);
+        *known = lead.min(*known);
+    }
+
+    /// Adds the evidence of other traces.
+    pub fn merge(&mut self, other: Self) {
+        self.hosts.extend(other.hosts);
+        for ((from, to), lead) in other.leads {
+            self.bound(from, to, lead);
+        }
+    }
+
+    /// `uncertainty`: by how much the user says that any two clocks differ, at most.
+    pub fn order(&self, uncertainty: Option<Duration>) -> ClockOrder {
+        // No constant fits the calls of a clock that drifts or was set, or of replicas under one name.
+        let mut unsteady: HashMap<ClockId, i128> = HashMap::default();
+        for (&(from, to), &lead) in &self.leads {
+            if let Some(&back) = self.leads.get(&(to, from)).filter(|back| lead + **back < 0) {
+                let error = unsteady.entry(from).or_default();
+                *error = lead.abs().max(back.abs()).max(*error);
+            }
+        }
+
+        let mut leads = self.leads.clone();
+        leads.retain(|(from, to), _| !unsteady.contains_key(from) || !unsteady.contains_key(to));
+        ClockOrder {
+            leads: chained(&leads).unwrap_or(leads).into_iter().collect(),
+            hosts: self.hosts.clone(),
+            unsteady,
+            uncertainty: uncertainty.map(|declared| declared.as_nanos() as i128),
+        }
+    }
+}
+
+/// The tightest bounds along chains of calls (Floyd–Warshall); `None` if there are too many clocks, or no offsets fit.
+fn chained(leads: &Leads) -> Option<Leads> {
+    let clocks: BTreeSet<ClockId> = leads.keys().flat_map(|&(from, to)| [from, to]).collect();
+    let count = clocks.len();
+    if count > MAX_CHAINED_CLOCKS {
+        return None;
+    }
+
+    let pairs: Vec<_> = clocks.iter().flat_map(|&from| clocks.iter().map(move |&to| (from, to))).collect();
+    let mut matrix: Vec<Option<i128>> = pairs.iter().map(|pair| leads.get(pair).copied()).collect();
+    for via in 0..count {
+        for from in 0..count {
+            let Some(first) = matrix[from * count + via] else { continue };
+            for to in 0..count {
+                let Some(lead) = matrix[via * count + to].map(|second| first + second) else { continue };
+                if from == to && lead < 0 {
+                    return None;
+                }
+                let known = matrix[from * count + to].get_or_insert(lead);
+                *known = lead.min(*known);
+            }
+        }
+    }
+    Some(pairs.into_iter().zip(matrix).filter_map(|(pair, lead)| Some((pair, lead?))).collect())
+}
+
+/// Compares moments in O(1). The default knows nothing about offsets.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct ClockOrder {
+    leads: HashMap<(ClockId, ClockId), i128>,
+    hosts: HashMap<ClockId, u64>,
+    /// The clocks without a constant offset, each with the largest one that was seen.
+    unsteady: HashMap<ClockId, i128>,
+    uncertainty: Option<i128>,
+}
+
+/// How far one clock is ahead of another.
+struct Offset {
+    certain: Elapsed,
+    /// Zero, unless the clocks are known or declared to differ.
+    assumed: Elapsed,
+}
+
+impl ClockOrder {
+    fn offset(&self, from: ClockId, to: ClockId) -> Offset {
+        if from == to {
+            return Offset { certain: Elapsed::ZERO, assumed: Elapsed::ZERO };
+        }
+        if let (Some(&one), Some(&other)) = (self.unsteady.get(&from), self.unsteady.get(&to)) {
+            let error = one.min(other).max(self.uncertainty.unwrap_or(0));
+            return Offset { certain: Elapsed::within(UNBOUNDED), assumed: Elapsed::within(error) };
+        }
+
+        let measured = Elapsed {
+            least: -self.leads.get(&(to, from)).copied().unwrap_or(UNBOUNDED),
+            most: self.leads.get(&(from, to)).copied().unwrap_or(UNBOUNDED),
+        };
+        let share_host = self.hosts.get(&from).is_some_and(|host| self.hosts.get(&to) == Some(host));
+        let Some(declared) = self.uncertainty.or(share_host.then_some(0)) else {
+            return Offset {
+                certain: measured,
+                assumed: if measured.may_be_zero() { Elapsed::ZERO } else { measured },
+            };
+        };
+
+        // A measurement overrules a declaration that it contradicts.
+        let both = Elapsed { least: measured.least.max(-declared), most: measured.most.min(declared) };
+        let certain = if both.least <= both.most { both } else { measured };
+        Offset { certain, assumed: certain }
+    }
+
+    /// Whether `first` is strictly before `second`.
+    pub fn before(&self, first: Moment, second: Moment) -> Before {
+        let offset = self.offset(first.clock, second.clock);
+        if !first.is_recorded() {
+            Before::NotKnown
+        } else if Elapsed::between(first, second, offset.certain).least > 0 {
+            Before::Certainly
+        } else if Elapsed::between(first, second, offset.assumed).least > 0 {
+            Before::IfClocksAgree
+        } else {
+            Before::NotKnown
+        }
+    }
+
+    /// The time from one moment to another. Clocks agree unless they are known or declared to differ.
+    pub fn elapsed(&self, from: Moment, to: Moment) -> Elapsed {
+        Elapsed::between(from, to, self.offset(from.clock, to.clock).assumed)
+    }
+
+    /// Whether `first` had ended or replied when `second` started. Clocks agree unless they are known or declared to differ.
+    pub fn finished(&self, first: &SpanMoments, second: &SpanMoments) -> Finished {
+        let by_reply = first.reply.map_or(Finished::No, |reply| self.finished_at(reply, first, second));
+        self.finished_at(first.end, first, second).max(by_reply)
+    }
+
+    fn finished_at(&self, end: Moment, first: &SpanMoments, second: &SpanMoments) -> Finished {
+        let start = second.start;
+        let gap = self.elapsed(end, start);
+        if gap.most < 0 {
+            return Finished::No;
+        }
+        if gap.least >= 0 {
+            return Finished::Yes;
+        }
+        if first.trace_id != second.trace_id || !end.is_recorded() || !start.is_recorded() {
+            return Finished::Unknown;
+        }
+
+        // Code that awaits one call makes the next within microseconds, so a coarse clock never proves their order. The
+        // benefit of the doubt covers only the resolution, not the offset.
+        let recorded_gap = gap.least + i128::from(end.latest - end.earliest);
+        let truncation = if start.earliest.is_multiple_of(MILLISECOND) { start.latest - start.earliest } else { 0 };
+        let started_first = self.elapsed(first.start, start).least > 0;
+        match recorded_gap >= 0 || started_first && recorded_gap + i128::from(truncation) >= 0 {
+            true => Finished::WithinResolution,
+            false => Finished::Unknown,
+        }
+    }
+}

@@ -1,0 +1,3 @@
+//! The laws that every verdict obeys, each as a seeded test across the verbs.
+
+mod before;

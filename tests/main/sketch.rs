@@ -1,0 +1,132 @@
+//! Spans that a test makes up, and a folder in which it runs the verbs on them.
+
+use serde_json::{Value, json};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+pub const MS: u64 = 1_000_000;
+pub const SERVER: u8 = 2;
+pub const CLIENT: u8 = 3;
+const EPOCH_NS: u64 = 1_800_000_000_000 * MS;
+
+/// A span. Times are nanoseconds since the start of the test.
+#[derive(Clone, Debug, Default)]
+pub struct Sketch {
+    pub trace: u64,
+    pub id: u64,
+    pub parent: u64,
+    pub service: &'static str,
+    pub name: &'static str,
+    pub kind: u8,
+    pub start: u64,
+    pub end: u64,
+    pub state: &'static str,
+    pub attributes: Vec<(&'static str, Value)>,
+}
+
+impl Sketch {
+    /// A root span of the service `app`, in a trace of its own.
+    pub fn new(id: u64, name: &'static str, start: u64, end: u64) -> Self {
+        Self { trace: id, id, service: "app", name, kind: 1, start, end, ..Self::default() }
+    }
+
+    pub fn below(self, parent: &Self) -> Self {
+        Self { trace: parent.trace, parent: parent.id, ..self }
+    }
+
+    pub fn of(self, service: &'static str, kind: u8) -> Self {
+        Self { service, kind, ..self }
+    }
+
+    pub fn with(mut self, key: &'static str, value: impl Into<Value>) -> Self {
+        self.attributes.push((key, value.into()));
+        self
+    }
+
+    /// A line of OTLP/JSON. Services whose name begins with `node` record as JavaScript's SDK does.
+    pub fn line(&self) -> String {
+        let is_node = self.service.starts_with("node");
+        let origin = EPOCH_NS - if is_node { self.start % MS } else { 0 };
+        let mut resource = vec![("service.name", json!(self.service))];
+        resource.extend(is_node.then(|| ("telemetry.sdk.language", json!("nodejs"))));
+
+        let span = json!({
+            "traceId": format!("{:032x}", self.trace),
+            "spanId": format!("{:016x}", self.id),
+            "parentSpanId": if self.parent == 0 { String::new() } else { format!("{:016x}", self.parent) },
+            "traceState": self.state,
+            "name": self.name,
+            "kind": self.kind,
+            "startTimeUnixNano": (origin + self.start).to_string(),
+            "endTimeUnixNano": (origin + self.end).to_string(),
+            "attributes": attributes(&self.attributes),
+        });
+        let group = json!({"resource": {"attributes": attributes(&resource)}, "scopeSpans": [{"spans": [span]}]});
+        format!("{}\n", json!({"resourceSpans": [group]}))
+    }
+}
+
+fn attributes(pairs: &[(&str, Value)]) -> Value {
+    let typed = pairs.iter().map(|(key, value)| match value {
+        Value::String(text) => json!({"key": key, "value": {"stringValue": text}}),
+        number if number.is_f64() => json!({"key": key, "value": {"doubleValue": number}}),
+        number => json!({"key": key, "value": {"intValue": number.to_string()}}),
+    });
+    typed.collect()
+}
+
+pub struct Desk(pub PathBuf);
+
+#[derive(Debug)]
+pub struct Ran {
+    pub code: i32,
+    pub text: String,
+}
+
+impl Desk {
+    pub fn new(name: &str) -> Self {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("sketches").join(name);
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder).unwrap();
+        Self(folder)
+    }
+
+    pub fn write(&self, name: &str, text: &str) {
+        fs::write(self.0.join(name), text).unwrap();
+    }
+
+    /// Writes `spans.jsonl`.
+    pub fn record(&self, spans: &[Sketch]) {
+        self.write("spans.jsonl", &spans.iter().map(Sketch::line).collect::<String>());
+    }
+
+    /// `CAUSET_UNDER_TEST` names another binary, such as a release on which a test should fail.
+    pub fn run(&self, line: &str) -> Ran {
+        let binary = std::env::var("CAUSET_UNDER_TEST").unwrap_or_else(|_| env!("CARGO_BIN_EXE_causet").to_owned());
+        let mut command = Command::new(binary);
+        command.args(line.split_whitespace()).current_dir(&self.0).env_remove("GITHUB_STEP_SUMMARY");
+        let output = command.output().unwrap();
+        Ran {
+            code: output.status.code().unwrap(),
+            text: String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
+        }
+    }
+
+    /// Runs a gate on `spans.jsonl`. The configuration continues its section `[traces]`.
+    pub fn gate(&self, configuration: &str) -> Ran {
+        self.write("gate.toml", &format!("[traces]\ninputs = ['spans.jsonl']\n{configuration}\n"));
+        self.run("gate --config gate.toml")
+    }
+
+    pub fn expect(&self, expectation: &str) -> Ran {
+        self.gate(&format!("[[expect]]\nthat = '{expectation}'"))
+    }
+}
+
+impl Ran {
+    #[track_caller]
+    pub fn assert_exit(&self, codes: &[i32], case: impl std::fmt::Debug) {
+        assert!(codes.contains(&self.code), "{case:?}: exit {}, expected {codes:?}\n{}", self.code, self.text);
+    }
+}
