@@ -108,6 +108,8 @@ pub struct SpanMoments {
     pub end: Moment,
     /// Of a server's span: when its client had the reply.
     pub reply: Option<Moment>,
+    /// When that client sent the request; otherwise the start.
+    pub request: Moment,
 }
 
 /// Reads the moments of the spans of one store.
@@ -154,8 +156,14 @@ impl<'a> SpanTimes<'a> {
 
     /// The start, the end and the reply of a span.
     pub fn of(&self, span: StoredSpan<'_>) -> SpanMoments {
-        let reply = answered_client(span, self.family).map(|client| self.end(client));
-        SpanMoments { trace_id: span.trace_id(), start: self.start(span), end: self.end(span), reply }
+        let client = answered_client(span, self.family);
+        SpanMoments {
+            trace_id: span.trace_id(),
+            start: self.start(span),
+            end: self.end(span),
+            reply: client.map(|client| self.end(client)),
+            request: self.start(client.unwrap_or(span)),
+        }
     }
 
     /// How far the callee's clock is ahead of the caller's, as far as this call shows.
@@ -373,7 +381,8 @@ impl ClockOrder {
         // benefit of the doubt covers only the resolution, not the offset.
         let recorded_gap = gap.least + i128::from(end.latest - end.earliest);
         let truncation = if start.earliest.is_multiple_of(MILLISECOND) { start.latest - start.earliest } else { 0 };
-        let started_first = self.elapsed(first.start, start).least > 0;
+        let began = if first.request.clock == end.clock { first.request } else { first.start };
+        let started_first = self.elapsed(began, start).least > 0;
         match recorded_gap >= 0 || started_first && recorded_gap + i128::from(truncation) >= 0 {
             true => Finished::WithinResolution,
             false => Finished::Unknown,
