@@ -24,6 +24,9 @@ pub(super) struct Global {
     /// Print more
     #[arg(short, long, global = true, action = clap::ArgAction::Count)]
     pub verbose: u8,
+    /// Show private values in reports: parameters and literals of statements, bodies, queries of URLs, headers
+    #[arg(long, global = true)]
+    pub show_values: bool,
     /// Number of threads, at most 1024 [default: all cores]
     #[arg(long, global = true, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     pub threads: Option<u16>,
@@ -191,7 +194,7 @@ impl Configuration {
             Err(error) if self.config.is_some() => return Err(error.to_string()),
             loaded => loaded.inspect_err(|error| context.warn(&error.to_string())).ok().flatten().unwrap_or_default(),
         };
-        Ok(context.clone().with_reading(|reading| loaded.set_mappings(reading)))
+        Ok(context.clone().configured(&loaded))
     }
 
     /// The configuration, which must exist.

@@ -11,6 +11,7 @@ use super::progress::Display;
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::{self, Context, Limits};
 use causet_checkers::verdict::CauseKind;
+use causet_traces::private::Privacy;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -41,6 +42,7 @@ pub(super) fn serve<T>(global: &Global, work: impl FnOnce(&Context) -> T) -> T {
     let display = Display::start(global.quiet);
     let context =
         Context::limited(Limits { timeout: global.timeout, ..Limits::default() }).with_progress(display.clone());
+    let context = context.with_privacy(Arc::new(Privacy::new(global.show_values)));
     WORKING.store(true, Ordering::Release);
     let stop = context.stop().clone();
     std::thread::spawn(move || {
@@ -114,11 +116,12 @@ pub(super) fn report<R: Into<FullReport>>(
     let known = Known::new(&Report::new(command));
     let report = within(global, destinations.emergency(&known), |context| {
         let context = if destinations.has_page() { context.with_exhibits() } else { context.clone() };
+        let context = context.with_privacy(Arc::clone(&destinations.privacy));
         let report: FullReport = work(&context, &known)?.into();
         Ok(filled!(FullReport { exhibits: context.take_exhibits(), ..report }))
     });
     Ok(match report {
-        Ok(report) => destinations.deliver(&report),
+        Ok(report) => destinations.deliver(report),
         Err(message) => destinations.refuse(known.take(), message),
     })
 }
@@ -138,6 +141,7 @@ pub(super) fn within<T>(
     let display = Display::start(global.quiet);
     let limits = Limits { timeout: global.timeout, memory: global.max_memory, machine: pipeline::available_memory() };
     let context = Context::limited(limits).with_progress(display.clone());
+    let context = context.with_privacy(Arc::new(Privacy::new(global.show_values)));
     let context = context.with_reading(|reading| global.set_input_limits(&mut reading.limits));
     WORKING.store(true, Ordering::Release);
     let (watched, shown) = (context.clone(), Arc::clone(&display));

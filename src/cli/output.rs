@@ -10,6 +10,7 @@ use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown
 use crate::pipeline::{Done, OutputFile, Progress};
 use crate::registry::no_such;
 use crate::report::{self, Look, Renderer, Syntax};
+use causet_traces::private::Privacy;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -139,6 +140,7 @@ pub(super) struct Destinations {
     reports: Vec<(&'static Renderer, Option<PathBuf>)>,
     look: Look,
     asked: Reporting,
+    pub privacy: Arc<Privacy>,
 }
 
 impl Destinations {
@@ -177,6 +179,7 @@ impl Destinations {
                 rules: crate::cli::commands::rules,
             },
             asked: reporting.clone(),
+            privacy: Arc::new(Privacy::new(global.show_values)),
         })
     }
 
@@ -186,7 +189,12 @@ impl Destinations {
     }
 
     /// Writes every report, prints the errors, and returns the exit code.
-    pub(super) fn deliver(&self, report: &FullReport) -> u8 {
+    pub(super) fn deliver(&self, mut report: FullReport) -> u8 {
+        if report.inputs.iter().any(|input| input.spans > 0) {
+            self.privacy.conceal(&mut report);
+        }
+        let report = &report;
+
         let mut code = exit::code(report, &self.asked);
         complain_of(&report.errors);
         if !self.reports.iter().any(|(renderer, path)| renderer.entry.id == "text" && path.is_none()) {
@@ -244,14 +252,14 @@ impl Destinations {
         move |kind, detail| {
             let mut report = known.take();
             report.cause = Some(Unknown::new(kind, detail));
-            destinations.deliver(&report)
+            destinations.deliver(report)
         }
     }
 
     /// Reports invalid arguments as an error in every requested report.
     pub(super) fn refuse(&self, mut report: FullReport, message: String) -> u8 {
         report.errors.push(InputError { path: "command line".to_owned(), position: None, message });
-        self.deliver(&report)
+        self.deliver(report)
     }
 }
 
@@ -316,7 +324,7 @@ mod tests {
         assert_eq!(known.clone().take().errors, [part("a").errors, part("b").errors].concat());
         known.keep(part("a"));
         let (look, asked) = (Look { width: 80, ..Look::default() }, Reporting::default());
-        let destinations = Destinations { reports: Vec::new(), look, asked };
+        let destinations = Destinations { reports: Vec::new(), look, asked, privacy: Arc::default() };
         assert_eq!(destinations.emergency(&known)("timeout", "the limit of 1s was hit"), exit::USAGE);
     }
 }

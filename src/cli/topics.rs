@@ -33,6 +33,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("mechanisms"),
     topic!("model-protocol"),
     topic!("power-loss"),
+    topic!("private-values"),
     topic!("probe-details"),
     topic!("python-models"),
     topic!("query-rules"),

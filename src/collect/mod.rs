@@ -218,7 +218,7 @@ impl Collector {
         Ok(Receiver {
             cluster: options.cluster.as_ref().map(join).transpose()?,
             segments: options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?,
-            live: Live::start(options, &counters, publish, latest),
+            live: Live::start(options, &counters, publish, latest, context.privacy()),
             counters,
             allowance: Allowance::new(options.memory),
             largest: options.largest_request.min(MAX_REQUEST_BYTES),

@@ -4,6 +4,7 @@
 //! are taken out first: `unknown-fields`, `[history]`, `[spans]`, and [`LaterCheckKeys`]. Words are put in lower case.
 
 use super::Config;
+use super::private::PrivateSection;
 use crate::external::ModelProgram;
 use crate::formats::{HistoryMapping, SpanMapping, UnknownFields};
 use crate::units::Duration;
@@ -12,8 +13,9 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue, Deserializer, Error, ValueDeserializer};
 
 /// The later keys of the file and of a check, each after a key that only that table has.
-pub(super) const LATER_KEYS: [(&str, &str); 7] = [
+pub(super) const LATER_KEYS: &[(&str, &str)] = &[
     ("extract", "unknown-fields"),
+    ("extract", "private"),
     ("extract", "history"),
     ("extract", "spans"),
     ("property", "at-least"),
@@ -35,6 +37,7 @@ const WORDS: [(&str, &[&str]); 7] = [
 
 pub(super) struct Document {
     pub(super) config: Config,
+    pub(super) private: PrivateSection,
     pub(super) history: HistoryMapping,
     pub(super) spans: SpanMapping,
     pub(super) unknown_fields: UnknownFields,
@@ -62,6 +65,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
     }
     document.get_mut().get_mut("unknown-fields").into_iter().for_each(|word| lower(word.get_mut(), &[], true));
     let unknown_fields = document.get_mut().remove("unknown-fields").map(value).transpose()?.unwrap_or_default();
+    let private = document.get_mut().remove("private").map(value).transpose()?.unwrap_or_default();
     let history = document.get_mut().remove("history").map(value).transpose()?.unwrap_or_default();
     let spans = document.get_mut().remove("spans").map(value).transpose()?.unwrap_or_default();
     let later = |check: &mut DeValue<'_>| -> Result<LaterCheckKeys, Error> {
@@ -90,7 +94,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         }
         check.property.push(level);
     }
-    Ok(Document { config, history, spans, unknown_fields, later })
+    Ok(Document { config, private, history, spans, unknown_fields, later })
 }
 
 fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error> {

@@ -2,6 +2,7 @@
 
 use super::Config;
 use super::document::{self, Document, LATER_KEYS, LaterCheckKeys};
+use super::private::PrivateSection;
 use crate::external::ModelProgram;
 use crate::formats::{HistoryMapping, ReadOptions, Source, SpanMapping, UnknownFields};
 use crate::outcome::InputError;
@@ -21,6 +22,8 @@ pub struct Loaded {
     text: String,
     /// The content of the file.
     pub config: Config,
+    /// `[private]`.
+    pub(crate) private: PrivateSection,
     /// `[history]`.
     pub history: HistoryMapping,
     /// `[spans]`.
@@ -64,8 +67,8 @@ pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
     match document::parse(&loaded.text) {
-        Ok(Document { config, history, spans, unknown_fields, later }) => {
-            Ok(Loaded { config, history, spans, unknown_fields, later, ..loaded })
+        Ok(Document { config, private, history, spans, unknown_fields, later }) => {
+            Ok(Loaded { config, private, history, spans, unknown_fields, later, ..loaded })
         }
         Err(error) => {
             let span = error.span().unwrap_or(0..0);

@@ -6,6 +6,7 @@
 mod document;
 mod lists;
 mod load;
+mod private;
 
 #[doc(hidden)]
 pub use crate::units;

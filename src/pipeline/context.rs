@@ -7,11 +7,13 @@
 
 use super::filter::Filter;
 use super::memory::resident;
+use crate::config::Loaded;
 use crate::formats::ReadOptions;
 use crate::outcome::{Exhibits, Unknown};
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_traces::private::Privacy;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -74,6 +76,7 @@ pub struct Context {
     search: Arc<(Filter, Option<u64>)>,
     /// Collects what the `html` page shows, if there will be one.
     exhibits: Option<Arc<Mutex<Exhibits>>>,
+    privacy: Arc<Privacy>,
     /// The watching thread exits when the last clone is dropped.
     watched: Arc<()>,
 }
@@ -81,8 +84,18 @@ pub struct Context {
 impl Default for Context {
     fn default() -> Self {
         let now = || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        let (limits, reading, search, watched) = Default::default();
-        Self { limits, stop: Stop::new(), progress: Arc::new(Silent), now, reading, search, exhibits: None, watched }
+        let (limits, reading, search, privacy, watched) = Default::default();
+        Self {
+            limits,
+            stop: Stop::new(),
+            progress: Arc::new(Silent),
+            now,
+            reading,
+            search,
+            exhibits: None,
+            privacy,
+            watched,
+        }
     }
 }
 
@@ -109,6 +122,23 @@ impl Context {
     pub fn with_reading(mut self, change: impl FnOnce(&mut ReadOptions)) -> Self {
         change(Arc::make_mut(&mut self.reading));
         self
+    }
+
+    /// The same context with what a configuration says about reading inputs, and about private values.
+    #[must_use]
+    pub(crate) fn configured(self, loaded: &Loaded) -> Self {
+        self.privacy.hide_attributes(&loaded.private.attributes.set);
+        self.with_reading(|reading| loaded.set_mappings(reading))
+    }
+
+    #[must_use]
+    pub(crate) fn with_privacy(self, privacy: Arc<Privacy>) -> Self {
+        Self { privacy, ..self }
+    }
+
+    /// What the report hides. `privacy().stand_in(value)` is what it may show for a private value.
+    pub(crate) fn privacy(&self) -> &Privacy {
+        &self.privacy
     }
 
     /// The same context, in which backends among the inputs are asked for the traces that a filter selects. Relative times count

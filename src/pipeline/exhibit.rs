@@ -40,7 +40,7 @@ impl Context {
     /// Shows some of the traces that a report is about.
     pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &FullReport) {
         if let Some(mut exhibits) = self.exhibits().filter(|_| self.stopped().is_none() && !store.is_empty()) {
-            overview::exhibit_traces(store, report, TRACES, &mut exhibits);
+            overview::exhibit_traces(store, report, TRACES, self.privacy(), &mut exhibits);
         }
     }
 

@@ -38,6 +38,7 @@ mod own_models;
 mod page;
 mod partitions;
 mod pipeline;
+mod private_values;
 #[cfg(unix)]
 mod processes;
 mod public_data;

@@ -18,6 +18,8 @@ pub mod detect;
 pub mod extract;
 pub mod latency;
 pub mod overview;
+#[doc(hidden)]
+pub mod private;
 pub mod root_cause;
 #[doc(hidden)]
 pub mod statements;

@@ -62,7 +62,11 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         3
     };
     let inputs = Inputs::new(&common.inputs);
-    let report = limits::within(global, emergency, |context| pipeline::gate(&plan, &inputs, context));
+    let report = limits::within(global, emergency, |context| {
+        let mut report = plan.run(&inputs, context);
+        context.privacy().conceal(&mut report);
+        report
+    });
     if !pipeline::is_conclusive(&report) {
         report.errors.iter().for_each(|error| complain(&error.to_string()));
         let text = report::by_id("text").map(|text| text.render(&report, &Look::default()));

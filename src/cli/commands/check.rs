@@ -121,13 +121,13 @@ impl Arguments {
         };
         self.fields.apply(&mut loaded);
         inputs.ignore = inputs.ignore.and(&ignored);
-        let context = self.window.searching(context.clone(), &inputs.paths)?.with_reading(|reading| {
-            reading.merges = self.merge;
-            loaded.set_mappings(reading);
-            if matches!(self.order, Some(OrderArgument::Time)) {
-                reading.mapping = loaded.history.ordered_by_time();
-            }
-        });
+        let context =
+            self.window.searching(context.clone(), &inputs.paths)?.configured(&loaded).with_reading(|reading| {
+                reading.merges = self.merge;
+                if matches!(self.order, Some(OrderArgument::Time)) {
+                    reading.mapping = loaded.history.ordered_by_time();
+                }
+            });
         let options = CheckOptions {
             properties: properties(self),
             shrink: match self.shrink {

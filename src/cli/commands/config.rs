@@ -56,7 +56,7 @@ fn with_later_keys(text: &str, loaded: &Loaded) -> String {
         let later = loaded.later.get(at).and_then(|later| toml::to_string(later).ok()).unwrap_or_default();
         format!("{CHECK}{later}{rest}")
     };
-    let mappings = [loaded.history.to_toml(), loaded.spans.to_toml()].into_iter();
+    let mappings = [loaded.history.to_toml(), loaded.spans.to_toml(), loaded.private.to_toml()].into_iter();
     let mappings = mappings.filter(|section| !section.is_empty()).map(|section| format!("\n{section}"));
     std::iter::once(first).chain(parts.enumerate().map(check)).chain(mappings).collect()
 }

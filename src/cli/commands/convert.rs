@@ -67,7 +67,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::within(global, limits::stopped, |context| {
         let mut filter = args.filters.filter(None);
         let context = args.configuration.reading(context)?.searching(&mut filter, &inputs.paths);
-        convert(args, (&inputs, &filter), &targets, &context)
+        convert(args, (&inputs, &filter), &targets, &context).map_err(|message| context.privacy().text(&message))
     })
 }
 

@@ -18,6 +18,7 @@ use super::counters::Counters;
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::Data;
 use crate::store::{SpanLog, SpanStore};
+use causet_traces::private::Privacy;
 use consistency::Consistency;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -82,6 +83,7 @@ impl Live {
         counters: &Arc<Counters>,
         publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
+        privacy: &Privacy,
     ) -> Self {
         let check = |check| {
             let mut operations = Consistency::new(check, options.delay, counters, Instant::now());
@@ -99,13 +101,19 @@ impl Live {
         traces.counters = Arc::clone(counters);
         let share = Arc::clone(&traces.share);
         let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
+        let privacy = privacy.for_another_report();
         let traces = Worker::start(ANALYZE_PERIOD, move |task, now| match task {
             Task::Add(spans) => traces.add(&spans, now),
             Task::AddLogs(records) => traces.add_logs(records),
             Task::Miss => traces.miss(now),
             Task::Judge | Task::End => {
                 let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
-                news.iter().for_each(|news| publish(news));
+                if let Some(mut news) = news.map(crate::outcome::FullReport::from) {
+                    privacy.learn(&snapshot.data.spans);
+                    privacy.conceal(&mut news);
+                    privacy.forget();
+                    publish(&news);
+                }
                 *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
             }
         });

@@ -4,6 +4,7 @@ use crate::collect::live::Snapshot;
 use crate::outcome::{Answer, CheckResult, Exhibits};
 use crate::overview::{Choice, exhibit_traces};
 use crate::report::{counted, findings_in_words, live, moment};
+use causet_traces::private::Privacy;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
@@ -22,16 +23,21 @@ pub(super) struct Drawn {
 }
 
 impl Drawn {
-    pub(super) fn content(&mut self, snapshot: Snapshot, results: Results) -> Arc<str> {
+    pub(super) fn content(&mut self, snapshot: Snapshot, results: Results, privacy: &Privacy) -> Arc<str> {
         let data = Arc::downgrade(&snapshot.data);
         if !data.ptr_eq(&self.data) || results != self.results {
             *self = Self { data, results, content: None };
         }
-        Arc::clone(self.content.get_or_insert_with(|| draw(snapshot, &self.results).into()))
+        Arc::clone(
+            self.content.get_or_insert_with(|| draw(snapshot, &self.results, &privacy.for_another_report()).into()),
+        )
     }
 }
 
-fn draw(Snapshot { data, mut report, one_in }: Snapshot, results: &Results) -> String {
+fn draw(Snapshot { data, mut report, one_in }: Snapshot, results: &Results, privacy: &Privacy) -> String {
+    privacy.learn(&data.spans);
+    privacy.conceal(&mut report);
+
     // The verdict of a report is about one run; the headline says what is wrong now.
     let violations = results.iter().filter(|(_, result)| result.answer == Answer::Violated).count() as u64;
     let mut headline = Vec::from_iter((violations > 0).then(|| counted(violations, "violation")));
@@ -44,7 +50,7 @@ fn draw(Snapshot { data, mut report, one_in }: Snapshot, results: &Results) -> S
     report.results.extend(results.iter().map(dated));
     report.inputs.clear();
     let mut exhibits = Exhibits::default();
-    exhibit_traces(&data.spans.repaired().store, &report, TRACES, &mut exhibits);
+    exhibit_traces(&data.spans.repaired().store, &report, TRACES, privacy, &mut exhibits);
     report.exhibits = exhibits;
     let known: BTreeSet<u128> = data.spans.traces().iter().copied().collect();
     let is_known = |id: &str| u128::from_str_radix(id, 16).is_ok_and(|id| known.contains(&id));

@@ -15,6 +15,7 @@ use super::storage::segments::{Readiness, Segments};
 use crate::outcome::{CheckResult, Report};
 use crate::pipeline::{AnalyzeOptions, Context, Data, Filter, Inputs, Scale, full_analysis, read_selected};
 use crate::report::live::{self, SECONDS};
+use causet_traces::private::Privacy;
 use content::Drawn;
 use http_body_util::channel::Channel;
 use http_body_util::{BodyExt, Full};
@@ -196,7 +197,7 @@ impl Page {
     fn content(&self) -> Arc<str> {
         let snapshot = lock(&self.latest).clone();
         let results = lock(&self.violations.0).iter().cloned().collect();
-        lock(&self.drawn).content(snapshot, results)
+        lock(&self.drawn).content(snapshot, results, self.context.privacy())
     }
 
     /// One trace, span by span: from memory, or else from the store.
@@ -205,7 +206,7 @@ impl Page {
         let Ok(trace) = id.parse() else { return missing("expected a trace id in hexadecimal, or a traceparent") };
         let filter = Filter { trace: Some(trace), ..Filter::default() };
         let recent = Arc::clone(&lock(&self.latest).data);
-        if let Some(page) = trace_page(&recent, &filter) {
+        if let Some(page) = trace_page(&recent, &filter, self.context.privacy()) {
             return html(&page);
         }
         let Some(folder) = &self.store else { return missing("not found, or no longer in memory") };
@@ -222,7 +223,8 @@ impl Page {
         let scale = Scale { small_spans: 0, fitting_spans: 0, ..Scale::of(&context) };
         let mut stored = read_selected(&inputs, &filter, true, scale, &context);
         stored.inputs.retain(|input| !input.skipped.is_empty());
-        trace_page(&stored, &filter).map_or_else(|| missing("no such trace in the store"), |page| html(&page))
+        trace_page(&stored, &filter, self.context.privacy())
+            .map_or_else(|| missing("no such trace in the store"), |page| html(&page))
     }
 
     /// Pushes the content of the page whenever it changes.
@@ -261,12 +263,14 @@ impl Page {
     }
 }
 
-fn trace_page(data: &Data, filter: &Filter) -> Option<String> {
+fn trace_page(data: &Data, filter: &Filter, privacy: &Privacy) -> Option<String> {
     let options = AnalyzeOptions { filter: filter.clone(), ..AnalyzeOptions::default() };
-    let context = Context::default().with_exhibits();
+    let context = Context::default().with_exhibits().with_privacy(Arc::new(privacy.for_another_report()));
+    context.privacy().learn(&data.spans);
     let mut report = full_analysis(data, &options, &context).ok()?;
     report.analysis.trace.as_ref()?;
     report.exhibits = context.take_exhibits();
+    context.privacy().conceal(&mut report);
     Some(live::trace(&report))
 }
 

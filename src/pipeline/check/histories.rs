@@ -309,7 +309,12 @@ impl CheckOptions {
             Some(_) => source.surroundings.decline(checked, report),
             None => source.surroundings.explain(checked, &self.rules, context, report),
         }
-        context.exhibit_check(checked, &source.surroundings, prepared, report);
+
+        // The whole history would have every key and value that the application stored.
+        let is_private = source.spans.is_some() && self.rules.iter().any(crate::extract::Rule::reads_statements);
+        if !is_private || context.privacy().shows_values() {
+            context.exhibit_check(checked, &source.surroundings, prepared, report);
+        }
     }
 
     fn query<'a>(

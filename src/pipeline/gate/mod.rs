@@ -51,7 +51,7 @@ fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) 
     let mut report = FullReport::from(Report { fail_on: plan.fail_on, ..Report::new("gate") });
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
-    let context = &context.clone().with_reading(|reading| plan.loaded.set_mappings(reading));
+    let context = &context.clone().configured(&plan.loaded);
     let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new(), spill, partitions: None };
     run.warn_of_weak_checks();
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };

@@ -271,6 +271,7 @@ impl Data {
         if !context.reading().omits_logs {
             self.join_logs(logs, context);
         }
+        context.privacy().learn(&self.spans);
         self.order_histories(context);
     }
 

@@ -6,6 +6,7 @@ mod damage;
 mod integrations;
 mod live;
 mod logs;
+mod private_values;
 mod receiving;
 mod searching;
 mod several;

@@ -6,6 +6,7 @@ use crate::calls::waiting::aligned;
 use crate::calls::{Failures, Family};
 use crate::latency::{critical_path, self_times};
 use crate::outcome::{CallChange, Exhibits, FullReport, Pairs, ShownSpan, ShownTrace};
+use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
@@ -35,12 +36,19 @@ pub struct Choice {
 
 /// Adds traces of a store: those that the report names, slow ones, failed ones, and a sample. O(n log n).
 #[doc(hidden)]
-pub fn exhibit_traces(store: &SpanStore, report: &FullReport, choice: Choice, exhibits: &mut Exhibits) {
+pub fn exhibit_traces(
+    store: &SpanStore,
+    report: &FullReport,
+    choice: Choice,
+    privacy: &Privacy,
+    exhibits: &mut Exhibits,
+) {
     let family = Family::new(store);
     let (named, marked) = named(store, report);
     let mut copier = Copier {
         store,
         family: &family,
+        privacy,
         failures: Failures::new(store),
         nodes: Nodes::new(store),
         selves: self_times(store, &family),
@@ -128,6 +136,7 @@ fn size(span: &ShownSpan) -> usize {
 struct Copier<'a> {
     store: &'a SpanStore,
     family: &'a Family,
+    privacy: &'a Privacy,
     failures: Failures,
     nodes: Nodes,
     selves: Vec<u64>,
@@ -215,15 +224,15 @@ impl Copier<'_> {
         let work = self.family.works(store).label(span);
         let mut shown = ShownSpan {
             id: format!("{:016x}", span.id()),
-            service: cut(span.service_text()),
-            node: self.nodes.of(span).map(cut),
-            name: cut(span.name_text()),
-            title: (!work.is_empty()).then(|| cut(&CallChange::title_of(span.name_text(), work))),
+            service: self.text(span.service_text()),
+            node: self.nodes.of(span).map(|node| self.text(node)),
+            name: self.text(span.name_text()),
+            title: (!work.is_empty()).then(|| self.text(&CallChange::title_of(span.name_text(), work))),
             kind: span.kind().id(),
             start: (span.start() > 0).then(|| since(span.start())),
             duration: (span.end() > 0).then(|| span.duration()),
             own: self.selves[span.index()],
-            error: span.has_failed().then(|| cut(&self.failures.reason(span))),
+            error: span.has_failed().then(|| self.text(&self.failures.reason(span))),
             ..ShownSpan::default()
         };
         if span.parent() != 0 && self.family.parent(span.index()).is_none() {
@@ -233,10 +242,10 @@ impl Copier<'_> {
             shown.notes.push("attributes, events and links are omitted: the trace is too large".to_owned());
             return shown;
         }
-        shown.attributes = pairs(store, span.attributes());
+        shown.attributes = self.pairs(span, span.attributes());
         let events = span.events().take(ITEMS);
         shown.events = events
-            .map(|event| (since(event.time), cut(store.text(event.name)), pairs(store, event.attributes)))
+            .map(|event| (since(event.time), self.text(store.text(event.name)), self.pairs(span, event.attributes)))
             .collect();
         let links = span.links().take(ITEMS);
         shown.links = links.map(|link| (format!("{:032x}", link.trace_id), format!("{:016x}", link.span_id))).collect();
@@ -248,12 +257,62 @@ impl Copier<'_> {
     }
 
     fn resource(&mut self, span: StoredSpan<'_>, resources: &mut Vec<Pairs>) -> usize {
-        *self.resources.entry(span.resource_id().index()).or_insert_with(|| {
-            let attributes = pairs(self.store, span.resource().attributes);
-            self.bytes += attributes.iter().map(|(key, value)| key.len() + value.len()).sum::<usize>();
-            resources.push(attributes);
-            resources.len() - 1
-        })
+        if let Some(known) = self.resources.get(&span.resource_id().index()) {
+            return *known;
+        }
+
+        let attributes = self.pairs(span, span.resource().attributes);
+        self.bytes += attributes.iter().map(|(key, value)| key.len() + value.len()).sum::<usize>();
+        self.resources.insert(span.resource_id().index(), resources.len());
+        resources.push(attributes);
+        resources.len() - 1
+    }
+
+    fn text(&self, text: &str) -> String {
+        cut(&self.privacy.text(text))
+    }
+
+    /// The attributes of a span, of one of its events, or of its resource.
+    fn pairs(&self, span: StoredSpan<'_>, rows: Rows) -> Pairs {
+        let all = self.store.attributes().pairs(rows).map(|(key, value)| (self.store.text(key), value));
+        let more = all.len().saturating_sub(ITEMS);
+        let shown = all.take(ITEMS).map(|(name, value)| (cut(name), self.value(span, name, value, 0)));
+        shown.chain((more > 0).then(|| ("…".to_owned(), format!("{more} more")))).collect()
+    }
+
+    fn value(&self, span: StoredSpan<'_>, name: &str, value: Any, depth: usize) -> String {
+        let recorded = match value {
+            Any::Empty => String::new(),
+            Any::Str(text) => self.store.text(text).to_owned(),
+            Any::Bool(value) => value.to_string(),
+            Any::Int(value) => value.to_string(),
+            Any::Double(value) => value.to_string(),
+            Any::Bytes(id) => hex::encode(self.store.attributes().bytes(id)),
+            Any::List(_) | Any::Map(_) if depth > 3 => return "…".to_owned(),
+            Any::List(rows) => {
+                return format!("[{}]", self.items(rows, |_, item| self.value(span, name, item, depth + 1)));
+            }
+            Any::Map(rows) => {
+                return format!("{{{}}}", self.items(rows, |key, item| self.field(span, name, key, item, depth + 1)));
+            }
+        };
+        cut(&self.privacy.attribute(name, &recorded, Some(span)))
+    }
+
+    /// A field of a map is as private as the map, or as an attribute with its dotted name.
+    fn field(&self, span: StoredSpan<'_>, map: &str, key: &str, value: Any, depth: usize) -> String {
+        if self.privacy.hides(map) {
+            format!("{}: {}", self.privacy.stand_in(key), self.value(span, map, value, depth))
+        } else {
+            format!("{key}: {}", self.value(span, &format!("{map}.{key}"), value, depth))
+        }
+    }
+
+    fn items(&self, rows: Rows, show: impl Fn(&str, Any) -> String) -> String {
+        let all = self.store.attributes().pairs(rows);
+        let more = (all.len() > ITEMS).then(|| "…".to_owned());
+        let shown = all.take(ITEMS).map(|(key, item)| show(self.store.text(key), item));
+        cut(&shown.chain(more).collect::<Vec<_>>().join(", "))
     }
 }
 
@@ -263,34 +322,4 @@ fn missing(number: usize, what: &str) -> Option<String> {
 
 fn cut(text: &str) -> String {
     text.char_indices().nth(TEXT).map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
-}
-
-fn pairs(store: &SpanStore, rows: Rows) -> Pairs {
-    let all = store.attributes().pairs(rows);
-    let more = all.len().saturating_sub(ITEMS);
-    let shown = all.take(ITEMS).map(|(key, value)| (cut(store.text(key)), text(store, value, 0)));
-    shown.chain((more > 0).then(|| ("…".to_owned(), format!("{more} more")))).collect()
-}
-
-fn text(store: &SpanStore, value: Any, depth: usize) -> String {
-    let items = |rows: Rows, has_keys: bool| {
-        let all = store.attributes().pairs(rows);
-        let more = (all.len() > ITEMS).then(|| "…".to_owned());
-        let item = |(key, value)| match has_keys {
-            true => format!("{}: {}", store.text(key), text(store, value, depth + 1)),
-            false => text(store, value, depth + 1),
-        };
-        cut(&all.take(ITEMS).map(item).chain(more).collect::<Vec<_>>().join(", "))
-    };
-    match value {
-        Any::Empty => String::new(),
-        Any::Str(text) => cut(store.text(text)),
-        Any::Bool(value) => value.to_string(),
-        Any::Int(value) => value.to_string(),
-        Any::Double(value) => value.to_string(),
-        Any::Bytes(id) => cut(&hex::encode(store.attributes().bytes(id))),
-        Any::List(_) | Any::Map(_) if depth > 3 => "…".to_owned(),
-        Any::List(rows) => format!("[{}]", items(rows, false)),
-        Any::Map(rows) => format!("{{{}}}", items(rows, true)),
-    }
 }

@@ -309,6 +309,9 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
     limits::serve(global, |context| {
         #[cfg(unix)]
         limits::end_with_sigterm(context)?;
+        if let Some(loaded) = loaded {
+            context.privacy().hide_attributes(&loaded.private.attributes.set);
+        }
         collector.run(context, &publish, |addresses| {
             if !global.quiet {
                 let stored = args.store.as_ref().map_or_else(

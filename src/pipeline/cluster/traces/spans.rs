@@ -103,5 +103,6 @@ pub(in crate::pipeline::cluster) fn decode(
         return Err("the cluster repeated data: a partition received a block twice".to_owned());
     }
     store.settle_contradictions(task.context.reading().spans.contradiction_fails());
+    task.context.privacy().learn(&store);
     Ok(Received { store, is_reference, ordinals, linked })
 }

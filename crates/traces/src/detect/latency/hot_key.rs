@@ -45,6 +45,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let affected = (share * counts.calls as f64).round() as u64;
         let found = Examples { count: affected, since: None, spans: counts.keys.examples(key, [service, operation]) };
         let severity = if share >= thresholds.get("medium-share") { Severity::Medium } else { Severity::Low };
+        // `private/report.rs` finds the key by these words.
         let title = format!("{:.0} % of {} calls have the key `{key}`", share * 100.0, counts.calls);
         let evidence = vec![evidence("share", share, "ratio"), evidence("calls", counts.calls as f64, "spans")];
         let counts = Counts { found, ..Counts::default() };

@@ -72,6 +72,7 @@ pub(super) fn newcomer(
     let values = by_value.into_iter().filter(|(_, load)| load.is_new(all));
     let value = values.map(|(names, load)| (load.ns, names.map(|name| calls.store.text(name)))).max();
     let share = |ns: u64| format!("{:.0} % of its time", 100.0 * ns as f64 / all.ns as f64);
+    // `private/report.rs` finds the value by these words.
     match (operation, value) {
         (Some((name, load)), Some((_, [key, value]))) => {
             Some(format!("; new load from {key}={value}: `{name}` takes {}", share(load.ns)))

@@ -1,0 +1,43 @@
+//! Replaces the values in a statement of any database.
+
+use crate::statements::replace_literals;
+
+/// Systems whose values are quoted, or numbers. In other languages, such as that of Redis, any word may be a value.
+const TOKENIZED_SYSTEMS: &[&str] = &[
+    "better-sqlite3",
+    "cassandra",
+    "clickhouse",
+    "cockroachdb",
+    "h2",
+    "h2database",
+    "mariadb",
+    "microsoft.sql_server",
+    "mongodb",
+    "mssql",
+    "mysql",
+    "mysql2",
+    "oracle",
+    "oracle.db",
+    "other_sql",
+    "pg",
+    "postgres",
+    "postgresql",
+    "sql",
+    "sqlite",
+    "sqlite3",
+];
+
+/// These begin SQL, whatever the system is called.
+const SQL_BEGINNINGS: [&str; 5] = ["SELECT ", "INSERT INTO ", "UPDATE ", "DELETE FROM ", "WITH "];
+
+pub(super) fn replace_values(statement: &str, system: &str, mut replace: impl FnMut(&str) -> String) -> String {
+    let is_key_value_store = matches!(system, "redis" | "valkey" | "memcached");
+    let is_sql = !is_key_value_store && SQL_BEGINNINGS.iter().any(|beginning| statement.starts_with(beginning));
+    if is_sql || TOKENIZED_SYSTEMS.contains(&system) {
+        return replace_literals(statement, system, &mut replace);
+    }
+
+    let mut words = statement.split_whitespace().peekable();
+    let command = words.next_if(|word| word.bytes().all(|byte| byte.is_ascii_alphabetic() || b"._".contains(&byte)));
+    command.map(str::to_owned).into_iter().chain(words.map(replace)).collect::<Vec<_>>().join(" ")
+}

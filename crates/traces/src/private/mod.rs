@@ -1,0 +1,217 @@
+//! Keeps private values out of reports.
+//!
+//! Analyses work on the recorded values, so that verdicts and fingerprints do not depend on what is shown. Values are replaced
+//! on their way out:
+//!
+//! ```text
+//! db.query.text     SELECT * FROM users WHERE name = 'ann'    SELECT * FROM users WHERE name = ‹1›
+//! db.query.parameter.0                                 ann    ‹1›
+//! url.full                  https://shop/reset?token=8f3a1    https://shop/reset?‹2›
+//! ```
+//!
+//! A stand-in is a serial number. Unlike a hash, it says nothing about its value, so no guess can be tested against it; and
+//! unlike a hash with a random key, it leaves reports reproducible.
+//!
+//! Code that shows an attribute asks [`Privacy::attribute`], and code that shows a value of a statement [`Privacy::stand_in`].
+//! A finished report passes through [`Privacy::conceal`].
+
+mod languages;
+mod quotes;
+mod report;
+mod sources;
+mod urls;
+
+use crate::store::repair::without_ids;
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use foldhash::{HashMap, HashSet};
+use globset::GlobSet;
+use languages::replace_values;
+use quotes::{Quote, Quotes};
+use sources::{Exposure, STATEMENTS};
+use std::hash::{BuildHasher, RandomState};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+
+/// A shorter value can't be told from the other words and numbers of a sentence.
+const MIN_QUOTED_BYTES: usize = 6;
+
+/// What one report hides, and the stand-ins that it has used so far. The default hides private values.
+#[derive(Default)]
+pub struct Privacy {
+    shows_values: bool,
+    /// The names of further attributes to hide.
+    configured: OnceLock<GlobSet>,
+    /// By the hash of a value, since a body may be large.
+    numbers: Mutex<HashMap<u64, usize>>,
+    hasher: RandomState,
+    quotes: Mutex<Quotes>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Privacy {
+    /// With `shows_values`, nothing is hidden.
+    pub fn new(shows_values: bool) -> Self {
+        Self { shows_values, ..Self::default() }
+    }
+
+    /// The same rules, with stand-ins that begin at 1 again.
+    #[must_use]
+    pub fn for_another_report(&self) -> Self {
+        Self { configured: self.configured.clone(), ..Self::new(self.shows_values) }
+    }
+
+    /// Whether the user has asked for the values.
+    pub fn shows_values(&self) -> bool {
+        self.shows_values
+    }
+
+    /// Also hides the attributes with these names. A run has one configuration, so only the first names count.
+    pub fn hide_attributes(&self, names: &GlobSet) {
+        if !names.is_empty() {
+            self.configured.get_or_init(|| names.clone());
+        }
+    }
+
+    /// What a report shows for a private value: `‹7›`, or the value itself if the user has asked for it.
+    pub fn stand_in(&self, value: &str) -> String {
+        // Instrumentation that removes values leaves a question mark.
+        if self.shows_values || matches!(value, "" | "?") {
+            return value.to_owned();
+        }
+
+        let mut numbers = lock(&self.numbers);
+        let next = numbers.len() + 1;
+        format!("‹{}›", numbers.entry(self.hasher.hash_one(value)).or_insert(next))
+    }
+
+    /// What a report shows for a statement of a database system.
+    pub fn statement(&self, text: &str, system: &str) -> String {
+        if self.shows_values {
+            return text.to_owned();
+        }
+        replace_values(text, system, |literal| self.stand_in(literal))
+    }
+
+    /// What a report shows for the value of an attribute. Without the span, which says what language a statement is in, all of a
+    /// statement is hidden.
+    pub fn attribute(&self, name: &str, value: &str, span: Option<StoredSpan<'_>>) -> String {
+        match (self.exposure(name), span) {
+            (Exposure::Public, _) => self.text(value),
+            (Exposure::Url, _) => urls::conceal_url(value, &|part| self.stand_in(part)),
+            (Exposure::Statement, Some(span)) => self.statement(value, database_system(span)),
+            (Exposure::Statement | Exposure::Private, _) => self.stand_in(value),
+        }
+    }
+
+    /// Whether all of an attribute is hidden, with the keys of a map.
+    pub(crate) fn hides(&self, name: &str) -> bool {
+        self.exposure(name) == Exposure::Private
+    }
+
+    fn exposure(&self, name: &str) -> Exposure {
+        if self.shows_values {
+            Exposure::Public
+        } else if self.configured.get().is_some_and(|names| names.is_match(name)) {
+            Exposure::Private
+        } else {
+            Exposure::of(name)
+        }
+    }
+
+    /// What a report shows for a name or a sentence: no private parts of URLs, and nothing that [`Privacy::learn`] has found.
+    pub fn text(&self, text: &str) -> String {
+        if self.shows_values {
+            return text.to_owned();
+        }
+
+        let text = lock(&self.quotes).replace(text, |quoted, quote| match quote {
+            Quote::Statement { system } => self.statement(quoted, system),
+            Quote::Value => self.stand_in(quoted),
+        });
+        urls::conceal_urls_in(&text, &|part| self.stand_in(part))
+    }
+
+    /// Finds the private texts of a store that analyses may put into their sentences. O(spans), and O(attributes) if further
+    /// attributes are hidden.
+    pub fn learn(&self, store: &SpanStore) {
+        if !self.shows_values {
+            self.learn_names(store);
+            self.learn_configured_values(store);
+        }
+    }
+
+    /// Frees what [`Privacy::learn`] has found, for a stream of reports. The stand-ins stay.
+    pub fn forget(&self) {
+        *lock(&self.quotes) = Quotes::default();
+    }
+
+    /// Some instrumentation names a span after its statement, or after the beginning of it.
+    fn learn_names(&self, store: &SpanStore) {
+        let keys: Vec<Sym> = STATEMENTS.iter().filter_map(|name| store.key(name)).collect();
+        if keys.is_empty() {
+            return;
+        }
+
+        let mut seen = HashSet::default();
+        for span in store.iter() {
+            if seen.contains(&span.name()) {
+                continue;
+            }
+            let Some(Any::Str(statement)) = keys.iter().find_map(|key| span.attribute(*key)) else { continue };
+            seen.insert(span.name());
+
+            let Some(quoted) = quoted_statement(span.name_text(), store.text(statement)) else { continue };
+            let system = database_system(span);
+            if replace_values(quoted, system, |_| "?".to_owned()) != quoted {
+                let repaired = without_ids(quoted).map(|(template, _)| template);
+                for text in repaired.as_deref().into_iter().chain([quoted]) {
+                    lock(&self.quotes).insert(text, Quote::Statement { system: system.to_owned() });
+                }
+                // Errors quote names with escapes, which would mislead the tokenizer.
+                lock(&self.quotes).insert(&quoted.escape_debug().to_string(), Quote::Value);
+            }
+        }
+    }
+
+    /// The user may hide what analyses name, such as hosts and the messages of exceptions.
+    fn learn_configured_values(&self, store: &SpanStore) {
+        let Some(names) = self.configured.get() else { return };
+        let of_resources = store.resources().iter().map(|resource| resource.attributes);
+        let of_events = store.iter().flat_map(|span| span.events().map(|event| event.attributes));
+        let rows = of_resources.chain(store.iter().map(StoredSpan::attributes)).chain(of_events);
+
+        let mut is_hidden = HashMap::default();
+        let mut quotes = lock(&self.quotes);
+        for (key, value) in rows.flat_map(|rows| store.attributes().pairs(rows)) {
+            if let Any::Str(value) = value
+                && *is_hidden.entry(key).or_insert_with(|| names.is_match(store.text(key)))
+            {
+                // Of an error with several lines, a finding quotes one.
+                let lines = store.text(value).lines().map(str::trim);
+                lines.filter(|line| line.len() >= MIN_QUOTED_BYTES).for_each(|line| quotes.insert(line, Quote::Value));
+            }
+        }
+    }
+}
+
+/// The end of a span's name, from where it has the first two words of its statement.
+fn quoted_statement<'a>(name: &'a str, statement: &str) -> Option<&'a str> {
+    let mut words = statement.split_whitespace();
+    let (first, second) = (words.next()?, words.next().unwrap_or_default());
+    let quoted = &name[name.find(first)?..];
+
+    // The name may be cut inside of the second word.
+    let named = quoted.split_whitespace().nth(1).unwrap_or_default().trim_end_matches(['.', '…']);
+    second.starts_with(named).then_some(quoted)
+}
+
+fn database_system(span: StoredSpan<'_>) -> &str {
+    let store = span.store();
+    let mut pairs = store.attributes().pairs(span.attributes());
+    match pairs.find(|(key, _)| matches!(store.text(*key), "db.system.name" | "db.system" | "db.type")) {
+        Some((_, Any::Str(system))) => store.text(system),
+        _ => "",
+    }
+}

@@ -1,0 +1,57 @@
+//! Replaces the credentials, the query and the fragment of URLs (RFC 3986, section 3).
+//!
+//! Recorded URLs are often relative, cut off or not escaped, so a parser would refuse just those that matter.
+
+type StandIn<'a> = &'a dyn Fn(&str) -> String;
+
+/// For a text that is one URL, or a path with its query.
+pub(super) fn conceal_url(url: &str, stand_in: StandIn<'_>) -> String {
+    let url = without_credentials(url, stand_in);
+    match url.find(['?', '#']) {
+        Some(at) => format!("{}{}", &url[..=at], stand_in(&url[at + 1..])),
+        None => url,
+    }
+}
+
+/// For a name or a sentence that may have URLs among its words.
+pub(super) fn conceal_urls_in(text: &str, stand_in: StandIn<'_>) -> String {
+    if !text.contains(['?', '#', '@']) {
+        return text.to_owned();
+    }
+
+    let mut shown = String::with_capacity(text.len());
+    for piece in text.split_inclusive(ends_word) {
+        let word = piece.trim_end_matches(|letter| ends_word(letter) || ".,:;')]".contains(letter));
+        shown += &if has_query(word) { conceal_url(word, stand_in) } else { without_credentials(word, stand_in) };
+        shown += &piece[word.len()..];
+    }
+    shown
+}
+
+/// A stand-in ends a word too, so that it is not replaced again.
+fn ends_word(letter: char) -> bool {
+    letter.is_whitespace() || "`\"<>‹".contains(letter)
+}
+
+/// Routes have question marks too: `/users/:id?` and `^users/(?P<id>\d+)/?$`. So have placeholders: `total/?`.
+fn has_query(word: &str) -> bool {
+    let Some(at) = word.find(['?', '#']) else { return false };
+    let (path, query) = (&word[..at], &word[at + 1..]);
+
+    let is_bare_value = word[at..].starts_with('?') && query.starts_with(char::is_alphanumeric);
+    path.contains('/') && !path.ends_with('(') && (is_bare_value || query.contains('='))
+}
+
+/// The name of the user goes too: it is often a token.
+fn without_credentials(url: &str, stand_in: StandIn<'_>) -> String {
+    let Some((scheme, rest)) = url.split_once("://") else { return url.to_owned() };
+    let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
+
+    // A port that is no number is the beginning of a password with a slash.
+    let port = authority.rsplit_once(':').filter(|_| !authority.ends_with(']')).map_or("", |(_, port)| port);
+    let is_cut = !port.bytes().all(|byte| byte.is_ascii_digit());
+    match authority.rfind('@').or_else(|| rest.find('@').filter(|_| is_cut)) {
+        Some(at) => format!("{scheme}://{}{}", stand_in(&rest[..at]), &rest[at..]),
+        None => url.to_owned(),
+    }
+}

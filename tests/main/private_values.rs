@@ -1,0 +1,275 @@
+//! Plants secrets in every private source, and searches all outputs for them.
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use causet::statistics::mixed;
+use serde_json::{Value, json};
+use std::fs;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Each secret has it at both ends, so that a shortened one is found too.
+const MARK: &str = "zqz";
+const SECRET_NUMBER: &str = "4111111111111111";
+
+pub(crate) const CONFIG: &str = r#"
+[private]
+attributes = ["user.*", "exception.message"]
+[analyze]
+fail-on = "low"
+[[expect]]
+that = "none(failed)"
+"#;
+
+/// An attribute and its value, in which `§` is a secret.
+const SOURCES: &[(&str, &str)] = &[
+    ("db.query.parameter.0", "§"),
+    ("db.statement.parameters", "('§', 1)"),
+    ("db.connection_string", "Server=db;Password=§"),
+    ("db.some_driver.bindings", "§"),
+    ("url.full", "https://ann:§@shop/reset?token=§ §#§"),
+    ("http.url", "https://§@shop/reset#§"),
+    ("messaging.url", "amqp://ann:§/§@broker"),
+    ("http.target", "/reset?§"),
+    ("url.query", "token=§"),
+    ("app.callback", "see https://shop/reset?token=§."),
+    ("http.request.header.authorization", "Bearer §"),
+    ("http.response.header.x_unheard_of", "§"),
+    ("rpc.grpc.request.metadata.key", "§"),
+    ("http.request.body", r#"{"password": "§"}"#),
+    ("responseBody", "§"),
+    ("messaging.message.payload", "§"),
+    ("graphql.document", r#"{ login(password: "§") }"#),
+    ("gen_ai.input.messages", "§"),
+    ("process.command_args", "--password=§"),
+    ("user.email", "§@example.com"),
+];
+
+const STATEMENTS: &[(&str, &str)] = &[
+    ("postgresql", "UPDATE users SET hash = '§', card = 4111111111111111 /* § */ WHERE a = $$§$$ -- §"),
+    ("postgresql", r"INSERT INTO mails VALUES (E'it\'s §', 'cut §"),
+    ("mysql", r#"SELECT a FROM users WHERE b IN ("§", 'it\'s §')"#),
+    ("mongodb", r#"{"find": "users", "filter": {"token": {"$in": ["§"]}}}"#),
+    ("redis", "SET session:§ §"),
+];
+
+fn attribute(key: &str, text: &str) -> Value {
+    json!({"key": key, "value": {"stringValue": text}})
+}
+
+/// The same attribute as a text, a list or a nested map.
+fn in_some_shape(key: &str, text: &str, random: u64) -> Value {
+    match (random % 3, key.split_once('.')) {
+        (0, _) => json!({"key": key, "value": {"arrayValue": {"values": [{"stringValue": text}]}}}),
+        (1, Some((map, field))) => json!({"key": map, "value": {"kvlistValue": {"values": [attribute(field, text)]}}}),
+        _ => attribute(key, text),
+    }
+}
+
+/// One request as OTLP/JSON. Bad requests are slow, fail, and share their secrets, so that analyses quote these.
+fn request(seed: u64, number: u64, is_bad: bool) -> Value {
+    let random = mixed(seed << 32 | number);
+    let start = 1_700_000_000_000_000_000 + number * 1_000_000_000;
+    let mut spans = Vec::new();
+    let mut add = |name: &str, attributes: Vec<Value>, events: Value| {
+        let at = spans.len() as u64;
+        let length = if at == 0 { 20_000_000 } else { 1_000_000 } * if is_bad { 30 } else { 1 };
+        spans.push(json!({
+            "traceId": format!("{:032x}", number + 1),
+            "spanId": format!("{:016x}", number * 100 + at + 1),
+            "parentSpanId": if at == 0 { String::new() } else { format!("{:016x}", number * 100 + 1) },
+            "name": name,
+            "kind": if at == 0 { 2 } else { 3 },
+            "startTimeUnixNano": (start + at * length).to_string(),
+            "endTimeUnixNano": (start + (at + 1) * length).to_string(),
+            "status": {"code": if is_bad && seed.is_multiple_of(2) { 2 } else { 0 }},
+            "attributes": attributes,
+            "events": events,
+        }));
+    };
+
+    let (key, value) = SOURCES[mixed(seed) as usize % SOURCES.len()];
+    let harmless = attribute("http.request.header.content-type", "text/harmless");
+    add("POST /login", vec![attribute(key, value), attribute("app.payload", "§"), harmless], json!([]));
+
+    let all: Vec<Value> = SOURCES.iter().map(|(key, value)| in_some_shape(key, value, random)).collect();
+    let message = attribute("exception.message", &format!("no user § {} §", "in any of the tables ".repeat(9)));
+    let events = json!([{"name": "sent", "attributes": all}, {"name": "exception", "attributes": [message]}]);
+    add("GET /verify?token=§", all.clone(), events);
+
+    for (system, statement) in STATEMENTS {
+        let name = if seed.is_multiple_of(3) { statement } else { system };
+        add(name, vec![attribute("db.system", system), attribute("db.statement", statement)], json!([]));
+    }
+
+    let resource = [attribute("service.name", "shop"), attribute("process.command_line", "shop --key zqz")];
+    let group = json!({"resource": {"attributes": resource}, "scopeSpans": [{"spans": spans}]});
+    let secret = format!("{MARK}{:x}{MARK}", if is_bad { mixed(seed) } else { random % 24 });
+    serde_json::from_str(&group.to_string().replace('§', &secret)).unwrap()
+}
+
+/// Requests, of which those from `first_bad` on are bad.
+pub(crate) fn traces(seed: u64, requests: u64, first_bad: u64) -> String {
+    let groups: Vec<Value> = (0..requests).map(|number| request(seed, number, number >= first_bad)).collect();
+    json!({"resourceSpans": groups}).to_string()
+}
+
+/// An output, followed by the data of the page in it.
+pub(crate) fn unpacked(output: &str) -> String {
+    let mut text = output.to_owned();
+    for rest in output.split("id=\"data\">").skip(1) {
+        let packed = rest.split_once('<').unwrap().0;
+        // Base64 may contain the mark by chance.
+        text = text.replace(packed, "");
+        flate2::read::GzDecoder::new(&BASE64_STANDARD.decode(packed).unwrap()[..]).read_to_string(&mut text).unwrap();
+    }
+    text
+}
+
+/// The surroundings of the first secret.
+pub(crate) fn leak(text: &str) -> Option<&str> {
+    let at = text.find(MARK).or_else(|| text.find(SECRET_NUMBER))?;
+    Some(&text[text.floor_char_boundary(at.saturating_sub(200))..text.floor_char_boundary(at + 100)])
+}
+
+fn project(name: &str, seed: u64) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("private-{name}-{seed}"));
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(folder.join("causet.toml"), CONFIG).unwrap();
+    fs::write(folder.join("base.json"), traces(seed, 40, 40)).unwrap();
+    fs::write(folder.join("head.json"), traces(seed, 110, 50)).unwrap();
+    folder
+}
+
+/// The exit code, and all that was printed.
+fn causet(folder: &Path, arguments: &str) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let output =
+        command.args(arguments.split(' ')).current_dir(folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
+    (output.status.code().unwrap(), unpacked(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat())))
+}
+
+/// The exit code, and the reports in all formats.
+fn all_reports(folder: &Path, arguments: &str) -> (i32, String) {
+    let formats = causet::report::ALL.iter().map(|renderer| renderer.entry.id).filter(|id| *id != "csv");
+    let reports: String = formats.clone().map(|id| format!(" --report {id}=report.{id}")).collect();
+    let (code, mut text) = causet(folder, &format!("{arguments} -vv{reports}"));
+    for path in formats.map(|id| folder.join(format!("report.{id}"))) {
+        text += &unpacked(&fs::read_to_string(&path).unwrap_or_else(|_| panic!("{arguments}: {text}")));
+        fs::remove_file(path).unwrap();
+    }
+    (code, text)
+}
+
+fn fingerprints(reports: &str) -> Vec<&str> {
+    reports.split("\"fingerprint\":").skip(1).filter_map(|rest| rest.split('"').nth(1)).collect()
+}
+
+#[test]
+fn no_report_has_a_secret_and_verdicts_are_those_of_the_recorded_values() {
+    let mut everything = String::new();
+    for seed in 0..10 / crate::stride() as u64 {
+        let folder = project("reports", seed);
+        for verb in [
+            "analyze head.json --fail-on low",
+            "analyze head.json --trace-id 00000000000000000000000000000040",
+            "analyze base.json --operation missing",
+            "diff base.json head.json --fail-on low",
+            "gate head.json",
+            "check base.json",
+            "order base.json --from 0000000000000002 --to 0000000000000003",
+        ] {
+            let (code, hidden) = all_reports(&folder, verb);
+            assert_eq!(leak(&hidden), None, "seed {seed}: {verb}");
+
+            if seed == 0 {
+                let (shown_code, shown) = all_reports(&folder, &format!("{verb} --show-values"));
+                assert!(leak(&shown).is_some(), "{verb} would show no secret anyway");
+                assert_eq!((code, fingerprints(&hidden)), (shown_code, fingerprints(&shown)), "{verb}");
+            }
+            everything += &hidden;
+        }
+    }
+
+    for expected in ["have the key `‹", "› takes 100 % of its time", "UPDATE users SET hash = ", "text/harmless"] {
+        assert!(everything.contains(expected), "no report has {expected}");
+    }
+}
+
+#[test]
+fn a_baseline_has_no_secret_and_still_matches() {
+    let folder = project("baseline", 0);
+    let (code, printed) = causet(&folder, "baseline write head.json");
+    assert_eq!((code, leak(&printed)), (0, None), "{printed}");
+
+    for path in fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()) {
+        if !path.ends_with("base.json") && !path.ends_with("head.json") {
+            assert_eq!(leak(&fs::read_to_string(&path).unwrap()), None, "{}", path.display());
+        }
+    }
+    assert_eq!(causet(&folder, "gate head.json").0, 0);
+    assert_eq!(causet(&folder, "gate head.json --show-values").0, 0);
+}
+
+#[test]
+fn messages_about_names_and_damaged_inputs_have_no_secret() {
+    let folder = project("messages", 0);
+    let line = traces(0, 1, 1);
+    let cuts = || line.match_indices(MARK).map(|(at, _)| at).step_by(7);
+    let heads: String = cuts().map(|at| format!("{}\n", &line[..at + 4])).collect();
+    let tails: String = cuts().map(|at| format!("{}\n", &line[at..])).collect();
+    fs::write(folder.join("cut.json"), format!("{line}\n{tails}{heads}")).unwrap();
+
+    for arguments in [
+        "analyze cut.json --report json",
+        "analyze cut.json --strict",
+        "query base.json --operation missing",
+        "diff base.json base.json --operation missing",
+        "convert base.json --operation missing --to otlp-json",
+    ] {
+        assert_eq!(leak(&causet(&folder, arguments).1), None, "{arguments}");
+    }
+}
+
+#[test]
+fn the_page_omits_a_history_that_is_made_of_statements() {
+    let folder = project("history", 2);
+    fs::write(folder.join("causet.toml"), format!("{CONFIG}[extract]\nrule-sets = \"database\"\n")).unwrap();
+    assert_eq!(leak(&causet(&folder, "check base.json --report html").1), None);
+    assert!(causet(&folder, "check base.json --report html --show-values").1.contains("put "));
+}
+
+#[test]
+fn what_is_asked_for_by_name_is_kept() {
+    let folder = project("asked", 0);
+    for arguments in
+        ["query base.json --by url.full", "query base.json --by user.email", "convert base.json --to otlp-json"]
+    {
+        assert!(leak(&causet(&folder, arguments).1).is_some(), "{arguments}");
+    }
+}
+
+#[test]
+fn stand_ins_show_only_which_values_are_equal() {
+    let show = |first: &str, second: &str| {
+        let privacy = causet_traces::private::Privacy::default();
+        [
+            privacy.statement(&format!("SELECT a FROM t WHERE b = '{first}' OR b = '{second}'"), "postgresql"),
+            privacy.attribute("db.query.parameter.0", second, None),
+            privacy.text(&format!("`GET /a?{first}` failed")),
+        ]
+    };
+    assert_eq!(show("ann", "bob"), ["SELECT a FROM t WHERE b = ‹1› OR b = ‹2›", "‹2›", "`GET /a?‹1›` failed"]);
+    assert_eq!(show("ann", "bob"), show("zoe", "ann"));
+}
+
+#[test]
+fn routes_and_placeholders_are_no_urls() {
+    let privacy = causet_traces::private::Privacy::default();
+    for name in
+        [r"GET ^a/(?P<id>\d+)/?$", "GET /a/:id?/:b?", "SET a = b/?, c = ?", "api/users#show", "http://a/@ann", "/a?‹1›"]
+    {
+        assert_eq!(privacy.text(name), name);
+    }
+}
