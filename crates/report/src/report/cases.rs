@@ -9,6 +9,7 @@ use crate::outcome::{
     Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
     OperationValue, Race, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation, fingerprint,
 };
+use causet_checkers::order::Sort;
 
 /// A check that was made, or a reason why it could not be made.
 #[derive(Clone, Debug)]
@@ -205,6 +206,13 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
         all.push(plain("inputs", "completeness", report.command.clone(), answer, why));
     }
     all
+}
+
+/// Cases, the most severe first.
+pub(super) fn by_severity<'a, 'b>(cases: impl Iterator<Item = &'a Case<'b>>) -> Vec<&'a Case<'b>> {
+    let mut cases: Vec<&Case<'_>> = cases.collect();
+    cases.order_by_key(|case| std::cmp::Reverse((case.answer, case.severity)));
+    cases
 }
 
 fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: String) -> Case<'a> {
@@ -440,7 +448,7 @@ fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
 }
 
 /// A call that became worse.
-fn of_change(call: &CallChange) -> Case<'_> {
+pub(super) fn of_change(call: &CallChange) -> Case<'_> {
     let CallChange { caller, service, example, .. } = call;
     let caller = caller.as_ref().map_or_else(String::new, |caller| format!("{caller} → "));
     let name = format!("{caller}{service} {}", call.title());

@@ -14,6 +14,7 @@ mod html;
 mod inert;
 mod json;
 mod lattice;
+mod markdown;
 mod markup;
 mod ndjson;
 mod numbers;
@@ -49,6 +50,7 @@ pub static ALL: &[Renderer] = &[
     ci::junit::RENDERER,
     ci::sarif::RENDERER,
     ci::github::RENDERER,
+    markdown::RENDERER,
     html::RENDERER,
     html::svg::RENDERER,
 ];
@@ -87,7 +89,7 @@ impl Renderer {
     /// [`Renderer::summary`], and what only a full report has.
     #[doc(hidden)]
     pub fn summary_full(&self, report: &FullReport) -> Option<String> {
-        self.summary.map(|_| ci::github::summary(report) + &ci::github::summary_of_run(report))
+        self.summary.map(|_| markdown::summary(report))
     }
 }
 
