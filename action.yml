@@ -4,14 +4,20 @@ branding:
   icon: git-merge
   color: blue
 inputs:
+  run:
+    description: A command for bash, such as pytest. The gate runs it, and checks the spans that it exports.
+    default: ""
+  listen:
+    description: With `run`, the [ADDRESS:]PORT to which services that were started earlier send their spans.
+    default: ""
   config:
-    description: The configuration.
-    default: causet.toml
+    description: The configuration, if not causet.toml. With `run`, there need not be one.
+    default: ""
   inputs:
     description: Traces and histories to use instead of the inputs in the configuration, one per line.
     default: ""
   reports:
-    description: The folder for causet.xml (JUnit), causet.sarif, causet.html and causet.json.
+    description: The folder for causet.xml (JUnit), causet.sarif, causet.html, causet.md and causet.json.
     default: causet-report
   releases:
     description: The URL under which releases are, if not those of the action's repository.
@@ -65,6 +71,8 @@ runs:
       id: gate
       shell: bash
       env:
+        CAUSET_RUN: ${{ inputs.run }}
+        CAUSET_LISTEN: ${{ inputs.listen }}
         CAUSET_CONFIG: ${{ inputs.config }}
         CAUSET_INPUTS: ${{ inputs.inputs }}
         CAUSET_REPORTS: ${{ inputs.reports }}
@@ -74,8 +82,20 @@ runs:
         while IFS= read -r line; do
           if [ -n "$line" ]; then inputs+=("$line"); fi
         done <<< "$CAUSET_INPUTS"
+        options=(--report github)
+        if [ -n "$CAUSET_CONFIG" ]; then options+=(--config "$CAUSET_CONFIG"); fi
+        if [ -n "$CAUSET_LISTEN" ]; then options+=(--listen "$CAUSET_LISTEN"); fi
+        if [ -n "$CAUSET_RUN" ]; then
+          if [ "${#inputs[@]}" -gt 0 ]; then
+            echo "::error::give the action either run or inputs"
+            echo "exit-code=2" >> "$GITHUB_OUTPUT"
+            exit 2
+          fi
+          options+=(--run)
+          inputs=("$BASH" --noprofile --norc -eo pipefail -c "$CAUSET_RUN")
+        fi
         code=0
-        causet gate --config "$CAUSET_CONFIG" --report github \
+        causet gate "${options[@]}" --report markdown="$CAUSET_REPORTS/causet.md" \
           --report junit="$CAUSET_REPORTS/causet.xml" --report sarif="$CAUSET_REPORTS/causet.sarif" \
           --report html="$CAUSET_REPORTS/causet.html" --report json="$CAUSET_REPORTS/causet.json" \
           -- "${inputs[@]}" || code=$?

@@ -11,9 +11,10 @@ use super::progress::Display;
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::{self, Context, Limits};
 use causet_checkers::verdict::CauseKind;
+use causet_harness::job::EndSignal;
 use causet_traces::private::Privacy;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 const GRACE: Duration = Duration::from_millis(800);
@@ -22,6 +23,8 @@ const PERIOD: Duration = Duration::from_millis(20);
 /// Whether a verb is running that will write a report, and whether Ctrl-C was pressed.
 static WORKING: AtomicBool = AtomicBool::new(false);
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+/// The first signal that asked this process to end.
+static RECEIVED: OnceLock<EndSignal> = OnceLock::new();
 /// Whether work is going on that must clean up after itself.
 static MUST_FINISH: AtomicBool = AtomicBool::new(false);
 /// Held by the thread that writes the report (after the work, or in an emergency) until the process exits.
@@ -30,6 +33,7 @@ static REPORTER: Mutex<()> = Mutex::new(());
 /// Handles Ctrl-C: the run reports its partial result. Without a report to write, or at the second Ctrl-C, the process
 /// exits.
 pub(super) fn interrupt() {
+    let _ = RECEIVED.set(EndSignal::Interrupt);
     if INTERRUPTED.swap(true, Ordering::AcqRel) || !WORKING.load(Ordering::Acquire) {
         pipeline::discard_unfinished();
         std::process::exit(INTERRUPT.into());
@@ -94,9 +98,17 @@ fn end_with(kind: tokio::signal::unix::SignalKind, name: &str, context: &Context
     let stop = context.stop().clone();
     std::thread::spawn(move || {
         runtime.block_on(signals.recv());
+        let is_hangup = kind == tokio::signal::unix::SignalKind::hangup();
+        let _ = RECEIVED.set(if is_hangup { EndSignal::Hangup } else { EndSignal::Terminate });
         stop.raise(CauseKind::Cancelled);
     });
     Ok(())
+}
+
+/// The signal that has stopped the work, if any.
+#[cfg(feature = "collect")]
+pub(super) fn received_signal() -> Option<EndSignal> {
+    RECEIVED.get().copied()
 }
 
 /// The exit code of a run, given the code it would have without an interrupt.

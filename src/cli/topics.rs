@@ -24,6 +24,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("connections"),
     topic!("coverage"),
     topic!("etcd-robustness"),
+    topic!("gate-run"),
     topic!("hard-histories"),
     topic!("html-limits"),
     topic!("jepsen"),

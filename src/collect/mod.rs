@@ -12,6 +12,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "a server needs clocks and threads")]
 
+mod background;
 mod counters;
 mod hashes;
 mod live;
@@ -20,6 +21,7 @@ mod receive;
 mod refusal;
 mod storage;
 
+pub(crate) use background::{Arrivals, BackgroundCollector};
 pub use live::Publish;
 #[doc(hidden)]
 pub use live::{LiveTraces, Snapshot};
@@ -128,6 +130,8 @@ pub struct Collector {
     pub peer_issuers: Option<PathBuf>,
     /// The client certificate and its key for other instances that ask for one; `None`: its own certificate.
     pub peer_identity: Option<(PathBuf, PathBuf)>,
+    /// Whether spans are analyzed and checked while they arrive.
+    is_judging: bool,
 }
 
 /// Connections on all ports, and some files.
@@ -154,7 +158,7 @@ impl Collector {
     /// The other options have their defaults.
     pub fn new(options: CollectOptions) -> Self {
         let upload_timeout = Duration::from_secs(30);
-        Self { options, hosts: Vec::new(), upload_timeout, peer_issuers: None, peer_identity: None }
+        Self { options, hosts: Vec::new(), upload_timeout, peer_issuers: None, peer_identity: None, is_judging: true }
     }
 
     /// Collects until the context is stopped. `started` is called with the addresses once the ports are open, and `publish`
@@ -163,6 +167,16 @@ impl Collector {
     /// # Errors
     /// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
     pub fn run(&self, context: &Context, publish: &Publish, started: impl FnOnce(&Addresses)) -> Result<(), String> {
+        self.run_counting(Arc::default(), context, publish, started)
+    }
+
+    fn run_counting(
+        &self,
+        counters: Arc<Counters>,
+        context: &Context,
+        publish: &Publish,
+        started: impl FnOnce(&Addresses),
+    ) -> Result<(), String> {
         // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
         let _ = rlimit::increase_nofile_limit(OPEN_FILES);
         let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -180,7 +194,7 @@ impl Collector {
             shown.keep(report);
             told(report);
         });
-        let receiver = Arc::new(self.receiver(context, &publish, &latest)?);
+        let receiver = Arc::new(self.receiver(counters, context, &publish, &latest)?);
         let page = Arc::new(Page::new(&receiver, latest, violations));
         self.warn_of_exposure(context);
         let result = runtime.block_on(serve(&self.options.addresses, tls, (&receiver, &page), context, started));
@@ -199,12 +213,12 @@ impl Collector {
 
     fn receiver(
         &self,
+        counters: Arc<Counters>,
         context: &Context,
         publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
     ) -> Result<Receiver, String> {
         let options = &self.options;
-        let counters = Arc::new(Counters::default());
         let refusals = Arc::new(Refusals::new(&counters, context));
         let certificates = options.tls.as_ref().map(|tls| receive::tls::certificates(&tls.certificate)).transpose()?;
         let own = options.cluster.as_ref().map(|cluster| &cluster.own);
@@ -229,6 +243,7 @@ impl Collector {
             token: options.token.clone(),
             origins: options.origins.clone(),
             context: context.clone(),
+            is_judging: self.is_judging,
             has_warned: Default::default(),
         })
     }

@@ -103,6 +103,25 @@ fn the_action_fails_the_job_for_the_right_reason() {
 }
 
 #[test]
+#[cfg(all(target_os = "linux", feature = "collect"))]
+fn the_action_runs_a_command_without_a_configuration() {
+    let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
+    let folder = crate::gate_run::project("action");
+    for (command, inputs, code) in
+        [("./send good", "", 0), ("./send good\n./send 'bad'", "", 1), ("false | ./send good", "", 1), ("true", "a", 2)]
+    {
+        let environment = [
+            ("CAUSET_RUN", command),
+            ("CAUSET_INPUTS", inputs),
+            ("CAUSET_REPORTS", "out"),
+            ("GITHUB_OUTPUT", "output"),
+        ];
+        assert_eq!(bash(&folder, &blocks[2], &environment).status.code(), Some(code), "{command}");
+    }
+    assert!(fs::read_to_string(folder.join("out/causet.md")).unwrap().contains("the command failed"));
+}
+
+#[test]
 fn the_gitlab_job_runs() {
     let text = fs::read_to_string("examples/ci/gitlab-ci.yml").unwrap();
     let script = text.split_once("  script:\n").unwrap().1.split_once("  artifacts:").unwrap().0;

@@ -20,6 +20,8 @@ mod front_door;
 mod fuzzing;
 mod gate;
 mod gate_coverage;
+#[cfg(all(target_os = "linux", feature = "collect"))]
+mod gate_run;
 mod incidents;
 mod inputs;
 #[cfg(target_os = "linux")]
@@ -31,6 +33,7 @@ mod licenses;
 mod logs;
 mod looking;
 mod losing;
+mod markdown;
 mod mixes;
 mod outlines;
 #[cfg(unix)]

@@ -10,9 +10,7 @@
 //! In expected output, `…` matches any part of a line, and any number of lines if it is a line by itself.
 
 use crate::processes::servers::Postgres;
-use crate::processes::until;
-use causet::harness::ChildProcess;
-use std::fs::{self, File};
+use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -144,21 +142,6 @@ fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
     }
 }
 
-/// Starts the page's collector on free ports, and returns it with its address for OTLP/HTTP.
-fn start_collector(folder: &Folder, command: &ShownCommand) -> (ChildProcess, String) {
-    let ports = ["grpc", "http", "page"].map(|service| format!(" --listen {service}=127.0.0.1:0")).concat();
-    let log = folder.0.join("collector.log");
-    let mut shell = folder.shell(&format!("{}{ports}", command.line));
-    let mut collector = ChildProcess::spawn(shell.stdout(File::create(&log).unwrap())).unwrap();
-    let output = || fs::read_to_string(&log).unwrap();
-    until("the collector has printed what the page shows", || {
-        assert!(collector.exit_status().is_none(), "{}", output());
-        command.shows(&output())
-    });
-    let address = output().lines().find_map(|line| line.strip_prefix("OTLP/HTTP on ")).unwrap().to_owned();
-    (collector, address)
-}
-
 #[test]
 #[ignore = "slow"]
 fn from_an_app_to_a_cause_and_a_gate() {
@@ -167,20 +150,12 @@ fn from_an_app_to_a_cause_and_a_gate() {
         let _ = writeln!(std::io::stderr(), "skipped a tutorial that installs packages: CAUSET_PYPI=1 runs it");
         return;
     }
-    let mut collector = None;
     follow("traces", |folder, command| {
-        if command.line.starts_with("causet collect") {
-            collector = Some(start_collector(folder, command));
-            return;
-        }
         let mut shell = folder.shell(&command.line);
         // A new release of the SDK must not fail the gate.
         shell.env("PIP_CONSTRAINT", std::path::absolute("tests/clients/requirements.txt").unwrap());
-        // Spans go to the test's collector or nowhere, never to the default port.
-        match &collector {
-            Some((_, address)) => shell.env("OTEL_EXPORTER_OTLP_ENDPOINT", address).env("no_proxy", "127.0.0.1"),
-            None => shell.env("OTEL_SDK_DISABLED", "true"),
-        };
+        // `gate --run` switches it on. No other command may send spans to the default port.
+        shell.env("OTEL_SDK_DISABLED", "true");
         command.assert_result(&run(&mut shell));
     });
 }

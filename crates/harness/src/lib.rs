@@ -13,6 +13,8 @@ mod addresses;
 pub mod disk;
 pub mod external;
 pub mod harness;
+#[doc(hidden)]
+pub mod job;
 pub mod maelstrom;
 #[cfg(target_os = "linux")]
 #[doc(hidden)]

@@ -3,15 +3,16 @@
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
 use crate::outcome::{Report, Severity};
-use crate::pipeline::Inputs;
+use crate::pipeline::{Inputs, Plan};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
+  causet gate --run -- pytest
   causet init && causet gate
   causet gate --report junit=causet.xml --report sarif=causet.sarif --report html=causet.html
   causet gate traces/run-7.jsonl histories/run-7.jsonl")]
 pub(in crate::cli) struct Arguments {
-    /// Traces and histories to use instead of the inputs in causet.toml: files, folders, globs, backends, or -
+    /// Traces and histories to use instead of the inputs in causet.toml: files, folders, globs, backends, or -. With --run: the command
     #[arg(value_name = "INPUT")]
     inputs: Vec<String>,
     /// Fail if any part of an input is unreadable
@@ -22,6 +23,9 @@ pub(in crate::cli) struct Arguments {
     /// Fail if there is a finding of at least this severity, instead of `fail-on` in [analyze]
     #[arg(long, value_name = "SEVERITY", value_parser = args::severity)]
     fail_on: Option<Severity>,
+    #[cfg(feature = "collect")]
+    #[command(flatten)]
+    running: super::gate_run::RunArguments,
     #[command(flatten)]
     window: args::BackendWindow,
     #[command(flatten)]
@@ -32,16 +36,50 @@ pub(in crate::cli) struct Arguments {
     reporting: args::Reporting,
 }
 
+impl Arguments {
+    /// Lets the options override the configuration, and returns the inputs.
+    fn apply(&self, plan: &mut Plan) -> Result<Inputs, String> {
+        self.fields.apply(&mut plan.loaded);
+        plan.fail_on = self.fail_on.or(plan.fail_on);
+        Ok(Inputs { strict: self.strict, ignore: self.ignored.rules()?, ..Inputs::new(&self.inputs) })
+    }
+}
+
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    #[cfg(feature = "collect")]
+    if args.running.run {
+        return run_command(args, global);
+    }
+
     limits::report("gate", &args.reporting, global, |context, _| {
         let mut plan = match args.configuration.plan() {
             Ok(plan) => plan,
             Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
         };
-        args.fields.apply(&mut plan.loaded);
-        plan.fail_on = args.fail_on.or(plan.fail_on);
-        let inputs = Inputs { strict: args.strict, ignore: args.ignored.rules()?, ..Inputs::new(&args.inputs) };
+        let inputs = args.apply(&mut plan)?;
         let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };
         Ok(plan.run(&inputs, &args.window.searching(context.clone(), &paths)?))
+    })
+}
+
+#[cfg(feature = "collect")]
+fn run_command(args: &Arguments, global: &Global) -> Result<u8, String> {
+    let mut has_failed = false;
+    let code = limits::report("gate", &args.reporting, global, |context, _| {
+        let mut plan = match args.running.plan(&args.configuration, context) {
+            Ok(plan) => plan,
+            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
+        };
+        let inputs = args.apply(&mut plan)?;
+        let gated = args.running.gate(plan, inputs, context)?;
+        has_failed = gated.has_failed;
+        Ok(gated.report)
+    })?;
+
+    Ok(match code {
+        _ if limits::received_signal().is_some() => crate::cli::exit::INTERRUPTED,
+        // `--exit-zero` is for trying the gate, and must not hide failing tests.
+        0 if has_failed => 1,
+        code => code,
     })
 }

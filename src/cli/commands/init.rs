@@ -51,10 +51,14 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     Ok(print(&format!("wrote {FILE_NAME}; `causet gate` runs its checks\n{mapping}")))
 }
 
-/// The template with the given inputs; sections that are not needed are commented out.
 fn text(args: &Arguments, has_spans: bool) -> String {
     let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans));
     let histories = args.histories.as_deref().or(args.from.as_deref().filter(|_| !has_spans));
+    template(traces, histories)
+}
+
+/// The template with the given inputs; sections that are not needed are commented out.
+pub(super) fn template(traces: Option<&str>, histories: Option<&str>) -> String {
     let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
     let mut out = String::new();
     let mut wanted = true;

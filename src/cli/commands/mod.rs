@@ -14,6 +14,8 @@ pub(super) mod eval;
 mod eval_why;
 pub(super) mod explain;
 pub(super) mod gate;
+#[cfg(feature = "collect")]
+mod gate_run;
 pub(super) mod generate;
 pub(super) mod init;
 pub(super) mod list;

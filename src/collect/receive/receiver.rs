@@ -46,6 +46,8 @@ pub(crate) struct Receiver {
     /// The origins whose web pages may send spans.
     pub origins: Vec<String>,
     pub context: Context,
+    /// Whether `live` gets what arrives.
+    pub is_judging: bool,
     /// Whether the warnings about metrics, and about logs outside of spans, were given.
     pub has_warned: [AtomicBool; 2],
 }
@@ -206,7 +208,7 @@ impl Receiver {
             (_, _, None) => {}
         }
         Counters::add(&self.counters.spans, spans.len() as u64);
-        if forwarded_as != Some(false) && !spans.is_empty() {
+        if self.is_judging && forwarded_as != Some(false) && !spans.is_empty() {
             self.live.add(spans);
         }
         failure.map_or(Ok((rejected, reason)), Err)
@@ -239,7 +241,7 @@ impl Receiver {
         if request.unrelated > 0 {
             self.ignore(Signal::Logs, request.unrelated);
         }
-        if forwarded_as != Some(false) {
+        if self.is_judging && forwarded_as != Some(false) {
             self.live.add_logs(request.records);
         }
         routed.failure.map_or(Ok((rejected, request.reason.or(routed.reason))), Err)

@@ -57,6 +57,12 @@ impl ChildProcess {
         self.child.id()
     }
 
+    /// The id of the process group.
+    #[cfg(unix)]
+    pub(crate) fn group(&self) -> u32 {
+        self.guardian.id()
+    }
+
     /// Takes the pipes to standard input and output.
     pub fn take_pipes(&mut self) -> ProcessPipes {
         (self.child.stdin.take(), self.child.stdout.take())

@@ -1,0 +1,48 @@
+//! The folder in which a run keeps its traces.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{self, ErrorKind, Read};
+use std::path::{Path, PathBuf};
+
+pub(super) const STORE: &str = "traces";
+
+/// Traces have private values, and must not be committed. The file also marks the folder as ours.
+const GITIGNORE: &str = "# Written by `causet gate --run`, which replaces traces/ in each run.\n*\n";
+
+/// A folder without traces that no other run can claim.
+pub(super) struct RunFolder {
+    pub store: PathBuf,
+    _lock: File,
+}
+
+impl RunFolder {
+    /// Creates the folder, or deletes the traces of the last run in it.
+    pub(super) fn claim(folder: &Path) -> io::Result<Self> {
+        let mark = folder.join(".gitignore");
+        fs::create_dir_all(folder)?;
+        if fs::read_dir(folder)?.next().is_none() {
+            fs::write(&mark, GITIGNORE)?;
+        }
+
+        let mut lock =
+            File::open(&mark).map_err(|error| if error.kind() == ErrorKind::NotFound { foreign() } else { error })?;
+        if matches!(lock.try_lock(), Err(TryLockError::WouldBlock)) {
+            return Err(io::Error::other("another run is using this folder; choose another with --out"));
+        }
+        let mut text = Vec::new();
+        lock.read_to_end(&mut text)?;
+        if text != GITIGNORE.as_bytes() {
+            return Err(foreign());
+        }
+
+        let store = folder.join(STORE);
+        if store.exists() {
+            fs::remove_dir_all(&store)?;
+        }
+        Ok(Self { store, _lock: lock })
+    }
+}
+
+fn foreign() -> io::Error {
+    io::Error::other("the folder is not empty, and not from `causet gate --run`; choose another with --out")
+}

@@ -1,0 +1,99 @@
+//! Runs the command, and receives spans until the last batches have arrived.
+
+use super::{RunArguments, environment};
+use crate::cli::limits;
+use crate::cli::progress::Display;
+use crate::collect::{Addresses, Arrivals, BackgroundCollector};
+use crate::pipeline::Context;
+use causet_harness::job::{EndSignal, ShellJob};
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+use std::process::{Command, ExitStatus};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+const POLL_PERIOD: Duration = Duration::from_millis(50);
+/// Five times the batch delay that the command gets.
+const QUIET_PERIOD: Duration = Duration::from_millis(500);
+/// The default batch delay of the SDKs, 5 s, and time for the export.
+const DEFAULT_BATCH_WAIT: Duration = Duration::from_secs(7);
+/// A service with background work never becomes quiet.
+const MAX_EXTRA_WAIT: Duration = Duration::from_secs(10);
+/// How long processes have to flush and clean up before they are killed.
+const GRACE: Duration = Duration::from_secs(10);
+
+pub(super) struct CommandRecording {
+    /// How the command ended, if it failed by itself.
+    pub failure: Option<ExitStatus>,
+    pub arrivals: Arrivals,
+}
+
+/// Runs a program with its arguments. When this returns, its processes are gone and the store is closed.
+pub(super) fn record(
+    words: &[String],
+    store: &Path,
+    args: &RunArguments,
+    context: &Context,
+) -> Result<CommandRecording, String> {
+    #[cfg(unix)]
+    {
+        limits::end_with_sigterm(context)?;
+        limits::end_with_sighup(context)?;
+    }
+
+    limits::to_its_end(|| {
+        // The receiver has a context of its own, so that an interrupted command can still flush.
+        let warnings = Context::default().with_progress(Display::start(true));
+        let free = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
+        let addresses = Addresses { http: args.listen.unwrap_or(free), grpc: free, page: free };
+        let mut collector = BackgroundCollector::start(addresses, store, warnings)?;
+
+        let mut command = Command::new(&words[0]);
+        environment::export_to(collector.addresses.http, command.args(&words[1..]));
+        let mut job = ShellJob::spawn(&mut command).map_err(|error| format!("can't run `{}`: {error}", words[0]))?;
+        while job.poll().is_none() && context.stopped().is_none() {
+            sleep(POLL_PERIOD);
+        }
+        let failure = job.poll().filter(|status| !status.success());
+
+        wait_for_late_spans(&mut job, &collector, args, context);
+        end(job, limits::received_signal().unwrap_or(EndSignal::Terminate));
+        collector.stop()?;
+        Ok(CommandRecording { failure, arrivals: collector.arrivals() })
+    })
+}
+
+fn wait_for_late_spans(job: &mut ShellJob, collector: &BackgroundCollector, args: &RunArguments, context: &Context) {
+    let began = Instant::now();
+    let mut last_arrival = began;
+    let mut spans = collector.arrivals().spans;
+
+    while context.stopped().is_none() {
+        sleep(POLL_PERIOD);
+        let arrived = collector.arrivals().spans;
+        if arrived > spans {
+            spans = arrived;
+            last_arrival = Instant::now();
+        }
+
+        // A server that the command has left may not have got our variables, and SIGTERM makes few of them flush.
+        let has_senders = args.listen.is_some() || job.has_processes();
+        let least = args.wait.unwrap_or(if has_senders { DEFAULT_BATCH_WAIT } else { QUIET_PERIOD });
+        match began.elapsed().checked_sub(least) {
+            Some(_) if last_arrival.elapsed() >= QUIET_PERIOD => return,
+            Some(extra) if extra >= MAX_EXTRA_WAIT => {
+                return context.warn("spans are still arriving, and later ones are not gated; --wait waits longer");
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Asks what is left of a job to end, and then kills it.
+fn end(mut job: ShellJob, signal: EndSignal) {
+    job.signal(signal);
+    let began = Instant::now();
+    while job.has_processes() && began.elapsed() < GRACE {
+        sleep(POLL_PERIOD);
+    }
+}
