@@ -15,7 +15,9 @@ const RELEASE: &str = "testdata/released/ad4881a";
 /// Its files have the spans of the first release's `traces.jsonl`. `serving/folders.rs` opens the folders of its servers.
 const LATER_RELEASE: &str = "testdata/released/94338fa";
 /// Its store has logs. `serving/folders.rs` opens the folders of its servers too.
-const LATEST_RELEASE: &str = "testdata/released/c1bfe2f";
+const RELEASE_0_1_1: &str = "testdata/released/c1bfe2f";
+/// Its Parquet files have an index.
+const RELEASE_0_1_2: &str = "testdata/released/ec46694";
 
 /// Names every public path, field, variant and signature of the release. The test is that this compiles.
 #[allow(
@@ -38,12 +40,13 @@ mod rust_items {
     include!("../../testdata/released/ad4881a/promised/api.rs");
     include!("../../testdata/released/94338fa/promised/api.rs");
     include!("../../testdata/released/c1bfe2f/promised/api.rs");
+    include!("../../testdata/released/ec46694/promised/api.rs");
     include!("../../testdata/released/f940198/renamed.rs");
 }
 
 /// A file of each release.
-fn promised(name: &str) -> [String; 3] {
-    [RELEASE, LATER_RELEASE, LATEST_RELEASE]
+fn promised(name: &str) -> [String; 4] {
+    [RELEASE, LATER_RELEASE, RELEASE_0_1_1, RELEASE_0_1_2]
         .map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
 }
 
@@ -55,7 +58,7 @@ fn promised_lines(name: &str) -> Vec<String> {
 /// Servers and Spark's workers recognize another release by its version.
 #[test]
 fn the_version_is_that_of_no_earlier_release() {
-    let released = fs::read_to_string(Path::new(LATEST_RELEASE).join("promised/version.txt")).unwrap();
+    let released = fs::read_to_string(Path::new(RELEASE_0_1_2).join("promised/version.txt")).unwrap();
     let numbers = |version: &str| version.trim().split('.').map(|part| part.parse().unwrap()).collect::<Vec<u32>>();
     assert!(numbers(env!("CARGO_PKG_VERSION")) > numbers(&released));
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output().ok().filter(|_| Path::new(".git").exists());
@@ -152,7 +155,8 @@ fn the_store_has_all_its_spans() {
 fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
     assert_store_is_whole(collect_on(&stored_files("collector")), ['1', '2']);
     assert_store_is_whole(collect_on(&stored_by(&[RELEASE, LATER_RELEASE], "later-collector")), ['0', 'f']);
-    assert_spans_and_logs_are_whole(collect_on(&stored_by(&[LATEST_RELEASE], "latest-collector")), "store");
+    assert_spans_and_logs_are_whole(collect_on(&stored_by(&[RELEASE_0_1_1], "latest-collector")), "store");
+    assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_2], "indexed-collector")));
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -180,9 +184,32 @@ fn assert_spans_and_logs_are_whole(folder: &Path, input: &str) {
     }
 }
 
+fn assert_indexed_store_is_whole(folder: &Path) {
+    assert_eq!(spans(folder, "store").len(), 30);
+    let sums = stdout(folder, "query store --sum batch --report csv", 0);
+    assert!(sums.trim_end().ends_with(",135"), "{sums}");
+
+    let one = stdout(folder, "analyze store --trace-id 00000000000000000000000000abc004 --report json", 0);
+    assert_eq!(parse(&one)["summary"]["spans"], 1);
+}
+
 #[test]
-fn the_files_of_the_latest_release_open_whole() {
-    let folder = stored_by(&[LATEST_RELEASE], "latest");
+fn the_files_of_0_1_2_open_whole() {
+    let folder = stored_by(&[RELEASE_0_1_2], "indexed");
+    assert_indexed_store_is_whole(&folder);
+
+    let report = parse(&stdout(&folder, "gate --report json", 0));
+    assert_eq!(report["summary"]["spans"], 10_040);
+    assert_eq!(elements(&report["gate"]["excuses"]).count(), 14);
+
+    let archive = fs::File::open(folder.join("run.tar.gz")).unwrap();
+    tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&folder).unwrap();
+    stdout(&folder, "check run --no-config", 1);
+}
+
+#[test]
+fn the_files_of_0_1_1_open_whole() {
+    let folder = stored_by(&[RELEASE_0_1_1], "latest");
     ["store", "traces.parquet"].into_iter().for_each(|input| assert_spans_and_logs_are_whole(&folder, input));
     assert!(stdout(&folder, "gate", 1).contains("requests.error_rate is 25 % over 8 requests"));
     let archive = fs::File::open(folder.join("run.tar.gz")).unwrap();
@@ -194,7 +221,7 @@ fn the_files_of_the_latest_release_open_whole() {
 #[test]
 #[ignore = "slow"]
 fn the_schedule_catches_its_bug_and_passes_without_it() {
-    let folder = stored_by(&[LATEST_RELEASE], "schedule");
+    let folder = stored_by(&[RELEASE_0_1_1], "schedule");
     stdout(&folder, "run --out bug --replay schedule.toml", 1);
     stdout(&folder, "run --out correct --replay schedule.toml raft", 0);
 }
