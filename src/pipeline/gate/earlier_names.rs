@@ -1,9 +1,9 @@
 //! Keeps the baselines and suppressions of 0.1.1 valid. Some of its detectors named a span inside a process, where they now name
-//! the span with which the request entered it.
+//! the span with which the request entered it. And it could blame a visit for the error of its call, where the call is named now.
 
 use crate::calls::Family;
 use crate::outcome::{Finding, SpanRef, fingerprint};
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{SpanKind, SpanStore, StoredSpan};
 use std::collections::{BTreeMap, BTreeSet};
 
 const ABOUT_CALLS: [&str; 3] = ["sequential-calls", "fan-out", "concurrency-limit"];
@@ -14,6 +14,7 @@ const ABOUT_ERRORS: &str = "exception-cascade";
 struct Inside {
     /// The span that makes the most calls, which may be the visit, after their number.
     caller: (usize, String),
+    /// The inner spans that failed; for a call, also the visits that failed with it.
     failed: BTreeSet<String>,
 }
 
@@ -34,6 +35,10 @@ impl InnerNames {
                 inside.caller = (caller.0, caller.1.to_owned());
             }
             inside.failed.extend((is_inner(&span) && span.has_failed()).then(|| span.name_text().to_owned()));
+            if span.kind() == SpanKind::Client && span.has_failed() {
+                let caller = calls.parent(span.index()).map(|at| store.span(at)).filter(|caller| caller.has_failed());
+                inside.failed.extend(caller.map(|caller| caller.name_text().to_owned()));
+            }
         }
         Self(all.into_iter().map(|(names, inside)| (names.map(|name| store.text(name).to_owned()), inside)).collect())
     }
@@ -46,8 +51,14 @@ impl InnerNames {
         }
     }
 
-    /// Gives a finding the name of the inner span that it is about, if the user knows it only by that.
-    pub(super) fn restore(&self, finding: &mut Finding, is_known: impl Fn(&Finding) -> bool) {
+    /// Gives a finding the name of the inner span that it is about, if the user knows it only by that. The fingerprints of
+    /// the `current` findings are taken: one known problem must not excuse two.
+    pub(super) fn restore(
+        &self,
+        finding: &mut Finding,
+        current: &BTreeSet<String>,
+        is_known: impl Fn(&Finding) -> bool,
+    ) {
         let SpanRef { service, operation, .. } = &finding.span;
         let Some(inside) = self.0.get(&[service.clone(), operation.clone()]).filter(|_| !is_known(finding)) else {
             return;
@@ -59,7 +70,7 @@ impl InnerNames {
             fingerprint: fingerprint(&[&finding.rule, service, name]),
             ..finding.clone()
         });
-        if let Some(known) = earlier.find(is_known) {
+        if let Some(known) = earlier.find(|earlier| is_known(earlier) && !current.contains(&earlier.fingerprint)) {
             *finding = known;
         }
     }

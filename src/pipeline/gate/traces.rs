@@ -148,8 +148,9 @@ impl Run<'_> {
                 .any(|entry| entry.fingerprint == finding.fingerprint)
                 || self.plan.suppressions.iter().any(|suppression| suppression.covers(finding))
         };
+        let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
         for finding in &mut findings {
-            survey.inner_names.restore(finding, is_known);
+            survey.inner_names.restore(finding, &current, is_known);
             if let Some(severity) = setting(&finding.rule).and_then(|setting| setting.severity) {
                 finding.severity = severity;
             }

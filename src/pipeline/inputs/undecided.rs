@@ -2,6 +2,7 @@
 
 use crate::formats::{ReadOptions, UnknownFields};
 use crate::outcome::{Finding, Severity};
+use crate::pipeline::Context;
 use crate::store::SpanStore;
 
 /// Says which of the findings that there are if all undecided spans have failed would reach a severity that it has not reached so far.
@@ -47,6 +48,15 @@ impl Proviso {
     pub(crate) fn denial(store: &SpanStore, options: &ReadOptions) -> Option<String> {
         let is_denied = options.unknown_fields == UnknownFields::Deny;
         is_denied.then(|| Self::of_unread(store.unread_fields(), options)).flatten().map(|unread| unread.message())
+    }
+
+    /// Says which fields of tables a verdict rests on, if they are allowed.
+    pub(crate) fn note(store: &SpanStore, context: &Context) {
+        if let Some(unread) =
+            Self::of_unread(store.unread_fields(), context.reading()).filter(|unread| !unread.is_denied)
+        {
+            context.note(&unread.message());
+        }
     }
 
     pub(crate) fn message(&self) -> String {

@@ -105,6 +105,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
     look(&store, part, &options, context, &mut report);
     report.note_losses();
     note_undecided(&store, &options, context, &mut report);
+    Proviso::note(&store, context);
     if options.fail_on.is_some() && report.cause.is_none() {
         report.cause = Proviso::denial(&store, context.reading()).map(|detail| Unknown::new("missing-data", &detail));
     }

@@ -16,6 +16,14 @@ fn verdict(name: &str, data: &str, top: &str, rest: &str) -> Answer {
     plan.run(&Inputs::default(), &Context::default()).answer().unwrap()
 }
 
+/// Without `deny`, a gate believes the status, and names the field that it has not read.
+fn assert_holds_unless_it_matters(name: &str, data: &str, field: &str) {
+    let folder = folder(name, &[("data", data.as_bytes()), ("causet.toml", RATE.as_bytes())]);
+    for verb in ["gate data", "analyze data --fail-on high"] {
+        expect(&folder, verb, 0, &[&format!("{field}` does not matter")]);
+    }
+}
+
 /// The fields that every span has in two styles of an own table, and in those of Zipkin, Datadog, Application Insights and X-Ray.
 fn row(style: u64, at: u64) -> Value {
     let (trace, id, time) = (format!("{:032x}", 0xabc0 + at), format!("{:016x}", 0xdef0 + at), 1_790_000_000 + at);
@@ -72,8 +80,12 @@ fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
             if style < 2 && random(2) == 0 { csv(&rows) } else { rows.iter().map(|row| format!("{row}\n")).collect() };
         let gate = |top: &str, spans: &str| verdict("marked", &data, top, &format!("{RATE}[spans]\n{spans}"));
         assert_eq!(gate("unknown-fields = 'deny'", ""), Answer::Unknown, "seed {seed}\n{data}");
-        // Only a vendor's schema says what a success is.
-        assert!(style > 2 || gate("", "") == Answer::Unknown, "seed {seed}\n{data}");
+        match style {
+            // No field says that a span succeeded.
+            0 | 2 => assert_eq!(gate("", ""), Answer::Unknown, "seed {seed}\n{data}"),
+            1 => assert_holds_unless_it_matters("marked", &data, &column),
+            _ => {}
+        }
         let ok = if good.is_null() { String::new() } else { good.to_string().replace('"', "") };
         let declared = format!("status = '{column}'\nok = '{ok}'\nignore = ['status', 'localEndpoint']");
         let right = if is_healthy { Answer::Holds } else { Answer::Violated };
@@ -99,7 +111,8 @@ fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
         };
         let data: String = (0..9).map(marked).collect();
         let gate = |top: &str, spans: &str| verdict("attribute", &data, top, &format!("{RATE}[spans]\n{spans}"));
-        assert_eq!(gate("", ""), Answer::Unknown, "{data}");
+        assert_holds_unless_it_matters("attribute", &data, &key);
+        assert_eq!(gate("unknown-fields = 'deny'", ""), Answer::Unknown, "{data}");
         assert_eq!(gate("unknown-fields = 'deny'", "status = 'status'"), Answer::Unknown, "{data}");
         assert_eq!(gate("unknown-fields = 'deny'", "ignore = 'attributes'"), Answer::Holds, "{data}");
         let declared = format!("status = 'attributes.{key}'\nok = '{good}'\nignore = 'status'");

@@ -12,8 +12,6 @@ use std::collections::BTreeMap;
 /// What `[spans]` says about the outcome of a record.
 #[derive(Default)]
 pub(super) struct Declared {
-    /// Whether it says which field has the outcome.
-    pub(super) has_outcome: bool,
     /// Whether a flag that it names would show a failure.
     pub(super) denies_failure: bool,
     /// The flag or the message, if the flags that it names say that the span failed.
@@ -235,7 +233,6 @@ impl SpanMapping {
         let denies_failure = success.is_some()
             || self.error.is_some() && applies()
             || !self.status.as_ref().is_some_and(has) && lists_empty() && applies();
-        let has_status = self.status.as_ref().map_or(self.ok.is_some(), has);
-        Declared { has_outcome: denies_failure || has_status, denies_failure, failure }
+        Declared { denies_failure, failure }
     }
 }

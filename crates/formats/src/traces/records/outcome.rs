@@ -1,7 +1,7 @@
 //! Whether the span of a record failed, succeeded, or is undecided.
 //!
-//! Success needs a field that says so, and one of: a known schema, a declaration in `[spans]`, or no field that is unread. So a name
-//! or a value that is not known here can only leave a span undecided.
+//! Success needs a field that says so. A value that is not known here leaves a span undecided, and a field that is not known is
+//! unread: the verdict names it as a condition, or is unknown with `unknown-fields = "deny"`.
 
 use super::mapping::Declared;
 use super::values::{is_missing, is_raised, truth};
@@ -196,10 +196,8 @@ impl OutcomeFields {
             self.doubt.take()
         } else if !self.denies_failure && !declared.denies_failure {
             Some(format!("no field says that it succeeded; {declare}"))
-        } else if self.has_schema || declared.has_outcome || self.unread.is_empty() {
-            None
         } else {
-            Some(format!("a field that nothing reads, such as `{}`, may have the outcome; {declare}", self.unread[0]))
+            None
         }
     }
 
