@@ -62,6 +62,16 @@ fn outcomes_of_requests() {
 }
 
 #[test]
+fn comparisons_of_two_runs() {
+    run("comparisons");
+}
+
+#[test]
+fn gates_that_earlier_releases_passed() {
+    run("upgrades");
+}
+
+#[test]
 fn patterns_of_failure() {
     run("causes");
 }

@@ -50,6 +50,7 @@ mod query;
 mod questions;
 mod recordings;
 mod released;
+mod released_verdicts;
 mod reports;
 mod robustness;
 mod root_cause;

@@ -165,5 +165,9 @@ pub(crate) fn latency(groups: [Durations<'_>; 2], chance: f64) -> Option<Latency
         (false, true) => tail,
         (false, false) => return of_few().then_some(LatencyChange { ms: longest, is_rare: true }),
     };
-    Some(LatencyChange { ms, is_rare: false })
+
+    // A slight slowdown of all calls must not hide the outliers.
+    let common = LatencyChange { ms, is_rare: false };
+    let rare = LatencyChange { ms: longest, is_rare: true };
+    Some(if rare.severity() > common.severity() && of_few() { rare } else { common })
 }

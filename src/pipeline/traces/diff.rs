@@ -7,6 +7,7 @@ use crate::conditions::attribute_keys;
 use crate::outcome::{Changes, Extent, FullReport, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::pipeline::filter::Selection;
+use crate::pipeline::inputs::undecided::Proviso;
 use crate::pipeline::{Context, Data, Filter};
 use crate::root_cause::{self, Traffic};
 use crate::store::SpanStore;
@@ -64,9 +65,8 @@ pub(crate) fn add_changes(mut changes: Changes, filter: &Filter, report: &mut Fu
     changes.calls.retain(|call| filter.has(&call.service, &call.operation));
     changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
     // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
-    let is_shown = changes.calls.iter().any(|call| call.severity.is_some());
-    let causes = report.analysis.root_causes.iter().filter(|_| !is_shown);
-    let causes: Vec<_> = causes.filter_map(root_cause::finding).collect();
+    let shown = changes.calls.iter().filter_map(|call| call.severity).max();
+    let causes = root_cause::findings_above(&report.analysis.root_causes, shown);
     report.analysis.findings.splice(..0, causes);
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.diff = Some(changes);
@@ -110,10 +110,8 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
     add_changes(Changes { distinctions, timeline, ..changes(&old, &new) }, filter, report);
     report.note_losses();
-    let denial = || {
-        crate::pipeline::inputs::undecided::Proviso::denial(head, context.reading())
-            .filter(|_| report.fail_on.is_some())
-    };
+    Proviso::note(head, context);
+    let denial = || Proviso::denial(head, context.reading()).filter(|_| report.fail_on.is_some());
     match head.describe_undecided(0..head.len()).or_else(denial) {
         Some(detail) if report.fail_on.is_some() && report.cause.is_none() => {
             report.cause = Some(crate::outcome::Unknown::new("missing-data", &detail));

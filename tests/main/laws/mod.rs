@@ -1,3 +1,4 @@
 //! The laws that every verdict obeys, each as a seeded test across the verbs.
 
 mod before;
+mod monotonic;

@@ -27,7 +27,27 @@ pub(super) struct Cause<'a> {
 
 /// The causes that a comparison proves, the most likely first.
 pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
-    let all = score::weigh(contrast);
+    among(contrast, &score::weigh(contrast))
+}
+
+/// Each change that would be a cause if nothing else had changed.
+pub(super) fn unranked<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Vec<Cause<'a>> {
+    let mut causes = Vec::new();
+    for suspect in all {
+        for clue in suspect.proven().filter(|clue| clue.symptom_of.is_none() && confidence::is_noticed(clue)) {
+            let reported = RootCause {
+                confidence: Confidence::Medium,
+                instance: clue.scope.instance().map(str::to_owned),
+                ..explain::root_cause(contrast, suspect, clue)
+            };
+            causes.push(Cause { reported, facts: suspect.facts, clue: clue.clone(), also: None, early_ends: 0 });
+        }
+    }
+    causes
+}
+
+/// The causes among the suspects of a comparison, the most likely first.
+pub(super) fn among<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Vec<Cause<'a>> {
     let proven: Vec<Suspect<'_>> = all.iter().filter(|suspect| suspect.is_proven()).cloned().collect();
     let mut causes = Vec::new();
     for (at, suspect) in proven.iter().enumerate().take(2 * MAX_CAUSES) {
@@ -36,7 +56,7 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
             let mut facts = suspect.facts;
             facts.share_of_worst_node = share;
             reported.confidence = confidence::of_suspect(contrast, at, &proven, clue);
-            reported.connection = confidence::connection(clue, &all).map(str::to_owned);
+            reported.connection = confidence::connection(clue, all).map(str::to_owned);
             reported.instance = instance;
             if let Change::Timing(place, shift) = &clue.change
                 && let Some(work) = work::explaining(contrast, place)

@@ -9,7 +9,7 @@ use super::contrast::{Baseline, Contrast};
 use super::evidence::release::Release;
 use super::explain::course::Course;
 use super::suspect::{Facts, Reach};
-use super::{MAX_CAUSES, explain, finding};
+use super::{MAX_CAUSES, explain, finding, monotonic, score};
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
 use crate::units::show_duration;
@@ -54,6 +54,8 @@ enum Standing {
 pub(super) struct Conclusion {
     told: Vec<Told>,
     passing: Vec<Finding>,
+    /// The change that decides the verdict, whatever its rank.
+    most_severe: Option<RootCause>,
 }
 
 impl Conclusion {
@@ -70,7 +72,13 @@ impl Conclusion {
         let usual = if contrast.baseline == Baseline::Peers { contrast.now } else { contrast.normal };
         let bad = LazyCell::new(|| explain::impact::bad_traces(calls, usual, &is_now));
         let (known, mut harmless) = (self.told.len(), Vec::<String>::new());
-        for Cause { mut reported, mut facts, clue, also, .. } in causes::find(contrast) {
+        let suspects = score::weigh(contrast);
+        let ranked = causes::among(contrast, &suspects).into_iter().map(|cause| (cause, true));
+        let unranked = causes::unranked(contrast, &suspects).into_iter().map(|cause| (cause, false));
+        for (Cause { mut reported, mut facts, clue, also, .. }, is_ranked) in ranked.chain(unranked) {
+            if !is_ranked && self.covers(&reported) {
+                continue;
+            }
             // An instance that only ran during an incident differs from the others in its calls to the cause.
             let is_known = |callee: &str| self.told[..known].iter().any(|told| told.cause.service == callee);
             if !is_wanted(&clue) || clue.scope != Scope::All && clue.callee(contrast.now).is_some_and(is_known) {
@@ -84,12 +92,12 @@ impl Conclusion {
             }
             let lasted = course.and_then(|course| course.lasted_ns);
             let is_echo = harmless.iter().any(|service| lasted.is_some() && clue.is_timing() || clue.touches(service));
-            if reported.confidence == Confidence::Low && is_echo {
+            if (reported.confidence == Confidence::Low || !is_ranked) && is_echo {
                 continue;
             }
             if let Some(title) = course.and_then(|course| passing(&reported, &clue, course, contrast)) {
                 // Beside a reference, it is judged again as a part of the whole input.
-                let is_final = contrast.baseline != Baseline::Incident;
+                let is_final = is_ranked && contrast.baseline != Baseline::Incident;
                 if is_final && !self.passing.iter().any(|known| known.span.service == reported.service) {
                     self.passing.push(finding::passing(&reported, &title));
                 }
@@ -102,6 +110,13 @@ impl Conclusion {
             let seen_in = reported.service.clone();
             if let Some(release) = release.take().filter(|_| reported.confidence > Confidence::Low) {
                 blame_release(&mut reported, release, contrast);
+            }
+            if !self.covers(&reported) {
+                self.most_severe = Some(reported.clone());
+            }
+            // If the ranked causes were all dismissed, this one takes their place.
+            if !is_ranked && !self.told.is_empty() {
+                continue;
             }
             let new = Told {
                 cause: reported,
@@ -119,6 +134,10 @@ impl Conclusion {
             };
             self.tell_once(known, new);
         }
+    }
+
+    fn covers(&self, cause: &RootCause) -> bool {
+        monotonic::is_covered(cause, self.most_severe.as_ref().and_then(finding::severity))
     }
 
     /// Adds a cause, unless it is among the first `known` ones, which are those of earlier comparisons.
@@ -184,6 +203,9 @@ impl Conclusion {
             causes.push(cause);
         }
         causes.truncate(MAX_CAUSES);
+        if let Some(change) = self.most_severe {
+            monotonic::keep_most_severe(&mut causes, change);
+        }
         analysis.root_causes = causes;
     }
 }

@@ -41,7 +41,7 @@ pub(super) fn of_host(contrast: Contrast<'_>, clues: &[&Clue<'_>], suspects: &[S
 }
 
 /// Whether a change makes requests noticeably slower, if it is one of durations.
-fn is_noticed(clue: &Clue<'_>) -> bool {
+pub(super) fn is_noticed(clue: &Clue<'_>) -> bool {
     clue.change.shift().is_none_or(|shift| shift.harm().reaches(NOTICEABLE_SLOWDOWN))
 }
 

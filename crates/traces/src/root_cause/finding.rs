@@ -12,19 +12,33 @@ pub const FINDING: Entry = Entry::documented(Finding::CAUSE, include_str!("docs/
 #[doc(hidden)]
 pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("docs/passing-slowdown.md"));
 
-/// Nothing for an unlikely cause.
-#[doc(hidden)]
-pub fn finding(cause: &RootCause) -> Option<Finding> {
-    let number = |name: &str| cause.evidence.iter().find(|number| number.name == name);
+/// The prefix of the evidence for a second change of the same service.
+pub(super) const ALSO: &str = "also-";
+
+/// The severity of a cause's most severe change. Nothing for an unlikely cause.
+pub(super) fn severity(cause: &RootCause) -> Option<Severity> {
+    severity_of_change(cause, "").max(severity_of_change(cause, ALSO))
+}
+
+fn severity_of_change(cause: &RootCause, prefix: &str) -> Option<Severity> {
+    let number = |name: &str| cause.evidence.iter().find(|number| number.name.strip_prefix(prefix) == Some(name));
     let spans = number("spans").filter(|_| cause.confidence > Confidence::Low)?;
-    let severity = match (number("call-time").or(number("request-time")), number("failed")) {
+    Some(match (number("call-time").or(number("request-time")), number("failed")) {
         (Some(time), _) => Slowdown::of_ms([time.baseline?, time.value]).severity(),
         (_, Some(failed)) => {
             let usual = failed.baseline.zip(spans.baseline).map_or(0.0, |(failed, spans)| failed / spans);
             severity_of_failures(failed.value / spans.value - usual)
         }
         _ => Severity::Medium,
-    };
+    })
+}
+
+/// Nothing for an unlikely cause.
+#[doc(hidden)]
+pub fn finding(cause: &RootCause) -> Option<Finding> {
+    let number = |name: &str| cause.evidence.iter().find(|number| number.name == name);
+    let severity = severity(cause)?;
+    let spans = number("spans")?;
     let count = number("failed").or(number("stopped-early")).unwrap_or(spans).value as u64;
     let since_ns = cause.onset_ns.filter(|_| number(RootCause::LASTED).is_none());
     Some(Finding { severity, count, since_ns, ..of_cause(FINDING.id, cause, &cause.reason) })

@@ -25,6 +25,7 @@ mod evidence;
 mod explain;
 mod finding;
 mod measures;
+mod monotonic;
 mod odds;
 mod samples;
 mod score;
@@ -47,6 +48,8 @@ pub use census::Answer;
 pub use counts::{Counts, Question};
 #[doc(hidden)]
 pub use finding::{FINDING, PASSING, finding};
+#[doc(hidden)]
+pub use monotonic::findings_above;
 #[doc(hidden)]
 pub use steps::Steps;
 pub use traffic::Traffic;
@@ -111,7 +114,7 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
 fn add_differences(
     calls: &Calls<'_>,
     census: &Census<'_>,
-    [normal, now]: [&Traffic; 2],
+    [normal, whole]: [&Traffic; 2],
     incidents: &[Compared],
     analysis: &mut Analysis,
 ) {
@@ -120,16 +123,17 @@ fn add_differences(
         let ([rest, now], is_now) = (&counted.traffic, sides.of_traces(census));
         let changed = causes::find(Contrast { normal: rest, now, baseline: Baseline::Period });
         let has_changed = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service);
+        let surroundings = monotonic::Surroundings { reference: normal, whole, rest };
         let contrast = Contrast { normal, now, baseline: Baseline::Incident };
         conclusion.add(
             calls,
             (contrast, Reach::All),
             evidence::release::find(rest, now),
             |trace| is_now[trace] == Some(true),
-            has_changed,
+            |clue| has_changed(clue) && !monotonic::has_precedent(clue, surroundings),
         );
     }
-    let contrast = Contrast { normal, now, baseline: Baseline::Reference };
+    let contrast = Contrast { normal, now: whole, baseline: Baseline::Reference };
     conclusion.add(calls, (contrast, Reach::All), None, |_| true, |_| true);
     conclusion.write(analysis);
     analysis.compared = Some(conclusion::comparison(contrast));

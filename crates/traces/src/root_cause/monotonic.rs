@@ -1,0 +1,125 @@
+//! Worse input never gets a better verdict, and no input is worse than itself.
+//!
+//! A verdict is the highest severity in a report. But a report selects: it has a few causes, one change for each, and no finding
+//! that repeats a table. Every such selection passes through this module, which has two rules:
+//!
+//! - A change is only omitted if something at least as severe is shown ([`is_covered`]). If `cart` is 4 times slower (high), and
+//!   then a third of its calls also fail (medium), the errors are the better explanation, but the finding stays high.
+//! - The worst period of an input only counts against a reference that has nothing like it ([`has_precedent`]).
+
+use super::MAX_CAUSES;
+use super::clue::{Change, Clue};
+use super::finding::{ALSO, finding, severity};
+use super::samples::Samples;
+use super::share::Share;
+use super::shift::Shift;
+use super::traffic::Traffic;
+use crate::change::{CHANCE, NOTICEABLE_SLOWDOWN};
+use crate::outcome::{Confidence, Evidence, Finding, RootCause, Severity};
+use crate::statistics::chance_of_rise;
+
+/// Whether the verdict is the same without a cause, beside something of the severity `shown`.
+pub(super) fn is_covered(cause: &RootCause, shown: Option<Severity>) -> bool {
+    severity(cause) <= shown
+}
+
+/// The findings of the causes that are more severe than what a report shows otherwise.
+#[doc(hidden)]
+pub fn findings_above(causes: &[RootCause], shown: Option<Severity>) -> Vec<Finding> {
+    causes.iter().filter(|cause| !is_covered(cause, shown)).filter_map(finding).collect()
+}
+
+/// Puts the most severe change back among the ranked causes, if less severe ones have displaced it.
+pub(super) fn keep_most_severe(causes: &mut Vec<RootCause>, mut change: RootCause) {
+    if is_covered(&change, causes.iter().filter_map(severity).max()) {
+        return;
+    }
+
+    // Findings are known by service and instance, so each has one cause.
+    let same = causes.iter().position(|cause| cause.service == change.service && cause.instance == change.instance);
+    match same {
+        Some(at) if causes[at].confidence > Confidence::Low => {
+            let cause = &mut causes[at];
+            if !cause.reason.contains(&change.reason) {
+                cause.reason += &format!("; also, {}", change.reason);
+            }
+            for number in change.evidence {
+                cause.evidence.push(Evidence { name: format!("{ALSO}{}", number.name), ..number });
+            }
+            return;
+        }
+        Some(at) => _ = causes.remove(at),
+        None => causes.truncate(MAX_CAUSES - 1),
+    }
+
+    // It comes last among the likely causes, and scores still descend.
+    let at = causes.partition_point(|cause| cause.confidence > Confidence::Low);
+    change.confidence = Confidence::Medium;
+    change.score = causes.get(at).or(causes.last()).map_or(change.score, |neighbor| neighbor.score);
+    causes.insert(at, change);
+    for (cause, rank) in causes.iter_mut().zip(1..) {
+        cause.rank = rank;
+    }
+}
+
+/// The traffic that tells whether an incident is new.
+#[derive(Clone, Copy)]
+pub(super) struct Surroundings<'a> {
+    pub reference: &'a Traffic,
+    /// The input with the incident.
+    pub whole: &'a Traffic,
+    /// The input without it.
+    pub rest: &'a Traffic,
+}
+
+/// Whether the reference has an incident like the one that a clue is about: its share of affected requests is more like that of
+/// the whole input than like that of the rest, and the input's is not significantly higher.
+pub(super) fn has_precedent(clue: &Clue<'_>, traffic: Surroundings<'_>) -> bool {
+    let [reference, whole, rest] =
+        [traffic.reference, traffic.whole, traffic.rest].map(|traffic| affected(clue, traffic).unwrap_or_default());
+    if reference.some == 0 {
+        // The samples of long recordings can miss a short incident.
+        return traffic.reference == traffic.whole;
+    }
+
+    let has_risen = chance_of_rise(reference.sample(), whole.sample()) < CHANCE;
+    let is_like_whole = reference.value() >= whole.value()
+        || log_likelihood(reference, whole.value()) >= log_likelihood(reference, rest.value());
+    is_like_whole && !has_risen
+}
+
+/// The binomial log-likelihood of a share, without the term that is the same for all probabilities.
+fn log_likelihood(observed: Share, probability: f64) -> f64 {
+    let probability = probability.clamp(f64::EPSILON, 1.0 - f64::EPSILON);
+    observed.value() * probability.ln() + (1.0 - observed.value()) * (1.0 - probability).ln()
+}
+
+/// The requests of some traffic that show what a clue is about.
+fn affected(clue: &Clue<'_>, traffic: &Traffic) -> Option<Share> {
+    Some(match &clue.change {
+        Change::Timing(place, shift) => as_slow(&traffic.timings.get(*place)?.all, shift),
+        Change::MoreCalls(point, _, shift) => as_slow(&traffic.runs.get(&point.of)?.durations, shift),
+        Change::Sequential(operation, _, shift) => as_slow(&traffic.runs.get(*operation)?.durations, shift),
+        Change::Load(root, shift) => as_slow(traffic.roots.get(*root)?, shift),
+        Change::Failures(operation, _) => traffic.failures.get(*operation)?.share,
+        Change::EarlyEnd(point, _) | Change::Unanswered(point, ..) => traffic.points.get(*point)?.stops,
+        Change::Vanished(..) => {
+            let all = traffic.all_failures.requests;
+            let served = traffic.service_failures.get(clue.service).map_or(0, |share| share.requests);
+            Share::of(all.saturating_sub(served), all)
+        }
+        Change::Idle(..) => {
+            let work = traffic.work.iter().filter(|((node, _), _)| node.service == clue.service);
+            let by_others = work.clone().filter(|((node, _), _)| Some(&*node.instance) != clue.scope.instance());
+            Share::of(by_others.map(|(_, spans)| spans.requests).sum(), work.map(|(_, spans)| spans.requests).sum())
+        }
+    })
+}
+
+/// The calls that are about as slow as those of an incident. A milder incident is no precedent.
+fn as_slow(samples: &Samples, shift: &Shift) -> Share {
+    let (_, [_, incident_ms]) = shift.calls.telling;
+    let durations_ms = samples.kept().iter().map(|request| request.drawn_ns as f64 / 1e6);
+    let slow = durations_ms.filter(|ms| shift.calls.is_slow(*ms) && ms * NOTICEABLE_SLOWDOWN >= incident_ms);
+    Share::of(slow.count() as u64, samples.kept().len() as u64)
+}

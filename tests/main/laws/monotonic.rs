@@ -1,0 +1,197 @@
+//! Worse input never gets a better verdict, and no input is worse than itself.
+
+use crate::released_verdicts::Judgment;
+use causet::outcome::Severity;
+use causet::statistics::mixed;
+use causet::store::{NewSpan, SpanStore, StoreBuilder};
+use std::collections::BTreeMap;
+use std::fs;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+const REQUESTS: u64 = 480;
+/// Each service has two routes, and three replicas.
+const ROUTES: u64 = 4;
+const SERVICES: [&str; 2] = ["cart", "stock"];
+
+#[derive(Clone, Copy, Debug)]
+enum Harm {
+    /// The requests take this percentage of their usual time.
+    Slow(u64),
+    /// This percentage of them fails.
+    Failing(u64),
+    FailingReplica,
+}
+
+const HARMS: [Harm; 7] = [
+    Harm::Slow(130),
+    Harm::Slow(220),
+    Harm::Slow(500),
+    Harm::Slow(1600),
+    Harm::Failing(35),
+    Harm::Failing(100),
+    Harm::FailingReplica,
+];
+
+#[derive(Clone, Debug)]
+struct Fault {
+    route: u64,
+    harm: Harm,
+    requests: Range<u64>,
+}
+
+/// A recording of a shop. A request has the same random numbers, whatever the faults are.
+fn record(seed: u64, faults: &[Fault], is_kept: impl Fn(u64) -> bool) -> SpanStore {
+    let mut builder = StoreBuilder::new();
+    for request in (0..REQUESTS).filter(|request| is_kept(*request)) {
+        let noise = mixed(seed << 32 | (request + 1));
+        let (route, replica) = (request % ROUTES, request % 3);
+
+        let mut work_us = 18_000 + noise % 4000;
+        let mut fails = false;
+        for fault in faults.iter().filter(|fault| fault.route == route && fault.requests.contains(&request)) {
+            match fault.harm {
+                Harm::Slow(percent) => work_us = work_us * percent / 100,
+                Harm::Failing(percent) => fails |= (noise >> 32) % 100 < percent,
+                Harm::FailingReplica => fails |= replica == 0,
+            }
+        }
+
+        let service = SERVICES[route as usize / 2];
+        let instance = format!("{service}-{replica}");
+        let web = builder.resource_of(&[("service.name", "web")]);
+        let worker = builder.resource_of(&[("service.name", service), ("service.instance.id", &instance)]);
+        let name = builder.string(["GET /items", "GET /total", "GET /shelf", "GET /orders"][route as usize]);
+        let begin = 1_700_000_000_000_000_000 + request * 500_000_000;
+        for (id, resource, kind) in [(1, web, 2), (2, web, 3), (3, worker, 2)] {
+            builder.span(NewSpan {
+                trace_id: noise.into(),
+                id,
+                parent: id - 1,
+                name,
+                resource,
+                kind,
+                start: begin + id * 100_000,
+                end: begin + (work_us + 600 - id * 100) * 1000,
+                status_code: if fails { 2 } else { 0 },
+                ..NewSpan::default()
+            });
+        }
+    }
+    builder.finish()
+}
+
+fn new_folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("monotonic").join(name);
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(folder.join("causet.toml"), "[analyze]").unwrap();
+    folder
+}
+
+fn save(path: &Path, spans: &SpanStore) {
+    let mut bytes = Vec::new();
+    causet::formats::by_id("otlp-proto").unwrap().write_spans(spans, &mut bytes).unwrap();
+    fs::write(path, bytes).unwrap();
+}
+
+/// The highest severity that the collector announces.
+#[cfg(feature = "collect")]
+#[expect(clippy::disallowed_methods, reason = "simulated time needs an instant to start from")]
+fn announced(spans: &SpanStore) -> Option<Severity> {
+    let options = causet::collect::CollectOptions::default();
+    let start = std::time::Instant::now();
+    let mut live = causet::collect::LiveTraces::new(&options, start);
+    live.add(spans, start + options.delay);
+
+    let news = live.judge(start + options.delay * 3, true).unwrap().1?.analysis;
+    let causes = news.root_causes.iter().filter_map(causet::root_cause::finding);
+    causes.chain(news.findings).map(|finding| finding.severity).max()
+}
+
+/// By verb: the highest value of `--fail-on` that fails.
+fn verdicts(folder: &Path, spans: &SpanStore) -> BTreeMap<&'static str, Option<Severity>> {
+    save(&folder.join("head"), spans);
+    let mut verdicts = BTreeMap::new();
+    for command in ["diff base head", "analyze head", "analyze head --reference base", "gate head"] {
+        let judgment = Judgment::of(folder, command);
+        assert_eq!(judgment.exit_code == 1, judgment.severity() >= Some(Severity::Medium), "{command}");
+        verdicts.insert(command, judgment.severity());
+    }
+    #[cfg(feature = "collect")]
+    verdicts.insert("collect", announced(spans));
+    verdicts
+}
+
+/// Faults of different routes. The first seeds are the cases that chance seldom finds.
+fn faults(seed: u64) -> Vec<Fault> {
+    let mut random = crate::inputs::random(seed);
+    let onsets = match seed {
+        // An outage too short for the table of calls, and a slight change that is in it.
+        0 => vec![(Harm::Failing(100), 440), (Harm::Slow(130), 0)],
+        // Errors that outrank a more severe slowdown of the same service.
+        1 => vec![(Harm::Slow(500), 280), (Harm::Failing(35), 280)],
+        _ => (0..3).map(|_| (HARMS[random(7) as usize], [0, 280, 400][random(3) as usize])).collect(),
+    };
+    (0..).zip(onsets).map(|(route, (harm, onset))| Fault { route, harm, requests: onset..REQUESTS }).collect()
+}
+
+#[test]
+fn a_further_fault_never_lowers_a_verdict() {
+    let folder = new_folder("further");
+    save(&folder.join("base"), &record(1000, &[], |_| true));
+    let mut breaches = Vec::new();
+    let mut worst = BTreeMap::new();
+
+    for seed in 0..20 / crate::stride() as u64 {
+        let all = faults(seed);
+        let mut before = BTreeMap::new();
+        for count in 1..=all.len() {
+            let faults = &all[..count];
+            let after = verdicts(&folder, &record(seed, faults, |_| true));
+            for (verb, was) in before {
+                if after[verb] < was {
+                    breaches.push(format!("seed {seed}, {verb}: {was:?} became {:?} with {faults:?}", after[verb]));
+                }
+                let known = worst.entry(verb).or_insert(was);
+                *known = was.max(*known);
+            }
+            before = after;
+        }
+    }
+
+    assert!(breaches.is_empty(), "{}", breaches.join("\n"));
+    assert!(worst.values().all(|severity| *severity >= Some(Severity::Medium)), "each verb must fail: {worst:?}");
+}
+
+#[test]
+fn an_incident_is_no_regression_from_itself_or_from_its_other_half() {
+    let folder = new_folder("itself");
+    let seeds = 35 / crate::stride() as u64;
+    let mut differing_halves = Vec::new();
+
+    for seed in 0..seeds {
+        let start = 150 + mixed(seed) % 200;
+        let faults = [Fault { route: seed % ROUTES, harm: HARMS[seed as usize % 7], requests: start..start + 130 }];
+        save(&folder.join("all"), &record(seed, &faults, |_| true));
+        assert_eq!(Judgment::of(&folder, "diff all all").severity(), None, "seed {seed}: {faults:?}");
+
+        for (name, side) in [("one", 0), ("other", 1)] {
+            save(&folder.join(name), &record(seed, &faults, |request| mixed(request << 16 | seed) % 2 == side));
+        }
+        differing_halves.extend(Judgment::of(&folder, "diff one other").severity().map(|_| seed));
+    }
+
+    // The calls, the causes and the incidents are each tested at a level of 1 %.
+    assert!(differing_halves.len() as u64 <= (3 * seeds).div_ceil(100), "seeds {differing_halves:?}");
+}
+
+#[test]
+fn a_milder_incident_in_the_base_excuses_nothing() {
+    let folder = new_folder("milder");
+    for (name, percent) in [("base", 200), ("head", 3000)] {
+        let fault = Fault { route: 0, harm: Harm::Slow(percent), requests: 400..REQUESTS };
+        save(&folder.join(name), &record(percent, &[fault], |_| true));
+    }
+    let judgment = Judgment::of(&folder, "diff base head");
+    assert_eq!((judgment.exit_code, &*judgment.report.analysis.root_causes[0].service), (1, "cart"));
+}
