@@ -1,6 +1,7 @@
 //! All registries, for `list`, `explain` and completions.
 
 use super::topics::{self, Topic};
+use crate::compare::structure::STRUCTURE_CHANGE;
 use crate::detect::{self, Detector, Threshold};
 use crate::node::{Mutant, SystemInfo};
 use crate::registry::Entry;
@@ -45,7 +46,7 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
         pages: || {
             root_cause::RANKERS
                 .iter()
-                .chain([&root_cause::FINDING, &root_cause::PASSING])
+                .chain([&root_cause::FINDING, &root_cause::PASSING, &STRUCTURE_CHANGE])
                 .map(|entry| page(entry, ""))
                 .collect()
         },
@@ -59,7 +60,7 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
 pub(in crate::cli) fn rules() -> Vec<Entry> {
     properties()
         .chain(detect::ALL.iter().map(|detector| detector.entry))
-        .chain([root_cause::FINDING, root_cause::PASSING])
+        .chain([root_cause::FINDING, root_cause::PASSING, STRUCTURE_CHANGE])
         .collect()
 }
 

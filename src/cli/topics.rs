@@ -50,6 +50,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("size-limits"),
     topic!("span-tables"),
     topic!("spark-details"),
+    topic!("structure"),
     topic!("text-inputs"),
     topic!("trace-terms"),
     topic!("undecided-spans"),

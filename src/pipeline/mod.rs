@@ -21,6 +21,7 @@ mod inputs;
 mod memory;
 mod output_file;
 mod released;
+mod shell;
 pub(crate) mod systems;
 mod traces;
 
@@ -46,6 +47,7 @@ pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
 pub use memory::available_memory;
 pub use output_file::{OutputFile, discard_unfinished};
 pub use released::{check, check_each, gate};
+pub(crate) use shell::quoted;
 pub(crate) use systems::demo::demonstrate_in_full;
 pub use systems::demo::{Demonstration, demonstrate};
 pub use systems::sealed::explain_sealed;

@@ -60,6 +60,7 @@ mod scripts;
 mod serving;
 mod simulation;
 mod sketch;
+mod structure;
 mod tidy;
 mod trace_context;
 mod tracers;

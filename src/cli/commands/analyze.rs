@@ -5,6 +5,7 @@ use crate::cli::ids::Ids;
 use crate::cli::{limits, rows};
 use crate::formats::KeyMode;
 use crate::outcome::{Report, Severity};
+pub(super) use crate::pipeline::quoted;
 use crate::pipeline::{self, AnalyzeOptions, Context, Inputs, Moment, Scale};
 use crate::store::SpanStore;
 
@@ -136,10 +137,4 @@ fn next(args: &Arguments, report: &Report) -> Vec<String> {
         }
     };
     check.into_iter().chain(closer).collect()
-}
-
-/// Quotes an argument for a shell if necessary.
-pub(super) fn quoted(argument: &str) -> String {
-    let plain = |c: char| c.is_alphanumeric() || "/._-+=:,@%".contains(c);
-    if argument.chars().all(plain) { argument.to_owned() } else { format!("'{}'", argument.replace('\'', r"'\''")) }
 }

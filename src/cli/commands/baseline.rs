@@ -4,7 +4,9 @@ use crate::cli::args::{Configuration, Fields, Global, Reporting};
 use crate::cli::notes::note_formatted;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::pipeline::{self, Inputs};
+use crate::config;
+use crate::outcome::InputError;
+use crate::pipeline::{self, Inputs, OutputFile, Plan};
 use crate::report::{self, Look};
 use clap::Subcommand;
 
@@ -22,6 +24,14 @@ pub(in crate::cli) enum What {
     },
     /// Remove entries that are fixed
     Prune(Common),
+    /// Write the calls of each handler to causet-structure.txt, or accept their changes
+    Structure {
+        #[command(flatten)]
+        common: Common,
+        /// Remove the handlers that these traces do not visit
+        #[arg(long)]
+        prune: bool,
+    },
 }
 
 #[derive(Clone, Debug, clap::Args)]
@@ -40,6 +50,12 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         What::Write(common) => (common, true),
         What::Update { common, accept_new } => (common, *accept_new),
         What::Prune(common) => (common, false),
+        What::Structure { common, prune } => {
+            return Ok(accept_structure(common, *prune, global).unwrap_or_else(|errors| {
+                errors.iter().for_each(|error| complain(&error.to_string()));
+                exit::USAGE
+            }));
+        }
     };
     let mut plan = match common.configuration.plan() {
         Ok(plan) => plan,
@@ -57,10 +73,6 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         }
         _ => {}
     }
-    let emergency = |_: &str, detail: &str| {
-        complain(detail);
-        3
-    };
     let inputs = Inputs::new(&common.inputs);
     let report = limits::within(global, emergency, |context| {
         let mut report = plan.run(&inputs, context);
@@ -91,4 +103,43 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
     });
     put!(text, "{path}: {} known", update.entries);
     Ok(code.max(print(&text)))
+}
+
+fn emergency(_kind: &str, detail: &str) -> u8 {
+    complain(detail);
+    exit::INCONCLUSIVE
+}
+
+fn accept_structure(common: &Common, prunes: bool, global: &Global) -> Result<u8, Vec<InputError>> {
+    // `gate --run` needs no configuration either.
+    let mut plan = match common.configuration.load() {
+        Ok(None) if !common.inputs.is_empty() => Plan::new(
+            config::parse(config::FILE_NAME.as_ref(), config::TEMPLATE.to_owned()).map_err(|error| vec![error])?,
+        )?,
+        _ => common.configuration.plan()?,
+    };
+    common.fields.apply(&mut plan.loaded);
+    let path = plan.structure_path().display().to_string();
+
+    let mut snapshot = plan.structure().map_err(|error| vec![error])?.unwrap_or_default();
+    let run = limits::within(global, emergency, |context| plan.count_structure(&common.inputs, context))?;
+    let lines = snapshot.accept(&run, prunes);
+    let unvisited = snapshot.unvisited(&run);
+    if unvisited.len() == snapshot.handlers() {
+        complain(&format!("{path} is unchanged, because the traces have no successful request"));
+        return Ok(4);
+    }
+    if let Err(error) = OutputFile::write(&plan.structure_path(), snapshot.to_string().as_bytes()) {
+        return Err(vec![InputError { path, position: None, message: error.to_string() }]);
+    }
+
+    let mut text = String::new();
+    for line in lines {
+        put!(text, "{line}");
+    }
+    if !unvisited.is_empty() {
+        put!(text, "not visited, and kept without --prune: {}", unvisited.join(", "));
+    }
+    put!(text, "{path}: {}", crate::units::counted(snapshot.handlers() as u64, "handler"));
+    Ok(print(&text))
 }

@@ -15,7 +15,8 @@ const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may
   latency   low from 1.1 times as long, medium from 1.5, high from 3, critical from 10
   errors    low, medium from 5 % more failed calls, high from 50 %, critical from 90 %
   calls     high if most or all calls are missing, medium if half of them are; new calls are low
-Only changes that are statistically significant for the number of traces count.
+  handlers  high if one no longer makes a call; medium if a call is new, repeated, moved or no longer parallel
+Only changes beyond chance count. If everything is slower alike, the timing is inconclusive. See `causet explain structure`.
 
 Examples:
   causet diff yesterday.jsonl today.jsonl

@@ -1,9 +1,9 @@
 //! `analyze` in partitions, on this machine.
 
 use super::local::LocalEngine;
-use super::traces::Job;
+use super::traces::{ForDiff, Job};
 use super::{Division, Worker};
-use crate::outcome::{FullReport, InputAccount, Report, Unknown};
+use crate::outcome::{FullReport, Report, Unknown};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
 use std::path::Path;
@@ -25,7 +25,7 @@ pub(super) fn in_partitions(
     mut job: Job<'_>,
     (scale, folder): (Scale, &Path),
     context: &Context,
-) -> Option<Result<(FullReport, Vec<InputAccount>), String>> {
+) -> Option<Result<(FullReport, ForDiff), String>> {
     let Job { options, inputs, reference, .. } = job;
     options.filter.trace.is_none().then_some(())?;
     let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
@@ -54,6 +54,6 @@ pub(super) fn in_partitions(
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
         let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
-        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into(), Vec::new()))
+        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into(), ForDiff::default()))
     }))
 }

@@ -1,7 +1,7 @@
 //! Compares two groups of traces that do not fit into memory together.
 
 use super::analyze::in_partitions;
-use super::traces::Job;
+use super::traces::{ForDiff, Job};
 use crate::outcome::{Analysis, Changes, FullReport};
 use crate::pipeline::traces::diff::{DiffOptions, add_changes};
 use crate::pipeline::{AnalyzeOptions, Context, Inputs, Scale};
@@ -20,7 +20,7 @@ pub fn diff_in_partitions(
     let DiffOptions { filter, division, fail_on } = options;
     let options = &AnalyzeOptions { filter: filter.clone(), fail_on: *fail_on, ..AnalyzeOptions::default() };
     let job = Job { is_diff: true, by: division.as_ref(), ..Job::new(options, (head, base)) };
-    Some(in_partitions(job, spill, context)?.map(|(mut report, base)| {
+    Some(in_partitions(job, spill, context)?.map(|(mut report, ForDiff { base, profiles })| {
         report.filtered.iter_mut().for_each(|filtered| filtered.findings = 0);
         "diff".clone_into(&mut report.command);
         report.inputs.splice(..0, base);
@@ -31,6 +31,7 @@ pub fn diff_in_partitions(
         if let Some((changes, tables)) = changes.zip(tables) {
             add_changes(
                 Changes { distinctions: tables.distinctions, timeline: tables.timeline, ..changes },
+                &profiles,
                 filter,
                 &mut report,
             );

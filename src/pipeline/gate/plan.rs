@@ -77,6 +77,7 @@ impl Plan {
     pub fn wants_traces(&self) -> bool {
         let config = &self.loaded.config;
         self.fail_on.is_some()
+            || self.structure_path().exists()
             || config.analyze.is_some()
             || !config.expectations.is_empty()
             || config.checks.iter().any(|check| check.inputs.is_empty())

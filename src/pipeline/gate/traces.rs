@@ -4,6 +4,7 @@ use super::Run;
 use super::survey::Survey;
 use crate::calls::undecided::is_outcome_key;
 use crate::causal::CausalGraph;
+use crate::compare::structure::Structure;
 use crate::config::Incomplete;
 use crate::detect::{self, Tallies};
 use crate::extract;
@@ -26,6 +27,7 @@ impl Run<'_> {
         let (context, mut carriers) = (self.context, 0);
         let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
         let mut totals = self.partitions.is_some().then(Totals::default);
+        let mut structure = self.plan.structure_path().exists().then(Structure::default);
         let is_whole = self.each_group(data, |run, read| {
             // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();
@@ -36,6 +38,9 @@ impl Run<'_> {
                     Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
                     None => overview = Some(crate::overview::overview(store, graph)),
                 }
+            }
+            if let Some(structure) = &mut structure {
+                structure.merge(Structure::new(store, graph.family()));
             }
             carriers += run.unchecked_carriers(read);
             let seen = Survey::of(run.plan, store, graph);
@@ -64,6 +69,9 @@ impl Run<'_> {
         let worst = self.worst_findings(&survey);
         self.expectations(&survey, &data.spans, worst.as_deref());
         self.excuse(true);
+        if let Some(structure) = &structure {
+            self.compare_structure(structure);
+        }
         if context.has_page() {
             context.exhibit_traces(&shown.as_ref().unwrap_or(&data.spans).repaired().store, &self.report);
         }

@@ -2,9 +2,11 @@
 
 use super::division::{Division, SeenValues};
 use crate::calls::Family;
+use crate::compare::pace::{GeneralSlowdown, Pace};
+use crate::compare::structure::Structure;
 use crate::compare::{Calls, changes, distinctions};
 use crate::conditions::attribute_keys;
-use crate::outcome::{Changes, Extent, FullReport, Report, Severity, Unknown};
+use crate::outcome::{Changes, Extent, FullReport, RemarkKind, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::pipeline::filter::Selection;
 use crate::pipeline::inputs::undecided::Proviso;
@@ -12,6 +14,7 @@ use crate::pipeline::{Context, Data, Filter};
 use crate::root_cause::{self, Traffic};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
 /// Which traces are compared, and what fails.
@@ -60,14 +63,66 @@ pub fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> 
     Ok(report)
 }
 
+/// What only `diff` counts of one side.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Profile {
+    structure: Structure,
+    pace: Pace,
+}
+
+impl Profile {
+    pub(crate) fn new(store: &SpanStore, family: &Family) -> Self {
+        Self { structure: Structure::new(store, family), pace: Pace::new(store, family) }
+    }
+
+    pub(crate) fn merge(&mut self, other: Self) {
+        self.structure.merge(other.structure);
+        self.pace.merge(other.pace);
+    }
+}
+
+/// Both sides.
+#[derive(Default)]
+pub(crate) struct Profiles {
+    pub base: Profile,
+    pub head: Profile,
+}
+
+/// Blames nobody for durations. If they would have failed the run, it is inconclusive: a busy machine is no way to pass.
+fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &mut FullReport) {
+    let findings = report.analysis.root_causes.iter().map(root_cause::finding);
+    let of_causes = findings.map(|finding| finding.map_or(Severity::Low, |finding| finding.severity));
+    let Some(worst) = changes.calls.iter().filter_map(|call| call.severity).chain(of_causes).max() else { return };
+    GeneralSlowdown::acquit(changes, &mut report.analysis.root_causes);
+    report.analysis.findings.retain(|finding| finding.rule != root_cause::PASSING.id);
+
+    report.remark(Changes::TIMING, RemarkKind::Warning, [format!("{slowdown}, so no service is blamed for durations")]);
+    if report.fail_on.is_some_and(|limit| worst >= limit) {
+        let detail = "the timing is inconclusive; run again, or accept that with `--inconclusive pass`";
+        report.cause.get_or_insert_with(|| Unknown::new("general-slowdown", detail));
+    }
+}
+
 /// Adds the changes that the filter shows to a report with root causes.
-pub(crate) fn add_changes(mut changes: Changes, filter: &Filter, report: &mut FullReport) {
+pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Filter, report: &mut FullReport) {
+    let Profiles { base, head } = profiles;
     changes.calls.retain(|call| filter.has(&call.service, &call.operation));
     changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
+
+    if let Some(slowdown) = base.pace.general_slowdown(&head.pace)
+        && !report.analysis.root_causes.first().is_some_and(GeneralSlowdown::is_explained_by)
+    {
+        set_timing_aside(slowdown, &mut changes, report);
+    }
+
+    let unvisited = base.structure.unvisited(&head.structure);
+    let unvisited = (!unvisited.is_empty()).then(|| format!("not visited, so not compared: {}", unvisited.join(", ")));
+    report.remark("HEAD", RemarkKind::Warning, unvisited);
+
     // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
     let shown = changes.calls.iter().filter_map(|call| call.severity).max();
     let causes = root_cause::findings_above(&report.analysis.root_causes, shown);
-    report.analysis.findings.splice(..0, causes);
+    report.analysis.findings.splice(..0, base.structure.changes(&head.structure).into_iter().chain(causes));
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.diff = Some(changes);
 }
@@ -108,7 +163,8 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     context.begin("root causes");
     let normal = Traffic::new(base, &families[0]);
     root_cause::compare(head, &families[1], Some(&normal), &mut report.analysis);
-    add_changes(Changes { distinctions, timeline, ..changes(&old, &new) }, filter, report);
+    let profiles = Profiles { base: Profile::new(base, &families[0]), head: Profile::new(head, &families[1]) };
+    add_changes(Changes { distinctions, timeline, ..changes(&old, &new) }, &profiles, filter, report);
     report.note_losses();
     Proviso::note(head, context);
     let denial = || Proviso::denial(head, context.reading()).filter(|_| report.fail_on.is_some());

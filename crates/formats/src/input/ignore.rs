@@ -38,7 +38,8 @@ const REPORT: &str = "causet report";
 /// Names of files that are common beside traces and histories: documentation, pages, pictures, configuration, source code.
 /// They are ignored only if no format recognizes their content.
 const COMMON: &str = "LICENSE* README* Makefile Dockerfile *.md *.rst *.pdf *.html *.css *.svg *.png *.jpg *.gif \
-    *.toml *.yaml *.yml *.ini *.lock *.xml *.xsd *.sarif *.sh *.py *.js *.ts *.go *.rs *.java *.clj causet-baseline.json";
+    *.toml *.yaml *.yml *.ini *.lock *.xml *.xsd *.sarif *.sh *.py *.js *.ts *.go *.rs *.java *.clj causet-baseline.json \
+    causet-structure.txt";
 
 /// Globs for files and folders to ignore, from `--ignore` and causet.toml.
 #[derive(Clone, Debug, Default)]

@@ -81,6 +81,9 @@ pub struct Changes {
 }
 
 impl Changes {
+    /// The subject of the warning that everything is slower alike.
+    #[doc(hidden)]
+    pub const TIMING: &str = "timing";
     /// With fewer traces in a group, even a drastic change of a few kinds of calls may not be significant.
     #[doc(hidden)]
     pub const MIN_TRACES: u64 = 10;

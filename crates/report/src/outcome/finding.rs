@@ -64,6 +64,9 @@ impl Finding {
     /// The rule for a warm-up or a brief slowdown, which the headline mentions if there is no cause.
     #[doc(hidden)]
     pub const PASSING: &str = "passing-slowdown";
+    /// The rule for a handler whose calls have changed.
+    #[doc(hidden)]
+    pub const STRUCTURE: &str = "structure-change";
 }
 
 /// A number that supports a finding or a root cause.

@@ -57,6 +57,21 @@ pub struct Expectation {
 }
 
 impl Expectation {
+    /// The file with the calls of each handler. It is the expression of the expectations that come from it.
+    #[doc(hidden)]
+    pub const STRUCTURE: &str = "causet-structure.txt";
+    /// Their detail is a diff of that file, with this between its lines.
+    #[doc(hidden)]
+    pub const LINE_SEPARATOR: &str = " | ";
+
+    /// The detail, line by line.
+    pub(crate) fn detail_lines(&self) -> Vec<&str> {
+        match self.expression == Self::STRUCTURE {
+            true => self.detail.split(Self::LINE_SEPARATOR).collect(),
+            false => vec![&self.detail],
+        }
+    }
+
     /// A detail that ends with a condition of the verdict, such as "if `region` does not matter".
     #[doc(hidden)]
     pub fn conditional_detail(detail: &str, answer: Answer, condition: &str) -> String {

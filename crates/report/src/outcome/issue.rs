@@ -110,6 +110,8 @@ impl Report {
             })
         });
         let expectations = self.gate.iter().flat_map(|gate| &gate.expectations);
+        // A change of structure is accepted in its own file.
+        let expectations = expectations.filter(|each| each.expression != super::Expectation::STRUCTURE);
         let failed = expectations.filter(|each| each.is_excusable()).map(|expectation| Issue {
             kind: if expectation.is_race() { "race" } else { "expectation" }.to_owned(),
             rule: expectation.name.clone(),

@@ -115,7 +115,8 @@ impl Case<'_> {
         if let Some(race) = self.race {
             return race.certainty.id();
         }
-        if self.group == "findings" && self.answer != Answer::Holds { self.severity.id() } else { self.answer.id() }
+        let is_finding = self.group == "findings" || self.rule == Finding::STRUCTURE;
+        if is_finding && self.answer != Answer::Holds { self.severity.id() } else { self.answer.id() }
     }
 
     /// Whether the run fails because of it.
@@ -405,6 +406,11 @@ pub(super) fn title_of(evidence: &str) -> String {
 
 fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -> Case<'a> {
     let mut text = if each.expression == each.name { String::new() } else { format!("{}\n", each.expression) };
+    let is_change = each.expression == Expectation::STRUCTURE && each.answer == Answer::Violated;
+    let group = if is_change { "changes" } else { "expectations" };
+    if is_change {
+        put!(text, "{}", each.detail_lines().join("\n"));
+    }
     each.exemplars.iter().for_each(|exemplar| {
         let SpanRef { trace_id, span_id, service, operation, .. } = exemplar;
         put!(text, "trace {trace_id} span {span_id}: {service} {operation}");
@@ -420,7 +426,7 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
         spans: each.exemplars.clone(),
         fingerprint: each.fingerprint.clone(),
         text,
-        ..plain("expectations", "expectation", each.name.clone(), each.answer, each.detail.clone())
+        ..plain(group, "expectation", each.name.clone(), each.answer, each.detail.clone())
     }
 }
 
@@ -470,6 +476,7 @@ pub(super) fn of_change(call: &CallChange) -> Case<'_> {
 fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
     let Finding { rule, severity, title, span, .. } = finding;
     let SpanRef { service, operation, .. } = span;
+    let group = if rule == Finding::STRUCTURE { "changes" } else { "findings" };
     let mut text = format!("severity: {severity}\n");
     for evidence in &finding.evidence {
         put!(text, "{}: {}", title_of(&evidence.name), measured(evidence.value, &evidence.unit));
@@ -492,6 +499,6 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
         spans: finding.exemplars.clone(),
         fingerprint: finding.fingerprint.clone(),
         text,
-        ..plain("findings", rule, format!("{rule}: {service} {operation}"), Answer::Violated, title.clone())
+        ..plain(group, rule, format!("{rule}: {service} {operation}"), Answer::Violated, title.clone())
     }
 }

@@ -2,7 +2,7 @@
 
 use super::numbers::{count, duration};
 use super::style::{BAD, GOOD, HEAD};
-use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes};
+use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes, Finding, Report};
 use causet_checkers::order::Sort;
 
 /// Number of calls on a page if none differs.
@@ -24,6 +24,11 @@ pub(super) fn summary(changes: &Changes, has_cause: bool) -> String {
             format!("{style}{} changed significantly{style:#}, {} for the worse", kinds(changed), count(worse))
         }
     }
+}
+
+/// The changes of structure in a comparison, the most severe first.
+pub(super) fn structural(report: &Report) -> Vec<&Finding> {
+    report.analysis.findings.iter().filter(|finding| finding.rule == Finding::STRUCTURE).collect()
 }
 
 fn kinds(number: u64) -> String {

@@ -120,7 +120,12 @@ fn other(report: &Report) -> Option<String> {
     }
     if let Some(diff) = &report.diff {
         let worse = diff.calls.iter().filter(|call| call.severity.is_some()).count() as u64;
-        return Some(format!("{}, {} for the worse", counted(diff.significant, "significant change"), count(worse)));
+        let calls = format!("{}, {} for the worse", counted(diff.significant, "significant change"), count(worse));
+        return Some(match super::changes::structural(report).len() as u64 {
+            0 => calls,
+            changes if diff.significant == 0 => format!("{} of structure", counted(changes, "change")),
+            changes => format!("{} of structure; {calls}", counted(changes, "change")),
+        });
     }
     match (&report.order, &report.lab) {
         (Some(Order::Pair(pair)), _) => Some(pair.relation.clone()),

@@ -144,6 +144,11 @@ impl Failures {
         self.http_codes(span).any(|code| code >= 100)
     }
 
+    /// Whether the response has an HTTP status of 4xx, which is no failure of a server.
+    pub(crate) fn is_client_error(&self, span: StoredSpan<'_>) -> bool {
+        self.http_codes(span).any(|code| (400..500).contains(&code))
+    }
+
     /// Whether the error is a proper response to a wrong request, which no retry would change.
     pub(crate) fn is_rejection(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| (400..500).contains(&code) && ![408, 409, 423, 425, 429, 499].contains(&code))

@@ -151,17 +151,21 @@ fn number(namesakes: &[&CallKind], base: &Calls, head: &Calls, chance: f64) -> (
     let strength = ((observed + 0.5) / (expected + 0.5)).ln().clamp(-MAX_WEIGHT, MAX_WEIGHT);
     let is_significant = two_sided((observed - expected) / variance.sqrt()) < chance;
     let matters = strength.abs() >= LOW_SLOWDOWN.ln();
-    let difference = (is_significant && matters).then(|| {
-        // Missing calls are a better sign of a failure than additional ones.
-        let severity = match strength {
-            ..-2.0 => Severity::High,
-            ..-0.6 => Severity::Medium,
-            2.0.. => Severity::Medium,
-            _ => Severity::Low,
-        };
-        Difference { aspect: Aspect::Calls, strength: strength.abs(), severity: Some(severity) }
+    let difference = (is_significant && matters).then(|| Difference {
+        aspect: Aspect::Calls,
+        strength: strength.abs(),
+        severity: Some(severity_of_number(strength)),
     });
     ((observed + 0.5) / (expected + 0.5), difference)
+}
+
+/// By the logarithm of the factor. Missing calls are a better sign of a failure than additional ones.
+pub(super) fn severity_of_number(strength: f64) -> Severity {
+    match strength {
+        ..-2.0 => Severity::High,
+        ..-0.6 | 2.0.. => Severity::Medium,
+        _ => Severity::Low,
+    }
 }
 
 /// Whether the share of failed calls differs.

@@ -7,6 +7,10 @@
 mod attributes;
 mod calls;
 mod changes;
+#[doc(hidden)]
+pub mod pace;
+#[doc(hidden)]
+pub mod structure;
 mod totals;
 
 pub use attributes::distinctions;

@@ -8,6 +8,7 @@ use crate::pipeline::cluster::splits::{Shift, Survey};
 use crate::pipeline::cluster::{Division, Task};
 use crate::pipeline::inputs::logs::{Joined, WaitingLogs};
 use crate::pipeline::inputs::repair::repairs_of;
+use crate::pipeline::traces::diff::Profile;
 use crate::pipeline::traces::division::{self, Divider};
 use crate::pipeline::{AnalyzeOptions, Filter, Inputs};
 use crate::store::repair::{Renaming, store_of_names};
@@ -82,6 +83,7 @@ pub(super) struct Agreed {
     sides: [Side; 2],
     pub divider: Option<Divider>,
     pub has_reference: bool,
+    is_diff: bool,
     /// Whether the reference is selected from the same inputs as the other traces.
     pub shares_inputs: bool,
     pub ties: Ties,
@@ -149,6 +151,7 @@ impl Agreed {
             sides: [Side::new(&all[0], job.filter.clone(), &names, common)?.0, normal],
             divider: None,
             has_reference,
+            is_diff: job.is_diff,
             shares_inputs,
             ties,
             sample_hash: u64::try_from((u128::from(division.sample_spans) << 64) / spans).unwrap_or(u64::MAX),
@@ -168,6 +171,10 @@ impl Agreed {
     /// Whether changes come from the calls of all partitions. Otherwise the sample has them all.
     pub(super) fn merges_calls(&self) -> bool {
         self.has_reference && self.is_sampled()
+    }
+
+    pub(super) fn profile(&self, store: &SpanStore, family: &Family) -> Profile {
+        if self.is_diff { Profile::new(store, family) } else { Profile::default() }
     }
 
     pub(super) fn calls(&self, store: &SpanStore, family: &Family) -> CallTotals {

@@ -27,6 +27,7 @@ use super::{
 use crate::compare::changes;
 use crate::outcome::{FullReport, InputAccount, RemarkKind, Report};
 use crate::pipeline::traces::analyze::insert_causes;
+use crate::pipeline::traces::diff::Profiles;
 use crate::pipeline::traces::division::SeenValues;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
 use crate::root_cause::Setting;
@@ -97,12 +98,20 @@ pub(crate) fn analyze(
     analysis(&Job::new(options, (inputs, reference)), (engine, division), context).map(|(report, _)| report)
 }
 
-/// The same, and the accounts of the reference.
+/// What `diff` needs beside the report of an analysis.
+#[derive(Default)]
+pub(super) struct ForDiff {
+    /// The accounts of the reference.
+    pub base: Vec<InputAccount>,
+    pub profiles: Profiles,
+}
+
+/// Analyzes the traces of a job.
 pub(super) fn analysis(
     job: &Job<'_>,
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
-) -> Result<(FullReport, Vec<InputAccount>), String> {
+) -> Result<(FullReport, ForDiff), String> {
     let Job { options, inputs, reference, .. } = *job;
     let mut splits = Splits::default();
     splits.add(inputs, false, division, context)?;
@@ -156,10 +165,11 @@ pub(super) fn analysis(
     }
     normal.preparation.joined.count_in(&mut survey.reference);
     let undecided = totals.undecided.take();
+    let profiles = Profiles { base: normal.profile, head: std::mem::take(&mut totals.profile) };
     totals.replace_in(&mut report);
     report.note_losses();
     report.cause = report.cause.take().or(undecided.map(|detail| crate::outcome::Unknown::new("missing-data", detail)));
-    Ok((report, survey.reference))
+    Ok((report, ForDiff { base: survey.reference, profiles }))
 }
 
 /// Runs the rounds after the first. The report gets the analysis of the sample.

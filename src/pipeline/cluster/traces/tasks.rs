@@ -11,6 +11,7 @@ use crate::outcome::{Analysis, Extent, FullReport};
 use crate::pipeline::AnalyzeOptions;
 use crate::pipeline::cluster::{Output, Packed, Task};
 use crate::pipeline::traces::analyze::{Part, look};
+use crate::pipeline::traces::diff::Profile;
 use crate::pipeline::traces::division::SeenValues;
 use crate::root_cause::{Counts, Setting};
 use crate::statistics::mixed;
@@ -38,6 +39,7 @@ pub(super) struct Counted {
 pub(super) struct Reference {
     pub tallies: Tallies,
     pub calls: CallTotals,
+    pub profile: Profile,
     pub selected: Extent,
     pub preparation: Preparation,
 }
@@ -46,6 +48,7 @@ impl Reference {
     pub(super) fn merge(&mut self, other: Self) {
         self.tallies.merge(other.tallies);
         self.calls.merge(other.calls);
+        self.profile.merge(other.profile);
         self.selected.traces += other.selected.traces;
         self.selected.spans += other.selected.spans;
         self.preparation.merge(other.preparation);
@@ -109,6 +112,7 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     let reference = Reference {
         tallies: Tallies::reference(&normal, &family, |_| true),
         calls: agreed.calls(&normal, &family),
+        profile: agreed.profile(&normal, &family),
         selected: Extent { traces: normal.traces().len() as u64, spans: normal.len() as u64 },
         preparation,
     };

@@ -12,6 +12,7 @@ use crate::overview::{SECOND, SLOWEST, mergeable_overview};
 use crate::pipeline::cluster::Task;
 use crate::pipeline::inputs::repair::leaked_contexts;
 use crate::pipeline::inputs::undecided::Proviso;
+use crate::pipeline::traces::diff::Profile;
 use crate::pipeline::{AnalyzeOptions, Filter};
 use crate::root_cause::Setting;
 use crate::statistics::{Histogram, weighted_quantile};
@@ -31,6 +32,7 @@ pub(in crate::pipeline) struct Totals {
     pub undecided: Option<String>,
     pub tallies: Tallies,
     pub calls: CallTotals,
+    pub profile: Profile,
     pub summary: Summary,
     operations: Table,
     dependencies: Table,
@@ -104,7 +106,8 @@ impl Totals {
         let denial = || Proviso::denial(store, task.context.reading());
         let undecided = options.fail_on.and_then(|_| store.describe_undecided(0..store.len()).or_else(denial));
         let setting = if agreed.asks(options) { Setting::new(store, graph.family()) } else { Setting::default() };
-        Ok((Self { preparation, undecided, tallies, calls, ..tables }, setting))
+        let profile = agreed.profile(store, graph.family());
+        Ok((Self { preparation, undecided, tallies, calls, profile, ..tables }, setting))
     }
 
     /// Only the overview of the spans that a filter shows in a repaired store.
@@ -151,6 +154,7 @@ impl Totals {
 
     pub(in crate::pipeline) fn merge(&mut self, other: Self) {
         self.calls.merge(other.calls);
+        self.profile.merge(other.profile);
         self.preparation.merge(other.preparation);
         self.undecided = self.undecided.take().or(other.undecided);
         self.tallies.merge(other.tallies);

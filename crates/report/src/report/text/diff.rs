@@ -2,15 +2,27 @@
 
 use super::distinctions::distinctions;
 use super::overview::{Table, row, table};
-use crate::outcome::{Changes, Report};
+use crate::outcome::{Changes, Finding, FullReport};
 use crate::report::Look;
-use crate::report::changes::{COLUMNS, UNPROVEN, differences, summary};
+use crate::report::changes::{COLUMNS, UNPROVEN, differences, structural, summary};
+use crate::report::numbers::counted;
+use crate::report::style::{BAD, DIM};
 
 /// All of a comparison that was asked for.
-pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {
-    super::root_causes::text(out, report, look);
+pub(super) fn text(out: &mut String, report: &FullReport, changes: &Changes, look: &Look) {
+    let structural = structural(report);
+    structure(out, &structural, look);
+
+    // Without a cause, the headline would say that nothing became worse.
+    let is_calm = structural.is_empty() && report.remarks.iter().all(|remark| remark.input != Changes::TIMING);
+    let has_cause = !report.analysis.root_causes.is_empty();
+    if is_calm || has_cause {
+        super::root_causes::text(out, report, look);
+    }
     super::overview::account(out, report, look);
-    put!(out, "{}", summary(changes, !report.analysis.root_causes.is_empty()));
+    if is_calm || changes.significant > 0 {
+        put!(out, "{}", summary(changes, has_cause));
+    }
     if look.verbosity >= 0 {
         crate::report::course::text(out, report, look);
         table(out, "Changed calls, what matters most first", changes, look, look.limit.unwrap_or(usize::MAX));
@@ -19,6 +31,23 @@ pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &
         }
         distinctions(out, &changes.distinctions, look, changes.distinctions.len());
     }
+}
+
+fn structure(out: &mut String, changes: &[&Finding], look: &Look) {
+    if changes.is_empty() {
+        return;
+    }
+    put!(out, "{BAD}{} of structure{BAD:#}", counted(changes.len() as u64, "change"));
+
+    let limit = look.limit.unwrap_or(usize::MAX);
+    for Finding { severity, span, title, .. } in changes.iter().take(limit) {
+        put!(out, " {:<6}  {} {}: {title}", severity.id(), span.service, span.operation);
+        if look.verbosity >= 0 {
+            put!(out, "         {DIM}for example span {} of trace {}{DIM:#}", span.span_id, span.trace_id);
+        }
+    }
+    super::more(out, changes.len().saturating_sub(limit) as u64);
+    put!(out);
 }
 
 fn unproven(out: &mut String, changes: &Changes, look: &Look) {

@@ -22,7 +22,9 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
         if look.verbosity < 0 || (expectation.answer == Answer::Holds && look.verbosity == 0) {
             continue;
         }
-        put!(out, "    {}", expectation.detail);
+        for line in expectation.detail_lines() {
+            put!(out, "    {line}");
+        }
         for SpanRef { trace_id, span_id, service, operation, .. } in &expectation.exemplars {
             put!(out, "    {DIM}trace {trace_id} span {span_id}: {service} {operation}{DIM:#}");
         }

@@ -1,0 +1,180 @@
+//! The structure of handlers: which calls each makes, how often, and in which order. It needs few requests and no quiet machine.
+//!
+//! Six visits of `POST /orders` may give: `POST /permit` once in 6, `SELECT users` once in 2, `INSERT orders` once in 6, and
+//! `POST /permit` before `INSERT orders` in 6. `count` makes such counts with the `names` of spans, `changes` compares those of two
+//! runs, and `snapshot` keeps them in a file, whose syntax is in `text`.
+
+mod changes;
+mod count;
+mod names;
+mod snapshot;
+mod text;
+
+pub use changes::STRUCTURE_CHANGE;
+pub use snapshot::{HandlerDiff, StructureSnapshot};
+pub use text::SnapshotError;
+
+use crate::outcome::SpanRef;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The counts of some whole traces. They can be merged.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Structure {
+    /// By service and route.
+    handlers: BTreeMap<String, Handler>,
+    /// The calls that begin a trace of their own.
+    detached: BTreeSet<String>,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct Handler {
+    /// The successful visits. Others end early, so their calls are not counted.
+    visits: u64,
+    /// The visits that failed, or rejected the request.
+    failures: u64,
+    traces: u64,
+    /// The visits without a parent.
+    roots: u64,
+    calls: BTreeMap<String, CallCounts>,
+    example: SpanRef,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct CallCounts {
+    /// By the number of these calls in a visit, from 1: the number of visits.
+    times: BTreeMap<u64, u64>,
+    /// The visits in which the call failed, and those among them that succeeded nevertheless.
+    failed: u64,
+    ignored: u64,
+    /// By another call: the visits in which this one ended before that one began.
+    before: BTreeMap<String, u64>,
+    /// The visits in which they overlapped. In both maps, a repeated call also has an entry for itself.
+    parallel: BTreeMap<String, u64>,
+    target: Target,
+}
+
+/// What is known about a call beyond its name.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct Target {
+    /// Whether it is a request, and no statement or message, that no span has answered.
+    is_unanswered: bool,
+    access: Access,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+enum Access {
+    #[default]
+    Unknown,
+    Read,
+    Write,
+}
+
+/// The visits of which something is true.
+#[derive(Clone, Copy, Debug)]
+struct Visits {
+    some: u64,
+    all: u64,
+}
+
+impl Visits {
+    /// At least 80 %, so that one cold start among five visits is no exception to a rule.
+    fn is_usual(self) -> bool {
+        self.all > 0 && 5 * self.some >= 4 * self.all
+    }
+
+    fn is_rare(self) -> bool {
+        self.others().is_usual()
+    }
+
+    fn others(self) -> Self {
+        Self { some: self.all - self.some, all: self.all }
+    }
+}
+
+impl std::fmt::Display for Visits {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} of {}", self.some, self.all)
+    }
+}
+
+/// How two calls were ordered in the visits that made both.
+struct Orders {
+    before: Visits,
+    after: Visits,
+    parallel: Visits,
+}
+
+impl Handler {
+    /// The visits that make a call more than so many times.
+    fn above(&self, call: &str, limit: u64) -> Visits {
+        let times = self.calls.get(call).into_iter().flat_map(|call| &call.times);
+        Visits { some: times.filter(|(times, _)| **times > limit).map(|(_, visits)| visits).sum(), all: self.visits }
+    }
+
+    fn making(&self, call: &str) -> Visits {
+        self.above(call, 0)
+    }
+
+    fn ignoring(&self, call: &str) -> Visits {
+        Visits { some: self.calls.get(call).map_or(0, |call| call.ignored), all: self.visits }
+    }
+
+    fn orders(&self, one: &str, other: &str) -> Orders {
+        let before = self.calls.get(one).and_then(|call| call.before.get(other));
+        let after = self.calls.get(other).and_then(|call| call.before.get(one)).filter(|_| one != other);
+        let parallel = self.calls.get(one).and_then(|call| call.parallel.get(other));
+
+        let counts = [before, after, parallel].map(|visits| visits.copied().unwrap_or(0));
+        let [before, after, parallel] = counts.map(|some| Visits { some, all: counts.iter().sum() });
+        Orders { before, after, parallel }
+    }
+
+    /// The example does not depend on the order of the traces.
+    fn offer_example(&mut self, other: SpanRef) {
+        let own = &self.example;
+        if own.trace_id.is_empty() || (&other.trace_id, &other.span_id) < (&own.trace_id, &own.span_id) {
+            self.example = other;
+        }
+    }
+}
+
+impl Structure {
+    /// Adds the counts of other traces.
+    pub fn merge(&mut self, other: Self) {
+        self.detached.extend(other.detached);
+        for (name, theirs) in other.handlers {
+            let ours = self.handlers.entry(name).or_default();
+            ours.visits += theirs.visits;
+            ours.failures += theirs.failures;
+            ours.traces += theirs.traces;
+            ours.roots += theirs.roots;
+            ours.offer_example(theirs.example);
+
+            for (name, theirs) in theirs.calls {
+                let ours = ours.calls.entry(name).or_default();
+                ours.failed += theirs.failed;
+                ours.ignored += theirs.ignored;
+                ours.target = ours.target.max(theirs.target);
+                add_counts(&mut ours.times, theirs.times);
+                add_counts(&mut ours.before, theirs.before);
+                add_counts(&mut ours.parallel, theirs.parallel);
+            }
+        }
+    }
+
+    /// The handlers that had a successful visit.
+    fn visited(&self) -> impl Iterator<Item = (&String, &Handler)> {
+        self.handlers.iter().filter(|(_, handler)| handler.visits > 0)
+    }
+
+    fn begins_traces(&self, name: &str) -> bool {
+        self.detached.contains(name) || self.handlers.get(name).is_some_and(|handler| handler.roots > 0)
+    }
+}
+
+fn add_counts<K: Ord>(ours: &mut BTreeMap<K, u64>, theirs: BTreeMap<K, u64>) {
+    for (key, count) in theirs {
+        *ours.entry(key).or_default() += count;
+    }
+}

@@ -1,0 +1,177 @@
+//! Names of handlers and calls that stay the same from run to run: they have no ids, ports or values.
+
+use super::{Access, Target};
+use crate::calls::{Databases, Family};
+use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use foldhash::HashMap;
+use std::rc::Rc;
+
+/// Libraries wrap each other's client spans, but not deeper than this.
+const MAX_WRAPPERS: usize = 8;
+
+#[derive(Clone)]
+pub(super) struct Name {
+    pub text: Rc<str>,
+    pub target: Target,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Role {
+    Handler,
+    Statement,
+    Message,
+    Request,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct Key {
+    role: Role,
+    party: Sym,
+    name: Sym,
+    work: usize,
+}
+
+pub(super) struct Names<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    databases: Databases,
+    known: HashMap<Key, Name>,
+}
+
+impl<'a> Names<'a> {
+    pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
+        Self { store, family, databases: Databases::new(store), known: HashMap::default() }
+    }
+
+    /// Whether a span is the caller's end of a call.
+    pub(super) fn is_call(&self, span: StoredSpan<'_>) -> bool {
+        match span.kind() {
+            SpanKind::Client | SpanKind::Producer => true,
+            SpanKind::Server | SpanKind::Consumer => false,
+            SpanKind::Internal | SpanKind::Unspecified => self.databases.is_named_by(span),
+        }
+    }
+
+    pub(super) fn of_handler(&mut self, visit: StoredSpan<'_>) -> Name {
+        self.name(Role::Handler, visit.service(), visit)
+    }
+
+    /// A call has the name of the handler that answered it, if one did.
+    pub(super) fn of_call(&mut self, call: StoredSpan<'_>) -> Name {
+        if !self.is_call(call) {
+            return self.of_handler(call);
+        }
+
+        let addresses = self.family.addresses(self.store);
+        let host = addresses.host(addresses.number(call));
+        if self.databases.is_named_by(call) {
+            let role = if self.databases.runs_statement(call) { Role::Statement } else { Role::Message };
+            return self.name(role, self.databases.named_system(call), call);
+        }
+        // A message may be handled after the recording has ended.
+        if call.kind() == SpanKind::Producer {
+            return self.name(Role::Message, Sym::EMPTY, call);
+        }
+
+        let calls = self.family.reduced(self.store);
+        let below = std::iter::successors(Some(call), |span| {
+            calls.children_of(*span).filter(|child| !calls.is_inside(*child)).max_by_key(|child| child.start())
+        });
+        match below.take(MAX_WRAPPERS).find(|span| !self.is_call(*span)) {
+            Some(visit) => self.of_handler(visit),
+            None => self.name(Role::Request, host, call),
+        }
+    }
+
+    fn name(&mut self, role: Role, party: Sym, span: StoredSpan<'_>) -> Name {
+        let works = self.family.works(self.store);
+        let key = Key { role, party, name: span.name(), work: works.number(span) };
+        let name = self.known.entry(key).or_insert_with(|| {
+            let label = Some(works.label(span)).filter(|label| !label.is_empty());
+            let operation = match role {
+                Role::Statement => label.and_then(summary),
+                _ => label.map(str::to_owned),
+            };
+            let operation = without_ids(operation.as_deref().unwrap_or(span.name_text()));
+
+            let party = self.store.text(party);
+            let party = if role == Role::Handler { party.to_owned() } else { host_name(party) };
+            let target = Target { is_unanswered: role == Role::Request, access: access(&operation) };
+            Name { text: one_line(&format!("{party} {operation}")).into(), target }
+        });
+        name.clone()
+    }
+}
+
+/// The verb of a statement and its first table. A further column or condition makes no other call.
+fn summary(statement: &str) -> Option<String> {
+    let words = statement.split(|letter: char| letter.is_whitespace() || "(),;".contains(letter));
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let verb = words.first().filter(|verb| verb.chars().all(|letter| letter.is_ascii_alphabetic()))?.to_uppercase();
+
+    let table = words.windows(2).find(|pair| {
+        ["FROM", "INTO", "UPDATE"].iter().any(|keyword| pair[0].eq_ignore_ascii_case(keyword))
+            && !pair[1].eq_ignore_ascii_case("SELECT")
+    });
+    Some(match table {
+        Some(pair) => format!("{verb} {}", pair[1].replace(['"', '`', '[', ']'], "")),
+        None => verb,
+    })
+}
+
+/// What SQL and HTTP define a verb to do. A `POST` may do anything.
+fn access(operation: &str) -> Access {
+    match operation.split(' ').next() {
+        Some("SELECT" | "GET" | "HEAD") => Access::Read,
+        Some("INSERT" | "UPDATE" | "DELETE" | "MERGE" | "PUT" | "PATCH") => Access::Write,
+        _ => Access::Unknown,
+    }
+}
+
+/// A name without the query of a URL, and with a placeholder for each UUID, number and long word with digits.
+fn without_ids(name: &str) -> String {
+    let mut rest = name.split_once('?').filter(|(_, query)| query.contains('=')).map_or(name, |(path, _)| path);
+    let mut masked = String::new();
+    while let Some(start) = rest.find(|letter: char| letter.is_ascii_alphanumeric()) {
+        masked += &rest[..start];
+        rest = &rest[start..];
+
+        let uuid = rest.get(..36).filter(|text| text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-'));
+        let word = uuid.or_else(|| rest.split(|letter: char| !letter.is_ascii_alphanumeric()).next()).unwrap_or(rest);
+        masked += if uuid.is_some() || is_id(word) { "{id}" } else { word };
+        rest = &rest[word.len()..];
+    }
+    masked + rest
+}
+
+fn is_id(word: &str) -> bool {
+    let digits = word.bytes().filter(u8::is_ascii_digit).count();
+    let is_hexadecimal = word.bytes().all(|byte| byte.is_ascii_hexdigit());
+    digits == word.len() || word.len() >= 8 && (digits > 2 || is_hexadecimal)
+}
+
+/// A host without its port. Addresses differ between machines, so they all have one name.
+fn host_name(address: &str) -> String {
+    let host = address.split(':').next().unwrap_or_default();
+    let is_address = address.matches(':').count() > 1 || host.parse::<std::net::Ipv4Addr>().is_ok();
+    if is_address || host == "localhost" { "{host}".to_owned() } else { without_ids(host) }
+}
+
+/// Without what has a meaning in a snapshot: line ends, and the separators of names.
+fn one_line(name: &str) -> String {
+    let words = name.split(|letter: char| letter.is_whitespace() || letter.is_control());
+    let words: Vec<&str> = words.filter(|word| !["", "->", "&", "|"].contains(word)).collect();
+    if words.is_empty() { "{unnamed}".to_owned() } else { words.join(" ") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_have_no_ids_ports_or_queries() {
+        let name = "GET /v2/größe/17/0b9e6f3c-1a2b-4c5d-8e9f-0a1b2c3d4e5f/oauth2?token=abc";
+        assert_eq!(without_ids(name), "GET /v2/größe/{id}/{id}/oauth2");
+        assert_eq!(["10.0.0.7:80", "[::1]:80", "pay.example:443"].map(host_name), ["{host}", "{host}", "pay.example"]);
+    }
+}

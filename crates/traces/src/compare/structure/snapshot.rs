@@ -1,0 +1,287 @@
+//! The structure of handlers as a list of facts that people commit, and how a later run differs from it.
+//!
+//! A fact stays until the visits of a run contradict it. So the file does not change with each cold start or cache miss, and
+//! accepting one change leaves the other lines alone.
+
+use super::changes::MIN_VISITS_OF_TEST;
+use super::{Handler, Structure, Visits};
+use crate::outcome::{Answer, SpanRef};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The facts about each handler.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StructureSnapshot {
+    pub(super) handlers: BTreeMap<String, BTreeSet<Fact>>,
+}
+
+/// A line of the file.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Fact {
+    Calls { call: String, presence: Presence, min: u64, max: u64 },
+    Order { first: String, second: String },
+    Parallel { one: String, other: String },
+    IgnoresErrors { call: String },
+}
+
+/// Which visits make a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Presence {
+    Always,
+    Optional,
+    /// Optional, but not all visits may make it, as when a cache is dropped.
+    Rare,
+}
+
+/// How far a run deviates from a fact.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Deviation {
+    None,
+    /// In too few visits to tell it from what varies between runs.
+    Slight,
+    Contradiction,
+}
+
+impl Deviation {
+    fn of(deviating: Visits) -> Self {
+        match deviating.some {
+            0 => Self::None,
+            some if 2 * some <= deviating.all => Self::Slight,
+            _ => Self::Contradiction,
+        }
+    }
+}
+
+/// How the lines of a handler would change.
+#[derive(Clone, Debug)]
+pub struct HandlerDiff {
+    /// Its service and route.
+    pub handler: String,
+    /// `Holds` if the deviations are slight, and `Unknown` if missing spans would explain them.
+    pub answer: Answer,
+    /// Each begins with `-` or `+`.
+    pub lines: Vec<String>,
+    /// One of its visits.
+    pub example: SpanRef,
+}
+
+impl StructureSnapshot {
+    /// The number of handlers.
+    pub fn handlers(&self) -> usize {
+        self.handlers.len()
+    }
+
+    /// The handlers of the file that a run has not visited.
+    pub fn unvisited(&self, run: &Structure) -> Vec<&str> {
+        self.handlers.keys().filter(|name| !run.handlers.contains_key(*name)).map(|name| &**name).collect()
+    }
+
+    /// The handlers of a run that the file lacks.
+    pub fn unknown<'a>(&self, run: &'a Structure) -> Vec<&'a str> {
+        run.visited().map(|(name, _)| &**name).filter(|name| !self.handlers.contains_key(*name)).collect()
+    }
+
+    /// The handlers whose visits deviate from the file.
+    pub fn compare(&self, run: &Structure) -> Vec<HandlerDiff> {
+        let mut diffs = Vec::new();
+        for (name, known) in &self.handlers {
+            let Some(handler) = run.handlers.get(name) else { continue };
+            let (facts, deviation) = revised(known, handler);
+            let mut lines = changed_lines(known, &facts);
+            let answer = match deviation {
+                _ if handler.visits == 0 => {
+                    lines = vec![format!("- all its lines: none of {} visits succeeded", handler.failures)];
+                    Answer::Violated
+                }
+                Deviation::None => continue,
+                Deviation::Slight => Answer::Holds,
+                Deviation::Contradiction if self.lacks_only_spans(known, &facts, handler, run) => Answer::Unknown,
+                Deviation::Contradiction => Answer::Violated,
+            };
+            diffs.push(HandlerDiff { handler: name.clone(), answer, lines, example: handler.example.clone() });
+        }
+        diffs
+    }
+
+    /// Whether the only change is that calls to other handlers are unanswered, and these begin no traces of their own.
+    fn lacks_only_spans(&self, old: &BTreeSet<Fact>, new: &BTreeSet<Fact>, handler: &Handler, run: &Structure) -> bool {
+        let mut has_lost_callee = false;
+        let mut has_unanswered = false;
+        for fact in old.symmetric_difference(new) {
+            match fact {
+                Fact::Calls { call, .. } if self.handlers.contains_key(call) && !run.begins_traces(call) => {
+                    has_lost_callee = true;
+                }
+                Fact::Calls { call, .. } if handler.calls.get(call).is_some_and(|call| call.target.is_unanswered) => {
+                    has_unanswered = true;
+                }
+                Fact::Calls { .. } | Fact::IgnoresErrors { .. } => return false,
+                Fact::Order { .. } | Fact::Parallel { .. } if fact.deviation(handler) != Deviation::None => {
+                    return false;
+                }
+                Fact::Order { .. } | Fact::Parallel { .. } => {}
+            }
+        }
+        has_lost_callee && has_unanswered
+    }
+
+    /// Makes the file agree with a run, and returns the diff. Handlers that were not visited stay, unless they are pruned.
+    pub fn accept(&mut self, run: &Structure, prunes: bool) -> Vec<String> {
+        let mut lines = Vec::new();
+        self.handlers.retain(|name, _| {
+            let stays = run.handlers.get(name).map_or(!prunes, |handler| handler.visits > 0);
+            lines.extend((!stays).then(|| format!("- handler {name}")));
+            stays
+        });
+
+        for (name, handler) in run.visited() {
+            let known = self.handlers.get(name);
+            let facts = match known {
+                Some(known) => revised(known, handler).0,
+                None => call_facts(handler).chain(order_facts(handler)).collect(),
+            };
+            if known != Some(&facts) {
+                lines.push(format!("{} handler {name}", if known.is_some() { ' ' } else { '+' }));
+                lines.extend(changed_lines(known.unwrap_or(&BTreeSet::new()), &facts));
+                self.handlers.insert(name.clone(), facts);
+            }
+        }
+        lines
+    }
+}
+
+fn changed_lines(old: &BTreeSet<Fact>, new: &BTreeSet<Fact>) -> Vec<String> {
+    let gone = old.difference(new).map(|fact| format!("-   {fact}"));
+    gone.chain(new.difference(old).map(|fact| format!("+   {fact}"))).collect()
+}
+
+/// The facts about a handler after a run, and how far the run deviates from the known ones.
+fn revised(known: &BTreeSet<Fact>, handler: &Handler) -> (BTreeSet<Fact>, Deviation) {
+    let mut facts = BTreeSet::new();
+    let mut worst = Deviation::None;
+    for fact in known {
+        let deviation = fact.deviation(handler);
+        worst = worst.max(deviation);
+        match deviation {
+            Deviation::None => _ = facts.insert(fact.clone()),
+            Deviation::Slight => _ = facts.insert(fact.widened(handler)),
+            Deviation::Contradiction => {}
+        }
+    }
+
+    let listed = listed_calls(&facts);
+    for fact in call_facts(handler) {
+        let deviation = match &fact {
+            Fact::Calls { call, .. } if !listed.contains(call) => Deviation::of(handler.making(call)),
+            Fact::IgnoresErrors { call } if !known.contains(&fact) => {
+                // A test may provoke the error in only a few of the visits.
+                let ignoring = handler.ignoring(call);
+                if ignoring.some >= MIN_VISITS_OF_TEST { Deviation::Contradiction } else { Deviation::of(ignoring) }
+            }
+            _ => continue,
+        };
+        worst = worst.max(deviation);
+        facts.insert(fact);
+    }
+
+    if worst == Deviation::Contradiction {
+        let listed = listed_calls(&facts);
+        facts.retain(|fact| match fact {
+            Fact::Order { first: one, second: other } | Fact::Parallel { one, other } => {
+                listed.contains(one) && listed.contains(other)
+            }
+            Fact::Calls { call, .. } | Fact::IgnoresErrors { call } => listed.contains(call),
+        });
+        facts.extend(order_facts(handler));
+    }
+    (facts, worst)
+}
+
+fn listed_calls(facts: &BTreeSet<Fact>) -> BTreeSet<String> {
+    facts
+        .iter()
+        .filter_map(|fact| if let Fact::Calls { call, .. } = fact { Some(call.clone()) } else { None })
+        .collect()
+}
+
+impl Fact {
+    fn deviation(&self, handler: &Handler) -> Deviation {
+        let is_contradicted = match self {
+            Self::Calls { call, presence, min, max } => {
+                let making = handler.making(call);
+                let within = handler.above(call, min - 1).some - handler.above(call, *max).some;
+                if *presence == Presence::Rare && making.some == making.all && making.all >= MIN_VISITS_OF_TEST {
+                    return Deviation::Contradiction;
+                }
+                let all = if *presence == Presence::Always { making.all } else { making.some };
+                return Deviation::of(Visits { some: all - within, all });
+            }
+            Self::Order { first, second } => handler.orders(first, second).before.is_rare(),
+            Self::Parallel { one, other } => {
+                let orders = handler.orders(one, other);
+                [orders.before, orders.after].into_iter().any(is_without_exception)
+            }
+            Self::IgnoresErrors { .. } => false,
+        };
+        if is_contradicted { Deviation::Contradiction } else { Deviation::None }
+    }
+
+    /// The same fact, but also true of all visits of a run.
+    fn widened(&self, handler: &Handler) -> Self {
+        let mut fact = self.clone();
+        if let Self::Calls { call, presence, min, max } = &mut fact {
+            if *presence == Presence::Always && !is_without_exception(handler.making(call)) {
+                *presence = Presence::Optional;
+            }
+            for times in handler.calls[call.as_str()].times.keys() {
+                *min = *times.min(min);
+                *max = *times.max(max);
+            }
+        }
+        fact
+    }
+}
+
+fn is_without_exception(visits: Visits) -> bool {
+    visits.all > 0 && visits.some == visits.all
+}
+
+fn call_facts(handler: &Handler) -> impl Iterator<Item = Fact> {
+    let calls = handler.calls.iter().filter_map(|(call, counts)| {
+        let presence = match handler.making(call) {
+            making if is_without_exception(making) => Presence::Always,
+            making if making.is_rare() => Presence::Rare,
+            _ => Presence::Optional,
+        };
+        let (min, max) = (*counts.times.keys().next()?, *counts.times.keys().next_back()?);
+        Some(Fact::Calls { call: call.clone(), presence, min, max })
+    });
+    let ignored = handler.calls.iter().filter(|(_, counts)| counts.ignored > 0);
+    calls.chain(ignored.map(|(call, _)| Fact::IgnoresErrors { call: call.clone() }))
+}
+
+/// The order that all visits have, without the pairs that follow from two others.
+fn order_facts(handler: &Handler) -> Vec<Fact> {
+    // What only a few of the visits show may be chance.
+    let min_visits = handler.visits.min(MIN_VISITS_OF_TEST);
+    let mut facts = Vec::new();
+
+    for (first, counts) in &handler.calls {
+        let later: Vec<&String> = counts.before.keys().filter(|call| always_precedes(handler, first, call)).collect();
+        for second in later.iter().filter(|call| counts.before[**call] >= min_visits) {
+            let is_implied = later.iter().any(|between| {
+                is_without_exception(handler.making(between)) && always_precedes(handler, between, second)
+            });
+            facts.extend((!is_implied).then(|| Fact::Order { first: first.clone(), second: (*second).clone() }));
+        }
+        for (other, visits) in &counts.parallel {
+            if first <= other && *visits >= min_visits && handler.orders(first, other).parallel.is_usual() {
+                facts.push(Fact::Parallel { one: first.clone(), other: other.clone() });
+            }
+        }
+    }
+    facts
+}
+
+fn always_precedes(handler: &Handler, first: &str, second: &str) -> bool {
+    first != second && is_without_exception(handler.orders(first, second).before)
+}

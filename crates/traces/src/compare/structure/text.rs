@@ -1,0 +1,104 @@
+//! The syntax of `causet-structure.txt`.
+
+use super::snapshot::{Fact, Presence, StructureSnapshot};
+use std::collections::BTreeSet;
+use std::fmt;
+use std::str::FromStr;
+
+const COMMENT: &str =
+    "# The calls of each handler. `causet gate` checks them, and `causet baseline structure` accepts changes.";
+const VERSION: &str = "version 1";
+
+/// A line that can't be read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SnapshotError {
+    /// From 1.
+    pub line: usize,
+    /// What should be there.
+    pub expected: &'static str,
+}
+
+impl fmt::Display for StructureSnapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{COMMENT}\n{VERSION}")?;
+        for (name, facts) in &self.handlers {
+            writeln!(f, "\nhandler {name}")?;
+            for fact in facts {
+                writeln!(f, "  {fact}")?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Fact {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Calls { call, presence, min, max } => {
+                let keyword = match presence {
+                    Presence::Always => "calls",
+                    Presence::Optional => "optional",
+                    Presence::Rare => "rare",
+                };
+                let range = if min == max { String::new() } else { format!("-{max}") };
+                write!(f, "{keyword} {min}{range}x {call}")
+            }
+            Self::Order { first, second } => write!(f, "order {first} -> {second}"),
+            Self::Parallel { one, other } => write!(f, "parallel {one} & {other}"),
+            Self::IgnoresErrors { call } => write!(f, "ignores-errors {call}"),
+        }
+    }
+}
+
+impl FromStr for StructureSnapshot {
+    type Err = SnapshotError;
+
+    fn from_str(text: &str) -> Result<Self, SnapshotError> {
+        let lines =
+            text.trim_start_matches('\u{feff}').lines().map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
+        let mut lines = lines.zip(1..).filter(|(text, _)| !text.is_empty() && !text.starts_with('#'));
+        let (first, line) = lines.next().unwrap_or((String::new(), 1));
+        if first != VERSION {
+            return Err(SnapshotError { line, expected: "`version 1`" });
+        }
+
+        let mut snapshot = Self::default();
+        let mut facts: Option<&mut BTreeSet<Fact>> = None;
+        for (text, line) in lines {
+            if let Some(name) = text.strip_prefix("handler ") {
+                facts = Some(snapshot.handlers.entry(name.to_owned()).or_default());
+                continue;
+            }
+            let facts = facts.as_mut().ok_or(SnapshotError { line, expected: "`handler SERVICE ROUTE`" })?;
+            facts.insert(fact(&text).map_err(|expected| SnapshotError { line, expected })?);
+        }
+        Ok(snapshot)
+    }
+}
+
+fn fact(line: &str) -> Result<Fact, &'static str> {
+    let (keyword, rest) = line.split_once(' ').unwrap_or_default();
+    let presence = match keyword {
+        "calls" => Presence::Always,
+        "optional" => Presence::Optional,
+        "rare" => Presence::Rare,
+        "order" => {
+            let (first, second) = rest.split_once(" -> ").ok_or("`order CALL -> CALL`")?;
+            return Ok(Fact::Order { first: first.to_owned(), second: second.to_owned() });
+        }
+        "parallel" => {
+            let (one, other) = rest.split_once(" & ").ok_or("`parallel CALL & CALL`")?;
+            return Ok(Fact::Parallel { one: one.to_owned(), other: other.to_owned() });
+        }
+        "ignores-errors" => return Ok(Fact::IgnoresErrors { call: rest.to_owned() }),
+        _ => return Err("handler, calls, optional, rare, order, parallel or ignores-errors, and what it is about"),
+    };
+    calls(presence, rest).ok_or("a count from 1, such as `1x` or `2-5x`, and a call")
+}
+
+fn calls(presence: Presence, text: &str) -> Option<Fact> {
+    let (times, call) = text.split_once("x ")?;
+    let (min, max) = times.split_once('-').unwrap_or((times, times));
+    let (min, max): (u64, u64) = (min.parse().ok()?, max.parse().ok()?);
+    (1..=max).contains(&min).then(|| Fact::Calls { call: call.to_owned(), presence, min, max })
+}

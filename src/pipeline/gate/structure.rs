@@ -1,0 +1,126 @@
+//! `causet-structure.txt`: the gate compares the calls of each handler with it, and `causet baseline structure` writes it.
+
+use super::Run;
+use super::plan::beside;
+use crate::calls::Family;
+use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureSnapshot};
+use crate::outcome::{Answer, Expectation, InputError, fingerprint};
+use crate::pipeline::{Context, Inputs, Plan, quoted};
+use crate::units::counted;
+use std::io::ErrorKind;
+use std::path::PathBuf;
+
+impl Plan {
+    pub(crate) fn structure_path(&self) -> PathBuf {
+        self.loaded.folder().join(Expectation::STRUCTURE)
+    }
+
+    /// The structure of the traces in `paths`, or else of those in `[traces]`.
+    ///
+    /// # Errors
+    /// If not all of them can be read: the file would lack their calls.
+    pub(crate) fn count_structure(&self, paths: &[String], context: &Context) -> Result<Structure, Vec<InputError>> {
+        let configured =
+            self.loaded.config.traces.inputs.iter().map(|input| beside(self.loaded.folder(), input.as_ref()));
+        let paths = if paths.is_empty() { configured.collect() } else { paths.to_vec() };
+        let inputs = Inputs { ignore: self.ignore.clone(), strict: true, ..Inputs::new(&paths) };
+        let context = context.clone().with_reading(|reading| self.loaded.set_mappings(reading));
+
+        let mut data = crate::pipeline::read(&inputs, &context);
+        let stopped =
+            context.stopped().map(|cause| InputError { path: paths.join(", "), position: None, message: cause.detail });
+        data.errors.extend(stopped);
+        if !data.errors.is_empty() {
+            return Err(data.errors);
+        }
+
+        let store = data.spans.repaired().store;
+        Ok(Structure::new(&store, &Family::new(&store)))
+    }
+
+    /// The committed structure, if there is one.
+    pub(crate) fn structure(&self) -> Result<Option<StructureSnapshot>, InputError> {
+        let path = self.structure_path().display().to_string();
+        match std::fs::read_to_string(self.structure_path()) {
+            Ok(text) => text.parse::<StructureSnapshot>().map(Some).map_err(|SnapshotError { line, expected }| {
+                InputError { path, position: Some(format!("line {line}")), message: format!("expected {expected}") }
+            }),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(InputError { path, position: None, message: error.to_string() }),
+        }
+    }
+}
+
+impl Run<'_> {
+    /// Adds an expectation for each handler that has changed, or one that holds.
+    pub(super) fn compare_structure(&mut self, run: &Structure) {
+        let snapshot = match self.plan.structure() {
+            Ok(Some(snapshot)) => snapshot,
+            Ok(None) => return,
+            Err(error) => return self.report.errors.push(error),
+        };
+        let path = self.plan.structure_path().display().to_string();
+
+        let unvisited = snapshot.unvisited(run);
+        let visited = snapshot.handlers() - unvisited.len();
+        if visited == 0 {
+            return self.gap(Answer::Empty, path, "the traces visit none of its handlers".to_owned());
+        }
+        let unknown = snapshot.unknown(run);
+        for (names, what) in [(&unvisited, "not visited"), (&unknown, "not in the file")] {
+            if !names.is_empty() {
+                self.warn(path.clone(), format!("{what}, so not checked: {}", names.join(", ")));
+            }
+        }
+
+        let diffs = snapshot.compare(run);
+        let is_outdated = !diffs.is_empty() || !unknown.is_empty();
+        let mut expectations = Vec::new();
+        for HandlerDiff { handler, answer, mut lines, example } in diffs {
+            if answer == Answer::Holds {
+                self.warn(
+                    path.clone(),
+                    format!("some visits of {handler} differ: {}", lines.join("; ").replace("   ", " ")),
+                );
+                continue;
+            }
+            if answer == Answer::Unknown {
+                lines.push("the spans of the called service may be missing".to_owned());
+            }
+            let name = format!("{handler} makes the calls in {}", Expectation::STRUCTURE);
+            expectations.push(Expectation { exemplars: vec![example], ..expectation(name, answer, &lines) });
+        }
+        if expectations.is_empty() {
+            let name = format!("the handlers make the calls in {}", Expectation::STRUCTURE);
+            expectations.push(expectation(name, Answer::Holds, &[counted(visited as u64, "handler") + " visited"]));
+        }
+        self.report.gate.get_or_insert_default().expectations.extend(expectations);
+
+        if is_outdated {
+            let command = self.accepting_command();
+            self.warn(path, format!("if the changes are intended, `{command}` accepts them"));
+        }
+    }
+
+    fn accepting_command(&self) -> String {
+        let mut words = vec!["causet baseline structure".to_owned()];
+        words.extend(self.inputs.paths.iter().map(|path| quoted(path)));
+        if self.plan.loaded.path.is_file() && self.config() != crate::config::FILE_NAME {
+            words.push(format!("--config {}", quoted(&self.config())));
+        }
+        words.join(" ")
+    }
+}
+
+fn expectation(name: String, answer: Answer, lines: &[String]) -> Expectation {
+    let detail = lines.join(Expectation::LINE_SEPARATOR);
+    Expectation {
+        fingerprint: fingerprint(&["structure", &name, &detail]),
+        name,
+        expression: Expectation::STRUCTURE.to_owned(),
+        line: 1,
+        answer,
+        detail,
+        exemplars: Vec::new(),
+    }
+}

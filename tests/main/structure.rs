@@ -1,0 +1,293 @@
+//! Changes of a handler's calls fail `diff` and the gate after a few requests, and noise does not.
+
+use crate::inputs::random;
+use causet::store::{Any, NewSpan, StoreBuilder};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const SERVER: i32 = 2;
+const CLIENT: i32 = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Edit {
+    None,
+    QueryForEachRow,
+    NewCall,
+    DoubledCall,
+    NoPermissionCheck,
+    Sequential,
+    NoCache,
+    LostContext,
+    WriteFirst,
+    SwallowedError,
+    FurtherColumn,
+    LostSpans,
+    WithoutList,
+    SlowList,
+}
+
+/// Each with what `diff` and the gate say.
+const REGRESSIONS: [(Edit, &str, &str); 9] = [
+    (Edit::QueryForEachRow, "`postgresql SELECT users` 5 times instead of 1", "+   calls 5x postgresql SELECT users"),
+    (Edit::NewCall, "now calls `postgresql DELETE carts`", "+   calls 1x postgresql DELETE carts"),
+    (Edit::DoubledCall, "2 times instead of 1", "+   calls 2x postgresql INSERT orders"),
+    (Edit::NoPermissionCheck, "no longer calls `auth POST /permit`", "-   calls 1x auth POST /permit"),
+    (Edit::Sequential, "in parallel", "-   parallel price GET /price & stock GET /stock"),
+    (Edit::NoCache, "now calls `postgresql SELECT rates`", "-   rare 1x postgresql SELECT rates"),
+    (Edit::LostContext, "loses the trace context", "-   calls 1x auth POST /permit"),
+    (Edit::WriteFirst, "INSERT orders` before `auth POST /permit`", "+   order postgresql INSERT orders -> auth"),
+    (Edit::SwallowedError, "succeeds although `auth POST /permit` fails", "+   ignores-errors auth POST /permit"),
+];
+
+/// Records a test of a shop with three routes.
+struct Shop {
+    builder: StoreBuilder,
+    random: Box<dyn FnMut(u64) -> u64>,
+    edit: Edit,
+    /// How many times as long each step takes.
+    load: u64,
+    trace_id: u128,
+    now: u64,
+}
+
+impl Shop {
+    fn work(&mut self) {
+        self.now += (2_000_000 + (self.random)(1_000_000)) * self.load;
+    }
+
+    fn begin(&mut self, service: &str, name: &str, kind: i32, parent: u64) -> NewSpan {
+        let resource = self.builder.resource_of(&[("service.name", service)]);
+        let name = self.builder.string(name);
+        let id = 1 + (self.random)(1 << 50);
+        let span = NewSpan {
+            trace_id: self.trace_id,
+            id,
+            parent,
+            name,
+            kind,
+            resource,
+            start: self.now,
+            ..NewSpan::default()
+        };
+        self.work();
+        span
+    }
+
+    fn end(&mut self, span: NewSpan) {
+        self.builder.span(NewSpan { end: self.now, ..span });
+    }
+
+    fn query(&mut self, visit: u64, statement: &str) {
+        let span = self.begin("shop", "query", CLIENT, visit);
+        let statement = statement.replace('?', &format!("'secret {}'", span.id));
+        let pairs = [("db.system.name", "postgresql"), ("db.query.text", statement.as_str())];
+        let pairs = pairs.map(|(key, value)| (self.builder.string(key), Any::Str(self.builder.string(value))));
+        let attributes = self.builder.rows(&pairs);
+        self.end(NewSpan { attributes, ..span });
+    }
+
+    fn call(&mut self, visit: u64, service: &str, route: &str) {
+        let client = self.begin("shop", "HTTP", CLIENT, visit);
+        let server = self.begin(service, route, SERVER, client.id);
+        match self.edit {
+            Edit::LostContext if service == "auth" => {
+                self.end(NewSpan { trace_id: server.id.into(), parent: 0, ..server })
+            }
+            Edit::SwallowedError if service == "auth" => self.end(NewSpan { status_code: 2, ..server }),
+            Edit::LostSpans if service == "auth" => {}
+            _ => self.end(server),
+        }
+        self.end(client);
+    }
+
+    fn list(&mut self, visit: u64) {
+        let columns = if self.edit == Edit::FurtherColumn { "id, total" } else { "id" };
+        self.query(visit, &format!("SELECT {columns} FROM \"orders\" WHERE owner = ?"));
+        for _ in 0..if self.edit == Edit::QueryForEachRow { 5 } else { 1 } {
+            self.query(visit, "SELECT name FROM users WHERE id = ?");
+        }
+        if self.edit == Edit::SlowList {
+            self.now += 200_000_000;
+        }
+    }
+
+    fn item(&mut self, visit: u64, is_cached: bool) {
+        let start = self.now;
+        self.call(visit, "price", "GET /price");
+        let first_end = self.now;
+        if self.edit != Edit::Sequential {
+            self.now = start + (self.random)(100_000);
+        }
+        self.call(visit, "stock", "GET /stock");
+        self.now = self.now.max(first_end);
+
+        if !is_cached || self.edit == Edit::NoCache {
+            self.query(visit, "SELECT * FROM rates");
+        }
+    }
+
+    fn order(&mut self, visit: u64) {
+        if ![Edit::NoPermissionCheck, Edit::WriteFirst].contains(&self.edit) {
+            self.call(visit, "auth", "POST /permit");
+        }
+        self.query(visit, "INSERT INTO orders VALUES (?)");
+        match self.edit {
+            Edit::WriteFirst => self.call(visit, "auth", "POST /permit"),
+            Edit::DoubledCall => self.query(visit, "INSERT INTO orders VALUES (?)"),
+            Edit::NewCall => self.query(visit, "DELETE FROM carts"),
+            _ => {}
+        }
+    }
+}
+
+/// Six visits of each route. The cache misses in the first one, and with an odd seed also at random.
+fn record(path: &Path, seed: u64, edit: Edit, load: u64) {
+    let random = Box::new(random(seed + 1));
+    let mut shop =
+        Shop { builder: StoreBuilder::new(), random, edit, load, trace_id: 0, now: 1_700_000_000_000_000_000 };
+    for round in 0..6 {
+        for route in ["GET /list", "GET /item", "POST /orders"].into_iter().skip(usize::from(edit == Edit::WithoutList))
+        {
+            shop.trace_id = 1 + u128::from((shop.random)(1 << 50));
+            let visit = shop.begin("shop", route, SERVER, 0);
+            let is_cached = round > 0 && (seed.is_multiple_of(2) || (shop.random)(6) > 0);
+            match route {
+                "GET /list" => shop.list(visit.id),
+                "GET /item" => shop.item(visit.id, is_cached),
+                _ => shop.order(visit.id),
+            }
+            shop.end(visit);
+        }
+    }
+
+    let mut bytes = Vec::new();
+    causet::formats::by_id("otlp-json").unwrap().write_spans(&shop.builder.finish(), &mut bytes).unwrap();
+    fs::write(path, bytes).unwrap();
+}
+
+#[track_caller]
+fn expect(folder: &Path, command: &str, codes: &[i32], text: &str) -> String {
+    let output =
+        Command::new(env!("CARGO_BIN_EXE_causet")).args(command.split(' ')).current_dir(folder).output().unwrap();
+    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    let code = output.status.code().unwrap();
+    assert!(codes.contains(&code) && said.contains(text), "{command}: exit {code}, expected {text:?}\n{said}");
+    said
+}
+
+/// A folder with a base, and its committed structure.
+fn project(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("structure").join(name);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(folder.join("causet.toml"), "[traces]\ninputs = 'head'\n[analyze]").unwrap();
+    record(&folder.join("base"), 100, Edit::None, 1);
+    expect(&folder, "baseline structure base", &[0], "6 handlers");
+    folder
+}
+
+fn committed(folder: &Path) -> String {
+    fs::read_to_string(folder.join("causet-structure.txt")).unwrap()
+}
+
+const DIFF: &str = "diff base head --fail-on medium";
+
+#[test]
+fn each_regression_fails_on_any_machine_until_it_is_accepted() {
+    for (seed, (edit, in_diff, in_gate)) in (0..).zip(REGRESSIONS) {
+        let folder = project("regression");
+        for load in [1, 4] {
+            record(&folder.join("head"), seed, edit, load);
+            expect(&folder, DIFF, &[1], in_diff);
+            expect(&folder, "gate", &[1], in_gate);
+        }
+
+        // The baseline of known problems does not accept it.
+        expect(&folder, "baseline write", &[0], "known");
+        expect(&folder, "gate", &[1], "`causet baseline structure` accepts");
+        expect(&folder, "baseline structure", &[0], in_gate);
+        expect(&folder, "gate", &[0], "the handlers make the calls");
+    }
+}
+
+#[test]
+fn twenty_unchanged_runs_pass_and_leave_the_file_alone() {
+    let folder = project("unchanged");
+    let file = committed(&folder);
+    assert!(!file.contains("secret") && file.contains("\n  calls 1x postgresql SELECT orders\n"), "{file}");
+
+    for seed in 0..20 {
+        let load = [1, 2, 8][seed as usize % 3];
+        record(&folder.join("head"), seed, if seed < 15 { Edit::None } else { Edit::FurtherColumn }, load);
+        let said = match load {
+            1 => expect(&folder, DIFF, &[0], "no significant worsening"),
+            // Six requests do not always prove so small a slowdown.
+            2 => expect(&folder, DIFF, &[0, 3], "slower alike"),
+            _ => expect(&folder, DIFF, &[3], "slower alike"),
+        };
+        assert!(!said.contains(" cause"), "{said}");
+        expect(&folder, "gate", &[0], "holds");
+        expect(&folder, "baseline structure", &[0], "6 handlers");
+        assert_eq!(committed(&folder), file);
+    }
+}
+
+#[test]
+fn a_handler_that_is_far_slower_than_the_rest_fails_on_a_busy_machine() {
+    let folder = project("outstanding");
+    record(&folder.join("head"), 0, Edit::SlowList, 2);
+    expect(&folder, DIFF, &[1], "its own time in `GET /list`");
+}
+
+#[test]
+fn what_was_not_recorded_is_named_and_no_violation() {
+    let folder = project("partial");
+    record(&folder.join("head"), 0, Edit::LostSpans, 1);
+    expect(&folder, "gate", &[3], "may be missing");
+
+    record(&folder.join("head"), 0, Edit::WithoutList, 1);
+    expect(&folder, "gate", &[0], "not visited, so not checked: shop GET /list");
+    expect(&folder, DIFF, &[0], "not visited, so not compared: shop GET /list");
+    expect(&folder, "baseline structure", &[0], "6 handlers");
+    expect(&folder, "baseline structure --prune", &[0], "- handler shop GET /list");
+    expect(&folder, "gate base", &[0], "not in the file, so not checked: shop GET /list");
+}
+
+#[test]
+fn a_call_that_only_some_runs_make_is_optional() {
+    let folder = project("optional");
+    record(&folder.join("head"), 0, Edit::NewCall, 1);
+    expect(&folder, "baseline structure base head", &[0], "+   optional 1x postgresql DELETE carts");
+    expect(&folder, "gate base", &[0], "holds");
+    expect(&folder, "gate head", &[0], "holds");
+}
+
+#[test]
+fn a_damaged_file_is_an_error_with_its_line() {
+    let folder = project("damaged");
+    for line in ["<<<<<<< HEAD", "calls 0x db", "calls 3-2x db", "calls db", "order a", "parallel a"] {
+        fs::write(folder.join("causet-structure.txt"), format!("version 1\r\nhandler a\r\n{line}\r\n")).unwrap();
+        expect(&folder, "gate base", &[2], "line 3");
+        expect(&folder, "baseline structure base", &[2], "line 3");
+    }
+    fs::write(folder.join("causet-structure.txt"), "version 1\nhandler of another application").unwrap();
+    expect(&folder, "gate base", &[4], "none of its handlers");
+}
+
+#[test]
+fn the_counts_of_parts_merge_into_those_of_the_whole() {
+    use causet::calls::Family;
+    use causet::compare::structure::Structure;
+
+    let bytes = fs::read("testdata/bookshop/retry-storm.otlp.zst").unwrap();
+    let all = causet::pipeline::read_bytes("all", &bytes[..], &Default::default()).spans;
+    let mut merged = Structure::default();
+    for part in 0..3 {
+        let part = all.select(&Vec::from_iter(all.iter().map(|span| span.trace() % 3 == part)));
+        merged.merge(Structure::new(&part, &Family::new(&part)));
+    }
+    let whole = serde_json::json!(Structure::new(&all, &Family::new(&all)));
+    assert!(whole["handlers"].as_object().unwrap().len() > 3);
+    assert_eq!(serde_json::json!(merged), whole);
+}
