@@ -282,6 +282,12 @@ impl Known {
         all
     }
 
+    /// Keeps this instead of all that was kept before.
+    pub(super) fn replace(&self, part: impl Into<FullReport>) {
+        self.parts().truncate(1);
+        self.keep(part);
+    }
+
     pub(super) fn keep(&self, part: impl Into<FullReport>) {
         self.parts().push(part.into());
     }

@@ -37,7 +37,7 @@ pub(super) fn limit(report: &mut Report, limit: Option<usize>, read: &SpanStore)
     }
 }
 
-/// The same for an analysis that was merged from partitions, and has no store.
+/// Shortens the tables of an analysis, which may have been merged from partitions, and so has no store.
 pub(super) fn limit_merged(report: &mut Report, most: Option<usize>) {
     limit(report, most, &SpanStore::default());
     let all = report.analysis.summary.map(|summary| Extent { traces: summary.traces, spans: summary.spans });

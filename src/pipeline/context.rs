@@ -5,6 +5,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "limits need a clock and a thread that watches it")]
 
+use super::attempt::{Attempt, Reprieve};
 use super::filter::Filter;
 use super::memory::resident;
 use crate::config::Loaded;
@@ -31,6 +32,16 @@ pub struct Limits {
     /// ([`available_memory`](super::available_memory)). Searches keep their own default, so that verdicts do not depend
     /// on the machine.
     pub machine: Option<u64>,
+}
+
+impl Limits {
+    /// The memory at which work is stopped. An attempt that is being given up may need more until it notices, but never all that
+    /// the machine has.
+    fn max_bytes(self, has_reprieve: bool) -> Option<u64> {
+        let limit = self.memory.or(self.machine)?;
+        let ceiling = self.machine.map_or(u64::MAX, |machine| machine.saturating_add(machine / 6));
+        Some(if has_reprieve { limit.saturating_mul(2).min(ceiling).max(limit) } else { limit })
+    }
 }
 
 /// Progress of a stage.
@@ -79,6 +90,9 @@ pub struct Context {
     privacy: Arc<Privacy>,
     /// The watching thread exits when the last clone is dropped.
     watched: Arc<()>,
+    /// The attempt that this work is part of, if the verb may be repeated with less memory.
+    attempt: Option<Arc<Mutex<Attempt>>>,
+    reprieve: Arc<Reprieve>,
 }
 
 impl Default for Context {
@@ -95,6 +109,8 @@ impl Default for Context {
             exhibits: None,
             privacy,
             watched,
+            attempt: None,
+            reprieve: Arc::default(),
         }
     }
 }
@@ -202,12 +218,16 @@ impl Context {
         let part = Self { limits, stop: Stop::new(), watched: Arc::default(), ..self.clone() };
         let (whole, stop, watched) = (self.clone(), part.stop.clone(), Arc::downgrade(&part.watched));
         let begin = Instant::now();
-        let look = move || match whole.stop.raised() {
-            None if limits.timeout.is_some_and(|timeout| begin.elapsed() >= timeout) => Some(CauseKind::Timeout),
-            None if limits.memory.or(limits.machine).is_some_and(|most| resident().is_some_and(|now| now > most)) => {
-                Some(CauseKind::Memory)
+        let is_attempt = part.attempt.is_some();
+        let look = move || {
+            let max_bytes = limits.max_bytes(!is_attempt && whole.reprieve.is_held());
+            match whole.stop.raised() {
+                None if limits.timeout.is_some_and(|timeout| begin.elapsed() >= timeout) => Some(CauseKind::Timeout),
+                None if max_bytes.is_some_and(|most| resident().is_some_and(|now| now > most)) => {
+                    Some(CauseKind::Memory)
+                }
+                raised => raised,
             }
-            raised => raised,
         };
         // Check the limits once before any work, so that even fast work respects a limit of 0.
         if let Some(kind) = look() {
@@ -221,6 +241,32 @@ impl Context {
             }
         });
         part
+    }
+
+    /// A context for one attempt at a verb, which the memory limit can stop alone.
+    pub(super) fn attempting(&self, attempt: Attempt) -> Self {
+        let whole = Self { attempt: Some(Arc::new(Mutex::new(attempt))), ..self.clone() };
+        // The time limit does not start again, but messages still name it.
+        Self { limits: self.limits, ..whole.within(Limits { timeout: None, ..self.limits }) }
+    }
+
+    pub(super) fn attempt(&self) -> Option<MutexGuard<'_, Attempt>> {
+        Some(self.attempt.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Says that the work would need less memory at a smaller scale.
+    pub(super) fn allow_repetition(&self) {
+        if let Some(mut attempt) = self.attempt().filter(|attempt| !attempt.is_last) {
+            attempt.reprieve = Some(Reprieve::clone(&self.reprieve));
+        }
+    }
+
+    /// Says that the work is about to do something that can't be done twice, such as reading or writing a pipe.
+    pub(super) fn forbid_repetition(&self) {
+        if let Some(mut attempt) = self.attempt() {
+            attempt.is_last = true;
+            attempt.reprieve = None;
+        }
     }
 
     /// The flag that stops the work. It is raised by a limit, or by the caller to cancel.

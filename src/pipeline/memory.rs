@@ -8,6 +8,19 @@ pub(super) fn resident() -> Option<u64> {
     kibibytes(&status, "VmRSS:")
 }
 
+/// Returns freed memory to the system. The allocator of glibc would keep it, and it would count as used.
+pub(super) fn release_freed() {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    {
+        #[expect(unsafe_code, reason = "the standard library has no such function")]
+        // SAFETY: this is the signature in <malloc.h>; the function is thread-safe and accepts any number.
+        unsafe extern "C" {
+            safe fn malloc_trim(pad: usize) -> std::ffi::c_int;
+        }
+        malloc_trim(0);
+    }
+}
+
 /// Three quarters of the memory that the machine has, or the container that the process runs in; less if the address space
 /// of the process is limited (`ulimit -v`).
 pub fn available_memory() -> Option<u64> {

@@ -6,9 +6,13 @@
 //! cancellation. Nothing here prints, exits, reads arguments or uses a terminal, so that tests, services and the
 //! command line can call the same functions.
 //!
+//! [`analyze_inputs`], [`diff_inputs`] and the gate read their inputs themselves, so these may be larger than the memory limit.
+//!
 //! [`CheckRequest`] and [`Plan::run`] return a [`FullReport`](crate::outcome::FullReport), which also has assumptions and
 //! warnings.
 
+mod any_size;
+mod attempt;
 #[cfg(feature = "backends")]
 mod backend;
 mod check;
@@ -22,9 +26,14 @@ mod memory;
 mod output_file;
 mod released;
 mod shell;
+mod spill;
 pub(crate) mod systems;
 mod traces;
 
+#[doc(hidden)]
+pub use any_size::fold_traces;
+pub use any_size::{analyze_inputs, diff_inputs};
+pub(crate) use any_size::{analyze_paths, diff_paths, read_or_convert};
 #[doc(hidden)]
 pub use check::acknowledgments::early_acknowledgment;
 pub use check::clocks::{OperationOrder, clocks_within};
@@ -41,6 +50,8 @@ pub use context::{Context, Done, Limits, Progress};
 pub use filter::{Filter, Moment, TracePrefix};
 pub use gate::baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use gate::plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
+#[cfg(feature = "collect")]
+pub(crate) use inputs::merged::FILES_PER_MERGE;
 #[doc(hidden)]
 pub use inputs::pushdown::{Scale, fits, read_if_fitting, read_selected};
 pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};

@@ -1,4 +1,4 @@
-//! Files that appear whole: they are written under another name and then renamed, so that a reader finds the old content or
+//! Files and folders that appear whole: they are written under another name and then renamed, so that a reader finds the old content or
 //! the new, and two runs never mix.
 
 use std::collections::BTreeSet;
@@ -18,7 +18,54 @@ fn unfinished() -> MutexGuard<'static, BTreeSet<PathBuf>> {
 pub fn discard_unfinished() {
     for path in std::mem::take(&mut *unfinished()) {
         // An error here has no consequence: the name is hidden.
-        let _ = fs::remove_file(path);
+        let _ = fs::remove_file(&path).or_else(|_| fs::remove_dir_all(&path));
+    }
+}
+
+/// The name of an output while it is written. Readers of a folder pass over hidden names.
+fn hidden_name(path: &Path) -> PathBuf {
+    let mut name = std::ffi::OsString::from(".");
+    name.push(path.file_name().unwrap_or_default());
+    name.push(format!(".{}.new", std::process::id()));
+    path.with_file_name(name)
+}
+
+/// A new folder that gets its name when all its files are written, so that some of them never pass for all.
+pub(super) struct OutputFolder {
+    hidden: PathBuf,
+    path: PathBuf,
+}
+
+impl OutputFolder {
+    pub(super) fn create(path: &Path) -> io::Result<Self> {
+        // In a container, a process that was killed had the same id.
+        let mut hidden = hidden_name(path);
+        while hidden.exists() {
+            hidden.as_mut_os_string().push("~");
+        }
+
+        fs::create_dir(&hidden)?;
+        unfinished().insert(hidden.clone());
+        Ok(Self { hidden, path: path.to_owned() })
+    }
+
+    pub(super) fn create_file(&self, name: &str) -> io::Result<File> {
+        File::create(self.hidden.join(name))
+    }
+
+    pub(super) fn finish(self) -> io::Result<()> {
+        // A folder that is being discarded has lost files already.
+        match unfinished() {
+            names if names.contains(&self.hidden) => fs::rename(&self.hidden, &self.path),
+            _ => Err(io::ErrorKind::Interrupted.into()),
+        }
+    }
+}
+
+impl Drop for OutputFolder {
+    fn drop(&mut self) {
+        unfinished().remove(&self.hidden);
+        let _ = fs::remove_dir_all(&self.hidden);
     }
 }
 
@@ -41,10 +88,7 @@ impl OutputFile {
             return Ok(Self { to: File::create(path)?, names: None });
         }
         let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        let mut name = std::ffi::OsString::from(".");
-        name.push(path.file_name().unwrap_or_default());
-        name.push(format!(".{}.new", std::process::id()));
-        let new = path.with_file_name(name);
+        let new = hidden_name(&path);
         match File::create(&new) {
             Ok(to) => {
                 if let Ok(about) = known {
@@ -58,6 +102,11 @@ impl OutputFile {
             }
             Err(error) => Err(error),
         }
+    }
+
+    /// Whether what is written can be taken back.
+    pub(super) fn is_hidden(&self) -> bool {
+        self.names.is_some()
     }
 
     /// Gives the file its name.

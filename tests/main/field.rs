@@ -107,6 +107,12 @@ fn coarse_clocks_and_late_ends() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn inputs_beyond_the_memory_limit() {
+    run("resources");
+}
+
+#[test]
 fn everyday_use() {
     run("everyday");
 }

@@ -6,8 +6,7 @@ use crate::cli::{limits, rows};
 use crate::formats::KeyMode;
 use crate::outcome::{Report, Severity};
 pub(super) use crate::pipeline::quoted;
-use crate::pipeline::{self, AnalyzeOptions, Context, Inputs, Moment, Scale};
-use crate::store::SpanStore;
+use crate::pipeline::{self, AnalyzeOptions, Moment};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -57,48 +56,16 @@ impl Arguments {
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let mut options = args.options()?;
+    let options = args.options()?;
     limits::report("analyze", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
-        let mut of_reference = options.filter.clone();
-        let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
-        let (scale, folder) = (Scale::of(context), std::env::temp_dir());
-        let normal = Inputs { paths: args.reference.clone(), ..inputs.clone() };
-        let share = scale.shared_by(if args.reference.is_empty() { 1 } else { 2 });
-        let select = || pipeline::read_if_fitting(&inputs, &options.filter, true, share, context);
-        let selected = pipeline::fits(&normal, share, context).then(select).flatten();
-        if selected.is_none()
-            && let Some(report) =
-                pipeline::analyze_in_partitions(&options, (&inputs, &args.reference), (scale, &folder), context)
-        {
-            let mut report = report?;
-            report.next = next(args, &report);
-            rows::limit_merged(&mut report, args.reporting.limit);
-            return Ok(report);
-        }
-        let mut data =
-            selected.unwrap_or_else(|| pipeline::read_selected(&inputs, &options.filter, true, scale, context));
-        if !args.reference.is_empty() {
-            of_reference.trace = None;
-            let context = &context.clone().searching(&mut of_reference, &normal.paths);
-            options.compare_with(&reference(&normal, context, &mut data)?, |_| true);
-        }
-        known.keep(data.report("analyze"));
-        let mut report = pipeline::full_analysis(&data, &options, context)?;
+        let context = &args.configuration.reading(context)?;
+        let mut report =
+            pipeline::analyze_paths(&inputs, &args.reference, &options, &|report| known.replace(report), context)?;
         report.next = next(args, &report);
-        rows::limit(&mut report, args.reporting.limit, &data.spans);
+        rows::limit_merged(&mut report, args.reporting.limit);
         Ok(report)
     })
-}
-
-/// Reads the reference traces. They are not inputs of the analysis; if any of them can't be read, that is an error.
-fn reference(inputs: &Inputs, context: &Context, data: &mut pipeline::Data) -> Result<SpanStore, String> {
-    let read = pipeline::read(inputs, context);
-    if read.spans.is_empty() && read.errors.is_empty() {
-        return Err(format!("--reference: no span in {}", inputs.paths.join(", ")));
-    }
-    data.errors.extend(read.errors);
-    Ok(read.spans)
 }
 
 /// Commands to suggest: first the trace that shows the most likely root cause, else the worst finding, else the slowest

@@ -92,14 +92,10 @@ fn convert(
     if let Some(path) = overwritten(inputs, targets, context) {
         return Err(format!("{} is an input; write to another file", path.display()));
     }
-    let scale = pipeline::Scale::of(context);
-    let selected = pipeline::read_if_fitting(inputs, filter, false, scale, context);
-    let (mut output, folder) = (Harmless::new(io::stdout(), false), std::env::temp_dir());
-    let in_pieces = || pipeline::convert_in_pieces((inputs, filter), targets, &mut output, (scale, &folder), context);
-    let (mut data, lost_logs) = match selected.is_none().then(in_pieces).flatten().transpose()? {
-        Some(pieces) => (pieces.data, (pieces.written_spans > 0).then_some(pieces.lost_logs)),
-        None => (selected.unwrap_or_else(|| pipeline::read_selected(inputs, filter, false, scale, context)), None),
-    };
+    let converted =
+        pipeline::read_or_convert(inputs, filter, targets, &mut Harmless::new(io::stdout(), false), context)?;
+    let lost_logs = (converted.written_spans > 0).then_some(converted.lost_logs);
+    let mut data = converted.data;
     tell(&data);
     if let Some(cause) = context.stopped() {
         let what = if lost_logs.is_some() { "no file" } else { "nothing" };

@@ -4,7 +4,7 @@ use crate::cli::args::{self, Global, severity};
 use crate::cli::limits;
 use crate::formats::KeyMode;
 use crate::outcome::Severity;
-use crate::pipeline::{self, Data, DiffOptions, Division, Inputs, Moment};
+use crate::pipeline::{self, DiffOptions, Division, Inputs, Moment};
 use crate::query::SpanField;
 
 const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may have changed; or the inputs that \
@@ -89,26 +89,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("diff", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
-        let sides: Vec<Inputs> =
-            groups.iter().map(|paths| Inputs { paths: paths.to_vec(), ..inputs.clone() }).collect();
-        let scale = pipeline::Scale::of(context);
-        let select =
-            |side| pipeline::read_if_fitting(side, &options.filter, false, scale.shared_by(sides.len()), context);
-        let selected: Option<Vec<Data>> = sides.iter().map(select).collect();
-        selected.iter().flatten().for_each(|data| known.keep(data.report("diff")));
-        let (head, base) = (&sides[sides.len() - 1], groups[..sides.len() - 1].concat());
-        if selected.is_none()
-            && let Some(report) =
-                pipeline::diff_in_partitions((head, &base), &options, (scale, &std::env::temp_dir()), context)
-        {
-            return report;
-        }
-        let read = |side| {
-            let data = pipeline::read_selected(side, &options.filter, false, scale, context);
-            known.keep(data.report("diff"));
-            data
-        };
-        let data = selected.unwrap_or_else(|| sides.iter().map(read).collect());
-        pipeline::full_diff(&data.iter().collect::<Vec<_>>(), &options, context)
+        let head = Inputs { paths: groups[groups.len() - 1].to_vec(), ..inputs };
+        let base = groups[..groups.len() - 1].concat();
+        pipeline::diff_paths(&base, &head, &options, &|report| known.replace(report), context)
     })
 }

@@ -74,6 +74,6 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("query", &args.reporting, global, |context, known| {
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &args.inputs.inputs);
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
-        pipeline::query_inputs(&inputs, &options, Scale::of(context), &|report| known.keep(report), context)
+        pipeline::query_inputs(&inputs, &options, Scale::of(context), &|report| known.replace(report), context)
     })
 }

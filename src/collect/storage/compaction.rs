@@ -8,15 +8,14 @@ use super::retention::Retention;
 use crate::collect::counters::Counters;
 use crate::formats::traces::otlp::segment::{FileKind, StoreName};
 use crate::formats::traces::parquet;
-use crate::pipeline::{Context, Inputs, read};
+use crate::pipeline::{Context, FILES_PER_MERGE, Inputs, read};
 use crate::store::{SpanStore, StoreBuilder};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 use std::{fs, io};
 
-/// As many neighbors are merged at once. The result is about as large as the file of a full segment, at most.
-const FILES: usize = 8;
+/// A merged file is then about as large as the file of a full segment, at most.
 const SMALL_BYTES: u64 = 1 << 20;
 /// The limits delete whole files, so a merged one has at most this part of `--keep-size` and of `--keep`.
 const PARTS_OF_A_LIMIT: u32 = 16;
@@ -40,7 +39,7 @@ impl Compaction {
     }
 
     fn candidates(&mut self, store: &Retention) -> Option<Vec<StoreName>> {
-        let part = |most: u64| most / u64::from(PARTS_OF_A_LIMIT) / FILES as u64;
+        let part = |most: u64| most / u64::from(PARTS_OF_A_LIMIT) / FILES_PER_MERGE as u64;
         let small = store.options.keep_bytes.map_or(SMALL_BYTES, part).min(SMALL_BYTES);
         let period =
             store.options.keep_age.map_or(DAY, |age| age / PARTS_OF_A_LIMIT).min(DAY).as_millis().max(1) as i64;
@@ -58,7 +57,7 @@ impl Compaction {
             }
             run.retain(|earlier| earlier.time / period == name.time / period);
             run.push(name);
-            if run.len() == FILES {
+            if run.len() == FILES_PER_MERGE {
                 return Some(run);
             }
         }

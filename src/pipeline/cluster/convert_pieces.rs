@@ -4,6 +4,7 @@ use super::Partitions;
 use crate::formats::{Format, Writes};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::inputs::read::scan_until_failure;
+use crate::pipeline::output_file::OutputFolder;
 use crate::pipeline::{Context, Data, Filter, Inputs, OutputFile};
 use crate::store::SpanStore;
 use crate::units::show_count;
@@ -11,15 +12,15 @@ use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 /// Where the pieces go.
-enum Sink<'a> {
+enum Sink {
     Output,
     File(OutputFile),
     /// A file for each piece, of which so many are written.
-    Folder(&'a Path, usize),
+    Folder(OutputFolder, usize),
 }
 
-impl<'a> Sink<'a> {
-    fn open(format: &Format, path: Option<&'a Path>, context: &Context) -> io::Result<Self> {
+impl Sink {
+    fn open(format: &Format, path: Option<&Path>, context: &Context) -> io::Result<Self> {
         let id = format.entry.id;
         match (path, format.concatenates) {
             (None, true) => Ok(Self::Output),
@@ -29,7 +30,7 @@ impl<'a> Sink<'a> {
                     "one file of {id} would not fit into memory; {} becomes a folder of files",
                     path.display()
                 ));
-                std::fs::create_dir(path).map(|()| Self::Folder(path, 0))
+                OutputFolder::create(path).map(|folder| Self::Folder(folder, 0))
             }
             _ => Err(io::Error::other(format!(
                 "one file of {id} would not fit into memory; give a new path, which becomes a folder, or raise --max-memory"
@@ -51,21 +52,27 @@ impl<'a> Sink<'a> {
             Self::File(file) => write(file),
             Self::Folder(folder, files) => {
                 let ending = format.entry.id.rsplit('-').next().unwrap_or_default();
-                let mut file = OutputFile::create(&folder.join(format!("part-{files:05}.{ending}")))?;
+                let mut file = folder.create_file(&format!("part-{files:05}.{ending}"))?;
                 *files += 1;
-                write(&mut file).and_then(|()| file.finish())
+                write(&mut file)
             }
         }
     }
 
-    fn finish(&mut self) -> io::Result<()> {
-        if let Self::File(file) = std::mem::replace(self, Self::Output) { file.finish() } else { Ok(()) }
+    /// Whether dropping it takes back what was written.
+    fn is_hidden(&self) -> bool {
+        match self {
+            Self::Output => false,
+            Self::File(file) => file.is_hidden(),
+            Self::Folder(..) => true,
+        }
     }
 
-    /// A part of the spans must not pass for all.
-    fn discard(self) {
-        if let Self::Folder(folder, _) = self {
-            let _ = std::fs::remove_dir_all(folder);
+    fn finish(self) -> io::Result<()> {
+        match self {
+            Self::Output => Ok(()),
+            Self::File(file) => file.finish(),
+            Self::Folder(folder, _) => folder.finish(),
         }
     }
 }
@@ -93,14 +100,18 @@ pub fn convert_in_pieces(
         .then_some(())?;
     let mut catalog = Catalog::of(inputs, &[], context)?;
     let spans = show_count(catalog.excess((inputs, scale, context))?);
+    context.stopped().is_none().then_some(())?;
     context.note(&format!("about {spans} spans do not fit into memory; they are converted piece by piece"));
     let failure = |path: &Option<PathBuf>, error: io::Error| {
         format!("{}: {error}", path.as_ref().map_or("standard output".into(), |path| path.to_string_lossy()))
     };
-    let mut sinks = Vec::new();
     let mut convert = || {
+        let mut sinks = Vec::new();
         for (format, path) in targets {
             sinks.push(Sink::open(format, path.as_deref(), context).map_err(|error| failure(path, error))?);
+        }
+        if !sinks.iter().all(Sink::is_hidden) {
+            context.forbid_repetition();
         }
         let mut written_spans = 0;
         let (data, lost_logs) = each_piece((&mut catalog, filter), (inputs, scale, context), folder, |piece| {
@@ -110,17 +121,15 @@ pub fn convert_in_pieces(
                 sink.write(format, piece, output).map_err(|error| failure(path, error))
             })
         })?;
-        for (sink, (format, path)) in
-            sinks.iter_mut().zip(targets).filter(|_| written_spans > 0 && context.stopped().is_none())
-        {
+        let is_complete = written_spans > 0 && context.stopped().is_none();
+        for (sink, (format, path)) in sinks.into_iter().zip(targets).filter(|_| is_complete) {
+            context.forbid_repetition();
             sink.finish().map_err(|error| failure(path, error))?;
             crate::pipeline::traces::convert::note_losses(&data, format, context);
         }
         Ok(Converted { data, written_spans, lost_logs })
     };
-    let converted = convert();
-    sinks.into_iter().for_each(Sink::discard);
-    Some(converted)
+    Some(convert())
 }
 
 /// Returns the account of the inputs, and the number of log records that the pieces lack.

@@ -4,6 +4,7 @@
 use crate::formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
+use crate::pipeline::spill::{Demand, within_memory};
 use crate::pipeline::traces::query::{QueryOptions, QueryTally, query};
 use crate::pipeline::{Context, Done, Inputs};
 use crate::store::{SpanStore, Synopsis, trace_key};
@@ -16,7 +17,7 @@ const MAX_READS_PER_GROUP: f64 = 8.0;
 /// A store that changes this often under a query is read at once.
 const MAX_ATTEMPTS: usize = 16;
 
-/// Like [`query`] of what [`read`](crate::pipeline::read) returns. `known` gets the account of the inputs as soon as there is one.
+/// Like [`query`] of what [`read`](crate::pipeline::read) returns. `known` gets the account of the inputs whenever there is a new one.
 ///
 /// # Errors
 /// Those of [`query`].
@@ -29,6 +30,18 @@ pub fn query_inputs(
     context: &Context,
 ) -> Result<FullReport, String> {
     options.parse()?;
+    within_memory(Demand::Analysis, scale, context, |scale, context| query_at(inputs, options, scale, known, context))
+}
+
+fn query_at(
+    inputs: &Inputs,
+    options: &QueryOptions,
+    scale: Scale,
+    known: &dyn Fn(Report),
+    context: &Context,
+) -> Result<FullReport, String> {
+    // Batches have a fixed size, so they are no way to use less memory.
+    let is_repeated = context.attempt().is_some_and(|attempt| attempt.counts.is_some());
     let (filter, how) = (&options.filter, (inputs, scale, context));
     let mut damaged: Vec<PathBuf> = Vec::new();
     let data = loop {
@@ -39,9 +52,11 @@ pub fn query_inputs(
             let near = catalog.indexed.iter().map(|file| file.spans_near(&[filter.period(catalog.synopsis.latest)]));
             filter.has_period() && near.sum::<u64>() <= 10 * scale.small_spans
         };
-        let may_sweep = filter.trace.is_none() && catalog.indexed_spans() > catalog.other_spans();
+        let may_sweep = !is_repeated && filter.trace.is_none() && catalog.indexed_spans() > catalog.other_spans();
         let may_select = filter.narrows() && catalog.suits(filter, scale);
         if may_sweep && !(may_select && is_few(&catalog)) && damaged.len() < MAX_ATTEMPTS {
+            context.allow_repetition();
+            context.attempt().into_iter().for_each(|mut attempt| attempt.has_spans = true);
             match in_batches(&catalog, options, how) {
                 Ok(Some(report)) => return report,
                 Ok(None) => {}

@@ -12,6 +12,7 @@ use super::check::request::absolute;
 use super::cluster::Partitions;
 use super::inputs::pushdown::{Catalog, Scale};
 use super::inputs::read::{read_places, scan_places};
+use super::spill::{Demand, within_memory};
 use super::{CheckRequest, Context, Data, Inputs};
 use crate::config::Incomplete;
 use crate::formats::input::{self, InputPlace};
@@ -43,7 +44,8 @@ impl Plan {
     /// The same with the sizes at which traces go to partitions, and the folder for these.
     #[doc(hidden)]
     pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> FullReport {
-        gate(self, inputs, spill, context)
+        let (scale, folder) = spill;
+        within_memory(Demand::Analysis, scale, context, |scale, context| gate(self, inputs, (scale, folder), context))
     }
 }
 

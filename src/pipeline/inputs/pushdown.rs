@@ -4,7 +4,7 @@
 //! traces whole, wherever their spans are. Parquet files answer from their index, and other inputs are read in pieces, of which only
 //! the wanted spans stay. The result is an excerpt with more than the filter selects, and the filter is applied to it as usual.
 
-use super::read::{read_places, scan_places, scan_until_failure};
+use super::read::{can_be_read_only_once, read_places, scan_places, scan_until_failure};
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
 use crate::pipeline::filter::{Filter, id_begins_with};
@@ -92,7 +92,11 @@ impl Catalog {
     /// `None` if an input can be read only once. The index of a `damaged` file is not used.
     pub(crate) fn of(inputs: &Inputs, damaged: &[PathBuf], context: &Context) -> Option<Self> {
         let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-        Some(Self { errors, ..Self::of_places(places, inputs, damaged)? })
+        let Some(catalog) = Self::of_places(places, inputs, damaged) else {
+            context.forbid_repetition();
+            return None;
+        };
+        Some(Self { errors, ..catalog })
     }
 
     /// The same for inputs that are resolved already.
@@ -104,8 +108,7 @@ impl Catalog {
         for place in &catalog.places {
             let path = match place {
                 InputPlace::Ignored { .. } => continue,
-                // The collector may have deleted a file since its folder was searched.
-                InputPlace::File { path, named, .. } if path.is_file() || !named => path,
+                InputPlace::File { path, .. } if !can_be_read_only_once(place) => path,
                 _ => return None,
             };
             let file = (may_be_parquet && !damaged.contains(path)).then(|| IndexedFile::open(path)).flatten();
@@ -134,9 +137,28 @@ impl Catalog {
 
     /// About how many spans there are, if they do not fit into memory.
     pub(crate) fn excess(&self, (inputs, scale, context): (&Inputs, Scale, &Context)) -> Option<u64> {
-        (!scale.fits(self.indexed_spans() + self.other_spans())).then_some(())?;
-        Some(self.indexed_spans().saturating_add(sampled_spans(&self.others, inputs, context)))
-            .filter(|spans| !scale.fits(*spans))
+        context.allow_repetition();
+        let others = match self.counted_others((inputs, scale, context)) {
+            Some(spans) => spans,
+            None if scale.fits(self.indexed_spans() + self.other_spans()) => return None,
+            None => sampled_spans(&self.others, inputs, scale, context),
+        };
+        Some(self.indexed_spans().saturating_add(others)).filter(|spans| !scale.fits(*spans))
+    }
+
+    /// The exact number of spans in the files without an index, if an earlier attempt has shown that estimates are wrong.
+    fn counted_others(&self, (inputs, scale, context): (&Inputs, Scale, &Context)) -> Option<u64> {
+        let names: Vec<String> = self.others.iter().map(InputPlace::name).collect();
+        if let Some(spans) = context.attempt()?.counts.as_ref()?.get(&names) {
+            return Some(*spans);
+        }
+
+        context.begin("counting spans");
+        let spans = scan_places(&self.others, inputs, &context.silent(), scale.piece_spans, drop).1.seen() as u64;
+        if context.stopped().is_none() {
+            context.attempt()?.counts.as_mut()?.insert(names, spans);
+        }
+        Some(spans)
     }
 
     /// The number of partitions if the spans do not fit into memory, with a note that they go to this folder.
@@ -265,6 +287,7 @@ impl Catalog {
         follows_links: bool,
         how: (&Inputs, Scale, &Context),
     ) -> Option<Data> {
+        how.2.allow_repetition();
         let (context, (mut keys, latest)) = (how.2, self.candidates(filter, how)?);
         let has_linking_spans = follows_links && filter.trace.is_some();
         let mut data = self.read(keys.clone(), has_linking_spans, how)?;
@@ -301,7 +324,7 @@ impl Catalog {
 const ID_DIGITS: usize = 32;
 
 /// The spans in some files, estimated from the beginning of the largest. Sizes alone may be wrong by a factor of ten.
-fn sampled_spans(places: &[InputPlace], inputs: &Inputs, context: &Context) -> u64 {
+fn sampled_spans(places: &[InputPlace], inputs: &Inputs, scale: Scale, context: &Context) -> u64 {
     const SAMPLE_BYTES: u64 = 4 << 20;
     let estimate: u64 = places.iter().map(estimated_spans).sum();
     let corrected = || {
@@ -312,10 +335,10 @@ fn sampled_spans(places: &[InputPlace], inputs: &Inputs, context: &Context) -> u
         let size = file.metadata().ok()?.len();
         let share = file.take(SAMPLE_BYTES).read_to_end(&mut bytes).ok()? as f64 / size as f64;
         let sample = [InputPlace::Memory { name: String::new(), bytes: bytes.into() }];
-        let data = read_places(&sample, inputs, &context.silent());
+        let (data, spans) = scan_places(&sample, inputs, &context.silent(), scale.piece_spans, drop);
         // Some formats can't be read in part.
-        (!data.spans.is_empty() || !data.histories.is_empty()).then_some(())?;
-        Some(data.spans.len() as f64 / share / estimated_spans(largest).max(1) as f64 * estimate as f64)
+        (spans.seen() > 0 || !data.histories.is_empty()).then_some(())?;
+        Some(spans.seen() as f64 / share / estimated_spans(largest).max(1) as f64 * estimate as f64)
     };
     corrected().map_or(estimate, |spans| spans as u64)
 }

@@ -1,5 +1,6 @@
 //! Reads paths: returns spans, histories, and an account of each input.
 
+use super::merged;
 use crate::formats::input::jepsen_run::JepsenRun;
 use crate::formats::input::{self, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream};
 use crate::formats::{self, Format, KeyMode, Reading};
@@ -218,14 +219,24 @@ fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: O
     let (mut stream, mut pages) = (RotatedStream::default(), Vec::new());
     let files = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. })).count();
     let loading = Loading { format: how.format, ignore: &how.ignore, options: context.reading() };
-    for (at, place) in places.iter().enumerate() {
+    if places.iter().any(can_be_read_only_once) {
+        context.forbid_repetition();
+    }
+    let mut unread = Vec::from(places).into_iter();
+    while let Some(place) = &unread.next() {
         let cut = Arc::new(AtomicBool::new(false));
-        let (watch, rest) = (watch(place, cut.clone(), context.clone()), input::continuation(&places[at + 1..]));
+        let (watch, rest) = (watch(place, cut.clone(), context.clone()), input::continuation(unread.as_slice()));
         let (loaded, errors) = match place.backend().map(|url| load_backend(url, context, &mut reading)) {
             Some(Ok(loaded)) => (vec![loaded], Vec::new()),
             Some(Err(error)) => (Vec::new(), Vec::from_iter(context.stopped().is_none().then_some(error))),
             None => input::load_all(place, &rest, &mut stream, &loading, &mut reading, watch),
         };
+        // A listed file of a store is ignored only if it is gone.
+        if matches!(&loaded[..], [only] if only.account.state == InputState::Ignored) && merged::is_in_store(place) {
+            let mut places = unread.collect();
+            merged::follow(place, &mut places, &how.ignore);
+            unread = places.into_iter();
+        }
         // If a limit ended the reading, the incomplete end of the input is not damage, and its format may be unknown.
         let cut = cut.load(Ordering::Relaxed);
         data.errors.extend(errors.into_iter().filter(|_| !cut));
@@ -249,12 +260,28 @@ fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: O
         }
     }
     data.note_missing_page(&pages);
+    if let Some(mut attempt) = context.attempt() {
+        attempt.has_spans |= reading.spans.seen() > 0;
+    }
     (data, reading.spans)
+}
+
+pub(super) fn can_be_read_only_once(place: &InputPlace) -> bool {
+    match place {
+        InputPlace::Stdin => true,
+        // The collector may have deleted a file since its folder was searched.
+        InputPlace::File { path, named, .. } => *named && !path.is_file(),
+        InputPlace::Memory { .. } | InputPlace::Ignored { .. } => false,
+    }
 }
 
 impl Data {
     /// Takes the spans of the inputs, without duplicates and with their logs, and puts the histories in order.
     pub(crate) fn join(&mut self, mut spans: StoreBuilder, context: &Context) {
+        let is_at_limit = context.stop().raised() == Some(CauseKind::Memory);
+        if context.attempt().is_some_and(|mut attempt| attempt.gives_up_after(spans.len() as u64, is_at_limit)) {
+            return context.stop().raise(CauseKind::Memory);
+        }
         if !spans.is_empty() {
             context.begin("joining");
         }

@@ -2,3 +2,6 @@
 
 mod before;
 mod monotonic;
+#[cfg(target_os = "linux")]
+mod resources;
+mod whole_inputs;

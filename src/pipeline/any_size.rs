@@ -1,0 +1,183 @@
+//! The verbs on traces, from paths to a result: in memory if the spans fit, and otherwise in partitions of whole traces.
+
+use super::cluster::Partitions;
+use super::cluster::convert_pieces::Converted;
+use super::inputs::pushdown::Catalog;
+use super::spill::{Demand, within_memory};
+use super::{
+    AnalyzeOptions, Context, Data, DiffOptions, Filter, Inputs, Scale, analyze_in_partitions, convert_in_pieces,
+    diff_in_partitions, fits, full_analysis, full_diff, read, read_if_fitting, read_selected,
+};
+use crate::formats::Format;
+use crate::outcome::{FullReport, Report, Severity};
+use crate::store::SpanStore;
+use std::env::temp_dir;
+use std::io::Write;
+use std::path::PathBuf;
+
+/// Adds groups of whole traces to a state: all at once if they fit into memory, and otherwise partition by partition. The spans
+/// are distinct, but not repaired. If memory runs out, the work begins again with a `new` state.
+///
+/// The data has the account of the inputs, and the spans only if they fit. The state is incomplete if the context is stopped.
+///
+/// # Errors
+/// Those of `add`, and of temporary files.
+#[doc(hidden)]
+pub fn fold_traces<S>(
+    inputs: &Inputs,
+    context: &Context,
+    new: impl Fn() -> S,
+    mut add: impl FnMut(&mut S, &SpanStore) -> Result<(), String>,
+) -> Result<(S, Data), String> {
+    within_memory(Demand::Analysis, Scale::of(context), context, |scale, context| {
+        let how = (inputs, scale, context);
+        let mut state = new();
+
+        if let Some(catalog) = Catalog::of(inputs, &[], context)
+            && let Some(count) = catalog.partitions(how, &temp_dir())
+        {
+            let (partitions, mut data) = Partitions::new((&catalog, count), how, &temp_dir(), None)?;
+            partitions.each((inputs, context), &mut data.inputs, |spans| add(&mut state, spans))?;
+            return Ok((state, data));
+        }
+
+        let data = read(inputs, context);
+        if context.stopped().is_none() {
+            add(&mut state, &data.spans)?;
+        }
+        Ok((state, data))
+    })
+}
+
+/// Reads and analyzes traces, and compares them with those in the paths of `reference`, if any. Spans that exceed the memory
+/// limit of the context go to temporary files.
+///
+/// # Errors
+/// If the filter is invalid, the reference has no span, or temporary files can't be written. The reference must be given as
+/// paths, and not by [`AnalyzeOptions::compare_with`].
+pub fn analyze_inputs(
+    inputs: &Inputs,
+    reference: &[String],
+    options: &AnalyzeOptions,
+    context: &Context,
+) -> Result<FullReport, String> {
+    if options.reference.is_some() || options.normal.is_some() || options.calls.is_some() {
+        return Err("analyze_inputs takes the reference as paths, not in its options".to_owned());
+    }
+    analyze_paths(inputs, reference, options, &|_| {}, context)
+}
+
+/// [`analyze_inputs`], which gives `known` the account of the inputs whenever there is a new one.
+pub(crate) fn analyze_paths(
+    inputs: &Inputs,
+    reference: &[String],
+    options: &AnalyzeOptions,
+    known: &dyn Fn(Report),
+    context: &Context,
+) -> Result<FullReport, String> {
+    let normal = Inputs { paths: reference.to_vec(), ..inputs.clone() };
+    let reference_filter = Filter { trace: None, ..options.filter.clone() };
+    let mut options = options.clone();
+    let context = &context.clone().searching(&mut options.filter, &inputs.paths);
+
+    within_memory(Demand::Analysis, Scale::of(context), context, |scale, context| {
+        let share = scale.shared_by(if reference.is_empty() { 1 } else { 2 });
+        let selected = match reference.is_empty() || fits(&normal, share, context) {
+            true => read_if_fitting(inputs, &options.filter, true, share, context),
+            false => None,
+        };
+        if selected.is_none()
+            && let Some(report) = analyze_in_partitions(&options, (inputs, reference), (scale, &temp_dir()), context)
+        {
+            return report;
+        }
+
+        let mut data = selected.unwrap_or_else(|| read_selected(inputs, &options.filter, true, scale, context));
+        let mut options = options.clone();
+        if !reference.is_empty() {
+            let read = read(&normal, &context.clone().searching(&mut reference_filter.clone(), reference));
+            if read.spans.is_empty() && read.errors.is_empty() && context.stopped().is_none() {
+                return Err(format!("--reference: no span in {}", reference.join(", ")));
+            }
+            data.errors.extend(read.errors);
+            options.compare_with(&read.spans, |_| true);
+        }
+
+        known(data.report("analyze"));
+        full_analysis(&data, &options, context)
+    })
+}
+
+/// Reads the traces of `head` and those in the paths of `base`, and compares them as [`diff`](super::diff()) does. Spans that exceed
+/// the memory limit of the context go to temporary files.
+///
+/// # Errors
+/// If temporary files can't be written.
+pub fn diff_inputs(
+    base: &[String],
+    head: &Inputs,
+    fail_on: Option<Severity>,
+    context: &Context,
+) -> Result<FullReport, String> {
+    if base.is_empty() {
+        return Err("the base of a comparison needs at least one path".to_owned());
+    }
+    diff_paths(base, head, &DiffOptions { fail_on, ..DiffOptions::default() }, &|_| {}, context)
+}
+
+/// [`diff_inputs`] with all options, which divide the head if there is no `base`. `known` gets each new account of the inputs.
+pub(crate) fn diff_paths(
+    base: &[String],
+    head: &Inputs,
+    options: &DiffOptions,
+    known: &dyn Fn(Report),
+    context: &Context,
+) -> Result<FullReport, String> {
+    let base_inputs = (!base.is_empty()).then(|| Inputs { paths: base.to_vec(), ..head.clone() });
+    let sides: Vec<&Inputs> = base_inputs.iter().chain([head]).collect();
+
+    within_memory(Demand::Analysis, Scale::of(context), context, |scale, context| {
+        let share = scale.shared_by(sides.len());
+        let selected: Option<Vec<Data>> =
+            sides.iter().map(|side| read_if_fitting(side, &options.filter, false, share, context)).collect();
+        if selected.is_none()
+            && let Some(report) = diff_in_partitions((head, base), options, (scale, &temp_dir()), context)
+        {
+            return report;
+        }
+
+        let mut selected = selected.into_iter().flatten();
+        let mut account = Report::new("diff");
+        let mut all = Vec::new();
+        for side in &sides {
+            let data = selected.next().unwrap_or_else(|| read_selected(side, &options.filter, false, scale, context));
+            account.inputs.extend(data.inputs.iter().cloned());
+            account.errors.extend(data.errors.iter().cloned());
+            known(account.clone());
+            all.push(data);
+        }
+        full_diff(&all.iter().collect::<Vec<_>>(), options, context)
+    })
+}
+
+/// Reads the inputs of a conversion. Spans that do not fit into memory are written to the targets at once, piece by piece;
+/// otherwise nothing is written yet.
+pub(crate) fn read_or_convert(
+    inputs: &Inputs,
+    filter: &Filter,
+    targets: &[(&'static Format, Option<PathBuf>)],
+    output: &mut (dyn Write + Send),
+    context: &Context,
+) -> Result<Converted, String> {
+    within_memory(Demand::Conversion, Scale::of(context), context, |scale, context| {
+        let selected = read_if_fitting(inputs, filter, false, scale, context);
+        if selected.is_none()
+            && let Some(converted) = convert_in_pieces((inputs, filter), targets, output, (scale, &temp_dir()), context)
+        {
+            return converted;
+        }
+
+        let data = selected.unwrap_or_else(|| read_selected(inputs, filter, false, scale, context));
+        Ok(Converted { data, written_spans: 0, lost_logs: 0 })
+    })
+}
