@@ -44,7 +44,7 @@ runs:
         echo "key=causet-${ImageOS:-$RUNNER_OS}-$RUNNER_ARCH-$source" >> "$GITHUB_OUTPUT"
     - id: cached
       if: steps.look.outputs.key
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/causet/bin
         key: ${{ steps.look.outputs.key }}-${{ inputs.sha256 }}
@@ -63,7 +63,7 @@ runs:
         dirname "$binary" >> "$GITHUB_PATH"
     # Before the gate, because a job that fails would save nothing at its end.
     - if: steps.look.outputs.key && steps.cached.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ runner.temp }}/causet/bin
         key: ${{ steps.look.outputs.key }}-${{ inputs.sha256 }}

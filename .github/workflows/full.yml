@@ -1,4 +1,4 @@
-# Once a week, the parts of .ci/full that run in a container: all but `clusters` and `backends`, which need namespaces.
+# Once a week, the parts of .ci/full.
 name: full
 
 on:
@@ -14,9 +14,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [docs, semver, scripts, slow, exhaustive, fuzz, features, fuzzer, platforms, wine, clients, page, databases, application, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
+        part: [docs, semver, scripts, slow, exhaustive, fuzz, features, fuzzer, platforms, wine, clients, page, databases, clusters, power, backends, application, orms, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
     runs-on: ubuntu-24.04
-    container: rust:1.95-bookworm
+    container:
+      image: rust:1.95-bookworm
+      # These parts need namespaces and /dev/fuse. The runner is a virtual machine of its own.
+      options: --init ${{ contains(fromJSON('["clusters", "power", "backends"]'), matrix.part) && '--privileged' || '' }}
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
@@ -26,9 +29,12 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update -qq && apt-get install --yes -qq --no-install-recommends iproute2 postgresql procps python3-venv redis-server
-      - if: contains(fromJSON('["platforms", "wine", "workflows"]'), matrix.part)
-        uses: mamba-org/setup-micromamba@v2
+      - if: contains(fromJSON('["platforms", "wine", "backends", "workflows"]'), matrix.part)
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - name: Allow user namespaces without root, which Ubuntu 24.04 restricts
+        if: matrix.part == 'clusters'
+        run: sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/full ${{ matrix.part }}

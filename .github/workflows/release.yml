@@ -57,7 +57,7 @@ jobs:
           PYTHON: ${{ matrix.python }}
           # In a container, git refuses a checkout that belongs to another user.
           CAUSET_COMMIT: ${{ github.sha }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: dist
@@ -73,7 +73,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           path: dist
           merge-multiple: true
