@@ -32,6 +32,9 @@ type partition struct {
 func check(model Model, history [][]entry, timeout time.Duration) (CheckResult, LinearizationInfo) {
 	ctx, cancel := withTimeout(timeout)
 	defer cancel()
+	if model.DescribeState == nil {
+		model.DescribeState = describeUnlessOpaque
+	}
 	model = withDefaults(model)
 	mustBeComplete(model)
 	found := &findings{partitions: make([]*partition, len(history))}
@@ -112,24 +115,6 @@ func decide(ctx context.Context, model Model, history [][]entry, partitions []*p
 		}
 	}
 	return result, nil
-}
-
-// searchPartition looks for the cheap witness first.
-func searchPartition(ctx context.Context, l *layout, space *stateSpace) *partition {
-	exact := newSearch(ctx, l, space)
-	if guide := newObservations(space); guide != nil {
-		guided := newSearch(ctx, l, space)
-		guided.guide = guide
-		if found := guided.run(math.MaxInt); found.result != Illegal {
-			return &partition{layout: l, finding: found}
-		}
-		exact.workPerTurn = workPerSuspectTurn
-	}
-	p := &partition{layout: l, finding: exact.run(math.MaxInt)}
-	if p.result == Illegal {
-		p.space = space
-	}
-	return p
 }
 
 // guard runs the user's code, which may panic or end the goroutine, and then calls done with that error or with nil. The

@@ -7,9 +7,16 @@ import (
 )
 
 // digest has two hashes of a value's contents. The loose one ignores the order within slices, which often stand for sets.
-type digest struct{ exact, loose uint64 }
+type digest struct {
+	exact, loose uint64
+	// isOpaque says that the hashes miss a part, such as what a pointer or a map leads to. That is never read: it may be large,
+	// and shared with other goroutines.
+	isOpaque bool
+	// items counts the elements of slices and arrays.
+	items int
+}
 
-// maxIndirections limits how many pointers, maps and slices deep a digest looks, since values may contain themselves.
+// maxIndirections limits how many slices deep a digest looks, since values may contain themselves.
 const maxIndirections = 6
 
 var seed = maphash.MakeSeed()
@@ -23,7 +30,7 @@ func mix(hash, word uint64) uint64 {
 func digestOf(value any) digest {
 	if text, isText := value.(string); isText {
 		hash := maphash.String(seed, text)
-		return digest{hash, hash}
+		return digest{exact: hash, loose: hash}
 	}
 	return walk(reflect.ValueOf(value), 0)
 }
@@ -31,7 +38,9 @@ func digestOf(value any) digest {
 func walk(value reflect.Value, depth int) (all digest) {
 	var word uint64
 	switch kind := value.Kind(); {
-	case kind == reflect.Invalid || depth > maxIndirections:
+	case kind == reflect.Invalid:
+	case depth > maxIndirections:
+		return digest{isOpaque: true}
 	case kind == reflect.String:
 		word = maphash.String(seed, value.String())
 	case value.CanInt():
@@ -44,29 +53,26 @@ func walk(value reflect.Value, depth int) (all digest) {
 		word = 1
 	case kind == reflect.Interface:
 		return walk(value.Elem(), depth)
-	case kind == reflect.Pointer:
-		// Pointers may lead to much that is shared and is no part of the state, so they count more.
-		return walk(value.Elem(), depth+2)
+	case isReference(kind):
+		return digest{exact: mix(2, uint64(value.Pointer())), isOpaque: !value.IsNil()}
 	case kind == reflect.Struct:
 		for i := 0; i < value.NumField(); i++ {
 			field := walk(value.Field(i), depth)
-			all = digest{mix(all.exact, field.exact), mix(all.loose, field.loose)}
+			all = digest{mix(all.exact, field.exact), mix(all.loose, field.loose), all.isOpaque || field.isOpaque, all.items + field.items}
 		}
 		return all
 	case kind == reflect.Slice || kind == reflect.Array:
 		for i := 0; i < value.Len(); i++ {
 			item := walk(value.Index(i), depth+1)
-			all = digest{mix(all.exact, item.exact), all.loose + mix(1, item.loose)}
-		}
-		return all
-	case kind == reflect.Map:
-		for pairs := value.MapRange(); pairs.Next(); {
-			key, item := walk(pairs.Key(), depth+1), walk(pairs.Value(), depth+1)
-			all = digest{all.exact + mix(mix(2, key.exact), item.exact), all.loose + mix(mix(2, key.loose), item.loose)}
+			all = digest{mix(all.exact, item.exact), all.loose + mix(1, item.loose), all.isOpaque || item.isOpaque, all.items + item.items + 1}
 		}
 		return all
 	}
-	return digest{mix(3, word), mix(3, word)}
+	return digest{exact: mix(3, word), loose: mix(3, word)}
+}
+
+func isReference(kind reflect.Kind) bool {
+	return kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Func || kind == reflect.Chan || kind == reflect.UnsafePointer
 }
 
 // isMutable reports whether a value of this type can change after it was stored in an interface.
@@ -83,8 +89,8 @@ func isMutable(t reflect.Type) bool {
 		}
 	case reflect.Array:
 		return isMutable(t.Elem())
-	case reflect.Slice, reflect.Map, reflect.Pointer, reflect.Interface:
+	case reflect.Slice, reflect.Interface:
 		return true
 	}
-	return false
+	return isReference(t.Kind())
 }

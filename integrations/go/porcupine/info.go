@@ -2,6 +2,7 @@ package porcupine
 
 import (
 	"context"
+	"math"
 	"sort"
 	"sync"
 	"time"
@@ -77,36 +78,17 @@ func (li *LinearizationInfo) PartialLinearizationsOperations() [][][]Operation {
 	return all
 }
 
-// explorer visits each combination of linearized operations and a state once, depth first.
-type explorer struct {
-	entries []entry
-	space   *stateSpace
-	order   []int
-	isDone  []bool
-	visited map[beginning]bool
-	// longest is indexed by operation.
-	longest []*[]int
-}
-
-// beginning has a 128-bit hash of the set of linearized operations.
-type beginning struct {
-	low, high uint64
-	state     int32
-}
-
 // longestOrders returns the orders of one partition, the longest first.
 func longestOrders(ctx context.Context, model Model, entries []entry) (found [][]int) {
-	var actions []action
-	for _, op := range operationsOf(entries) {
-		actions = append(actions, action{input: op.Input, output: op.Output})
-	}
-	e := explorer{
-		entries: entries, space: newStateSpace(model, actions), visited: map[beginning]bool{},
-		isDone: make([]bool, len(actions)), longest: make([]*[]int, len(actions)),
-	}
-	e.extend(ctx, 0, beginning{})
+	l := newLayout(entries)
+	longest := make([]*[]int, len(l.operations))
+	s := newWglSearch(ctx, l, newStateSpace(model, l.actions))
+	s.atLeaf = func() { keepIfLongest(longest, l, s.order(s.current)) }
+	s.run(math.MaxInt)
+	s.atLeaf()
+
 	isListed := map[*[]int]bool{nil: true}
-	for _, order := range e.longest {
+	for _, order := range longest {
 		if !isListed[order] {
 			isListed[order], found = true, append(found, *order)
 		}
@@ -115,46 +97,14 @@ func longestOrders(ctx context.Context, model Model, entries []entry) (found [][
 	return found
 }
 
-// extend tries each operation that may come next, and returns whether the order became complete. The entries before first
-// belong to linearized operations.
-func (e *explorer) extend(ctx context.Context, first int, from beginning) bool {
-	for first < len(e.entries) && e.isDone[e.entries[first].id] {
-		first++
-	}
-	isDeadEnd := true
-	for _, next := range e.entries[first:] {
-		if e.isDone[next.id] {
-			continue
-		}
-		if next.kind == ReturnEvent || ctx.Err() != nil {
-			break
-		}
-		id := uint64(next.id)
-		to := beginning{from.low ^ mix(4, id), from.high ^ mix(mix(5, id), 6), e.space.step(ctx, from.state, int32(id))}
-		if to.state == impossible || e.visited[to] {
-			continue
-		}
-		e.visited[to], isDeadEnd = true, false
-		e.order, e.isDone[id] = append(e.order, next.id), true
-		if e.extend(ctx, first, to) {
-			return true
-		}
-		e.order, e.isDone[id] = e.order[:len(e.order)-1], false
-	}
-	if isDeadEnd {
-		e.record()
-	}
-	return first == len(e.entries)
-}
-
-func (e *explorer) record() {
-	var kept []int
-	for _, id := range e.order {
-		if e.longest[id] == nil || len(*e.longest[id]) < len(e.order) {
-			if kept == nil {
-				kept = append(kept, e.order...)
-			}
-			e.longest[id] = &kept
+// keepIfLongest makes an order the longest one of each of its operations that has none of that length yet.
+func keepIfLongest(longest []*[]int, l *layout, order []int32) {
+	ids := make([]int, len(order))
+	for i, op := range order {
+		id := int(l.operations[op].id)
+		ids[i] = id
+		if longest[id] == nil || len(*longest[id]) < len(order) {
+			longest[id] = &ids
 		}
 	}
 }

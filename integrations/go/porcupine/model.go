@@ -21,10 +21,10 @@ type Model struct {
 	StepContext func(ctx context.Context, state, input, output any) (bool, any)
 	// Equal says whether two states allow the same operations from now on. The default is ==.
 	Equal func(a, b any) bool
-	// Hash is the same for states that are Equal. It helps most if these can differ in their contents.
+	// Hash is the same for states that are Equal. It helps most if these have pointers or maps, or can differ in their contents.
 	Hash func(state any) uint64
 	// DescribeOperation, DescribeState and DescribeOperationMetadata give the words of counterexamples and of the page.
-	// The default is the format %v.
+	// The default is the format %v; a counterexample only names the type of a state that has pointers or maps.
 	DescribeOperation         func(input, output any) string
 	DescribeState             func(state any) string
 	DescribeOperationMetadata func(metadata any) string
@@ -59,6 +59,9 @@ func (nm *NondeterministicModel) ToModel() Model {
 		DescribeState:             nm.DescribeState,
 		DescribeOperationMetadata: nm.DescribeOperationMetadata,
 	})
+	if nm.DescribeState == nil {
+		single.DescribeState = describeUnlessOpaque
+	}
 	model := single
 	model.Partition, model.PartitionEvent = nm.Partition, nm.PartitionEvent
 	model.Init = func() any { return nm.union(nil, nm.Init()) }
@@ -153,6 +156,14 @@ func withDefaults(model Model) Model {
 		}
 	}
 	return model
+}
+
+// describeUnlessOpaque is the format %v, unless that would read memory that another goroutine may be changing.
+func describeUnlessOpaque(state any) string {
+	if _, describesItself := state.(fmt.Stringer); !describesItself && digestOf(state).isOpaque {
+		return fmt.Sprintf("a %T (set DescribeState to see it)", state)
+	}
+	return fmt.Sprint(state)
 }
 
 // maxTextBytes limits a description, since that of every operation is written to the history.

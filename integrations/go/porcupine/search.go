@@ -97,7 +97,7 @@ func newSearch(ctx context.Context, l *layout, space *stateSpace) *search {
 // run searches until it has done so much work, or until the context ends.
 func (s *search) run(maxWork int) finding {
 	isComplete := s.pass()
-	for turnEnd := s.workPerTurn; !isComplete && len(s.layers) > 0 && s.work < maxWork; isComplete = s.advance() {
+	for turnEnd := s.workPerTurn; !isComplete && len(s.layers) > 0 && s.work < maxWork && !s.space.isExhausted(); isComplete = s.advance() {
 		if s.work > turnEnd {
 			if runtime.Gosched(); hasEnded(s.ctx) {
 				break

@@ -18,6 +18,9 @@ const (
 	maxCandidates       = 256
 )
 
+// maxInitialItems is the most elements of an initial state for which states are digested. Larger ones count as opaque.
+const maxInitialItems = 256
+
 // action is all that the model gets to know of an operation. Equal ones are shared, and so are their steps.
 type action struct{ input, output any }
 
@@ -37,6 +40,10 @@ type stateSpace struct {
 	// lastType is that of the latest state; nearly always that of all.
 	lastType      reflect.Type
 	isLastMutable bool
+	// isOpaque says that some state has a part that digests miss. If isLarge, they miss everything.
+	isOpaque, isLarge bool
+	// calls counts those of Step and Equal. A search over states that are not guarded ends at maxUnguardedCalls.
+	calls, maxUnguardedCalls int
 }
 
 type state struct {
@@ -51,8 +58,38 @@ func newStateSpace(model Model, actions []action) *stateSpace {
 	s := &stateSpace{
 		model: model, actions: actions, changes: make([]bool, len(actions)), comparisons: initialComparisons, running: none,
 	}
-	s.number(state{value: model.Init()})
+	initial := model.Init()
+	s.isLarge = isMutable(reflect.TypeOf(initial)) && digestOf(initial).items > maxInitialItems
+	s.number(state{value: initial})
 	return s
+}
+
+// isGuarded reports whether the space notices if a step changes a state that it keeps.
+func (s *stateSpace) isGuarded() bool {
+	return !s.isOpaque || s.model.Hash != nil
+}
+
+func (s *stateSpace) isExhausted() bool {
+	return !s.isGuarded() && s.calls >= s.maxUnguardedCalls
+}
+
+// digest leaves an opaque state to the model's Hash, if there is one.
+func (s *stateSpace) digest(value any) digest {
+	found := digest{isOpaque: true}
+	if !s.isLarge {
+		found = digestOf(value)
+	}
+	s.isOpaque = s.isOpaque || found.isOpaque
+
+	if found.isOpaque && s.model.Hash != nil {
+		found.loose = s.model.Hash(value)
+		if s.model.Equal != nil {
+			// Addresses matter only to ==.
+			found.exact = 0
+		}
+		found.exact = mix(found.exact, found.loose)
+	}
+	return found
 }
 
 // hasEnded is ctx.Err() != nil, without a lock that all partitions would contend for.
@@ -85,10 +122,17 @@ func (s *stateSpace) step(ctx context.Context, from, action int32) int32 {
 
 func (s *stateSpace) apply(ctx context.Context, from, action int32) (ok bool, next any) {
 	if value := s.value(ctx, from); !hasEnded(ctx) {
-		s.running = action
-		ok, next = s.model.StepContext(ctx, value, s.actions[action].input, s.actions[action].output)
-		s.running = none
+		s.calls++
+		return s.call(ctx, value, action)
 	}
+	return false, nil
+}
+
+// call is a step of the model, from a state that need not have a number.
+func (s *stateSpace) call(ctx context.Context, value any, action int32) (ok bool, next any) {
+	s.running = action
+	ok, next = s.model.StepContext(ctx, value, s.actions[action].input, s.actions[action].output)
+	s.running = none
 	return ok, next
 }
 
@@ -109,7 +153,7 @@ func (s *stateSpace) value(ctx context.Context, number int32) any {
 	} else if !ok {
 		panic("the model refuses a step that it allowed before")
 	}
-	known.digest = digestOf(known.value).exact
+	known.digest = s.digest(known.value).exact
 	s.states[number] = known
 	return known.value
 }
@@ -120,7 +164,7 @@ func (s *stateSpace) describe(action int32) string {
 
 func (s *stateSpace) isIntact(number int32) bool {
 	known := &s.states[number]
-	return !known.isMutable || digestOf(known.value).exact == known.digest
+	return !known.isMutable || s.digest(known.value).exact == known.digest
 }
 
 func (s *stateSpace) number(next state) int32 {
@@ -128,7 +172,7 @@ func (s *stateSpace) number(next state) int32 {
 	if kind != s.lastType {
 		s.lastType, s.isLastMutable = kind, isMutable(kind)
 	}
-	fresh, digests := int32(len(s.states)), digestOf(next.value)
+	fresh, digests := int32(len(s.states)), s.digest(next.value)
 	next.digest, next.isMutable = digests.exact, s.isLastMutable
 	if s.model.Equal != nil {
 		if known := s.findEqual(next.value, digests, fresh); known != fresh {
@@ -145,11 +189,7 @@ func (s *stateSpace) number(next state) int32 {
 
 // findIdentical returns the number of a state that is == to this one, or else files it under fresh.
 func (s *stateSpace) findIdentical(next state, fresh int32) int32 {
-	// A pointer is identical to itself even after a step has changed what it points to, so the contents count too.
 	key := next.digest
-	if value := reflect.ValueOf(next.value); value.Kind() == reflect.Pointer {
-		key = mix(key, uint64(value.Pointer()))
-	}
 	for at, count := s.exact.first(key), 0; at != none && count < maxCandidates; at, count = s.exact.links[at].next, count+1 {
 		if known := s.exact.links[at].value; isIdentical(next.value, s.states[known].value) {
 			return known
@@ -162,7 +202,10 @@ func (s *stateSpace) findIdentical(next state, fresh int32) int32 {
 // findEqual is findIdentical for a model with Equal. It goes from the likeliest candidates to the least likely, and tries
 // the newest first.
 func (s *stateSpace) findEqual(value any, digests digest, fresh int32) int32 {
-	isEqual := func(known int32) bool { return s.model.Equal(value, s.states[known].value) && s.isIntact(known) }
+	isEqual := func(known int32) bool {
+		s.calls++
+		return s.model.Equal(value, s.states[known].value) && s.isIntact(known)
+	}
 	among := func(index *multimap, key uint64, isMatch func(int32) bool) int32 {
 		for at, count := index.first(key), 0; at != none && count < maxCandidates; at, count = index.links[at].next, count+1 {
 			if isMatch(index.links[at].value) {
@@ -183,7 +226,7 @@ func (s *stateSpace) findEqual(value any, digests digest, fresh int32) int32 {
 		s.comparisons--
 		return isEqual(known)
 	}
-	if s.model.Hash != nil {
+	if s.model.Hash != nil && !digests.isOpaque {
 		digests.loose = s.model.Hash(value)
 	}
 	found = among(&s.loose, digests.loose, isEqualWithinRation)
