@@ -38,7 +38,7 @@ impl BackgroundCollector {
         let (sender, started) = mpsc::channel();
         running.thread = Some(std::thread::spawn(move || {
             let publish: Publish = Arc::new(|_| {});
-            collector.run_counting(counters, &context, &publish, move |addresses| _ = sender.send(*addresses))
+            collector.run_counting(counters, &context, &publish, move |addresses| _ = sender.send(*addresses)).map(drop)
         }));
         match started.recv() {
             Ok(addresses) => running.addresses = addresses,

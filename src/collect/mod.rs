@@ -167,6 +167,16 @@ impl Collector {
     /// # Errors
     /// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
     pub fn run(&self, context: &Context, publish: &Publish, started: impl FnOnce(&Addresses)) -> Result<(), String> {
+        self.run_checks(context, publish, started).map(drop)
+    }
+
+    /// [`Self::run`], which also returns what each of the checks has found.
+    pub(crate) fn run_checks(
+        &self,
+        context: &Context,
+        publish: &Publish,
+        started: impl FnOnce(&Addresses),
+    ) -> Result<Vec<live::CheckSummary>, String> {
         self.run_counting(Arc::default(), context, publish, started)
     }
 
@@ -176,7 +186,7 @@ impl Collector {
         context: &Context,
         publish: &Publish,
         started: impl FnOnce(&Addresses),
-    ) -> Result<(), String> {
+    ) -> Result<Vec<live::CheckSummary>, String> {
         // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
         let _ = rlimit::increase_nofile_limit(OPEN_FILES);
         let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -207,8 +217,8 @@ impl Collector {
         let Receiver { segments, live, refusals, .. } = Arc::into_inner(receiver).expect("nothing else has it");
         refusals.summarize(true);
         let closed = segments.map_or(Ok(()), Segments::close);
-        live.close();
-        result.and(closed)
+        let summaries = live.close();
+        result.and(closed).map(|()| summaries)
     }
 
     fn receiver(
@@ -232,7 +242,7 @@ impl Collector {
         Ok(Receiver {
             cluster: options.cluster.as_ref().map(join).transpose()?,
             segments: options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?,
-            live: Live::start(options, &counters, publish, latest, context.privacy()),
+            live: Live::start(options, &counters, publish, latest, context),
             counters,
             allowance: Allowance::new(options.memory),
             largest: options.largest_request.min(MAX_REQUEST_BYTES),

@@ -59,6 +59,9 @@ pub struct MonitorCounts {
     pub unchecked: u64,
     /// Those that arrived after their part of the history was judged.
     pub late: u64,
+    /// Those that are not judged, because operations from before the monitor began could explain them.
+    #[doc(hidden)]
+    pub early: u64,
 }
 
 /// The checks of all objects. It reads no clock: `now` is the time since it was created.
@@ -122,7 +125,10 @@ impl<R: Reporter> Monitor<R> {
         if self.known_from.is_none() && now >= self.began + 2 * self.delay {
             // The latest, because some may be very late.
             let returns = (0..history.len()).filter_map(|index| history.time_ns(index)).map(|(_, ret)| ret);
-            self.known_from = returns.filter(|ret| *ret < OPEN).max();
+            let latest = returns.filter(|ret| *ret < OPEN).max();
+            // Nothing was missed while nothing arrived.
+            let idle = i64::try_from((now - self.began - 2 * self.delay).as_nanos()).unwrap_or(i64::MAX);
+            self.known_from = latest.map(|latest| latest.saturating_sub(idle));
         }
         for index in 0..history.len() + history.failed() {
             let operation = history.operation(index as u32);
@@ -146,6 +152,7 @@ impl<R: Reporter> Monitor<R> {
                 arrived: now,
                 is_refusal: is_false && self.may_refuse && models::all().iter().any(|model| model.can_refuse(function)),
                 is_judged: false,
+                is_early: false,
             };
             self.add_operation(&operation.key, arrived, now);
         }
@@ -230,6 +237,38 @@ impl<R: Reporter> Monitor<R> {
         (std::mem::take(&mut self.events), std::mem::take(&mut self.counts))
     }
 
+    /// The number of operations that still wait for others that may be late.
+    #[doc(hidden)]
+    pub fn waiting(&self, now: Duration) -> u64 {
+        let mut count = 0;
+        for object in self.objects.values() {
+            let content = object.content(self.model);
+            let waiting = object.operations.iter().filter(|operation| match content {
+                _ if operation.is_early => false,
+                Content::Value => !operation.is_judged && now < operation.arrived + self.delay,
+                Content::Elements => now < operation.arrived + self.delay,
+                Content::Other => true,
+            });
+            count += waiting.count() as u64;
+        }
+        count
+    }
+
+    fn count_early(&mut self, object: &mut Object, content: Content) {
+        if object.cleared.is_some() || object.follower.is_some() {
+            return;
+        }
+
+        for operation in object.operations.iter_mut().filter(|operation| !operation.is_early) {
+            operation.is_early = match content {
+                Content::Value => false,
+                Content::Elements => operation.arrived < self.began + self.delay,
+                Content::Other => self.known_from.is_none_or(|from| operation.call <= from),
+            };
+            self.counts.early += u64::from(operation.is_early);
+        }
+    }
+
     fn judge_object(&mut self, key: &Value, object: &mut Object, now: Duration) -> Judged<R::Report> {
         if object.reported.is_some_and(|reported| now > reported + 2 * self.delay) {
             // The violation stands. What comes after it is judged on its own.
@@ -250,6 +289,9 @@ impl<R: Reporter> Monitor<R> {
             return Err(MonitorEvent::Unchecked("operations on several keys".into()));
         }
         let content = object.content(self.model);
+        if object.is_changed {
+            self.count_early(object, content);
+        }
         match content {
             Content::Value => object.forget(now, self.delay),
             Content::Elements => {

@@ -21,6 +21,8 @@ pub(super) struct LiveOperation {
     pub is_refusal: bool,
     /// Whether it was judged before, and is from then on.
     pub is_judged: bool,
+    /// Whether it was counted as too early to be judged.
+    pub is_early: bool,
 }
 
 /// The bytes of a value beyond its own size.

@@ -228,3 +228,31 @@ fn a_change_that_returned_false_was_refused() {
         (0..5).map(|value| ("add", int(value), true.into())).chain([("read", nil(), Value::list((0..5).map(int)))]);
     assert_eq!(verdicts("set", adds.chain([("add", int(9), refused())])), [true; 2]);
 }
+
+/// A part is not the whole: whenever a violation happens and the monitor ends, it is reported, or counted as not checked.
+#[test]
+fn no_violation_is_passed_over_in_silence() {
+    let read = ("read", Value::Nil, Value::Int(0));
+    let counter = [read.clone(), ("add", Value::Int(1), Value::Nil), read];
+    let enqueue = |element| ("enqueue", Value::Int(element), Value::Nil);
+    let queue = [enqueue(1), enqueue(2), ("dequeue", Value::Nil, Value::Int(2)), enqueue(3)];
+
+    for (id, uses) in [("counter", &counter[..]), ("fifo-queue", &queue[..])] {
+        for (start, rest) in (1..20).flat_map(|start| (0..4).map(move |rest| (start * DELAY / 4, rest * DELAY))) {
+            let model = models::find(id).unwrap();
+            let properties = ["linearizable".to_owned()];
+            let mut monitor =
+                Monitor::new(Linearizable(model), Some(model), &[], &properties, Duration::from_nanos(DELAY));
+            let calls = (start..).step_by(10);
+            let operations: Vec<Operation> =
+                uses.iter().zip(calls).map(|(used, call)| (used.clone(), 0, call, call + 5)).collect();
+            monitor.add(&recorded(operations.iter().enumerate()), |at| at, Duration::from_nanos(start + 50));
+
+            let end = Duration::from_nanos(start + 50 + rest);
+            let (events, counts) = monitor.judge(end);
+            let is_found = events.iter().any(|event| matches!(event, MonitorEvent::Report(Some(_))));
+            assert_eq!(is_found, counts.early + monitor.waiting(end) == 0, "{id} at {start}, for {rest}");
+            assert!(is_found || start <= 2 * DELAY || rest < 2 * DELAY, "{id} at {start}, for {rest}");
+        }
+    }
+}

@@ -1,5 +1,6 @@
 //! Passes the operations that spans carry to a [`Monitor`], and turns what it finds into reports.
 
+use super::summary::CheckSummary;
 use crate::collect::counters::Counters;
 use crate::extract::{Stream, extraction};
 use crate::formats::json_value;
@@ -30,6 +31,7 @@ pub(super) struct Consistency {
     errors: BTreeSet<String>,
     /// Errors to report with the next results.
     notices: Vec<MonitorEvent<Report>>,
+    summary: CheckSummary,
 }
 
 impl Consistency {
@@ -37,8 +39,17 @@ impl Consistency {
         let reports = Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() });
         let model = options.model.as_deref().and_then(models::find);
         let monitor = Monitor::new(reports, model, &options.model_options, &options.properties, delay);
-        let (stream, errors, notices) = Default::default();
-        Self { monitor, options: options.clone(), began, stream, counters: Arc::clone(counters), errors, notices }
+        let (stream, errors, notices, summary) = Default::default();
+        Self {
+            monitor,
+            options: options.clone(),
+            began,
+            stream,
+            counters: Arc::clone(counters),
+            errors,
+            notices,
+            summary,
+        }
     }
 
     /// Adds the operations of some spans.
@@ -73,6 +84,8 @@ impl Consistency {
         Counters::add(&self.counters.operations, counts.accepted);
         Counters::add(&self.counters.unchecked_operations, counts.unchecked);
         Counters::add(&self.counters.late_operations, counts.late);
+        self.summary.operations += counts.accepted;
+        self.summary.early += counts.early;
         let report = |event| {
             let message = match event {
                 MonitorEvent::Report(report) => return Some(report),
@@ -86,7 +99,19 @@ impl Consistency {
             let error = InputError { path: "live".to_owned(), position: None, message };
             is_new.then(|| Report { errors: vec![error], ..Report::new("collect") })
         };
-        self.notices.drain(..).chain(events).filter_map(report).collect()
+        let reports: Vec<Report> = self.notices.drain(..).chain(events).filter_map(report).collect();
+        reports.iter().for_each(|report| self.summary.add(report));
+        reports
+    }
+
+    pub(super) fn has_early_operations(&self) -> bool {
+        self.summary.early > 0
+    }
+
+    /// Ends the check. Spans that exporters still hold could explain what can't be judged yet, so that is only counted.
+    pub(super) fn finish(&mut self, now: Instant) -> CheckSummary {
+        self.summary.waiting = self.monitor.waiting(now - self.began);
+        std::mem::take(&mut self.summary)
     }
 }
 

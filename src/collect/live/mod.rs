@@ -7,18 +7,19 @@
 mod analysis;
 mod arrival;
 mod consistency;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod traffic;
 
+pub(crate) use summary::CheckSummary;
 pub use traffic::LiveTraces;
 
 use super::CollectOptions;
 use super::counters::Counters;
 use crate::outcome::{FullReport, Report};
-use crate::pipeline::Data;
+use crate::pipeline::{CheckOptions, Context, Data};
 use crate::store::{SpanLog, SpanStore};
-use causet_traces::private::Privacy;
 use consistency::Consistency;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -40,6 +41,8 @@ const WAITING: usize = 32 << 20;
 /// The threads that judge.
 pub(super) struct Live {
     checks: Vec<Worker>,
+    /// One for each check, once it has ended.
+    summaries: Vec<Arc<Mutex<CheckSummary>>>,
     traces: Worker,
     /// Traces are analyzed if their hash is at most this.
     share: Arc<AtomicU64>,
@@ -83,25 +86,15 @@ impl Live {
         counters: &Arc<Counters>,
         publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
-        privacy: &Privacy,
+        context: &Context,
     ) -> Self {
-        let check = |check| {
-            let mut operations = Consistency::new(check, options.delay, counters, Instant::now());
-            let publish = Arc::clone(publish);
-            Worker::start(CHECK_PERIOD, move |task, now| match task {
-                Task::Add(spans) => operations.add(&spans, now),
-                Task::AddLogs(_) => {}
-                Task::Miss => operations.miss(now),
-                // Spans that exporters still hold could explain what can't be judged yet.
-                Task::Judge | Task::End => operations.judge(now).iter().for_each(|report| publish(report)),
-            })
-        };
-        let checks = options.checks.iter().map(check).collect();
+        let (checks, summaries) =
+            options.checks.iter().map(|check| start_check(check, options.delay, counters, publish, context)).unzip();
         let mut traces = LiveTraces::new(options, Instant::now());
         traces.counters = Arc::clone(counters);
         let share = Arc::clone(&traces.share);
         let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
-        let privacy = privacy.for_another_report();
+        let privacy = context.privacy().for_another_report();
         let traces = Worker::start(ANALYZE_PERIOD, move |task, now| match task {
             Task::Add(spans) => traces.add(&spans, now),
             Task::AddLogs(records) => traces.add_logs(records),
@@ -117,7 +110,7 @@ impl Live {
                 *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
             }
         });
-        Self { checks, traces, share, counters: Arc::clone(counters) }
+        Self { checks, summaries, traces, share, counters: Arc::clone(counters) }
     }
 
     /// Judges spans soon.
@@ -147,12 +140,52 @@ impl Live {
     }
 
     /// Judges what has arrived, and ends.
-    pub(super) fn close(self) {
+    pub(super) fn close(self) -> Vec<CheckSummary> {
         for Worker { sender, thread, .. } in self.checks.into_iter().chain([self.traces]) {
             drop(sender);
             let _ = thread.join();
         }
+        self.summaries
+            .iter()
+            .map(|summary| std::mem::take(&mut *summary.lock().unwrap_or_else(PoisonError::into_inner)))
+            .collect()
     }
+}
+
+/// Starts the thread of one check. It fills in the summary when it ends.
+fn start_check(
+    check: &CheckOptions,
+    delay: Duration,
+    counters: &Arc<Counters>,
+    publish: &Publish,
+    context: &Context,
+) -> (Worker, Arc<Mutex<CheckSummary>>) {
+    let mut operations = Consistency::new(check, delay, counters, Instant::now());
+    let mut early_warning = Some(format!(
+        "only reads and writes are checked from the start: queues and stacks after {delay:?}, other objects after {:?}; \
+         start the collector that much earlier, or lower --max-delay",
+        2 * delay
+    ));
+    let summary = Arc::<Mutex<CheckSummary>>::default();
+    let (publish, context, result) = (Arc::clone(publish), context.clone(), Arc::clone(&summary));
+
+    let worker = Worker::start(CHECK_PERIOD, move |task, now| match task {
+        Task::Add(spans) => operations.add(&spans, now),
+        Task::AddLogs(_) => {}
+        Task::Miss => operations.miss(now),
+        Task::Judge | Task::End => {
+            operations.judge(now).iter().for_each(|report| publish(report));
+            if let Some(warning) = early_warning.take_if(|_| operations.has_early_operations()) {
+                context.warn(&warning);
+            }
+            if matches!(task, Task::End) {
+                let summary = operations.finish(now);
+                summary.warning().iter().for_each(|warning| context.warn(warning));
+                *result.lock().unwrap_or_else(PoisonError::into_inner) = summary;
+            }
+        }
+    });
+    (worker, summary)
 }
 
 impl Worker {

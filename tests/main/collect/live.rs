@@ -88,3 +88,30 @@ fn the_page_shows_what_arrives() {
     assert_eq!(get("/", "host: attacker.example\r\n").0, 403);
     collector.stop();
 }
+
+/// Sends the requests to a collector that its time limit ends, and returns the exit code and the warnings.
+fn until_timeout(model: &str, requests: &[Vec<u8>]) -> (Option<i32>, String) {
+    // On a busy machine, the time may run out before the requests arrive.
+    for timeout in ["2s", "20s"] {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        command.args(["collect", "--max-delay", "1h", "--property", "linearizable", "--model", model]);
+        command.args(["--timeout", timeout]).stdout(Stdio::null());
+        let mut collector = Collector::run(command);
+        if requests.iter().all(|request| collector.send(request)) {
+            let said = std::io::read_to_string(&mut collector.notes).unwrap();
+            return (collector.process.wait().unwrap().code(), said);
+        }
+    }
+    panic!("the collector took no requests");
+}
+
+#[test]
+fn a_timed_run_passes_only_if_it_checked_something_and_no_violation_stands() {
+    let stale = operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 70, 80)]);
+    assert_eq!(until_timeout("register", std::slice::from_ref(&stale)).0, Some(1));
+    assert_eq!(until_timeout("register", &[stale, operations(11, &[("write", 1, 35, 75)])]).0, Some(0));
+
+    let lost = operations(1, &[("read", 0, 10, 20), ("add", 1, 30, 40), ("read", 0, 50, 60)]);
+    let (code, said) = until_timeout("counter", &[lost]);
+    assert!(code == Some(3) && said.contains("the first 3 and the last 0 of 3 operations"), "{code:?}: {said}");
+}

@@ -18,6 +18,7 @@ use crate::pipeline::{CheckOptions, Plan};
 use crate::registry::no_such;
 use crate::report::{news, news_as_json};
 use crate::units::{duration, size};
+use causet_checkers::verdict::CauseKind;
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -312,7 +313,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         if let Some(loaded) = loaded {
             context.privacy().hide_attributes(&loaded.private.attributes.set);
         }
-        collector.run(context, &publish, |addresses| {
+        let summaries = collector.run_checks(context, &publish, |addresses| {
             if !global.quiet {
                 let stored = args.store.as_ref().map_or_else(
                     || "traces are not stored; --store FOLDER keeps them".to_owned(),
@@ -324,9 +325,23 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
                     "OTLP/gRPC on {grpc}\nOTLP/HTTP on {scheme}://{http}\nlive page {scheme}://{page}\n{stored}"
                 ));
             }
+        })?;
+
+        // A service that is stopped has not failed. The checks of a configuration are decided by the gate, if it gets a store.
+        let is_test = context.stop().raised() == Some(CauseKind::Timeout)
+            && (!args.live.check.is_empty() || args.store.is_none());
+        let mut counting = summaries
+            .iter()
+            .zip(&collector.options.checks)
+            .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
+        Ok(if counting.clone().any(|(summary, _)| summary.violations > 0) {
+            1
+        } else if args.store.is_none() && counting.any(|(summary, _)| summary.is_too_short()) {
+            crate::cli::exit::INCONCLUSIVE
+        } else {
+            0
         })
-    })?;
-    Ok(0)
+    })
 }
 
 /// What to check operations for, and the thresholds of detectors: from the flags, or else from causet.toml.
