@@ -46,7 +46,8 @@ impl Archive {
         store.apply();
         let files = store.files().closed.clone();
         files.into_iter().filter(|name| name.kind == FileKind::Segment).for_each(|name| archive.add(name));
-        let (waiting, unconverted, compaction) = Default::default();
+        let (waiting, unconverted) = Default::default();
+        let compaction = Compaction::new(&store);
         let mut worker = Worker { end, store, waiting, unconverted, compaction };
         archive.thread = Some(std::thread::spawn(move || {
             others.iter().take_while(|_| !worker.is_over()).for_each(|path| worker.report_damage(path));

@@ -1,7 +1,8 @@
 //! Merges small Parquet files, of which a quiet service leaves one every 15 minutes.
 //!
 //! The merged file replaces the *last* of its sources, and the others are deleted afterwards. Readers go from the oldest file to
-//! the newest, so one that misses a deleted file finds its spans later. A crash in between leaves duplicates, which count once.
+//! the newest, so one that misses a deleted file finds its spans later. A crash in between leaves copies, which count once, and
+//! which the next start deletes: other programs would count them twice.
 
 use super::inventory::{self, ARCHIVING, Temporary};
 use super::retention::Retention;
@@ -21,15 +22,28 @@ const SMALL_BYTES: u64 = 1 << 20;
 const PARTS_OF_A_LIMIT: u32 = 16;
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
-#[derive(Default)]
 pub(super) struct Compaction {
     /// Files that are large or damaged.
     unsuitable: BTreeSet<StoreName>,
+    /// The files from before the start that may still be copies, the oldest first.
+    inherited: Vec<StoreName>,
 }
 
 impl Compaction {
+    pub(super) fn new(store: &Retention) -> Self {
+        let inherited = store.files().closed.iter().copied().filter(|name| name.kind == FileKind::Parquet).collect();
+        Self { unsuitable: BTreeSet::new(), inherited }
+    }
+
     /// Merges the oldest files that can be. Returns whether it should be called again.
     pub(super) fn step(&mut self, store: &Retention) -> bool {
+        // An interrupted merge leaves the files just before the merged one.
+        if let [.., earlier, later] = self.inherited[..] {
+            let is_deleted = is_copy(&store.path(earlier), &store.path(later)) && delete_copy(earlier, later, store);
+            self.inherited.remove(self.inherited.len() - if is_deleted { 2 } else { 1 });
+            return true;
+        }
+
         let Some(names) = self.candidates(store) else { return false };
         self.merge(&names, store).unwrap_or_else(|error| {
             store.context.warn(&format!("{}: small files were not merged: {error}", store.options.folder.display()));
@@ -90,6 +104,47 @@ impl Compaction {
         Counters::add(&store.counters.merged_files, names.len() as u64);
         Ok(true)
     }
+}
+
+/// Whether a small file is intact, and all its spans are also in a later one.
+fn is_copy(earlier: &Path, later: &Path) -> bool {
+    let has_at_most = |path: &Path, bytes: u64| fs::metadata(path).is_ok_and(|about| about.len() <= bytes);
+    if !has_at_most(earlier, SMALL_BYTES) || !has_at_most(later, 2 * FILES_PER_MERGE as u64 * SMALL_BYTES) {
+        return false;
+    }
+
+    // The indexes rule out most pairs without reading a span.
+    let Some(merged) = parquet::IndexedFile::open(later) else { return false };
+    if let Some(source) = parquet::IndexedFile::open(earlier)
+        && let Some(synopsis) = source.synopsis()
+        && merged.spans_near(std::slice::from_ref(&(0..synopsis.latest.saturating_add(1)))) < source.spans()
+    {
+        return false;
+    }
+
+    let (Ok(source), Ok(merged)) = (read_whole(earlier), read_whole(later)) else { return false };
+    let mut both = StoreBuilder::new();
+    both.append_store(&merged);
+    both.append_store(&source);
+    both.finish().distinct().0.len() == merged.len()
+}
+
+/// Returns whether the copy is gone.
+fn delete_copy(copy: StoreName, merged: StoreName, store: &Retention) -> bool {
+    let (folder, path) = (&store.options.folder, store.path(copy));
+    let mut files = store.files();
+    if !inventory::is_own(folder, copy) || !inventory::is_own(folder, merged) {
+        return false;
+    }
+
+    // The crash may have come before the merged file's name was durable.
+    if let Err(error) = crate::durable::sync_folder(folder).and_then(|()| fs::remove_file(&path)) {
+        store.context.warn(&format!("{}: {error}", path.display()));
+        return false;
+    }
+    files.closed.remove(&copy);
+    store.context.note(&format!("deleted {}: all its spans are in {}", path.display(), merged.file_name()));
+    true
 }
 
 /// The readable spans of a file, and its first damage.

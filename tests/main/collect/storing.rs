@@ -330,3 +330,22 @@ fn small_files_are_merged_while_they_are_read_and_the_page_finds_their_traces() 
     }
     assert_eq!(collector.get(&format!("/trace/{:032x}", 171), ""), (404, "no such trace in the store\n".to_owned()));
 }
+
+#[test]
+fn the_copies_of_an_interrupted_merge_are_deleted_and_nothing_else() {
+    use causet::formats::traces::otlp::segment::{FileKind, StoreName};
+    let store = folder("interrupted-merge");
+    fs::create_dir_all(&store).unwrap();
+
+    // The fourth file is merged from the two before it, and from others that are gone. The first has one span of its own.
+    for (time, ids) in (1_700_000_000_000..).zip([10..=20, 31..=40, 41..=50, 11..=60, 61..=70]) {
+        let spans = causet::pipeline::read_bytes("request", &request(ids), &Default::default()).spans;
+        let content = causet::formats::traces::parquet::encode(&spans, time).unwrap();
+        fs::write(store.join(StoreName { time, kind: FileKind::Parquet }.file_name()), content).unwrap();
+    }
+
+    let collector = Collector::start(&store, &[]);
+    until("the copies are deleted", || files(&store, "parquet").len() <= 3);
+    collector.stop();
+    assert_eq!(stored(&store), (10..=70).collect::<Vec<_>>());
+}
