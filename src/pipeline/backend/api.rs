@@ -62,6 +62,8 @@ pub(super) struct Page {
     pub(super) gaps: Vec<String>,
     /// Whether the server refused to search so long a time at once.
     pub(super) is_too_long: bool,
+    /// Whether it refused a search for more traces than the page size.
+    pub(super) is_too_deep: bool,
 }
 
 fn has(body: &[u8], text: &str) -> bool {
@@ -242,6 +244,10 @@ impl<'a> Api<'a> {
             // Tempo's `max_duration`.
             Err(failure) if failure.message.contains("start and end exceeds") && end - start > 60 * SECOND => {
                 Ok(Page { is_too_long: true, ..Page::default() })
+            }
+            // Jaeger on ClickHouse has a maximum, which its operator can set.
+            Err(failure) if limit > self.client.address.page_size && failure.may_be_too_large() => {
+                Ok(Page { is_too_deep: true, ..Page::default() })
             }
             Err(failure) => Err(failure),
         }

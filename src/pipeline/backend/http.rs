@@ -30,6 +30,11 @@ const PERIOD: Duration = Duration::from_millis(20);
 
 type AnyError = Box<dyn Error + Send + Sync>;
 
+/// Content codings are case-insensitive, and `x-gzip` is an alias (RFC 9110, section 8.4.1).
+fn is_gzip(encoding: &[u8]) -> bool {
+    matches!(&*encoding.trim_ascii().to_ascii_lowercase(), b"gzip" | b"x-gzip")
+}
+
 /// Why a request has no usable response.
 pub(super) struct Failure {
     /// `None` if the server did not respond.
@@ -41,6 +46,11 @@ impl Failure {
     /// Jaeger 1 reports an unknown id of version 3 as an internal error.
     pub(super) fn is_not_found(&self) -> bool {
         self.status == Some(StatusCode::NOT_FOUND) || self.message.contains("trace not found")
+    }
+
+    /// Whether a smaller request might succeed. Jaeger reports what its database refuses as an internal error.
+    pub(super) fn may_be_too_large(&self) -> bool {
+        self.concerns_only_its_request() || self.status == Some(StatusCode::INTERNAL_SERVER_ERROR)
     }
 
     /// Whether the server refuses what was asked for, and not the client.
@@ -222,7 +232,7 @@ impl<'a> Client<'a> {
         };
         let (head, body) = self.runtime.as_ref().ok_or("stopped")?.block_on(exchange)?.into_parts();
         let mut plain = Vec::new();
-        if head.headers.get(CONTENT_ENCODING).is_some_and(|encoding| encoding == "gzip") && !body.is_empty() {
+        if head.headers.get(CONTENT_ENCODING).is_some_and(|encoding| is_gzip(encoding.as_bytes())) && !body.is_empty() {
             flate2::read::MultiGzDecoder::new(&*body).take(MAX_RESPONSE_BYTES as u64 + 1).read_to_end(&mut plain)?;
         } else {
             plain = body.into();

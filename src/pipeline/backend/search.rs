@@ -65,6 +65,8 @@ pub(super) struct Harvest<'a> {
     /// The new traces of each response, as OTLP. A store would keep the strings of all others.
     chunks: Vec<Vec<u8>>,
     capacity: Capacity,
+    /// [`MAX_LIMIT`], or less once the server has refused a search.
+    max_limit: usize,
     /// Whether a response was incomplete although it had less than was asked for.
     has_hidden_limit: bool,
     /// The parts that are complete unless the server has such a limit on spans.
@@ -120,6 +122,7 @@ impl<'a> Harvest<'a> {
             sample: None,
             chunks,
             capacity: Capacity::new(api.client.address.server_limit),
+            max_limit: MAX_LIMIT,
             has_hidden_limit: false,
             trusted,
             unproven,
@@ -225,6 +228,10 @@ impl<'a> Harvest<'a> {
     fn next_searches(&mut self, slice: &Slice, page: &Page) -> Vec<Slice> {
         let (tick, time) = (self.api.tick(), &slice.time);
         let ticks = (time.end - time.start) / tick;
+        if page.is_too_deep {
+            self.max_limit = self.max_limit.min(slice.limit / 10).max(self.api.client.address.page_size);
+            return vec![Slice { limit: self.max_limit, ..slice.clone() }];
+        }
         if page.is_too_long {
             let middle = time.start + ticks / 2 * tick;
             return [time.start..middle, middle..time.end].map(|time| Slice { time, ..slice.clone() }).into();
@@ -249,8 +256,11 @@ impl<'a> Harvest<'a> {
         // A few long traces fill a limit on spans, and most parts of the time would return them again.
         let has_long_traces =
             !self.has_hidden_limit && self.capacity.exceeds_traces(volume) && 10 * volume.traces < slice.limit;
-        if is_full && slice.limit < MAX_LIMIT && (is_indivisible || 2 * covering > volume.traces || has_long_traces) {
-            return vec![Slice { limit: (10 * slice.limit).min(MAX_LIMIT), ..part }];
+        if is_full
+            && slice.limit < self.max_limit
+            && (is_indivisible || 2 * covering > volume.traces || has_long_traces)
+        {
+            return vec![Slice { limit: (10 * slice.limit).min(self.max_limit), ..part }];
         }
         if is_indivisible {
             self.note_gaps(page);

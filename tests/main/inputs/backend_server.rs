@@ -301,9 +301,14 @@ fn serve(stream: impl Read + Write, handler: &Handler, record: &Record) -> io::R
         record.most_active.fetch_max(record.active.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
         let (status, body) = handler(&request);
         record.active.fetch_sub(1, Ordering::SeqCst);
-        stream
-            .get_mut()
-            .write_all(format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n{body}", body.len()).as_bytes())?;
+        let mut body = body.into_bytes();
+        if status.contains("content-encoding") {
+            let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+            packed.write_all(&body)?;
+            body = packed.finish()?;
+        }
+        let head = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n", body.len());
+        stream.get_mut().write_all(&[head.as_bytes(), &body].concat())?;
         stream.get_mut().flush()?;
     }
 }

@@ -419,3 +419,37 @@ fn secrets_go_to_their_server_and_nowhere_else() {
     // Files are relative to the configuration.
     expect(folder.parent().unwrap(), "gate --config backend-secrets/gate.toml", 0, &["30 traces"]);
 }
+
+#[test]
+fn a_content_coding_has_any_case() {
+    for coding in ["gzip", "GZIP", "X-Gzip"] {
+        let backend = Backend::new(Kind::Jaeger, &traces([BEGIN + SECOND]));
+        let server = Server::start(Kind::Jaeger, move |request| {
+            let (status, body) = backend.respond(request);
+            (format!("{status}\r\ncontent-encoding: {coding}"), body)
+        });
+        let data = fetch(&server, "");
+        assert_eq!((problem(&data), ids(&data).len()), (String::new(), 1), "{coding}");
+    }
+}
+
+#[test]
+fn a_search_that_is_too_deep_for_the_server_is_divided_or_reported() {
+    let mut with_long_trace = traces((0..30).map(|at| BEGIN + at * 10 * SECOND));
+    with_long_trace[20].steps = 350;
+    let at_one_moment = traces([BEGIN + SECOND; 130]);
+
+    for (all, found) in [(with_long_trace, 30), (at_one_moment, 100)] {
+        let backend = Backend::new(Kind::JaegerV3, &all);
+        let is_too_deep =
+            |request: &Request| request.query.get("query.search_depth").is_some_and(|depth| depth.len() > 3);
+        let server = Server::start(Kind::JaegerV3, move |request| match is_too_deep(request) {
+            true => refusal("500 Internal Server Error", "too deep"),
+            false => backend.respond(request),
+        });
+
+        let data = fetch(&server, "page-size=100&retries=0&service=web");
+        assert!(server.requests().iter().any(is_too_deep));
+        assert_eq!((ids(&data).len(), problem(&data).is_empty()), (found, found == all.len()), "{}", problem(&data));
+    }
+}
