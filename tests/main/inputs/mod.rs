@@ -12,6 +12,7 @@ mod logs;
 mod mapped;
 mod outcomes;
 mod recorders;
+mod rewritten;
 mod shapes;
 mod tables;
 mod unread;

@@ -22,6 +22,7 @@ use crate::stream::filter::LineFilter;
 pub(super) use crate::stream::filter::is_indented;
 use crate::stream::source::Watch;
 pub(crate) use crate::stream::window::MAX_SEARCH_BYTES;
+use crate::text::hive::HivePartition;
 use crate::traces::otlp::segment;
 use crate::traces::otlp::segment::{FileKind, StoreName};
 use crate::traces::parquet;
@@ -360,6 +361,7 @@ fn load_source(
         input.skipped.push("byte 0", message);
         return Ok(InputAccount { bytes: head.len() as u64, state: InputState::Unreadable, ..input }.into());
     };
+    source.partition = naming.path.map(HivePartition::of).unwrap_or_default();
     reading.spans.drain_if_full();
     let spans = reading.spans.seen();
     // Histories of different inputs are never merged.

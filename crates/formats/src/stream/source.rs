@@ -70,6 +70,7 @@ pub struct Source {
     pub(crate) first_line: u64,
     /// Whether messages are being appended to the file: an incomplete one at its end is not damage.
     pub(crate) is_growing: bool,
+    pub(crate) partition: crate::text::hive::HivePartition,
 }
 
 pub(crate) const BUFFER: usize = 256 * 1024;
@@ -261,6 +262,7 @@ impl Source {
             unread: None,
             unread_fields: Vec::new(),
             pages: None,
+            partition: Default::default(),
             size: 0,
             is_decoded: true,
             watch: None,

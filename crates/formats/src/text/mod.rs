@@ -1,5 +1,6 @@
 //! Names, times and brackets, in any syntax.
 
 pub(super) mod brackets;
+pub(crate) mod hive;
 pub(super) mod names;
 pub(super) mod times;

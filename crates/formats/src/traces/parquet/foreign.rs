@@ -1,6 +1,6 @@
 //! Parquet files that other programs wrote: causet's own columns with other types, other tables of spans, and histories.
 
-use super::rows::take;
+use super::rows::{note_renaming, take};
 use super::{COLUMNS, Cells};
 use crate::histories::{Assembly, is_operation};
 use crate::store::frames::{Column, ColumnTable};
@@ -18,9 +18,15 @@ use std::borrow::Cow;
 
 /// Reads a file by its footer.
 pub(super) fn read(bytes: &[u8], source: &mut Source, into: &mut Reading) -> Result<(), String> {
-    let columns = parquet_rows::columns(bytes)?;
+    let columns = source.partition.complete(&parquet_rows::columns(bytes)?);
     if COLUMNS.iter().all(|(name, _)| fields(&columns).any(|(column, _)| column == *name)) {
-        parquet_rows::read(bytes, |first, rows| take(first, rows.and_then(|rows| own_table(&rows)), into))
+        let mut is_renamed = false;
+        parquet_rows::read(bytes, |first, rows| {
+            let rows = rows.map(|rows| rows.iter().map(|row| source.partition.complete(row)).collect::<Vec<_>>());
+            is_renamed |= take(first, rows.and_then(|rows| own_table(&rows)), into);
+        })?;
+        note_renaming(is_renamed, source);
+        Ok(())
     } else if is_mapped_span(&columns, &source.options().spans) {
         let mut spans = SpanRecords::of_table(source, &columns, into);
         parquet_rows::read(bytes, |first, rows| match rows {
@@ -58,7 +64,7 @@ fn history(bytes: &[u8], source: &mut Source, into: &mut Reading) -> Result<(), 
 fn own_table(rows: &[Value]) -> Result<ColumnTable<'static>, String> {
     fn numbers<T: TryFrom<i128>>(rows: &[Value], name: &str) -> Result<Vec<T>, String> {
         let number = |row: &Value| {
-            let cell = field(row, name).unwrap_or(&Value::Int(0));
+            let cell = field(row, name).filter(|cell| !cell.is_nil()).unwrap_or(&Value::Int(0));
             let number = match cell {
                 Value::Int(number) => Some((*number).into()),
                 Value::BigInt(text) | Value::Str(text) => {
@@ -78,7 +84,9 @@ fn own_table(rows: &[Value]) -> Result<ColumnTable<'static>, String> {
             Cells::U32(_) => Column::U32(numbers(rows, name)?),
             Cells::U64(_) => Column::U64(numbers(rows, name)?),
             Cells::I32(_) => Column::I32(numbers(rows, name)?),
-            _ => Column::Text(rows.iter().map(|row| field(row, name).map(text)).collect()),
+            _ => {
+                Column::Text(rows.iter().map(|row| field(row, name).filter(|cell| !cell.is_nil()).map(text)).collect())
+            }
         };
         Ok((*name, column))
     };

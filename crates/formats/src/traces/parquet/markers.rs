@@ -126,6 +126,8 @@ pub(super) fn mark(plain: &[u8], stamp: Stamp, note: &dyn Fn(Range<usize>) -> Op
     let footer = &plain[plain.len() - footer_length(plain).expect("the writer ends a file with its footer")..];
     let decoded = FileMetaData::read_from_in_protocol(&mut TCompactInputProtocol::new(footer, usize::MAX));
     let mut footer = decoded.map_err(|error| io::Error::other(error.to_string()))?;
+    // Polars declares its texts as `string_view`, which pyarrow can't filter or sort. Parquet's own schema says all that is needed.
+    footer.key_value_metadata.iter_mut().for_each(|pairs| pairs.retain(|pair| pair.key != "ARROW:schema"));
     let mut groups = std::mem::take(&mut footer.row_groups);
     let mut alone = FileMetaData { key_value_metadata: None, column_orders: None, ..footer.clone() };
     let (mut file, mut rows) = (Vec::with_capacity(plain.len() + plain.len() / 16), 0..0);

@@ -102,7 +102,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         read_groups(&bytes, length, into);
     } else if !is_cut && !is_damaged {
         let read = match has_columns(&bytes, &empty_table()) {
-            true => rows::file(&bytes, 0, into),
+            true => rows::file(&bytes, 0, into).map(|is_renamed| rows::note_renaming(is_renamed, source)),
             false => foreign::read(&bytes, source, into),
         };
         read.unwrap_or_else(|error| into.skipped.push("byte 0", error));

@@ -2,12 +2,12 @@
 
 use super::empty_table;
 use super::piece::{Piece, Texts};
-use crate::Reading;
 use crate::store::frames::{ColumnTable, read_parquet};
 use crate::store::{NewSpan, ResourceId, Rows, ScopeId, Sym};
 use crate::syntax::json::{AnyValue, At, Decode, KeyValue, List, Scalar, Seed, Text};
 use crate::traces::otlp::json_decode::{ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
 use crate::traces::otlp::json_sink::{is_none, span_id, trace_id};
+use crate::{Reading, Source};
 use foldhash::{HashMap, HashMapExt};
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;
@@ -73,33 +73,48 @@ impl<'a, T: Copy> Converted<'a, T> {
     }
 }
 
-/// Reads a file by its footer. Its rows are numbered from `first_row` on.
-pub(super) fn file(bytes: &[u8], first_row: usize, into: &mut Reading) -> Result<(), String> {
-    read_parquet(bytes, &empty_table(), PIECE, |row, table| take(first_row.wrapping_add(row) as u64, table, into))
+/// Reads a file by its footer. Its rows are numbered from `first_row` on. Returns whether a service was renamed.
+pub(super) fn file(bytes: &[u8], first_row: usize, into: &mut Reading) -> Result<bool, String> {
+    let mut is_renamed = false;
+    read_parquet(bytes, &empty_table(), PIECE, |row, table| {
+        is_renamed |= take(first_row.wrapping_add(row) as u64, table, into);
+    })?;
+    Ok(is_renamed)
 }
 
-/// Adds the spans of a table that begins at this row, or says why it could not be read.
-pub(super) fn take(first: u64, table: Result<ColumnTable<'_>, String>, into: &mut Reading) {
+/// Adds the spans of a table that begins at this row, or says why it could not be read. Returns whether a service was renamed.
+pub(super) fn take(first: u64, table: Result<ColumnTable<'_>, String>, into: &mut Reading) -> bool {
+    let mut is_renamed = false;
     match table {
-        Ok(table) => add(first, &Piece::of_table(&table), |_| true, into),
+        Ok(table) => is_renamed = add(first, &Piece::of_table(&table), |_| true, into),
         Err(error) => into.skipped.push(format!("row {first}"), error),
     }
     into.spans.drain_if_full();
+    is_renamed
+}
+
+pub(super) fn note_renaming(is_renamed: bool, source: &mut Source) {
+    if is_renamed {
+        source
+            .assume("`service_name` differs from `service.name` in `resource_attributes`, and replaces it".to_owned());
+    }
 }
 
 pub(super) const RESOURCE_TEXTS: [&str; 3] = ["resource_attributes", "resource_entities", "resource_schema_url"];
 pub(super) const RESOURCE_DROPPED: &str = "resource_dropped_attributes_count";
 
-/// Adds some spans of a piece that begins at this row.
-pub(super) fn add(first: u64, piece: &Piece<'_>, mut is_wanted: impl FnMut(usize) -> bool, into: &mut Reading) {
-    let mut resources = Owners::new(piece, RESOURCE_TEXTS, RESOURCE_DROPPED);
+/// Adds some spans of a piece that begins at this row. Returns whether a service was renamed.
+pub(super) fn add(first: u64, piece: &Piece<'_>, mut is_wanted: impl FnMut(usize) -> bool, into: &mut Reading) -> bool {
+    let mut is_renamed = false;
+    let [attributes, entities, url] = RESOURCE_TEXTS;
+    let mut resources = Owners::new(piece, [attributes, entities, url, "service_name"], RESOURCE_DROPPED);
     let texts = ["scope_name", "scope_version", "scope_attributes", "scope_schema_url"];
     let mut scopes = Owners::new(piece, texts, "scope_dropped_attributes_count");
     let (fields, mut plain) = (span_fields(piece), plain_spans(piece));
     for at in (0..piece.numbers("flags").len()).filter(|at| is_wanted(*at)) {
         let row = first.wrapping_add(at as u64);
         let mut sink = Sink::of_row(into, row);
-        if let Ok(resource) = resources.of(at, |cells| resource(&mut sink, cells))
+        if let Ok(resource) = resources.of(at, |cells| named_resource(&mut sink, cells, &mut is_renamed))
             && let Ok(scope) = scopes.of(at, |cells| scope(&mut sink, cells))
             && let Some(span) = plain(at, &mut sink)
         {
@@ -107,7 +122,7 @@ pub(super) fn add(first: u64, piece: &Piece<'_>, mut is_wanted: impl FnMut(usize
             continue;
         }
         let added = fields(at).and_then(|span| {
-            let resource = resources.of(at, |cells| resource(&mut sink, cells))?;
+            let resource = resources.of(at, |cells| named_resource(&mut sink, cells, &mut is_renamed))?;
             let scope = scopes.of(at, |cells| scope(&mut sink, cells))?;
             sink.span(&span).map(|()| (resource, scope))
         });
@@ -120,18 +135,38 @@ pub(super) fn add(first: u64, piece: &Piece<'_>, mut is_wanted: impl FnMut(usize
             Err(reason) => into.skipped.push(format!("row {row}"), format!("span skipped: {reason}")),
         }
     }
+    is_renamed
 }
 
 pub(super) fn resource(
     sink: &mut Sink<'_>,
     ([attributes, entities, url], dropped): Owner<'_, 3>,
 ) -> Result<ResourceId, String> {
-    let fields = ResourceFields {
+    named_resource(sink, ([attributes, entities, url, b""], dropped), &mut false)
+}
+
+/// The column `service_name` repeats an attribute. If they differ, the file was edited, and the column is what its editor sees.
+fn named_resource(
+    sink: &mut Sink<'_>,
+    ([attributes, entities, url, service], dropped): Owner<'_, 4>,
+    is_renamed: &mut bool,
+) -> Result<ResourceId, String> {
+    const SERVICE: &[u8] = b"service.name";
+    let mut fields = ResourceFields {
         attributes: parse_attributes(attributes)?,
         dropped_attributes: Scalar::Unsigned(dropped),
         entities: parse(entities)?,
         ..Default::default()
     };
+    let recorded = sink.resource(&fields, &text(url));
+    let store = sink.into.spans.store();
+    if service.is_empty() || store.text(store.resources()[recorded.index()].service).as_bytes() == service {
+        return Ok(recorded);
+    }
+
+    *is_renamed = true;
+    fields.attributes.0.retain(|pair| &*pair.key.0 != SERVICE);
+    fields.attributes.0.push(KeyValue::new(text(SERVICE), AnyValue::Str(text(service))));
     Ok(sink.resource(&fields, &text(url)))
 }
 

@@ -12,6 +12,7 @@ use crate::options::spans::SpanMapping;
 use crate::stream::at::At;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
 use crate::syntax::table::Header;
+use crate::text::hive::HivePartition;
 use crate::text::names::{field, fields, leaves, words_of};
 use crate::text::times::{self, TimeUnit};
 use crate::traces::jaeger::{self, KINDS, text};
@@ -42,6 +43,7 @@ impl From<At> for Place {
 pub(crate) struct SpanRecords {
     mapping: Arc<SpanMapping>,
     is_table: bool,
+    partition: HivePartition,
     /// The columns without a role. A row omits those that are empty, which may say something too.
     other_columns: Vec<String>,
     is_of_exporter: bool,
@@ -62,11 +64,14 @@ impl SpanRecords {
 
     pub(crate) fn new(source: &Source) -> Self {
         let mapping = Arc::new(source.options().spans.ignoring(&source.options().ignored_fields));
-        Self { unseen: mapping.paths().cloned().collect(), mapping, ..Self::default() }
+        // The time in the name of a folder is rounded to a day or an hour.
+        let partition = source.partition.clone().without(super::roles::is_time);
+        Self { unseen: mapping.paths().cloned().collect(), mapping, partition, ..Self::default() }
     }
 
     /// For a table with these columns. If the mapping names one that it lacks, a failure or a parent may be lost.
     pub(crate) fn of_table(source: &Source, columns: &Value, into: &mut Reading) -> Self {
+        let columns = &source.partition.complete(columns);
         let mapping = &source.options().spans;
         let has = |path: &str| field(columns, path).or_else(|| field(columns, path.split('.').next()?)).is_some();
         for path in mapping.paths().filter(|path| !has(path)) {
@@ -111,7 +116,7 @@ impl SpanRecords {
         into: &mut Reading,
     ) {
         self.first.get_or_insert(into.spans.len());
-        let record = &self.mapping.opened(self.with_empty_cells(record));
+        let record = &self.mapping.opened(self.with_empty_cells(&self.partition.complete(record)));
         self.unseen.retain(|path| field(record, path).is_none());
         for (name, _) in fields(record).filter(|(_, value)| !self.unseen.is_empty() && is_raised(value)) {
             if self.seen.len() < MOST_SEEN && !self.seen.contains(name) {
