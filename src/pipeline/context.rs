@@ -7,7 +7,7 @@
 
 use super::attempt::{Attempt, Reprieve};
 use super::filter::Filter;
-use super::memory::resident;
+use super::memory;
 use crate::config::Loaded;
 use crate::formats::ReadOptions;
 use crate::outcome::{Exhibits, Unknown};
@@ -223,9 +223,7 @@ impl Context {
             let max_bytes = limits.max_bytes(!is_attempt && whole.reprieve.is_held());
             match whole.stop.raised() {
                 None if limits.timeout.is_some_and(|timeout| begin.elapsed() >= timeout) => Some(CauseKind::Timeout),
-                None if max_bytes.is_some_and(|most| resident().is_some_and(|now| now > most)) => {
-                    Some(CauseKind::Memory)
-                }
+                None if max_bytes.is_some_and(memory::exceeds) => Some(CauseKind::Memory),
                 raised => raised,
             }
         };

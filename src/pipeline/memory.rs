@@ -2,10 +2,20 @@
 
 use std::path::{Path, PathBuf};
 
-/// Bytes of memory that the process uses, where the system tells.
+/// Bytes of memory that the process uses, where the system tells. Its code does not count: the system drops those pages when it
+/// needs them, and how many are mapped depends on its cache.
 pub(super) fn resident() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    kibibytes(&status, "VmRSS:")
+    Some(kibibytes(&status, "VmRSS:")?.saturating_sub(kibibytes(&status, "RssFile:").unwrap_or(0)))
+}
+
+/// Whether the process needs more than a limit, also without what it has freed.
+pub(super) fn exceeds(max_bytes: u64) -> bool {
+    if resident() <= Some(max_bytes) {
+        return false;
+    }
+    release_freed();
+    resident() > Some(max_bytes)
 }
 
 /// Returns freed memory to the system. The allocator of glibc would keep it, and it would count as used.

@@ -3,7 +3,7 @@
 //! The size of a file says little about its spans, and their number says little about their memory. So estimates only choose the
 //! first attempt, and the measured memory has the last word. For example, a file of 25 KB has 600,000 spans, and the limit is
 //! reached after 400,000 of them. They are dropped, the spans of the file are counted, and the verb runs again with partitions of
-//! at most 50,000. If one of those is still too large, it runs with smaller ones.
+//! at most 25,000. If one of those is still too large, it runs with smaller ones.
 
 use super::attempt::{Attempt, Forecast};
 use super::inputs::pushdown::Scale;
@@ -83,7 +83,8 @@ pub(super) fn within_memory<T>(
 fn smaller(scale: Scale, loaded_spans: u64) -> Scale {
     let spans = match loaded_spans {
         0 => scale.partition_spans / 4,
-        loaded => scale.partition_spans.min(loaded / 8),
+        // About eight copies of a piece exist while it is read, divided and compressed. They get half of the memory.
+        loaded => scale.partition_spans.min(loaded / 16),
     };
     let spans = spans.max(MIN_PARTITION_SPANS);
 

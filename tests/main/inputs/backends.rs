@@ -436,11 +436,11 @@ fn a_content_coding_has_any_case() {
 #[test]
 fn a_search_that_is_too_deep_for_the_server_is_divided_or_reported() {
     let mut with_long_trace = traces((0..30).map(|at| BEGIN + at * 10 * SECOND));
-    with_long_trace[20].steps = 350;
+    with_long_trace[28].steps = 350;
     let at_one_moment = traces([BEGIN + SECOND; 130]);
 
     for (all, found) in [(with_long_trace, 30), (at_one_moment, 100)] {
-        let backend = Backend::new(Kind::JaegerV3, &all);
+        let backend = Backend { limit: Limit::Rows, ..Backend::new(Kind::JaegerV3, &all) };
         let is_too_deep =
             |request: &Request| request.query.get("query.search_depth").is_some_and(|depth| depth.len() > 3);
         let server = Server::start(Kind::JaegerV3, move |request| match is_too_deep(request) {

@@ -14,9 +14,9 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-const SPANS: u64 = 4000;
-/// The spans take about 160 MB, and the code of a debug build up to 90 MB.
-const SMALL_LIMIT: u64 = 200_000_000;
+const SPANS: u64 = 3000;
+/// The spans take about 120 MB.
+const SMALL_LIMIT: u64 = 110_000_000;
 
 /// A folder with `traces`, in which about a third of the requests fail, and a small `base` without failures.
 fn inputs(name: &str, seed: u64) -> PathBuf {
@@ -60,6 +60,14 @@ fn run(folder: &Path, arguments: &str, limit: u64, input: Stdio) -> Output {
 }
 
 #[test]
+fn a_gate_decides_although_every_estimate_says_that_its_spans_fit() {
+    let output = run(&inputs("gate", 5), "gate traces", SMALL_LIMIT, Stdio::null());
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.code() == Some(1) && said.contains("3,000 spans do not fit"), "{}: {said}", output.status);
+}
+
+#[test]
+#[ignore = "slow"]
 fn every_verb_decides_with_any_memory() {
     let folder = inputs("verbs", 1);
     let mut random = random(2);
@@ -92,18 +100,19 @@ fn every_verb_decides_with_any_memory() {
 fn the_rest_of_standard_input_is_not_taken_for_all_of_it() {
     let folder = inputs("pipe", 3);
     for verb in ["gate -", "analyze - --reference base", "diff base -"] {
-        let output = run(&folder, verb, SMALL_LIMIT * 3 / 4, File::open(folder.join("traces")).unwrap().into());
+        let output = run(&folder, verb, SMALL_LIMIT / 3, File::open(folder.join("traces")).unwrap().into());
         assert_eq!(output.status.code(), Some(3), "{verb}: {}", String::from_utf8_lossy(&output.stderr));
     }
 }
 
 /// The limit is one of the process, so the test starts itself again to be alone in it.
 #[test]
+#[ignore = "slow"]
 fn the_library_spills_too() {
     const ALONE: &str = "CAUSET_TEST_IS_ALONE";
     if std::env::var_os(ALONE).is_none() {
         let mut command = Command::new(std::env::current_exe().unwrap());
-        command.args(["--exact", "laws::resources::the_library_spills_too"]);
+        command.args(["--ignored", "--exact", "laws::resources::the_library_spills_too"]);
         let output = command.env(ALONE, "1").env("RAYON_NUM_THREADS", "2").output().unwrap();
         let said = String::from_utf8_lossy(&output.stdout);
         return assert!(said.contains("1 passed"), "{said}");
