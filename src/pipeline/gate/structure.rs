@@ -105,6 +105,12 @@ impl Run<'_> {
     fn accepting_command(&self) -> String {
         let mut words = vec!["causet baseline structure".to_owned()];
         words.extend(self.inputs.paths.iter().map(|path| quoted(path)));
+
+        // The store of `gate --run` has no position in the file, so the command would not find it there.
+        let loaded = &self.plan.loaded;
+        let stores = loaded.config.traces.inputs.iter().filter(|input| input.span().is_empty());
+        words.extend(stores.map(|store| quoted(&beside(loaded.folder(), store.as_ref()))));
+
         if self.plan.loaded.path.is_file() && self.config() != crate::config::FILE_NAME {
             words.push(format!("--config {}", quoted(&self.config())));
         }

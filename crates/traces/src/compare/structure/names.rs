@@ -2,6 +2,7 @@
 
 use super::{Access, Target};
 use crate::calls::{Databases, Family};
+use crate::statements::shape;
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::rc::Rc;
@@ -89,7 +90,10 @@ impl<'a> Names<'a> {
         let name = self.known.entry(key).or_insert_with(|| {
             let label = Some(works.label(span)).filter(|label| !label.is_empty());
             let operation = match role {
-                Role::Statement => label.and_then(summary),
+                // The name of the span may be the statement, with its values.
+                Role::Statement => {
+                    label.and_then(summary).or_else(|| Some(shape(span.name_text(), self.store.text(party))))
+                }
                 _ => label.map(str::to_owned),
             };
             let operation = without_ids(operation.as_deref().unwrap_or(span.name_text()));
