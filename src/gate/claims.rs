@@ -1,7 +1,7 @@
 //! The claims in expectations, such as `before("A", "B")`: what traces show about each, and its answer.
 
 use super::precedence::{Preceded, TraceOrder};
-use super::subject::{Judged, Subject, arguments};
+use super::subject::{Judged, Subject, arguments, name_of};
 use super::tally::Count;
 use crate::causal::before::Finished;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
@@ -26,10 +26,6 @@ pub(super) struct Claim {
     unordered: Count,
     /// What is wrong in the first one.
     fault: Option<String>,
-}
-
-fn name_of(call: &Node) -> &str {
-    if let NodeKind::Call(name, _) = &call.kind { name } else { "" }
 }
 
 pub(super) fn gather(call: &Node, subject: &Subject<'_>, names: &Names<'_>) -> Result<Claim, SyntaxError> {

@@ -8,8 +8,8 @@ use super::evidence::{Evidence, Leaf, Shown};
 use super::limit::{Limit, Unit};
 use super::measure::{self, limit_of, unknown};
 use super::metrics::{self, Measured, Results};
-use super::subject::arguments;
 pub use super::subject::{Judged, Subject};
+use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
 use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives};
@@ -139,15 +139,29 @@ impl Judge<'_> {
         leaf.strict.as_ref().filter(|_| may_be_faked).map_or(Ok(judged), |strict| self.leaf((node, call), strict, pass))
     }
 
+    /// A failure that further traces could mend is unknown if traces were sampled away.
+    fn unless_sampled(&self, judged: Judged, needs_more_traces: bool, pass: Answer) -> Judged {
+        if !needs_more_traces || judged.answer == pass || self.evidence.facts.max_weight <= 1.0 {
+            return judged;
+        }
+        Judged { answer: Answer::Unknown, detail: format!("{}; but the traces are sampled", judged.detail), ..judged }
+    }
+
     fn leaf(&self, (node, call): (&Node, &Node), leaf: &Leaf, pass: Answer) -> Result<Judged, SyntaxError> {
         let (facts, has_missing) = (&self.evidence.facts, leaf.missing > Some(0));
         match (&leaf.shown, limit_of(node)?) {
             (Shown::Metric(seen), Some(limit)) => {
                 let lacks_spans = has_missing || leaf.missing.is_some() && facts.has_open_spans;
                 let measured = metrics::measured((&limit.metric, call), seen, (facts, lacks_spans), self.results)?;
-                Ok(threshold(measured, &limit, pass, (call, leaf)))
+                let is_too_low = limit.metric.ends_with(".count")
+                    && measured.value.is_some_and(|count| limit.may_change_above(count));
+                Ok(self.unless_sampled(threshold(measured, &limit, pass, (call, leaf)), is_too_low, pass))
             }
-            (Shown::Claim(claim), _) => Ok(unless_uncertain(claim.judged(call, has_missing), pass, (call, leaf))),
+            (Shown::Claim(claim), _) => {
+                let judged = unless_uncertain(claim.judged(call, has_missing), pass, (call, leaf));
+                let is_absent = matches!(name_of(call), "service" | "operation") && judged.answer == Answer::Violated;
+                Ok(self.unless_sampled(judged, is_absent, pass))
+            }
             (Shown::Metric(_), None) => unreachable!("a metric is gathered for its limit"),
         }
     }

@@ -34,6 +34,12 @@ impl Limit {
         format!("{} {}", self.operator.sign(), self.unit.show(self.number))
     }
 
+    /// Whether a larger value could give the other answer.
+    pub(super) fn may_change_above(&self, value: f64) -> bool {
+        let answer = self.operator.holds(value, self.number);
+        [self.number.max(value), f64::MAX].into_iter().any(|larger| self.operator.holds(larger, self.number) != answer)
+    }
+
     /// Whether any value satisfies both limits.
     pub(super) fn agrees_with(&self, other: &Self) -> bool {
         let (a, b) = (self.number, other.number);

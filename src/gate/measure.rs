@@ -132,9 +132,12 @@ fn calls(
     }
     unseen += subject.count_open(spans.iter().map(|&span| store.span(span)).filter(|span| !span.is_timed()));
     spans.retain(|&span| store.span(span).is_timed());
-    spans.order_by_number(|&span| (std::cmp::Reverse(store.span(span).duration()), span));
+    let timed = spans.iter().map(|&span| store.span(span));
+    let mut durations: Vec<(u64, usize)> =
+        timed.map(|span| (if whole { family.request_duration(span) } else { span.duration() }, span.index())).collect();
+    durations.order_by_number(|&(ns, span)| (std::cmp::Reverse(ns), span));
     let sampling = Sampling::new(store);
-    let slowest = || spans.iter().map(|&span| (store.span(span).duration() as f64, span));
+    let slowest = || durations.iter().map(|&(ns, span)| (ns as f64, span));
     // Only spans beyond the limit are examples.
     let examples = Examples::worst(store, slowest().filter(|(ns, _)| !limit.operator.holds(*ns, limit.number)));
     let mut polls = if whole { family.busy_polls(store) } else { Vec::new() };

@@ -45,6 +45,10 @@ pub struct Judged {
     pub exemplars: Vec<SpanRef>,
 }
 
+pub(super) fn name_of(call: &Node) -> &str {
+    if let NodeKind::Call(name, _) = &call.kind { name } else { "" }
+}
+
 /// The arguments of a metric or a claim.
 pub(super) fn arguments(call: &Node) -> &[Node] {
     if let NodeKind::Call(_, arguments) = &call.kind { arguments } else { &[] }

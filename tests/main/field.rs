@@ -113,6 +113,16 @@ fn inputs_beyond_the_memory_limit() {
 }
 
 #[test]
+fn other_spellings() {
+    run("spelling");
+}
+
+#[test]
+fn partial_recordings() {
+    run("partial");
+}
+
+#[test]
 fn everyday_use() {
     run("everyday");
 }

@@ -7,6 +7,7 @@
 mod builder;
 mod numbers;
 mod operation;
+mod ordering;
 mod steps;
 mod value;
 
@@ -72,6 +73,7 @@ pub struct History {
     failed: usize,
     initial: Option<Value>,
     begins_late: bool,
+    is_sampled: bool,
     plain: bool,
     pending: usize,
     /// By process; empty if clocks are exact.
@@ -259,6 +261,17 @@ impl History {
     #[must_use]
     pub fn beginning_late(self) -> Self {
         Self { begins_late: true, ..self }
+    }
+
+    /// Marks a history that has only a sample of the operations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn sampled(self, is_sampled: bool) -> Self {
+        Self { is_sampled, ..self }
+    }
+
+    pub(crate) fn is_sampled(&self) -> bool {
+        self.is_sampled
     }
 
     /// The same operations with other names of their functions. Several may get the same name.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 ///
 /// Equality is structural. Two different numbers never become equal: an integer that does not fit into 64 bits is kept
 /// as decimal text.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Value {
     /// JSON `null`, EDN `nil`; also used if no value was given.
     #[default]

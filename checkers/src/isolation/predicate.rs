@@ -29,9 +29,7 @@ impl Predicate {
             && match self {
                 Self::True => true,
                 Self::Equals(wanted) => value == wanted,
-                Self::Remainder { modulus, remainder } => {
-                    value.as_int().is_some_and(|it| it.rem_euclid(*modulus) == *remainder)
-                }
+                Self::Remainder { modulus, remainder } => value.remainder(*modulus) == Some(*remainder),
             }
     }
 }

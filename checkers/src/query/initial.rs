@@ -1,7 +1,7 @@
 //! Initial values that were not recorded.
 //!
 //! A read of a value that nobody wrote may have seen what was there before the recording began. So a violation is only
-//! excused, as unknown, if one initial value explains the whole history. Each model proposes the values that are legal
+//! excused, as unknown, if an initial value explains its key. Each model proposes the values that are legal
 //! for it; a value that stands for a lost or a failed update is not.
 
 use super::rounds::AFTER_VIOLATION;
@@ -10,7 +10,7 @@ use crate::budget::{Budget, Shrink, Stop};
 use crate::history::Value;
 use crate::models::store::{CONTENTS, Store, first_contents};
 use crate::models::{AnyModel, Guess, Options};
-use crate::properties::{Decide, PropertyEntry};
+use crate::properties::{self, Decide, PropertyEntry};
 use crate::verdict::{Because, Cause, CauseKind, Outcome, Verdict};
 use crate::vocabulary::is_unset;
 
@@ -45,10 +45,34 @@ impl Prepared<'_> {
             return outcome;
         };
         let with_one = self.with_one_start(property, option, outcome.clone());
-        match self.history.begins_late() && !with_one.violated.is_empty() {
-            true => self.with_separate_starts(property, option, outcome),
-            false => with_one,
+        if with_one.violated.is_empty() {
+            return with_one;
         }
+        if self.history.begins_late() {
+            return self.with_separate_starts(property, option, outcome);
+        }
+
+        // The store may not have been emptied. One value for all keys leaves none undecided, so it wins unless it explains less.
+        let is_local = matches!(property.decide, Decide::EachObject(_));
+        if is_store || self.objects.len() < 2 || !is_local && !self.needs_separate_starts(option) {
+            return with_one;
+        }
+        let separate = self.with_separate_starts(property, option, outcome);
+        if separate.violated == with_one.violated { with_one } else { separate }
+    }
+
+    /// Whether the keys began with different values, as far as linearizability tells: it can be checked key by key.
+    fn needs_separate_starts(&self, option: StartOption) -> bool {
+        if self.initial_values().is_empty() {
+            return false;
+        }
+        let property = properties::find("linearizable").expect("it is in the registry");
+        let budget = Budget { steps: Some(AFTER_VIOLATION), ..self.query.budget.clone() };
+        let outcome = self.judge_with(property, &*self.model, Shrink::Off, &budget);
+
+        !outcome.violated.is_empty()
+            && self.with_one_start(property, option, outcome.clone()).violated
+                != self.with_separate_starts(property, option, outcome).violated
     }
 
     /// The outcome for the initial value, common to all keys, that explains most. `outcome` is a violation.
@@ -137,7 +161,7 @@ impl Prepared<'_> {
         one.violated.len() < other.violated.len() || (one.violated == other.violated && reach(one) > reach(other))
     }
 
-    /// If the recording begins in the life of the system, each key may have had a value of its own.
+    /// The outcome if each key may have had a value of its own.
     fn with_separate_starts(
         &self,
         property: &'static PropertyEntry,
@@ -165,8 +189,9 @@ impl Prepared<'_> {
             };
             excused.extend(is_excused.then_some(key));
         }
-        let detail = "the initial values are not recorded; the keys may have had different ones when the traces began";
-        outcome.excusing(&excused, detail)
+        let began = if self.history.begins_late() { "when the traces began" } else { "if the store was not emptied" };
+        let detail = format!("the initial values are not recorded; the keys may have had different ones {began}");
+        outcome.excusing(&excused, &detail)
     }
 
     /// The same query on a single key.

@@ -2,7 +2,7 @@
 //! the verdicts in order of the keys.
 //!
 //! A check has four layers, from the inside: the property's own method (`judge`), initial values that were not recorded
-//! ([`initial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
+//! ([`initial`], [`partial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
 //! ([`lattice`]).
 
 mod clocks;
@@ -12,11 +12,13 @@ mod happens_before;
 mod infer;
 mod initial;
 mod lattice;
+mod partial;
 mod recorded;
 mod replay;
 mod results;
 mod rounds;
 mod shapes;
+mod spelling;
 mod transactions;
 mod warnings;
 
@@ -235,7 +237,7 @@ impl Prepared<'_> {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
         })?;
-        Ok(self.settle(property))
+        Ok(self.unless_sampled(property, self.settle(property)))
     }
 
     /// The id of the model.
@@ -267,7 +269,7 @@ impl Prepared<'_> {
         if matches!(property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_)) {
             return outcome;
         }
-        self.as_recorded(self.with_another_start(property, outcome), budget)
+        self.as_recorded(self.with_preludes(property, self.with_another_start(property, outcome)), budget)
     }
 
     fn judge(&self, property: &'static PropertyEntry, model: &dyn AnyModel, budget: &Budget) -> Outcome {

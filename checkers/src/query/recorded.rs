@@ -169,7 +169,10 @@ impl Prepared<'_> {
         let find = || {
             let stores_results = readings.stores_results || readings.checks_results;
             let initial = Options(&self.options).value("initial");
-            (!readings.is_tolerant).then(|| shapes::mismatch(self.history, self.entry.id, &initial, stores_results))?
+            (!readings.is_tolerant).then(|| {
+                shapes::mismatch(self.history, self.entry.id, &initial, stores_results)
+                    .or_else(|| self.ambiguous_count())
+            })?
         };
         self.recorded.mismatch.get_or_init(find).as_ref()
     }

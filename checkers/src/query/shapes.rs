@@ -2,16 +2,26 @@
 //! the recorder has wrapped or converted them. And a word that nobody wrote may be the recorder's own, such as "timeout".
 
 use super::results::Doubt;
-use crate::history::{History, Operation, Status, Value, is_joint};
+use super::spelling::{values_read, values_written};
+use crate::history::{History, Value, is_joint};
 use crate::models::flagged;
-use crate::models::store::entries;
+use crate::vocabulary::is_unset;
 use crate::vocabulary::operations::is_observation;
 use crate::vocabulary::outcomes::looks_like_error;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The models whose reads return what changes were called with.
-const MODELS: [&str; 8] =
-    ["register", "cas-register", "kv", "map", "fifo-queue", "unordered-queue", "stack", "priority-queue"];
+const MODELS: [&str; 9] = [
+    "register",
+    "cas-register",
+    "kv",
+    "map",
+    "fifo-queue",
+    "unordered-queue",
+    "stack",
+    "priority-queue",
+    "multi-register",
+];
 
 /// The type of a value, with the names of its fields.
 fn shape(value: &Value) -> (&'static str, Vec<&Value>) {
@@ -38,42 +48,70 @@ fn path_to_written(value: &Value, written: &BTreeSet<&Value>) -> Option<String> 
 
 /// Says so if no read of a model of plain values has the shape of any write, or of the initial value.
 pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_results: bool) -> Option<Doubt> {
-    let name = |op: &Operation| history.functions().get(op.function);
     if !MODELS.contains(&model) {
         return None;
     }
-    let changes = history.operations().iter().chain(history.failures()).filter(|op| !is_observation(name(op)));
-    let mut written = BTreeSet::new();
-    for op in changes {
-        if is_joint(name(op)) {
-            let puts = entries(&op.input, |_| false).filter(|_| name(op) == "multi-put");
-            written.extend(puts.into_iter().flatten().filter_map(|(_, value, _)| value));
-            continue;
-        }
-        written.insert(op.input.as_pair().filter(|_| name(op) == "cas").map_or(&op.input, |(_, new)| new));
+
+    let mut written: BTreeSet<&Value> = BTreeSet::new();
+    // A recorder may convert the results of one function and not those of another.
+    let mut reads: BTreeMap<&str, Vec<Read<'_>>> = BTreeMap::new();
+    let keys: BTreeSet<&Value> =
+        history.operations().iter().map(|op| &op.key).filter(|key| key.as_pair().is_some()).collect();
+    for (index, op) in (0..).zip(history.operations().iter().chain(history.failures())) {
+        let function = history.functions().get(op.function);
+        written.extend(values_written(function, op));
         // A priority queue may return the value without its priority.
         written.extend(op.input.as_pair().filter(|_| model == "priority-queue").map(|(_, value)| value));
-        written.extend(checks_results.then_some(&op.output));
+        written.extend((checks_results && !is_observation(function) && !is_joint(function)).then_some(&op.output));
+
+        // A listing of compound keys looks like one of pairs.
+        if function != "list" || !op.output.as_list().unwrap_or_default().iter().any(|entry| keys.contains(entry)) {
+            let values = values_read(function, op).into_iter().filter(|value| !value.is_nil() && *value != initial);
+            reads.entry(function).or_default().extend(values.map(|value| Read { index, value }));
+        }
     }
     written.remove(&Value::Nil);
-    let shapes: BTreeSet<_> = written.iter().map(|value| shape(value)).collect();
-    // A drain returns a list of the written values.
-    let is_read = |op: &Operation| is_observation(name(op)) && name(op) != "drain" && op.status == Status::Ok;
-    let reads = || {
-        (0..).zip(history.operations()).filter(|(_, op)| is_read(op) && !op.output.is_nil() && op.output != *initial)
-    };
-    if reads().any(|(_, op)| shapes.contains(&shape(&op.output)) || model == "map" && flagged(&op.output).is_some()) {
-        // Appended texts are read in one piece.
-        let (has_texts, has_appends) =
-            (shapes.contains(&shape(&"".into())), history.functions().find("append").is_some());
-        let is_marker = |output: &Value| {
-            let is_word = output.as_str().is_some_and(|text| text.contains(char::is_alphabetic));
-            is_word && !written.contains(output) && (!has_texts || !has_appends && looks_like_error(output))
-        };
-        return reads().find(|(_, op)| is_marker(&op.output)).map(|(index, _)| marker(history, index));
+
+    reads.values().find_map(|reads| mismatch_of_function(history, model, reads, &written))
+}
+
+/// A value that an operation returned.
+struct Read<'h> {
+    index: u32,
+    value: &'h Value,
+}
+
+fn mismatch_of_function(
+    history: &History,
+    model: &str,
+    reads: &[Read<'_>],
+    written: &BTreeSet<&Value>,
+) -> Option<Doubt> {
+    let first = reads.first()?;
+    let is_listing = history.function(first.index as usize) == "list";
+    if is_listing && reads.iter().all(|read| is_unset(read.value) && !written.contains(read.value)) {
+        let text = "every listed value is empty, and nobody wrote that. If the listing has only keys, record only those; if the \
+                    store did return it, set the model option `results=unchecked`";
+        return Some(Doubt::new(history, first.index, text));
     }
-    let part = reads().find_map(|(index, op)| Some((index, path_to_written(&op.output, &written)?)));
-    let (example, write) = (part.as_ref().map(|part| part.0).or(reads().next().map(|read| read.0))?, written.first()?);
+
+    let shapes: BTreeSet<_> = written.iter().map(|value| shape(value)).collect();
+    if reads.iter().any(|read| shapes.contains(&shape(read.value)) || model == "map" && flagged(read.value).is_some()) {
+        let has_texts = shapes.contains(&shape(&"".into()));
+        // Appended texts are read in one piece.
+        let has_appends = history.functions().find("append").is_some();
+        let word = reads.iter().find(|Read { value, .. }| {
+            let is_word = value.as_str().is_some_and(|text| text.contains(char::is_alphabetic));
+            is_word && !written.contains(value) && (!has_texts || !has_appends && looks_like_error(value))
+        });
+        return word.map(|read| marker(history, read));
+    }
+
+    // A mapping can only take a part of a whole output.
+    let mut whole = reads.iter().filter(|read| *read.value == history.operation(read.index).output);
+    let part = whole.find_map(|read| Some((read.index, path_to_written(read.value, written)?)));
+    let example = part.as_ref().map_or(first.index, |part| part.0);
+    let write = written.first()?;
     let function = history.function(example as usize);
     let advice = match part {
         Some((_, path)) => format!(
@@ -90,12 +128,12 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
     Some(Doubt::new(history, example, &text))
 }
 
-fn marker(history: &History, read: u32) -> Doubt {
-    let word = &history.operation(read).output;
+fn marker(history: &History, read: &Read<'_>) -> Doubt {
+    let word = read.value;
     let text = format!(
         "nobody wrote that. If it says that the read gave up, set `status = \"output\"`, `output = \"output\"` and \
          `words = {{ info = {word}, ok = \"*\" }}` in [history]; if it stands for no value, set `null = {word}` in its entry \
          of `operations`; if the store did return it, set the model option `results=unchecked`"
     );
-    Doubt::new(history, read, &text)
+    Doubt::new(history, read.index, &text)
 }

@@ -1,6 +1,6 @@
 //! What a verdict does not say: that the history tested nothing, or that something in it was not judged.
 
-use super::Prepared;
+use super::{Prepared, spelling};
 use crate::explain::words;
 use crate::history::{Action, OPEN, Operation, Status, Value};
 use crate::properties::{self, Subject, TimeUse, invariants};
@@ -12,6 +12,9 @@ impl Prepared<'_> {
         let Some(property) = properties::find(property) else { return Vec::new() };
         let history = self.history;
         let mut warnings = Vec::new();
+        if history.is_sampled() {
+            warnings.push("the traces are sampled, so only a part of the operations was checked".to_owned());
+        }
         if self.observes_nothing() {
             warnings.push("no read returned, so nothing was tested".to_owned());
         }
@@ -44,7 +47,7 @@ impl Prepared<'_> {
     }
 
     /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields
-    /// that it does not check.
+    /// that it does not check. Also a refusal without a reason, and a `key` that is missing.
     #[doc(hidden)]
     pub fn unread_values(&self) -> Vec<(u32, &'static str)> {
         let (history, readings) = (self.history, &self.recorded.readings);
@@ -66,6 +69,8 @@ impl Prepared<'_> {
         found.extend(
             readings.unchecked.iter().filter(|_| !is_accepted).filter(has_fields).map(|&index| (index, "output")),
         );
+        found.extend(self.groundless_refusal().filter(|_| !is_accepted).map(|index| (index, "output")));
+        found.extend(spelling::missing_key(history).filter(|_| self.entry.per_key).map(|index| (index, "key")));
         found
     }
 

@@ -153,7 +153,7 @@ fn an_initial_value_excuses_no_lost_update() {
 }
 
 #[test]
-fn only_a_history_that_begins_late_has_a_start_for_each_key() {
+fn each_key_may_have_a_start_of_its_own() {
     let mut builder = HistoryBuilder::new();
     for (call, (key, seen)) in (0..).step_by(2).zip([("j", 7), ("k", 8), ("l", 9), ("l", 5)]) {
         let (key, completion) = (key.into(), Completion::Ok(int(seen)));
@@ -170,7 +170,7 @@ fn only_a_history_that_begins_late_has_a_start_for_each_key() {
             .unwrap();
     }
     let history = builder.finish();
-    assert_eq!(ask(&history, "kv", "linearizable", &[]).violated, ["k".into(), "l".into()]);
+    assert_eq!(ask(&history, "kv", "linearizable", &[]).violated, ["l".into()]);
     let late = ask(&history.beginning_late(), "kv", "linearizable", &[]);
     assert_eq!((late.violated, late.unknown), (vec!["l".into()], vec!["j".into(), "k".into()]));
 }

@@ -56,9 +56,9 @@ fn what_no_start_explains_is_violated() {
     // A stale read for any initial value.
     let stale = [("read", "x", NIL, int(0)), ("write", "x", int(1), NIL), ("read", "x", NIL, int(0))];
     assert_eq!(ask("register", &history(&stale)).verdict.id(), "violated");
-    // The keys require different initial values.
+    // A store that was not emptied explains different initial values.
     let keys = [("read", "x", NIL, int(0)), ("read", "y", NIL, NIL)];
-    assert_eq!(ask("register", &history(&keys)).violated, [Value::str("x")]);
+    assert_eq!(ask("register", &history(&keys)).unknown, [Value::str("x")]);
     // Only violations that no initial value explains are reported.
     let mixed = [
         ("read", "x", NIL, int(0)),

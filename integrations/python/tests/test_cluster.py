@@ -168,9 +168,9 @@ def test_one_initial_value_must_explain_all_partitions(tmp_path: Path, stale: in
     assert same_check(write(tmp_path / "h.jsonl", operations(300, 20, stale, initial=0)))["verdict"] == verdict
 
 
-def test_keys_that_begin_with_different_values_are_a_violation(tmp_path: Path) -> None:
+def test_keys_that_begin_with_different_values_may_not_have_been_emptied(tmp_path: Path) -> None:
     rows = [{"process": 1, "f": "get", "key": at, "output": at, "call": 2 * at, "return": 2 * at + 1} for at in (1, 2)]
-    assert same_check(write(tmp_path / "h.jsonl", rows), "--model=kv")["verdict"] == "violated"
+    assert same_check(write(tmp_path / "h.jsonl", rows), "--model=kv")["verdict"] == "unknown"
 
 
 def test_a_damaged_line_is_reported_with_its_place_in_the_file(tmp_path: Path) -> None:

@@ -58,6 +58,11 @@ impl Consistency {
         let extracted = extraction(spans, &self.options.rules, &json_value, Some(&mut self.stream));
         Counters::add(&self.counters.malformed_operations, extracted.unusable().len() as u64);
         self.monitor.add(&extracted.history(), |span| spans.span(span as usize).id(), now);
+        if extracted.is_sampled && !self.options.lenient {
+            self.monitor.miss(now);
+            let notice = "operations are not checked, because their traces are sampled; record all traces";
+            self.notices.push(MonitorEvent::Error(notice.to_owned()));
+        }
         for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
             let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
             if doubt.reaches_any_key {

@@ -35,7 +35,7 @@ impl CheckOptions {
             report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
             return;
         }
-        let history = extraction.history().beginning_late();
+        let history = extraction.history().beginning_late().sampled(extraction.is_sampled && !self.lenient);
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
         let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));

@@ -9,6 +9,8 @@ use crate::pipeline::Context;
 use crate::store::ReadPosition;
 use causet_checkers::Prepared;
 use causet_checkers::history::History;
+use causet_checkers::vocabulary::is_among;
+use causet_checkers::vocabulary::operations::SYNONYMS;
 
 /// Names in documents may be data, and as many as there are operations.
 const MAX_PARTS: usize = 20;
@@ -89,11 +91,28 @@ impl Source<'_> {
         let is_jepsen = self.surroundings.file.is_some_and(|(_, format)| format.starts_with("jepsen"));
         for (index, part) in prepared.filter(|_| !is_jepsen).map(Prepared::unread_values).unwrap_or_default() {
             let field = format!("{}.{part}", history.function(index as usize));
-            if !context.reading().ignores(&field) {
+            // The reader names a refusal by the function as it was recorded.
+            let is_refusal = part == "output" && history.operation(index).output.as_bool().is_some();
+            let synonyms =
+                SYNONYMS.iter().filter(|names| is_refusal && names.contains(&history.function(index as usize)));
+            let reading = context.reading();
+            let named = fields.iter().map(|known| &known.field).chain(reading.ignored());
+            let is_named = named
+                .filter_map(|name| name.strip_suffix(".output"))
+                .any(|name| synonyms.clone().any(|names| is_among(name, names)));
+
+            if !is_named && !reading.ignores(&field) {
                 let position = self.position(history, index).unwrap_or_default();
-                let settings = vec![format!(
-                    "# the model does not check this {part}; `key` or `operations` can give it a meaning"
-                )];
+                let settings = vec![match part {
+                    "key" => {
+                        "# it is missing, and other operations have one. If null is a key of its own, `ignore` says so"
+                            .to_owned()
+                    }
+                    _ if is_refusal => {
+                        "# false although nothing was in the way. If that may happen, `ignore` says so".to_owned()
+                    }
+                    _ => format!("# the model does not check this {part}; `key` or `operations` can give it a meaning"),
+                }];
                 fields.push(filled!(UnreadField { field, position, settings }));
             }
         }

@@ -2,6 +2,8 @@
 
 mod before;
 mod monotonic;
+mod partial;
 #[cfg(target_os = "linux")]
 mod resources;
+mod spelling;
 mod whole_inputs;

@@ -72,8 +72,12 @@ pub(super) fn has_limit_zero(input: &Value) -> bool {
 fn successor(key: &Value) -> Option<Value> {
     match key {
         Value::Str(text) => KeyRange::of_text(text, None).end,
-        _ => key.as_int()?.checked_add(1).map(Value::Int),
+        _ => key.next_number(),
     }
+}
+
+fn have_one_type(a: &Value, b: &Value) -> bool {
+    a.is_number() && b.is_number() || std::mem::discriminant(a) == std::mem::discriminant(b)
 }
 
 impl Selection {
@@ -90,8 +94,7 @@ impl Selection {
         };
         let is_given = |value: &&Value| !value.is_nil() && value.as_str() != Some("");
         let [mut prefix, mut from, after, to, limit, reverse] = fields.map(|field| field.filter(is_given));
-        let kind = |bound: &Value| std::mem::discriminant(bound);
-        from.zip(to).is_none_or(|(from, to)| kind(from) == kind(to) || to.as_str() == Some("\0")).then_some(())?;
+        from.zip(to).is_none_or(|(from, to)| have_one_type(from, to) || to.as_str() == Some("\0")).then_some(())?;
         if is_given(&key) && ![prefix, from].contains(&Some(key)) {
             // Beside a prefix or a first key, it may be a bucket or a table.
             prefix.or(from).is_none().then_some(())?;
@@ -143,7 +146,13 @@ pub(crate) fn entries<'v>(all: &'v Value, is_key: impl Fn(&Value) -> bool) -> Op
 pub(crate) fn key_of_name(name: &Value, is_key: impl Fn(&Value) -> bool) -> Value {
     let other = |text: &str| {
         let keyword = text.strip_prefix(':').map_or_else(|| Value::str(&format!(":{text}")), Value::str);
-        text.parse().ok().map(Value::Int).into_iter().chain([keyword]).find(&is_key)
+        text.parse()
+            .ok()
+            .map(Value::Int)
+            .or_else(|| Value::number_spelled(text))
+            .into_iter()
+            .chain([keyword])
+            .find(&is_key)
     };
     name.as_str().filter(|_| !is_key(name)).and_then(other).unwrap_or_else(|| name.clone())
 }
@@ -155,6 +164,7 @@ pub(super) struct Parser<'s> {
     pub(super) keys: &'s [Value],
     /// Whether a listing with the limit 0 has returned a key.
     pub(super) zero_is_no_limit: bool,
+    pub(super) deletions_return_statuses: bool,
 }
 
 impl Parser<'_> {
@@ -163,7 +173,7 @@ impl Parser<'_> {
             "list" => self.list(self.selection(key, call)?, call),
             "delete-range" => match self.selection(key, call)? {
                 Selection { range, limit: None, .. } => {
-                    Ok(Joint { named: Vec::new(), rest: Some((range, KeyOp::Delete)), found: deleted(call)? })
+                    Ok(Joint { named: Vec::new(), rest: Some((range, KeyOp::Delete)), found: self.deleted(call)? })
                 }
                 _ => Err(bad_input(call, "a range without a limit")),
             },
@@ -171,7 +181,7 @@ impl Parser<'_> {
             "multi-get" => self.multi_get(keys(key, call)?, call),
             "multi-delete" => {
                 let named = keys(key, call)?.iter().map(|key| (key.clone(), KeyOp::Delete)).collect();
-                Ok(Joint { named: each_once(named, |_, _| {}), rest: None, found: deleted(call)? })
+                Ok(Joint { named: each_once(named, |_, _| {}), rest: None, found: self.deleted(call)? })
             }
             _ => Err(Unsupported(format!("`{}` has its keys in its input, not {key}", call.function))),
         }
@@ -189,11 +199,56 @@ impl Parser<'_> {
         if self.rule.initial().value().is_some() {
             return Err(Unsupported("with the option `initial`, every key is present; use `contents` instead".into()));
         }
-        Selection::parse(key, call.input, |key| self.is_key(key)).ok_or_else(|| {
+        let selection = Selection::parse(key, call.input, |key| self.is_key(key)).ok_or_else(|| {
             let expected = "a prefix that is no key itself, [from, to], or {prefix, from, after, to, limit, reverse}";
             let beside = if key.is_nil() { String::new() } else { format!(" beside the key {key}") };
             Unsupported(format!("`{}` takes {expected}, not {}{beside}", call.function, call.input))
-        })
+        })?;
+
+        let bounds = [&selection.range.first].into_iter().chain(&selection.range.end);
+        let incomparable = bounds.filter(|bound| !bound.is_nil()).find_map(|bound| self.incomparable_key(bound));
+        match incomparable {
+            Some(key) => Err(Unsupported(format!(
+                "the bounds of `{}` have another type than the key {}, so their order is unknown; record both as numbers, or both \
+                 as text (the names in a JSON object are text)",
+                call.function,
+                brief(key)
+            ))),
+            None => Ok(selection),
+        }
+    }
+
+    /// A key that the store may have compared with a bound, although it is recorded with another type. O(log keys).
+    fn incomparable_key(&self, bound: &Value) -> Option<&Value> {
+        let place = self.keys.partition_point(|key| key < bound);
+        let mut neighbors = self.keys.iter().skip(place.saturating_sub(1)).take(2);
+        if !neighbors.any(|key| have_one_type(key, bound)) {
+            return self.keys.last();
+        }
+
+        // Among keys of both types, only numbers and their texts can be confused.
+        match bound.as_str() {
+            Some(text) => {
+                Value::number_spelled(text.trim_end_matches('\0'))?;
+                self.first_key_from(&Value::float(f64::NEG_INFINITY)).filter(|key| key.is_number())
+            }
+            None => (["-", "0"].into_iter().filter_map(|start| self.first_key_from(&start.into())))
+                .find(|key| bound.is_number() && key.as_str().and_then(Value::number_spelled).is_some()),
+        }
+    }
+
+    fn first_key_from(&self, least: &Value) -> Option<&Value> {
+        self.keys.get(self.keys.partition_point(|key| key < least))
+    }
+
+    /// How many keys a deletion found. A status above the number of keys is no count.
+    fn deleted(&self, call: &Call<'_>) -> Result<Option<RangeInclusive<usize>>, Unsupported> {
+        let status = call.output.and_then(Value::as_int).filter(|_| self.deletions_return_statuses);
+        match status.filter(|status| *status > self.keys.len() as i64) {
+            Some(200..300) => Ok(None),
+            Some(_) => Err(bad_output(call, "the number of deleted keys, or a status of success")),
+            None => deleted(call),
+        }
     }
 
     fn list(

@@ -17,6 +17,7 @@ use super::{Access, AnyModel, BadOption, Call, Model, ModelEntry, Options, Unsup
 use crate::history::{History, Value, is_joint};
 use crate::order::Sort;
 use crate::specification::call;
+use crate::vocabulary::outcomes::is_http_status;
 use joint::{Parser, has_limit_zero};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -34,6 +35,8 @@ pub(crate) struct Store {
     /// The keys to look at, in ascending order, if not all.
     only: Option<Vec<Value>>,
     zero_is_no_limit: bool,
+    /// Whether every number that a deletion of several keys returned is an HTTP status.
+    pub(crate) deletions_return_statuses: bool,
 }
 
 /// An operation of a [`Store`].
@@ -106,12 +109,16 @@ impl Store {
         let mut names: Vec<&Value> = given.iter().map(|(key, ..)| *key).collect();
         // A name in a map may stand for a number that only listings have.
         let (mut listed, mut zero_is_no_limit) = (BTreeSet::new(), false);
+        let mut deletions_return_statuses = true;
         for (index, op) in history.operations().iter().chain(history.failures()).enumerate() {
+            if op.output.as_int().is_some() && matches!(history.function(index), "delete-range" | "multi-delete") {
+                deletions_return_statuses &= is_http_status(&op.output);
+            }
             match history.function(index) {
                 "list" => {
                     let found = entries(&op.output, |_| false).unwrap_or_default();
                     zero_is_no_limit |= !found.is_empty() && has_limit_zero(&op.input);
-                    listed.extend(found.into_iter().filter_map(|(key, ..)| key.as_int()));
+                    listed.extend(found.into_iter().map(|(key, ..)| key).filter(|key| key.is_number()).cloned());
                 }
                 "multi-put" => names.extend(entries(&op.input, |_| false).into_iter().flatten().map(|(key, ..)| key)),
                 "multi-get" | "multi-delete" => keys.extend(op.input.as_list().into_iter().flatten().cloned()),
@@ -119,14 +126,22 @@ impl Store {
                 _ => {}
             }
         }
-        let known = Vec::from_iter(&keys | &listed.into_iter().map(Value::Int).collect());
-        let parser = Parser { rule: &rule, keys: &known, zero_is_no_limit };
+        let known = Vec::from_iter(&keys | &listed);
+        let parser = Parser { rule: &rule, keys: &known, zero_is_no_limit, deletions_return_statuses };
         keys.extend(names.into_iter().map(|name| parser.key(name)));
         let contents = given.iter().filter_map(|(key, value, _)| Some((parser.key(key), rule.holding((*value)?))));
         let mut contents: Vec<(Value, Cell)> = contents.collect();
         contents.order_by(|a, b| a.0.cmp(&b.0));
         contents.dedup_by(|a, b| a.0 == b.0);
-        Ok(Self { rule, alone, contents, keys: keys.into_iter().collect(), only: None, zero_is_no_limit })
+        Ok(Self {
+            rule,
+            alone,
+            contents,
+            keys: keys.into_iter().collect(),
+            only: None,
+            zero_is_no_limit,
+            deletions_return_statuses,
+        })
     }
 
     /// The same store if only some keys count, in ascending order. What violates it violates the whole store.
@@ -165,8 +180,13 @@ impl Store {
     fn parse_with_key(&self, key: &Value, call: &Call<'_>) -> Result<Op, Unsupported> {
         let op = match is_joint(call.function) {
             true => Op::Joint(
-                Parser { rule: &self.rule, keys: &self.keys, zero_is_no_limit: self.zero_is_no_limit }
-                    .parse(key, call)?,
+                Parser {
+                    rule: &self.rule,
+                    keys: &self.keys,
+                    zero_is_no_limit: self.zero_is_no_limit,
+                    deletions_return_statuses: self.deletions_return_statuses,
+                }
+                .parse(key, call)?,
             ),
             // The rule of a `kv` is that of a map, which has more operations.
             false => self.alone.is_read(call).and_then(|_| Ok(Op::Key(key.clone(), self.rule.parse(call)?)))?,

@@ -206,7 +206,7 @@ impl Mapper {
         let may_be_busy = || is_acquire(&plain_name(function)) || COLLECTIONS[0].contains(&&*plain_name(function));
         let is_refused =
             matches!(found.kind.or(found.status), None | Some(Kind::Ok)) && found.result() == Some(&Value::Bool(false));
-        // In causet's own format, that is the defined meaning.
+        // In causet's own format, that is the defined meaning; the check names a refusal that has no reason.
         if is_refused && !self.inferred.is_own && !self.is_literal && may_be_busy() {
             let advice =
                 "# false is not checked: the model may refuse at any time. In a `map`, `put-if-absent` may not";

@@ -41,7 +41,8 @@ pub struct ReadOptions {
 
 impl ReadOptions {
     /// The fields of histories that the user has declared irrelevant.
-    pub(crate) fn ignored(&self) -> impl Iterator<Item = &String> {
+    #[doc(hidden)]
+    pub fn ignored(&self) -> impl Iterator<Item = &String> {
         self.mapping.ignore.iter().chain(&self.ignored_fields)
     }
 

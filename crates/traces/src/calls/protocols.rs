@@ -25,6 +25,8 @@ const GRPC_NAMES: [&str; 17] = [
 ];
 const DUBBO_SERVER_ERRORS: [&str; 4] =
     ["SERVER_ERROR", "SERVER_THREADPOOL_EXHAUSTED_ERROR", "SERVER_TIMEOUT", "SERVICE_ERROR"];
+/// The databases whose conventions define their status code as that of HTTP. Others have errors with such numbers.
+const HTTP_DATABASES: [&str; 5] = ["elasticsearch", "opensearch", "couchdb", "azure.cosmosdb", "cosmosdb"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Protocol {
@@ -71,12 +73,14 @@ pub(super) enum CodeClass {
 pub(super) struct ResponseCodes {
     pub(super) keys: Vec<(Sym, Protocol)>,
     systems: Vec<Sym>,
+    databases: Vec<Sym>,
 }
 
 impl ResponseCodes {
     pub(super) fn new(store: &SpanStore) -> Self {
         Self {
             keys: CODE_KEYS.iter().filter_map(|(name, protocol)| Some((store.key(name)?, *protocol))).collect(),
+            databases: ["db.system.name", "db.system"].iter().filter_map(|name| store.key(name)).collect(),
             systems: ["rpc.system.name", "rpc.system"].iter().filter_map(|name| store.key(name)).collect(),
         }
     }
@@ -109,6 +113,11 @@ impl ResponseCodes {
         })
     }
 
+    fn has_http_database(&self, span: StoredSpan<'_>) -> bool {
+        let system = self.databases.iter().find_map(|key| span.attribute(*key));
+        matches!(system, Some(Any::Str(name)) if HTTP_DATABASES.contains(&span.store().text(name)))
+    }
+
     fn class(&self, span: StoredSpan<'_>, protocol: Protocol, code: Any) -> CodeClass {
         let store = span.store();
         let text = |value: Any| if let Any::Str(text) = value { store.text(text) } else { "" };
@@ -116,7 +125,8 @@ impl ResponseCodes {
         match (protocol, number(store, code)) {
             // Whether a 4xx is an error for the caller is left to its instrumentation.
             (Protocol::Http, Some(429 | 500..)) => CodeClass::Error,
-            (Protocol::Http, Some(100..)) | (Protocol::Database, Some(0 | 200..400)) => CodeClass::Fine,
+            (Protocol::Http, Some(100..)) | (Protocol::Database, Some(0)) => CodeClass::Fine,
+            (Protocol::Database, Some(200..400)) if self.has_http_database(span) => CodeClass::Fine,
             // The warnings of SQLSTATE.
             (Protocol::Database, _) if text(code).len() == 5 && text(code).starts_with("01") => CodeClass::Fine,
             (Protocol::Http | Protocol::Database, _) => CodeClass::Unknown,

@@ -36,6 +36,21 @@ impl Family {
         self.roots().iter().flatten().map(|&root| store.span(root as usize))
     }
 
+    /// How long the request took that this span stands for. A lost root lasted as long as the parts that it waited for.
+    #[doc(hidden)]
+    pub fn request_duration(&self, root: StoredSpan<'_>) -> u64 {
+        let spans = self.by_trace().of(root.trace() as u32).iter().map(|&span| root.store().span(span as usize));
+        if root.parent() == 0 || spans.clone().any(|span| span.parent() == 0) {
+            return root.duration();
+        }
+
+        let parts = spans
+            .filter(|span| self.parent(span.index()).is_none() && span.is_timed() && span.kind() != SpanKind::Consumer);
+        let start = parts.clone().map(StoredSpan::start).min().unwrap_or(0);
+        let end = parts.map(StoredSpan::end).max().unwrap_or(0);
+        root.duration().max(end - start)
+    }
+
     /// By trace: whether it is an idle worker's poll, which only waited for work and did not fail. That is no request.
     #[doc(hidden)]
     pub fn idle_polls(&self, store: &SpanStore) -> Vec<bool> {

@@ -70,6 +70,8 @@ pub struct Extraction {
     pub blind: Vec<String>,
     pub idle: Option<String>,
     pub conflict: Option<(usize, String, String)>,
+    /// Whether a sampler has dropped traces like those that carry the operations.
+    pub is_sampled: bool,
     /// In order of their spans.
     pub doubts: Vec<Doubt>,
     /// By span: what was assumed to make its operation.

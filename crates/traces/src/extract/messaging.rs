@@ -7,6 +7,7 @@
 use super::{Doubt, Extraction, Origin, Reader, SpanOperation, rules};
 use crate::store::{Rows, SpanKind, StoredSpan};
 use causet_checkers::history::{Completion, Status, Value};
+use causet_checkers::order::Sort;
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -247,6 +248,7 @@ impl Destination<'_> {
         out: &mut Extraction,
     ) {
         let skipped = self.before_subscription(transfers);
+        let first_draft = out.drafts.len();
         for (at, transfer) in transfers.iter().enumerate() {
             let span = self.reader.store.span(transfer.span);
             let unverified = |why: &str| Doubt::unverified(transfer.span, vec![key.clone()], why.to_owned());
@@ -290,6 +292,37 @@ impl Destination<'_> {
                 );
             }
         }
+
+        let prefetched = self.prefetched(transfers);
+        for draft in &mut out.drafts[first_draft..] {
+            draft.call = prefetched.get(&draft.span).map_or(draft.call, |sent| draft.call.min(*sent));
+        }
+    }
+
+    /// By span of a receive: since when its message may have waited in the buffer of one of several consumers.
+    ///
+    /// A span that continues the trace of its message began when the message had arrived, not when it left the queue. A buffer
+    /// keeps the order, so it does not excuse a message that was overtaken within its own consumer.
+    fn prefetched(&self, transfers: &[&Transfer]) -> BTreeMap<usize, i64> {
+        let store = self.reader.store;
+        let sends = transfers.iter().filter(|one| one.action == Action::Send);
+        let sends: BTreeMap<_, _> = sends.map(|send| (&send.id, store.span(send.span))).collect();
+        let mut receives: Vec<_> = transfers.iter().filter(|one| one.action == Action::Receive).collect();
+        receives.order_by_number(|receive| store.span(receive.span).start());
+
+        let mut newest_by_consumer: BTreeMap<String, u64> = BTreeMap::new();
+        let mut prefetched = BTreeMap::new();
+        for receive in receives {
+            let span = store.span(receive.span);
+            let newest = newest_by_consumer.entry(self.reader.process(span)).or_default();
+            let Some(send) = sends.get(&receive.id) else { continue };
+            let continues_trace = span.trace() == send.trace() && ![0, send.parent()].contains(&span.parent());
+            if span.kind() == SpanKind::Consumer && continues_trace && *newest <= send.end() {
+                prefetched.extend(i64::try_from(send.start()).ok().map(|sent| (receive.span, sent)));
+            }
+            *newest = send.start().max(*newest);
+        }
+        if newest_by_consumer.len() > 1 { prefetched } else { BTreeMap::new() }
     }
 
     /// The sends that a named group never received, and that precede all that it did receive as well as its first poll: a

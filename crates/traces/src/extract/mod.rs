@@ -21,9 +21,11 @@ pub use rules::{Rule, TEMPLATES};
 pub use sets::RuleText;
 pub use sets::{RULE_SETS, RuleSet, rule_set};
 
+use crate::calls::Sampling;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::store::{Any, Rows, SpanStore, StatusCode, StoredSpan, Sym};
 use causet_checkers::history::{Completion, History, OPEN, Status, Value};
+use causet_checkers::vocabulary::operations::{is_observation, reads_keys};
 use extraction::Draft;
 use foldhash::{HashMap, HashMapExt, HashSet};
 use processes::Processes;
@@ -94,6 +96,8 @@ pub fn extraction(
         }
     }
     out.finish();
+    let sampling = Sampling::new(store);
+    out.is_sampled = out.drafts.iter().any(|draft| sampling.weight(store.span(draft.span)) > 1.0);
     if !is_partial {
         processes::keep_client_order(store, &mut out.drafts, |span| find(span, reader.process).is_some());
     }
@@ -121,6 +125,9 @@ struct Sight {
     matched: bool,
     taken: u64,
     blind: u64,
+    /// Its reads that returned, and those of them for which it found an output.
+    reads: u64,
+    outputs: u64,
 }
 
 /// Whether two spans with the same ids are duplicates.
@@ -197,6 +204,16 @@ impl<'a> Reader<'a> {
             format!("none of the {} operations of rule `{}` has a response", sight.taken, rule.name)
         };
         out.blind = blind.map(tell).collect();
+        // Beside a rule for hits, one without an output describes the misses.
+        if sight.iter().all(|sight| sight.outputs == 0) {
+            let silent = sight.iter().zip(rules).filter(|(sight, _)| sight.reads > 0);
+            out.blind.extend(silent.map(|(_, rule)| {
+                format!(
+                    "no read of `{}` has an output, so it proves nothing; record the result, and name it in `output`",
+                    rule.name
+                )
+            }));
+        }
         let idle = sight.iter().zip(rules).find(|(sight, rule)| !sight.matched && !rule.is_optional);
         out.idle = idle.map(|(_, rule)| rule.name.clone());
         conventional
@@ -297,11 +314,15 @@ impl<'a> Reader<'a> {
             }
         }
         let (at, operation) = found?;
-        if let Ok(SpanOperation { completion, .. }) = &operation
+        if let Ok(SpanOperation { completion, function, .. }) = &operation
             && *completion != Completion::Fail
         {
             sight[at].taken += 1;
             sight[at].blind += u64::from(rules[at].has(3) && *completion == Completion::Info);
+            if *completion != Completion::Info && (is_observation(function) || reads_keys(function)) {
+                sight[at].reads += 1;
+                sight[at].outputs += u64::from(rules[at].make(3, self.store, span) != Ok(Made::Nothing));
+            }
         }
         Some(operation)
     }

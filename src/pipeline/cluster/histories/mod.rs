@@ -65,7 +65,13 @@ pub(crate) fn check(
         parts.iter().for_each(|part| report.add_unread(part.unread_fields.clone()));
         let start =
             models::find(&plan.model).and_then(|model| model.options.iter().find(|option| option.guess.is_some()));
+        let may_start_otherwise = parts.iter().any(|part| part.may_start_otherwise);
         for (result, guesses) in merged(parts) {
+            if may_start_otherwise && result.answer == Answer::Violated {
+                let plan =
+                    Plan { properties: vec![result.property.clone()], has_separate_starts: true, ..plan.clone() };
+                attempts.push((results.len(), Planned { plan, sent: sent.clone() }));
+            }
             for guess in
                 start.iter().flat_map(|option| guesses.iter().map(move |value| (option.name.to_owned(), value.clone())))
             {
@@ -76,10 +82,20 @@ pub(crate) fn check(
         }
     }
     let (owners, attempts): (Vec<usize>, Vec<Planned>) = attempts.into_iter().unzip();
+    let mut separate = vec![None; results.len()];
     for ((owner, parts), attempt) in owners.into_iter().zip(run(engine, &attempts)?).zip(attempts) {
-        results[owner].1.extend(attempt.plan.guess.zip(merged(parts).pop().map(|(result, _)| result)));
+        let result = merged(parts).pop().map(|(result, _)| result);
+        match attempt.plan.guess {
+            Some(guess) => results[owner].1.extend(result.map(|result| (guess, result))),
+            None => separate[owner] = result,
+        }
     }
-    report.results.extend(results.into_iter().map(|(result, attempts)| with_best_start(result, attempts)));
+    for ((result, attempts), separate) in results.into_iter().zip(separate) {
+        let separate = separate.map(|separate| with_separate_starts(&result, separate));
+        let with_one = with_best_start(result, attempts);
+        let explains_more = separate.filter(|other| other.counterexamples.len() < with_one.counterexamples.len());
+        report.results.push(explains_more.unwrap_or(with_one));
+    }
     let Report { inputs, results, .. } = &mut report.report;
     let numbers: std::collections::BTreeMap<&String, usize> = inputs.iter().map(|input| &input.path).zip(0..).collect();
     results.order_by_number(|result| numbers.get(&result.input).copied());
@@ -150,6 +166,25 @@ fn both(mut ours: CheckResult, theirs: CheckResult) -> CheckResult {
         }
     }
     ours
+}
+
+/// The result if each key may have had a value of its own. A partition may have explained its few keys by a single value.
+fn with_separate_starts(by_default: &CheckResult, mut separate: CheckResult) -> CheckResult {
+    let violated: std::collections::BTreeSet<_> =
+        separate.counterexamples.iter().map(|example| &example.partition).collect();
+    let excused = by_default.counterexamples.iter().filter(|example| !violated.contains(&example.partition));
+    separate.undecided_keys.extend(excused.filter_map(|example| example.partition.clone()));
+    separate.undecided_keys.sort();
+    separate.undecided_keys.dedup();
+
+    if separate.answer == Answer::Violated {
+        separate.undecided = separate.undecided_keys.len() as u64;
+    } else {
+        let detail =
+            "the initial values are not recorded; the keys may have had different ones if the store was not emptied";
+        separate.cause = Some(Unknown::new("missing-data", detail.to_owned()));
+    }
+    separate
 }
 
 /// A violation is unknown if one initial value explains all keys; else it is shown for the value that explains most.

@@ -34,6 +34,8 @@ pub(super) struct Plan {
     pub deletes_find: bool,
     /// A model option with a guess of the initial value.
     pub guess: Option<(String, SentValue)>,
+    /// Whether each key may have had an initial value of its own.
+    pub has_separate_starts: bool,
     /// Whether the parts are different files that are ordered by their times.
     pub is_merged: bool,
     /// The names of processes that mean another client in each of the merged files.
@@ -59,6 +61,8 @@ pub(super) struct Checked {
     pub rows: u64,
     /// One for each property, each with the initial values that its first violated key suggests.
     pub results: Vec<(CheckResult, Vec<SentValue>)>,
+    /// Whether the first reads of any violated key suggest an initial value.
+    pub may_start_otherwise: bool,
     pub remarks: Vec<Remark>,
     pub unread_fields: Vec<UnreadField>,
     pub errors: Vec<InputError>,
@@ -131,7 +135,7 @@ impl Gathered {
             input: &plan.input,
             known_as: &plan.known_as,
             model_options: &guess,
-            start_is_known: true,
+            start_is_known: !plan.has_separate_starts,
             program,
             fields: Some(&plan.fields),
             ..Source::default()
@@ -140,25 +144,30 @@ impl Gathered {
         options.each_property(&history, &source, context, &mut report);
         // The position of an error of the model is that of a row here.
         report.errors.iter_mut().for_each(|error| error.position = None);
+        let violated: Vec<&Violation> = report.results.iter().flat_map(|result| &result.counterexamples).collect();
+        let may_start_otherwise =
+            program.is_none() && !violated.is_empty() && !self.initial_values(plan, &options, &violated)?.is_empty();
         let mut results = Vec::new();
         for mut result in report.report.results {
             let first = result.counterexamples.first().filter(|_| plan.guess.is_none() && program.is_none());
-            let guesses = first.map(|first| self.initial_values(plan, &options, first)).transpose()?;
+            let guesses = first.map(|first| self.initial_values(plan, &options, &[first])).transpose()?;
             result.counterexamples.iter_mut().for_each(|example| self.relocate(example, &history));
             results.push((result, guesses.unwrap_or_default()));
         }
         Ok(Checked {
             rows: self.rows.len() as u64,
             results,
+            may_start_otherwise,
             remarks: report.remarks,
             unread_fields: report.unread_fields,
             errors: report.report.errors,
         })
     }
 
-    fn initial_values(&self, plan: &Plan, options: &CheckOptions, of: &Violation) -> Result<Vec<SentValue>, String> {
-        let key = of.partition.as_deref().unwrap_or(&Value::Nil);
-        let rows: Vec<Row> = self.rows.iter().filter(|row| row.key.value() == *key).cloned().collect();
+    fn initial_values(&self, plan: &Plan, options: &CheckOptions, of: &[&Violation]) -> Result<Vec<SentValue>, String> {
+        let keys: BTreeSet<&Value> =
+            of.iter().map(|example| example.partition.as_deref().unwrap_or(&Value::Nil)).collect();
+        let rows: Vec<Row> = self.rows.iter().filter(|row| keys.contains(&row.key.value())).cloned().collect();
         let history = plan.history(&rows)?;
         let query = Query { model: Some(&plan.model), options: &options.model_options, ..Query::default() };
         let prepared = prepare(&history, &query).map_err(|error| error.to_string())?;

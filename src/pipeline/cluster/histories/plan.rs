@@ -231,6 +231,7 @@ impl Whole<'_> {
             initial: specimens.initial().map(Into::into),
             deletes_find: false,
             guess: None,
+            has_separate_starts: false,
             is_merged: self.is_merged,
             shared_processes: self.shared_processes(),
             parts: self.parts(),
