@@ -22,6 +22,7 @@ pub(super) const LATER_KEYS: &[(&str, &str)] = &[
     ("property", "merge"),
     ("property", "model-command"),
     ("property", "model-timeout"),
+    ("property", "where"),
 ];
 
 /// The keys whose values are words of a fixed list, by their section.
@@ -56,6 +57,9 @@ pub(crate) struct LaterCheckKeys {
     pub merge: Option<bool>,
     pub model_command: Option<Spanned<String>>,
     pub model_timeout: Option<Spanned<Duration>>,
+    /// A condition on the spans that carry its operations.
+    #[serde(rename = "where")]
+    pub selection: Option<Spanned<String>>,
 }
 
 pub(super) fn parse(text: &str) -> Result<Document, Error> {
@@ -72,6 +76,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         let DeValue::Table(check) = check else { return Ok(LaterCheckKeys::default()) };
         Ok(LaterCheckKeys {
             at_least: check.remove("at-least").map(value).transpose()?,
+            selection: check.remove("where").map(value).transpose()?,
             merge: check.remove("merge").map(value).transpose()?,
             model_command: check.remove("model-command").map(value).transpose()?,
             model_timeout: check.remove("model-timeout").map(value).transpose()?,

@@ -9,7 +9,8 @@ use crate::conditions::{Names, condition};
 use crate::outcome::Answer;
 use crate::store::StoredSpan;
 
-pub(super) const CLAIMS: [&str; 6] = ["unbroken", "service", "operation", "before", "requires", "none"];
+pub(super) const CLAIMS: [&str; 10] =
+    ["unbroken", "service", "operation", "before", "requires", "none", "leads_to", "unique", "exclusive", "increasing"];
 
 /// The cases of a claim in some traces.
 #[derive(Default)]

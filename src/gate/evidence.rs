@@ -2,6 +2,7 @@
 //! memory together.
 
 use super::claims::{self, Claim};
+use super::keyed::{KeyedRule, Sightings};
 use super::measure::{self, Seen, limit_of};
 use super::subject::{Subject, arguments};
 use super::tally::Count;
@@ -45,6 +46,7 @@ pub(super) struct Leaf {
 pub(super) enum Shown {
     Metric(Seen),
     Claim(Claim),
+    Keyed(Box<Sightings>),
 }
 
 impl Evidence {
@@ -73,7 +75,11 @@ impl Evidence {
             _ => node,
         };
         let mut leaf = Leaf::of(node, call, subject, names)?;
-        if subject.missing.is_none() && (arguments(call).iter().any(concerns_relatives) || concerns_outcome(call)) {
+        // A rule by key never takes an undecided condition for false.
+        if subject.missing.is_none()
+            && !matches!(leaf.shown, Shown::Keyed(_))
+            && (arguments(call).iter().any(concerns_relatives) || concerns_outcome(call))
+        {
             leaf.strict = Some(Box::new(Leaf::of(node, call, &Subject { missing: Some(&[]), ..*subject }, names)?));
         }
         self.leaves.insert(call.at, leaf);
@@ -103,7 +109,10 @@ impl Leaf {
         let (store, mut unsure) = (subject.store, Vec::new());
         let shown = match limit_of(node)? {
             Some(limit) => Shown::Metric(measure::gather(call, &limit, (subject, names), &mut unsure)?),
-            None => Shown::Claim(claims::gather(call, subject, names)?),
+            None => match KeyedRule::parse(call)? {
+                Some(rule) => Shown::Keyed(Box::new(Sightings::gather(&rule, subject.graph.family(), names)?)),
+                None => Shown::Claim(claims::gather(call, subject, names)?),
+            },
         };
         let undecided = store.undecided_spans();
         for node in arguments(call).iter().filter(|node| concerns_outcome(node) && !undecided.is_clear()) {
@@ -131,6 +140,7 @@ impl Leaf {
         match (&mut self.shown, other.shown) {
             (Shown::Metric(ours), Shown::Metric(theirs)) => ours.merge(theirs),
             (Shown::Claim(ours), Shown::Claim(theirs)) => ours.merge(theirs),
+            (Shown::Keyed(ours), Shown::Keyed(theirs)) => ours.merge(*theirs),
             _ => unreachable!("the expression decides what is gathered"),
         }
         self.missing = self.missing.zip(other.missing).map(|(ours, theirs)| ours + theirs);

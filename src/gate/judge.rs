@@ -5,6 +5,7 @@
 
 use super::claims::CLAIMS;
 use super::evidence::{Evidence, Leaf, Shown};
+use super::keyed::{self, KeyedRule, Recording};
 use super::limit::{Limit, Unit};
 use super::measure::{self, limit_of, unknown};
 use super::metrics::{self, Measured, Results};
@@ -62,7 +63,7 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
         NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().try_for_each(check),
         NodeKind::Not(inner) => check(inner),
         NodeKind::Compare(..) => limit_of(node).map(|_| ()),
-        NodeKind::Call(name, _) if CLAIMS.contains(&&**name) => Ok(()),
+        NodeKind::Call(name, _) if CLAIMS.contains(&&**name) => KeyedRule::parse(node).map(drop),
         NodeKind::Call(name, _) if measure::unit(name).is_some() => {
             Err((node.at, format!("`{name}` is a number; compare it with one, as in {name} < 1")))
         }
@@ -80,7 +81,8 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
 
 /// Judges an expectation.
 pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
-    let results = Results { findings: subject.findings, violations: subject.violations };
+    let results =
+        Results { findings: subject.findings, violations: subject.violations, stand_in: &|_| "…".to_owned() };
     expectation.judged(&expectation.evidence(subject)?, results)
 }
 
@@ -162,6 +164,15 @@ impl Judge<'_> {
                 let is_absent = matches!(name_of(call), "service" | "operation") && judged.answer == Answer::Violated;
                 Ok(self.unless_sampled(judged, is_absent, pass))
             }
+            (Shown::Keyed(seen), _) => {
+                let rule = KeyedRule::parse(call)?.expect("sightings are gathered for a rule by key");
+                let recording = Recording {
+                    is_sampled: facts.max_weight > 1.0,
+                    missing: leaf.missing,
+                    stand_in: self.results.stand_in,
+                };
+                keyed::judged(&rule, seen, recording, pass)
+            }
             (Shown::Metric(_), None) => unreachable!("a metric is gathered for its limit"),
         }
     }
@@ -212,7 +223,9 @@ fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Le
         Operator::Equal | Operator::NotEqual => low == high || number < low || number > high,
         _ => operator.holds(low, number) == operator.holds(high, number),
     };
-    let judged = unless_uncertain((judged, is_certain((low, high))), pass, about);
+    // One missing span may be all that a trace lacks, so a failure must be certain too.
+    let doubted = if name.starts_with("per_trace.") { judged.answer } else { pass };
+    let judged = unless_uncertain((judged, is_certain((low, high))), doubted, about);
     let Some(other) = if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) else {
         return judged;
     };

@@ -2,6 +2,7 @@
 
 use super::claims::CLAIMS;
 use super::limit::{Limit, Unit};
+use super::per_trace::PerTrace;
 use super::subject::{Subject, arguments, selection};
 use super::tally::{Count, Examples, Numbers, Rate};
 use super::{attributes, requests};
@@ -13,7 +14,7 @@ use crate::statistics::weighted_quantile;
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 
-pub(super) const METRICS: [(&str, Unit); 25] = [
+pub(super) const METRICS: [(&str, Unit); 27] = [
     ("latency.min", Unit::Nanos),
     ("latency.mean", Unit::Nanos),
     ("latency.p50", Unit::Nanos),
@@ -35,6 +36,8 @@ pub(super) const METRICS: [(&str, Unit); 25] = [
     ("calls.count", Unit::Count),
     ("spans.count", Unit::Count),
     ("traces.count", Unit::Count),
+    ("per_trace.min", Unit::Count),
+    ("per_trace.max", Unit::Count),
     ("orphans.rate", Unit::Share),
     ("orphans.count", Unit::Count),
     ("findings", Unit::Count),
@@ -53,6 +56,7 @@ pub(super) enum Seen {
     /// For `requests.error_rate`, the second one is that of polls.
     Rate(Box<[Rate; 2]>),
     Numbers(Numbers),
+    PerTrace(PerTrace),
 }
 
 impl Seen {
@@ -64,6 +68,7 @@ impl Seen {
                 ours.iter_mut().zip(*theirs).for_each(|(ours, theirs)| ours.merge(theirs));
             }
             (Self::Numbers(ours), Self::Numbers(theirs)) => ours.merge(theirs),
+            (Self::PerTrace(ours), Self::PerTrace(theirs)) => ours.merge(theirs),
             _ => unreachable!("the name of a metric decides what is gathered"),
         }
     }
@@ -86,6 +91,9 @@ pub(super) fn gather(
         ("requests.error_rate", _) => {
             let selection = selection(call, arguments, names)?;
             Seen::Rate(Box::new(requests::gather((!arguments.is_empty()).then_some(&selection), subject, undecided)))
+        }
+        ("per_trace.min" | "per_trace.max", _) => {
+            Seen::PerTrace(PerTrace::gather(name == "per_trace.max", &selection(call, arguments, names)?, subject))
         }
         ("traces.count", _) => Seen::Count(Count { all: store.len(), found: store.traces().len(), ..Count::default() }),
         ("orphans.rate" | "orphans.count", _) => {

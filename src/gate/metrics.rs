@@ -33,6 +33,8 @@ pub(crate) struct Results<'a> {
     pub findings: &'a [Finding],
     /// `None` if there is no check.
     pub violations: Option<u64>,
+    /// What a report shows for a private value.
+    pub stand_in: &'a dyn Fn(&str) -> String,
 }
 
 fn no_data(of: String) -> Measured {
@@ -54,6 +56,13 @@ pub(super) fn measured(
             let number = results.violations.ok_or_else(none)? as f64;
             Measured { value: Some(number), range: (number, number), ..Measured::default() }
         }
+        Seen::PerTrace(counts) => Measured {
+            value: (counts.traces > 0).then_some(counts.certain as f64),
+            range: (counts.certain as f64, counts.possible as f64),
+            exemplars: counts.examples.spans(),
+            of: counted(counts.traces as u64, "trace"),
+            if_mistaken: None,
+        },
         Seen::Count(count) => share_or_count(name, count),
         Seen::Rate(rates) if name == "errors.rate" => {
             rate(&rates[0], "call", facts, is_of_all).unwrap_or_else(|| no_data(counted(0, "call")))

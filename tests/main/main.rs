@@ -28,6 +28,7 @@ mod inputs;
 mod install;
 mod isolation;
 mod jepsen_runs;
+mod keyed;
 mod laws;
 mod licenses;
 mod logs;

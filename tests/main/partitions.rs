@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
 /// Nothing fits, but the sample is everything.
-const TINY: Scale = Scale {
+pub(crate) const TINY: Scale = Scale {
     small_spans: 0,
     piece_spans: 100,
     fitting_spans: 0,

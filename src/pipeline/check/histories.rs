@@ -167,6 +167,7 @@ impl CheckRequest {
             known_as: &known_as(&options.folder, &input.path),
             files: data.spans.inputs(),
             spans: None,
+            selected: None,
             lost: input.lost(),
             unread: data.unread_in(&input.path),
             fields: (!is_jepsen_run).then_some(&fields[..]),

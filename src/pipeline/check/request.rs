@@ -73,6 +73,8 @@ pub(crate) struct Source<'a> {
     pub files: &'a [String],
     /// The spans that carry the operations; `None` for a history.
     pub spans: Option<&'a SpanStore>,
+    /// By span: whether its operations are checked; `None` for all.
+    pub selected: Option<&'a [bool]>,
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
     /// The run of real processes that has recorded it.

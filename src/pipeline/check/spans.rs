@@ -27,6 +27,9 @@ fn undecided(spans: &SpanStore) -> Option<String> {
 impl CheckOptions {
     pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut FullReport) {
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, None);
+        if let Some(selected) = source.selected {
+            extraction.select(selected);
+        }
         let id = |span: usize| format!("span {:016x}", spans.span(span).id());
         if let Some((span, first, second)) = &extraction.conflict {
             let message = format!(

@@ -3,6 +3,7 @@
 pub(super) mod baseline;
 mod earlier_names;
 pub(super) mod plan;
+mod selection;
 mod structure;
 mod survey;
 mod traces;

@@ -174,6 +174,7 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
         let properties = || properties::all().iter().map(|property| property.id);
         let program = loaded.program(at);
         errors.extend(program_error(loaded, at));
+        errors.extend(super::selection::error(loaded, at));
         let unknown = check.model.iter().filter(|model| program.is_none() && models::find(model.as_ref()).is_none());
         errors.extend(unknown.map(|id| loaded.error(&id.span(), no_such("model", id.as_ref(), models()))));
         let unknown = check.property.iter().filter(|property| properties::find(property.as_ref()).is_none());

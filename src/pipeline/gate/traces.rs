@@ -1,6 +1,7 @@
 //! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
 
 use super::Run;
+use super::selection;
 use super::survey::Survey;
 use crate::calls::undecided::is_outcome_key;
 use crate::causal::CausalGraph;
@@ -86,10 +87,17 @@ impl Run<'_> {
             _ => sources.join(", "),
         };
         let known_as = self.traces_are_known_as();
-        for (_, request) in self.plan.requests().filter(|(check, _)| check.inputs.is_empty()) {
+        for (at, (_, request)) in self.plan.requests().enumerate().filter(|(_, (check, _))| check.inputs.is_empty()) {
+            let selected = match selection::selected(&self.plan.loaded, at, &data.spans) {
+                Ok(selected) => selected,
+                Err(error) => {
+                    self.report.errors.push(error);
+                    continue;
+                }
+            };
             let lost = data.traces.iter().find_map(InputAccount::lost);
             let source = Source { input: &input, known_as: &known_as, lost, ..Source::default() };
-            let source = Source { program: request.program.as_ref(), ..source };
+            let source = Source { program: request.program.as_ref(), selected: selected.as_deref(), ..source };
             request.options.spans(&data.spans, source, self.context, &mut self.report);
         }
     }
@@ -120,16 +128,14 @@ impl Run<'_> {
 
     /// The number of spans with operations that no check covers.
     pub(super) fn unchecked_carriers(&self, store: &SpanStore) -> usize {
-        if self.checks_spans() {
-            return 0;
-        }
+        let Some(is_selected) = selection::selected_by_any(&self.plan.loaded, store) else { return 0 };
         let rules = rules::rules(&self.plan.loaded).unwrap_or_default();
         let extracted = extract::extract(store, &rules, json_value);
         let is_checked: Vec<bool> = store.inputs().iter().map(|path| self.is_checked(path)).collect();
         let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);
         let carriers = extracted.spans.iter().map(|&span| span as usize);
         let carriers = carriers.chain(extracted.refused.iter().map(|(span, _)| *span));
-        carriers.filter(is_unchecked).collect::<BTreeSet<usize>>().len()
+        carriers.filter(|span| !is_selected[*span]).filter(is_unchecked).collect::<BTreeSet<usize>>().len()
     }
 
     /// Such spans make the gate inconclusive.
@@ -269,7 +275,10 @@ impl Run<'_> {
         let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&survey.evidence);
         for ((planned, expect), evidence) in all {
             let with = |findings: &[Finding]| {
-                planned.that.judged(evidence.as_ref().map_err(Clone::clone)?, Results { findings, violations })
+                planned.that.judged(
+                    evidence.as_ref().map_err(Clone::clone)?,
+                    Results { findings, violations, stand_in: &|value| self.context.privacy().stand_in(value) },
+                )
             };
             match with(&findings) {
                 Ok(mut judged) => {

@@ -64,11 +64,11 @@ impl Expectation {
     #[doc(hidden)]
     pub const LINE_SEPARATOR: &str = " | ";
 
-    /// The detail, line by line.
-    pub(crate) fn detail_lines(&self) -> Vec<&str> {
+    /// The detail without its timeline, line by line.
+    pub(crate) fn detail_lines(&self) -> Vec<String> {
         match self.expression == Self::STRUCTURE {
-            true => self.detail.split(Self::LINE_SEPARATOR).collect(),
-            false => vec![&self.detail],
+            true => self.detail.split(Self::LINE_SEPARATOR).map(str::to_owned).collect(),
+            false => vec![self.summary()],
         }
     }
 
@@ -76,6 +76,26 @@ impl Expectation {
     #[doc(hidden)]
     pub fn conditional_detail(detail: &str, answer: Answer, condition: &str) -> String {
         format!("{detail}; {} {condition}", answer.id())
+    }
+
+    /// A detail is one line, so this character stands before, between and after the rows of its timeline.
+    const ROW_MARK: &str = "┃";
+
+    /// A detail with the timeline of a rule by key.
+    #[doc(hidden)]
+    pub fn detail_with_timeline(summary: &str, rows: &[String]) -> String {
+        let parts = [summary].into_iter().chain(rows.iter().map(String::as_str));
+        parts.map(|part| part.replace(Self::ROW_MARK, "|") + Self::ROW_MARK).collect()
+    }
+
+    /// The detail without the timeline.
+    pub(crate) fn summary(&self) -> String {
+        self.detail.split(Self::ROW_MARK).filter(|part| !part.starts_with("  ")).collect()
+    }
+
+    /// The rows of the timeline, which are indented.
+    pub(crate) fn timeline(&self) -> impl Iterator<Item = &str> {
+        self.detail.split(Self::ROW_MARK).filter(|part| part.starts_with("  "))
     }
 
     /// The condition that the detail ends with.

@@ -411,6 +411,7 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
     if is_change {
         put!(text, "{}", each.detail_lines().join("\n"));
     }
+    each.timeline().for_each(|row| put!(text, "{row}"));
     each.exemplars.iter().for_each(|exemplar| {
         let SpanRef { trace_id, span_id, service, operation, .. } = exemplar;
         put!(text, "trace {trace_id} span {span_id}: {service} {operation}");
@@ -420,13 +421,13 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
             Some(excuse) if each.is_excusable() => Weight::Excused(excuse),
             _ => Weight::Counts,
         },
-        headline: format!("{}: {}", each.name, each.detail),
+        headline: format!("{}: {}", each.name, each.summary()),
         path: config.to_owned(),
         line: each.line.max(1),
         spans: each.exemplars.clone(),
         fingerprint: each.fingerprint.clone(),
         text,
-        ..plain(group, "expectation", each.name.clone(), each.answer, each.detail.clone())
+        ..plain(group, "expectation", each.name.clone(), each.answer, each.summary())
     }
 }
 

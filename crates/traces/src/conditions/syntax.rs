@@ -5,10 +5,11 @@
 //! and     = not { "and" not }
 //! not     = "not" not | compare
 //! compare = value [ ("<" | "<=" | ">" | ">=" | "==" | "!=" | "~") value ]
-//! value   = name [ "(" [ or { "," or } ] ")" ] | text | number [unit | "%"] | "(" or ")"
+//! value   = name [ "(" [ argument { "," argument } ] ")" ] | text | number [unit | "%"] | "(" or ")"
+//! argument = or | option "=" ( or | "[" or { "," or } "]" )
 //! ```
 //!
-//! Every node has a byte offset.
+//! Every node has a byte offset. An option such as `by = ["a", "b"]` is a call of the name `by=` with its values.
 
 /// A node of the syntax tree.
 #[derive(Clone, Debug, PartialEq)]
@@ -123,10 +124,13 @@ impl Token {
 }
 
 /// Longer operators come before their prefixes.
-const SIGNS: [&str; 11] = ["<=", ">=", "==", "!=", "<", ">", "~", "(", ")", ",", "="];
+const SIGNS: [&str; 13] = ["<=", ">=", "==", "!=", "<", ">", "~", "(", ")", ",", "=", "[", "]"];
+
+/// The names of arguments. After any other name, `=` is a mistake for `==`.
+const OPTIONS: [&str; 4] = ["by", "within", "times", "clock_uncertainty"];
 
 fn tokens(text: &str) -> Result<Vec<(usize, Token)>, SyntaxError> {
-    let mut tokens = Vec::new();
+    let mut tokens: Vec<(usize, Token)> = Vec::new();
     let mut at = 0;
     while let Some(first) = text[at..].chars().next() {
         let rest = &text[at..];
@@ -154,8 +158,11 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, SyntaxError> {
             let length = taken(|c| c.is_alphanumeric() || matches!(c, '_' | '.' | '-'));
             (Token::Name(rest[..length].to_owned()), length)
         } else if let Some(sign) = SIGNS.into_iter().find(|sign| rest.starts_with(sign)) {
-            if sign == "=" {
-                return Err((at, "expected `==`, found `=`".to_owned()));
+            let name = if let Some((_, Token::Name(name))) = tokens.last() { name.as_str() } else { "" };
+            if sign == "=" && !OPTIONS.contains(&name) {
+                let similar = OPTIONS.into_iter().find(|option| strsim::osa_distance(option, name) == 1);
+                let hint = similar.map(|option| format!("; did you mean `{option} =`?")).unwrap_or_default();
+                return Err((at, format!("expected `==`, found `=`{hint}")));
             }
             (Token::Sign(sign), sign.len())
         } else {
@@ -260,6 +267,23 @@ impl Parser {
         Ok(Node { at: left.at, kind: NodeKind::Compare(operator, Box::new(left), Box::new(right)) })
     }
 
+    fn argument(&mut self) -> Result<Node, SyntaxError> {
+        let at = self.at();
+        let [(_, Token::Name(option)), (_, Token::Sign("=")), ..] = &self.tokens[self.next..] else { return self.or() };
+        let name = format!("{option}=");
+        self.next += 2;
+
+        let is_list = self.takes(&Token::Sign("["));
+        let mut values = vec![self.or()?];
+        if is_list {
+            while self.takes(&Token::Sign(",")) {
+                values.push(self.or()?);
+            }
+            self.expect("]")?;
+        }
+        Ok(Node { at, kind: NodeKind::Call(name, values) })
+    }
+
     fn value(&mut self) -> Result<Node, SyntaxError> {
         let at = self.at();
         let Some((_, token)) = self.peek().cloned() else {
@@ -275,9 +299,9 @@ impl Parser {
             Token::Name(name) => {
                 let mut arguments = Vec::new();
                 if self.takes(&Token::Sign("(")) && !self.takes(&Token::Sign(")")) {
-                    arguments.push(self.or()?);
+                    arguments.push(self.argument()?);
                     while self.takes(&Token::Sign(",")) {
-                        arguments.push(self.or()?);
+                        arguments.push(self.argument()?);
                     }
                     self.expect(")")?;
                 }

@@ -112,6 +112,15 @@ impl Extraction {
         }
     }
 
+    /// Keeps only what some spans say.
+    #[doc(hidden)]
+    pub fn select(&mut self, by_span: &[bool]) {
+        self.drafts.retain(|draft| by_span[draft.span]);
+        self.refused.retain(|(span, _)| by_span[*span]);
+        // The keys of such a doubt have lost their operations, also the selected ones.
+        self.doubts.retain(|doubt| by_span[doubt.span] || doubt.changes_state);
+    }
+
     /// The history. Its positions are those of the spans.
     #[doc(hidden)]
     pub fn history(&self) -> History {

@@ -25,6 +25,7 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
         for line in expectation.detail_lines() {
             put!(out, "    {line}");
         }
+        expectation.timeline().for_each(|row| put!(out, "  {row}"));
         for SpanRef { trace_id, span_id, service, operation, .. } in &expectation.exemplars {
             put!(out, "    {DIM}trace {trace_id} span {span_id}: {service} {operation}{DIM:#}");
         }
