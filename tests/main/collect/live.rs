@@ -63,6 +63,27 @@ fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_
 }
 
 #[test]
+fn sampled_operations_are_not_judged() {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    command
+        .args(["collect", "--max-delay", "1h", "--property", "linearizable", "--report", "ndjson"])
+        .stdout(Stdio::piped());
+    let mut collector = Collector::run(command);
+    let mut lines = BufReader::new(collector.process.stdout.take().unwrap());
+
+    // A second write of 1 may have been sampled away.
+    let stale = operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 50, 60)]);
+    let mut data = TracesData::decode(&stale[..]).unwrap();
+    data.resource_spans[0].scope_spans[0].spans.iter_mut().for_each(|span| span.trace_state = "ot=th:8".to_owned());
+    assert!(collector.send(&data.encode_to_vec()));
+
+    let notice = next_line(&mut lines).to_string();
+    assert!(notice.contains("their traces are sampled"), "{notice}");
+    collector.stop();
+    assert!(lines.lines().all(|line| !line.unwrap().contains("counterexamples")));
+}
+
+#[test]
 fn the_page_shows_what_arrives() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
     command.args(["collect", "--max-delay", "100ms"]).stdout(Stdio::null());
