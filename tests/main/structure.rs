@@ -92,7 +92,7 @@ impl Shop {
         let server = self.begin(service, route, SERVER, client.id);
         match self.edit {
             Edit::LostContext if service == "auth" => {
-                self.end(NewSpan { trace_id: server.id.into(), parent: 0, ..server })
+                self.end(NewSpan { trace_id: server.id.into(), parent: 0, ..server });
             }
             Edit::SwallowedError if service == "auth" => self.end(NewSpan { status_code: 2, ..server }),
             Edit::LostSpans if service == "auth" => {}

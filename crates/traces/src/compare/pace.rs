@@ -8,7 +8,7 @@ use crate::calls::Family;
 use crate::calls::waiting::wait;
 use crate::change::{NOTICEABLE_SLOWDOWN, severity_of_failures};
 use crate::outcome::{Aspect, CallChange, Changes, RootCause, Severity};
-use crate::statistics::{Histogram, grouped};
+use crate::statistics::{Histogram, grouped, nearest_rank};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
@@ -71,8 +71,9 @@ impl Drift {
     fn of(steps: &[Step<'_>]) -> Self {
         let slower = steps.iter().filter(|step| step.is_slower());
         Self {
-            factor: median(slower.clone().map(|step| step.head_ns / step.base_ns)).unwrap_or(1.0),
-            delay_ns: median(slower.map(|step| step.head_ns - step.base_ns)).unwrap_or(0.0),
+            factor: quantile_of(0.5, slower.clone().map(|step| step.head_ns / step.base_ns)).unwrap_or(1.0),
+            // Waits for a core vary widely, so a step must exceed the long ones.
+            delay_ns: quantile_of(0.75, slower.map(|step| step.head_ns - step.base_ns)).unwrap_or(0.0),
         }
     }
 
@@ -81,10 +82,10 @@ impl Drift {
     }
 }
 
-fn median(values: impl Iterator<Item = f64>) -> Option<f64> {
+fn quantile_of(q: f64, values: impl Iterator<Item = f64>) -> Option<f64> {
     let mut values: Vec<f64> = values.collect();
     values.order_by(f64::total_cmp);
-    values.get(values.len() / 2).copied()
+    values.get(nearest_rank(q, values.len().max(1) as u64) as usize).copied()
 }
 
 impl Pace {
@@ -131,9 +132,9 @@ impl Pace {
         let steps = self.common_steps(head, MEDIAN);
         let slower = count_slower(&steps);
         let most_affected = steps.chunk_by(|a, b| a.party == b.party).max_by_key(|steps| count_slower(steps))?;
-        let is_general = slower >= MIN_SLOWER_STEPS
-            && 2 * slower > steps.len()
-            && 2 * (slower - count_slower(most_affected)) >= steps.len() - most_affected.len();
+        let elsewhere = slower - count_slower(most_affected);
+        let is_widespread = elsewhere >= MIN_SLOWER_STEPS || 2 * elsewhere >= steps.len() - most_affected.len();
+        let is_general = slower >= MIN_SLOWER_STEPS && 2 * slower > steps.len() && is_widespread;
 
         let drift = Drift::of(&steps);
         let tails = self.common_steps(head, TAIL);
