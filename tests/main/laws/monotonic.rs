@@ -129,7 +129,7 @@ fn faults(seed: u64) -> Vec<Fault> {
         // An outage too short for the table of calls, and a slight change that is in it.
         0 => vec![(Harm::Failing(100), 440), (Harm::Slow(130), 0)],
         // Errors that outrank a more severe slowdown of the same service.
-        1 => vec![(Harm::Slow(500), 280), (Harm::Failing(35), 280)],
+        1 => vec![(Harm::Slow(1600), 280), (Harm::Failing(70), 280)],
         _ => (0..3).map(|_| (HARMS[random(7) as usize], [0, 280, 400][random(3) as usize])).collect(),
     };
     (0..).zip(onsets).map(|(route, (harm, onset))| Fault { route, harm, requests: onset..REQUESTS }).collect()
