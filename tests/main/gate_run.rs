@@ -125,6 +125,38 @@ fn histories_of_the_configuration_are_checked_too() {
 }
 
 #[test]
+fn a_changed_call_is_in_the_markdown_with_the_command_that_accepts_it() {
+    let folder = project("structure");
+    for name in ["base", "dropped-call"] {
+        let recording = fs::File::open(format!("testdata/field/comparisons/production-test-{name}.json.zst")).unwrap();
+        let lines = ends_with(
+            0,
+            causet(&folder).args(["convert", "-q", "-", "--to", "otlp-json"]).stdin(recording).spawn().unwrap(),
+        );
+        let requests = lines.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+        let groups: Vec<_> =
+            requests.flat_map(|request| request["resourceSpans"].as_array().unwrap().clone()).collect();
+        fs::write(folder.join(name), json!({"resourceSpans": groups}).to_string()).unwrap();
+    }
+    let accepting = "baseline structure causet-gate/traces";
+
+    expect(0, &folder, &["--exit-zero"], "./send base");
+    ends_with(0, causet(&folder).args(accepting.split(' ')).spawn().unwrap());
+    let text = expect(1, &folder, &["--report", "markdown"], "./send dropped-call");
+    assert!(
+        ["### Changed calls", "```diff\n  -   calls 1x policy POST /permit", accepting]
+            .iter()
+            .all(|part| text.contains(part)),
+        "{text}"
+    );
+
+    ends_with(0, causet(&folder).args(accepting.split(' ')).spawn().unwrap());
+    assert!(
+        !expect(0, &folder, &["--exit-zero", "--report", "markdown"], "./send dropped-call").contains("Changed calls")
+    );
+}
+
+#[test]
 fn settings_that_would_lose_spans_are_replaced() {
     let script =
         "echo $OTEL_TRACES_SAMPLER ${OTEL_EXPORTER_OTLP_TRACES_ENDPOINT-unset} $OTEL_EXPORTER_OTLP_PROTOCOL $no_proxy";

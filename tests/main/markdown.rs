@@ -1,8 +1,10 @@
 //! The `markdown` report: its order, its size, and that text from the inputs stays text.
 
-use causet::outcome::{Finding, InputError, Report, SpanRef};
 use causet::report::{Look, by_id};
 use causet::statistics::mixed;
+use causet_report::outcome::{
+    Certainty, Comparison, Finding, FullReport, InputError, Race, RaceCoverage, Report, RootCause, Severity, SpanRef,
+};
 
 const PIECES: &[&str] = &[
     "@ann",
@@ -85,4 +87,34 @@ fn any_report_fits_a_screen_and_a_comment() {
         assert!(markdown.len() < 65_536 && markdown.contains("more not shown"), "{}", markdown.len());
         assert!(outside_of_code(&markdown).split_once("<details>").unwrap().0.lines().count() < 24);
     }
+}
+
+#[test]
+fn races_come_before_changed_calls_and_the_cause() {
+    let mut report = FullReport::from(Report { fail_on: Some(Severity::Low), ..Report::new("gate") });
+    for rule in ["error-status", Finding::STRUCTURE] {
+        report.analysis.findings.push(Finding { rule: rule.to_owned(), ..Finding::default() });
+    }
+    let window = causet::outcome::TimeWindow { traces: 30, start_ns: 0, end_ns: 1 };
+    report.analysis.compared = Some(Comparison { reference: window, suspect: window, searched: false, new: 0.0 });
+    report.analysis.root_causes.push(RootCause { service: "pricing".to_owned(), ..RootCause::default() });
+
+    let mut race = Race::default();
+    race.object = "accounts".to_owned();
+    race.certainty = Certainty::Observed;
+    report.set_races(vec![race], RaceCoverage::default());
+
+    let markdown = by_id("markdown").unwrap().render_full(&report, &Look::default());
+    let parts = [
+        "gate: violated",
+        "### Races",
+        "lost update on accounts",
+        "### Changed calls",
+        Finding::STRUCTURE,
+        "### Cause",
+        "pricing",
+        "### Problems",
+        "error-status",
+    ];
+    assert!(parts.map(|part| markdown.find(part).expect(&markdown)).is_sorted(), "{markdown}");
 }

@@ -200,8 +200,10 @@ fn no_report_has_a_secret_and_verdicts_are_those_of_the_recorded_values() {
 #[test]
 fn a_baseline_has_no_secret_and_still_matches() {
     let folder = project("baseline", 0);
-    let (code, printed) = causet(&folder, "baseline write head.json");
-    assert_eq!((code, leak(&printed)), (0, None), "{printed}");
+    for arguments in ["baseline structure head.json", "baseline write head.json"] {
+        let (code, printed) = causet(&folder, arguments);
+        assert_eq!((code, leak(&printed)), (0, None), "{printed}");
+    }
 
     for path in fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()) {
         if !path.ends_with("base.json") && !path.ends_with("head.json") {

@@ -17,6 +17,7 @@ pub(super) const RENDERER: Renderer =
 
 const MAX_NAME_CHARS: usize = 200;
 const MAX_LINE_CHARS: usize = 500;
+const MAX_DIFF_ROWS: usize = 4;
 const MAX_DETAIL_CHARS: usize = 4_000;
 
 /// The lists of a report, in their order.
@@ -110,7 +111,20 @@ fn entries(cases: &[&Case<'_>], topic: Topic) -> Vec<String> {
 fn entry(case: &Case<'_>) -> String {
     let word = if Topic::of(case) == Topic::Calls { case.severity.id() } else { case.word() };
     let note = Some(case.note()).filter(|note| !note.is_empty()).map(|note| format!(" ({})", line(&note)));
-    format!("- **{word}** {}: {}{}\n", name(case), line(&case.why), note.unwrap_or_default())
+    let note = note.unwrap_or_default();
+
+    if Topic::of(case) == Topic::Calls && case.rule == "expectation" {
+        return format!("- **{word}** {}{note}\n{}", name(case), structure_diff(case));
+    }
+    format!("- **{word}** {}: {}{note}\n", name(case), line(&case.why))
+}
+
+/// The first changed lines of the committed structure, as a block inside an entry.
+fn structure_diff(case: &Case<'_>) -> String {
+    let mut changed = case.text.lines().filter(|row| row.starts_with(['+', '-']));
+    let mut rows: Vec<String> = changed.by_ref().take(MAX_DIFF_ROWS).map(|row| shorten(row, MAX_NAME_CHARS)).collect();
+    rows.extend(changed.next().map(|_| "…".to_owned()));
+    fenced(&rows.join("\n"), "diff").lines().map(|row| format!("  {row}\n")).collect()
 }
 
 fn details(case: &Case<'_>) -> String {
