@@ -85,6 +85,7 @@ fn run(cli: &Cli) -> u8 {
         Command::Demo => Ok(commands::demo::run(global)),
         Command::Analyze(args) => commands::analyze::run(args, global),
         Command::Query(args) => commands::query::run(args, global),
+        Command::Races(args) => commands::races::run(args, global),
         Command::Check(args) => commands::check::run(args, global),
         Command::Why(args) => commands::check::why(args, global),
         #[cfg(feature = "collect")]

@@ -39,6 +39,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("probe-details"),
     topic!("python-models"),
     topic!("query-rules"),
+    topic!("races"),
     topic!("recorders"),
     topic!("recording-races"),
     topic!("repairs"),

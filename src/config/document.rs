@@ -5,6 +5,7 @@
 
 use super::Config;
 use super::private::PrivateSection;
+use super::races::RacesSection;
 use crate::external::ModelProgram;
 use crate::formats::{HistoryMapping, SpanMapping, UnknownFields};
 use crate::units::Duration;
@@ -18,6 +19,8 @@ pub(super) const LATER_KEYS: &[(&str, &str)] = &[
     ("extract", "private"),
     ("extract", "history"),
     ("extract", "spans"),
+    ("extract", "races"),
+    ("reason", "object"),
     ("property", "at-least"),
     ("property", "merge"),
     ("property", "model-command"),
@@ -42,6 +45,9 @@ pub(super) struct Document {
     pub(super) history: HistoryMapping,
     pub(super) spans: SpanMapping,
     pub(super) unknown_fields: UnknownFields,
+    pub(super) races: Option<RacesSection>,
+    /// By suppression: its `object`.
+    pub(super) suppressed_objects: Vec<Option<String>>,
     /// By check.
     pub(super) later: Vec<LaterCheckKeys>,
 }
@@ -89,6 +95,14 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         Some(check) => vec![later(check)?],
         None => Vec::new(),
     };
+    let races = document.get_mut().remove("races").map(value).transpose()?;
+    let suppressed_objects = match document.get_mut().get_mut("suppress").map(Spanned::get_mut) {
+        Some(DeValue::Array(all)) => {
+            all.iter_mut().map(|each| take_object(each.get_mut())).collect::<Result<_, _>>()?
+        }
+        Some(only) => vec![take_object(only)?],
+        None => Vec::new(),
+    };
     let mut config = Config::deserialize(Deserializer::from(document))?;
     // `at-least` means the same as one more entry of `property`.
     for (check, level) in
@@ -99,7 +113,12 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         }
         check.property.push(level);
     }
-    Ok(Document { config, private, history, spans, unknown_fields, later })
+    Ok(Document { config, private, races, suppressed_objects, history, spans, unknown_fields, later })
+}
+
+fn take_object(suppression: &mut DeValue<'_>) -> Result<Option<String>, Error> {
+    let DeValue::Table(table) = suppression else { return Ok(None) };
+    table.remove("object").map(value).transpose()
 }
 
 fn value<'t, T: Deserialize<'t>>(value: Spanned<DeValue<'t>>) -> Result<T, Error> {

@@ -32,6 +32,10 @@ pub struct Loaded {
     pub(crate) unknown_fields: UnknownFields,
     /// `--ignore-field`.
     pub(crate) ignored_fields: Vec<String>,
+    /// `[races]`.
+    pub(crate) races: Option<super::races::RacesSection>,
+    /// By suppression: its `object`.
+    pub(crate) suppressed_objects: Vec<Option<String>>,
     /// By check.
     pub(crate) later: Vec<LaterCheckKeys>,
 }
@@ -67,8 +71,8 @@ pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
     match document::parse(&loaded.text) {
-        Ok(Document { config, private, history, spans, unknown_fields, later }) => {
-            Ok(Loaded { config, private, history, spans, unknown_fields, later, ..loaded })
+        Ok(Document { config, private, races, suppressed_objects, history, spans, unknown_fields, later }) => {
+            Ok(Loaded { config, private, races, suppressed_objects, history, spans, unknown_fields, later, ..loaded })
         }
         Err(error) => {
             let span = error.span().unwrap_or(0..0);

@@ -7,6 +7,7 @@ mod document;
 mod lists;
 mod load;
 mod private;
+mod races;
 
 #[doc(hidden)]
 pub use crate::units;

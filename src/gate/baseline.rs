@@ -65,7 +65,7 @@ pub fn stale_warnings(path: &str, stale: &[Issue]) -> Vec<Warning> {
         place: path.to_owned(),
         message: format!("{} no longer occurs; `causet baseline prune` removes the entry", entry.show()),
     };
-    stale.iter().map(warning).collect()
+    stale.iter().filter(|entry| !entry.is_race()).map(warning).collect()
 }
 
 aliases! {

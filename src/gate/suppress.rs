@@ -2,7 +2,7 @@
 //! matches nothing causes a warning.
 
 use crate::config::{Loaded, Suppress};
-use crate::outcome::{Answer, Excuse, ExcuseKind, Finding, InputError, Report, Warning};
+use crate::outcome::{Answer, Excuse, ExcuseKind, Expectation, Finding, InputError, RaceKind, Report, Warning};
 use crate::registry::suggest;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;
@@ -14,6 +14,7 @@ pub struct Suppression {
     service: Option<GlobMatcher>,
     operation: Option<GlobMatcher>,
     input: Option<GlobMatcher>,
+    object: Option<GlobMatcher>,
     reason: String,
     until: Option<Date>,
     /// `line 3, column 1`.
@@ -24,8 +25,8 @@ pub struct Suppression {
 /// all expectations.
 pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>, Vec<InputError>> {
     let (mut good, mut errors) = (Vec::new(), Vec::new());
-    for each in &loaded.config.suppressions {
-        match suppression(loaded, each, rules) {
+    for (at, each) in loaded.config.suppressions.iter().enumerate() {
+        match suppression(loaded, each, loaded.suppressed_objects.get(at).unwrap_or(&None), rules) {
             Ok(suppression) => good.push(suppression),
             Err(error) => errors.push(error),
         }
@@ -33,12 +34,20 @@ pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>,
     if errors.is_empty() { Ok(good) } else { Err(errors) }
 }
 
-fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppression, InputError> {
+fn suppression(
+    loaded: &Loaded,
+    each: &Suppress,
+    object: &Option<String>,
+    rules: &[&str],
+) -> Result<Suppression, InputError> {
     let span = each.rule.span();
     if !rules.contains(&each.rule.as_ref().as_str()) {
         let known = suggest(each.rule.as_ref(), rules.iter().copied());
         let message = format!("no detector, property or expectation `{}`{known}", each.rule.as_ref());
         return Err(loaded.error(&span, message));
+    }
+    if object.is_some() && !is_race(each.rule.as_ref()) {
+        return Err(loaded.error(&span, "only a race has an `object`; use `service`, `operation` or `input`"));
     }
     if each.reason.as_ref().trim().is_empty() {
         return Err(loaded.error(&each.reason.span(), "a suppression needs a reason"));
@@ -69,10 +78,15 @@ fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppr
         service: glob(&each.service)?,
         operation: glob(&each.operation)?,
         input: glob(&each.input)?,
+        object: glob(object)?,
         reason: each.reason.as_ref().clone(),
         until,
         position: loaded.position(&span),
     })
+}
+
+fn is_race(rule: &str) -> bool {
+    RaceKind::ALL.iter().any(|kind| kind.id() == rule)
 }
 
 fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
@@ -87,6 +101,13 @@ impl Suppression {
             && self.input.is_none()
     }
 
+    fn covers_race(&self, race: &Expectation) -> bool {
+        let mut requests = race.exemplars.iter();
+        fits(&self.object, &race.expression)
+            && requests
+                .any(|request| fits(&self.service, &request.service) && fits(&self.operation, &request.operation))
+    }
+
     /// The fingerprints of the problems in a report that it matches.
     fn matches(&self, report: &Report) -> Vec<String> {
         let findings = report.analysis.findings.iter().filter(|finding| self.covers(finding));
@@ -98,7 +119,8 @@ impl Suppression {
                 && of_traces
         });
         let expectations = report.gate.iter().flat_map(|gate| &gate.expectations).filter(|expectation| {
-            expectation.name == self.rule && expectation.answer == Answer::Violated && of_traces && self.input.is_none()
+            let is_selected = if expectation.is_race() { self.covers_race(expectation) } else { of_traces };
+            expectation.name == self.rule && expectation.is_excusable() && is_selected && self.input.is_none()
         });
         let findings = findings.map(|finding| finding.fingerprint.clone());
         let results = results.flat_map(crate::outcome::CheckResult::fingerprints).map(str::to_owned);
@@ -112,7 +134,9 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
         let matches = suppression.matches(report);
         let Some(gate) = &mut report.gate else { return };
         let expired = suppression.until.filter(|until| *until < today);
-        let message = match (expired, matches.is_empty()) {
+        // A race does not strike in every run, and `causet races` checks nothing else.
+        let is_useless = matches.is_empty() && !is_race(&suppression.rule) && report.command != "races";
+        let message = match (expired, is_useless) {
             (Some(until), _) => {
                 Some(format!("the suppression of `{}` expired on {until} and has no effect", suppression.rule))
             }

@@ -49,6 +49,7 @@ mod public_data;
 mod pushdown;
 mod query;
 mod questions;
+mod races;
 mod recordings;
 mod released;
 mod released_verdicts;

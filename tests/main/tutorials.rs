@@ -161,6 +161,19 @@ fn from_an_app_to_a_cause_and_a_gate() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn from_an_app_to_a_race_and_its_fix() {
+    if std::env::var_os("CAUSET_PYPI").is_none() {
+        return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
+    }
+    let Some(postgres) = Postgres::start() else { return };
+    follow("races", |folder, command| {
+        let line = command.line.replace("postgres://app@localhost/test", &format!("'{}'", postgres.url()));
+        command.assert_result(&run(&mut folder.shell(&line)));
+    });
+}
+
+#[test]
 fn from_a_test_of_a_store_to_a_counterexample() {
     follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
 }

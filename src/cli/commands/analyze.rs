@@ -103,5 +103,7 @@ fn next(args: &Arguments, report: &Report) -> Vec<String> {
             traces.next().map(|trace| format!("causet analyze {read} --trace-id {trace}"))
         }
     };
-    check.into_iter().chain(closer).collect()
+    // The analysis suggests verbs without knowing the inputs.
+    let suggested = report.next.iter().map(|verb| format!("{verb} {read}{window}"));
+    check.into_iter().chain(closer).chain(suggested).collect()
 }

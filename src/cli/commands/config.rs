@@ -27,7 +27,10 @@ pub(in crate::cli) fn run(what: &What) -> Result<u8, String> {
         }
         Some(loaded) => {
             let (path, config) = (loaded.path.display().to_string(), loaded.config.clone());
-            let asks = !config.checks.is_empty() || !config.expectations.is_empty() || config.analyze.is_some();
+            let asks = !config.checks.is_empty()
+                || !config.expectations.is_empty()
+                || config.analyze.is_some()
+                || loaded.races.is_some();
             if let Err(errors) = Plan::new(loaded.clone())
                 && asks
             {
@@ -46,9 +49,17 @@ pub(in crate::cli) fn run(what: &What) -> Result<u8, String> {
     })
 }
 
+/// Adds the `object` of each suppression.
+fn with_objects(text: &str, loaded: &Loaded) -> String {
+    let objects = loaded.suppressed_objects.iter().chain([&None]).map(|object| BTreeMap::from([("object", object)]));
+    let parts = text.split_inclusive("[[suppress]]\n").zip(objects);
+    parts.map(|(part, object)| part.to_owned() + &toml::to_string(&object).unwrap_or_default()).collect()
+}
+
 /// Adds what [`Config`] has no field for.
 fn with_later_keys(text: &str, loaded: &Loaded) -> String {
     const CHECK: &str = "[[check]]\n";
+    let text = with_objects(text, loaded);
     let mut parts = text.split(CHECK);
     let setting = toml::to_string(&BTreeMap::from([("unknown-fields", loaded.unknown_fields)])).unwrap_or_default();
     let first = setting + parts.next().unwrap_or_default();
@@ -57,6 +68,7 @@ fn with_later_keys(text: &str, loaded: &Loaded) -> String {
         format!("{CHECK}{later}{rest}")
     };
     let mappings = [loaded.history.to_toml(), loaded.spans.to_toml(), loaded.private.to_toml()].into_iter();
+    let mappings = mappings.chain(loaded.races.as_ref().map(|races| races.to_toml()));
     let mappings = mappings.filter(|section| !section.is_empty()).map(|section| format!("\n{section}"));
     std::iter::once(first).chain(parts.enumerate().map(check)).chain(mappings).collect()
 }

@@ -25,6 +25,7 @@ pub(super) mod order;
 pub(super) mod play;
 pub(super) mod probe;
 pub(super) mod query;
+pub(super) mod races;
 pub(super) mod run;
 #[cfg(feature = "serve")]
 pub(super) mod serve;
@@ -56,6 +57,8 @@ pub(super) enum Command {
     Demo,
     /// Analyze traces: overview, slowest traces, causal order, findings
     Analyze(analyze::Arguments),
+    /// Find races between requests in traces: lost updates, double inserts, stale caches
+    Races(races::Arguments),
     /// Filter and group spans: counts, errors and percentiles as a table, JSON or CSV
     Query(query::Arguments),
     /// Compare two groups of traces: what became slower, fails, is new or vanished

@@ -1,7 +1,7 @@
 //! The baseline: violations and findings that are known and do not fail the gate.
 
 use crate::gate::baseline::KnownIssues;
-use crate::outcome::{Answer, Difference, Issue, Report};
+use crate::outcome::{Answer, Difference, Issue, Report, distinct};
 use crate::pipeline::{OutputFile, Plan};
 use std::io;
 
@@ -19,14 +19,22 @@ pub struct BaselineUpdate {
 /// be checked.
 pub fn is_conclusive(report: &Report) -> bool {
     let decided = |answer| matches!(answer, Answer::Holds | Answer::Violated);
-    report.answers().all(decided) && report.results.iter().all(|result| result.undecided == 0)
+    // A possible race is a result that the baseline can accept.
+    let expectations = report.gate.iter().flat_map(|gate| &gate.expectations);
+    let possible = expectations
+        .filter(|each| each.is_excusable() && !decided(each.answer) && report.excuse(&each.fingerprint).is_none());
+    report.answers().filter(|answer| !decided(*answer)).count() == possible.count()
+        && report.results.iter().all(|result| result.undecided == 0)
 }
 
 /// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
 /// `accept`, adds new problems.
 pub fn update_baseline(plan: &Plan, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
-    let now = report.issues();
+    let mut now = report.issues();
     let known = plan.baseline.as_ref().map_or(&[][..], |baseline| &baseline.entries);
+    if accept {
+        now = distinct(now.into_iter().chain(known.iter().filter(|issue| issue.is_race()).cloned()).collect());
+    }
     let difference = Difference::between(known, &now);
     let new = difference.worse().cloned().collect();
     let gone: Vec<Issue> = difference.gone.into_iter().cloned().collect();

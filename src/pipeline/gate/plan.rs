@@ -8,9 +8,9 @@ use crate::formats::{KeyMode, json_value};
 use crate::gate::baseline::{self, KnownIssues};
 use crate::gate::suppress::{self, Suppression};
 use crate::gate::{self, Expression, rules};
-use crate::outcome::{InputError, Severity};
+use crate::outcome::{InputError, Issue, RaceKind, Report, Severity};
 use crate::pipeline::check::request::absolute;
-use crate::pipeline::{CheckOptions, CheckRequest, OperationOrder, clocks_within};
+use crate::pipeline::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
 use crate::registry::no_such;
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink, models, properties};
@@ -59,12 +59,17 @@ impl Plan {
         let checks = checks(&loaded, &Arc::new(rules), &mut errors);
         let names: Vec<&str> = (detect::ALL.iter().map(|detector| detector.entry.id))
             .chain(properties::all().iter().map(|property| property.id))
+            .chain(RaceKind::ALL.map(RaceKind::id))
             .chain(expectations.iter().map(|planned| planned.name.as_str()))
             .collect();
         let suppressions = valid(suppress::suppressions(&loaded, &names), &mut errors);
         let baseline = valid(read_baseline(&loaded).map_err(|error| vec![error]), &mut errors);
         let config = &loaded.config;
-        if config.checks.is_empty() && config.expectations.is_empty() && config.analyze.is_none() {
+        if config.checks.is_empty()
+            && config.expectations.is_empty()
+            && config.analyze.is_none()
+            && loaded.races.is_none()
+        {
             let message = "nothing to check; add [[check]], [[expect]] or [analyze] (`causet explain gate`)";
             errors.push(loaded.error(&(0..0), message));
         }
@@ -79,6 +84,7 @@ impl Plan {
         self.fail_on.is_some()
             || self.structure_path().exists()
             || config.analyze.is_some()
+            || self.loaded.races.is_some()
             || !config.expectations.is_empty()
             || config.checks.iter().any(|check| check.inputs.is_empty())
     }
@@ -92,6 +98,14 @@ impl Plan {
             let request = CheckRequest { follows_workload, ..options.clone().into() };
             (check, self.loaded.program(at).into_iter().fold(request, CheckRequest::with_program))
         })
+    }
+
+    /// Applies the suppressions and the baseline. Returns the entries of the baseline that match nothing.
+    pub(crate) fn excuse(&self, report: &mut Report, context: &Context) -> Vec<Issue> {
+        let now = jiff::Timestamp::from_second(context.now().as_secs() as i64).unwrap_or_default();
+        let today = now.to_zoned(jiff::tz::TimeZone::UTC).date();
+        suppress::apply(&self.suppressions, &self.loaded.path.display().to_string(), today, report);
+        self.baseline.as_ref().map(|known| known.excuse(report)).unwrap_or_default()
     }
 
     /// Path of the baseline, beside the configuration.

@@ -11,14 +11,16 @@ use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::json_value;
 use crate::gate::judge::Judged;
-use crate::gate::{self, Results, baseline, rules, suppress};
+use crate::gate::{self, Results, baseline, rules};
 use crate::outcome::{Answer, Expectation, Finding, InputAccount, fingerprint, path_from};
 use crate::pipeline::Data;
 use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
 use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
+use crate::pipeline::races::{self, RaceOptions};
 use crate::store::SpanStore;
+use causet_races::Recording;
 use std::collections::BTreeSet;
 
 impl Run<'_> {
@@ -29,6 +31,8 @@ impl Run<'_> {
         let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
         let mut totals = self.partitions.is_some().then(Totals::default);
         let mut structure = self.plan.structure_path().exists().then(Structure::default);
+        let race_options = RaceOptions::configured(&self.plan.loaded);
+        let mut recording = Recording::default();
         let is_whole = self.each_group(data, |run, read| {
             // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();
@@ -42,6 +46,9 @@ impl Run<'_> {
             }
             if let Some(structure) = &mut structure {
                 structure.merge(Structure::new(store, graph.family()));
+            }
+            if race_options.is_some() {
+                recording.merge(races::record(store, graph.family(), context));
             }
             carriers += run.unchecked_carriers(read);
             let seen = Survey::of(run.plan, store, graph);
@@ -59,6 +66,9 @@ impl Run<'_> {
         }
         self.unchecked_operations(carriers);
         self.operations(data);
+        if let Some(options) = race_options {
+            options.search(recording, context, &mut self.report);
+        }
         if context.stopped().is_some() {
             return;
         }
@@ -240,12 +250,8 @@ impl Run<'_> {
 
     /// Applies suppressions and the baseline. With `last`, entries that match nothing cause a warning.
     fn excuse(&mut self, last: bool) {
-        let path = self.config();
         let warnings = self.report.gate.as_ref().map_or(0, |gate| gate.warnings.len());
-        let today = jiff::Timestamp::from_second(self.context.now().as_secs() as i64).unwrap_or_default();
-        let today = today.to_zoned(jiff::tz::TimeZone::UTC).date();
-        suppress::apply(&self.plan.suppressions, &path, today, &mut self.report);
-        let stale = self.plan.baseline.as_ref().map(|known| known.excuse(&mut self.report)).unwrap_or_default();
+        let stale = self.plan.excuse(&mut self.report, self.context);
         let Some(gate) = &mut self.report.gate else { return };
         if last {
             let path = self.plan.baseline_path().display().to_string();

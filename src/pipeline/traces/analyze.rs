@@ -159,6 +159,9 @@ pub(crate) fn look(
         return;
     }
     context.begin("overview and findings");
+    if causet_races::has_overlapping_writes(store) {
+        report.next.push("causet races".to_owned());
+    }
     let graph = CausalOutline::new(store);
     report.repairs.extend(leaked_contexts(store, graph.family()));
     let (seen, found) = rayon::join(

@@ -265,6 +265,8 @@ pub struct RaceCoverage {
     pub writes_without_keys: u64,
     /// Writes whose span has no parent.
     pub writes_without_request: u64,
+    /// Writes without a recorded commit that an error or a retry followed.
+    pub writes_presumed_rolled_back: u64,
     /// Statements that could not be parsed.
     pub unparsed_statements: u64,
     /// Those of them that may write.

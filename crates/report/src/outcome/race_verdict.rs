@@ -75,6 +75,12 @@ impl RaceCoverage {
                 "{writes} outside of any request; instrument the web framework or the job that makes them"
             ));
         }
+        if self.writes_presumed_rolled_back > 0 {
+            let writes = counted(self.writes_presumed_rolled_back, "write");
+            warnings.push(format!(
+                "{writes} before an error or a retry taken as rolled back, because no commit is recorded"
+            ));
+        }
         if self.is_sampled {
             warnings.push("the traces are sampled, and a race only shows if all its requests were kept".to_owned());
         }

@@ -444,7 +444,7 @@ fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
             Some(_) => report.excuse(&race.fingerprint).map_or(Weight::Counts, Weight::Excused),
             None => Weight::Tolerated,
         },
-        text: super::races::details(race, &|statement| super::text::shortened(statement, 200)).join("\n") + "\n",
+        text: super::races::details(race, super::races::STATEMENT_WIDTH).join("\n") + "\n",
         path: path.to_owned(),
         line: line.parse().unwrap_or(1),
         spans: requests.iter().map(|request| request.span.clone()).collect(),

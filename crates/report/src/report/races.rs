@@ -1,5 +1,6 @@
 //! A race in plain lines, for the terminal and the formats for CI.
 
+use super::markup::shortened;
 use crate::outcome::{Certainty, ExcuseKind, FullReport, Race, RaceExample, RaceStep};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,8 +29,20 @@ pub(super) fn totals(report: &FullReport) -> Option<String> {
     })
 }
 
-/// All but the title. `shorten` fits a statement into its line.
-pub(super) fn details(race: &Race, shorten: &dyn Fn(&str) -> String) -> Vec<String> {
+/// How long a statement may be, unless the user asks for more.
+pub(super) const STATEMENT_WIDTH: usize = 200;
+
+/// A statement within a width. The list of columns goes first, since an ORM names them all.
+pub(super) fn brief(statement: &str, width: usize) -> String {
+    let upper = statement.to_ascii_uppercase();
+    match upper.find(" FROM ").filter(|_| statement.len() > width && upper.starts_with("SELECT ")) {
+        Some(from) => shortened(&format!("SELECT …{}", &statement[from..]), width),
+        None => shortened(statement, width),
+    }
+}
+
+/// All but the title.
+pub(super) fn details(race: &Race, width: usize) -> Vec<String> {
     let mut lines = vec![format!("  {}", race.summary())];
     if race.certainty != Certainty::Predicted {
         lines.extend(picture(&race.example));
@@ -39,7 +52,7 @@ pub(super) fn details(race: &Race, shorten: &dyn Fn(&str) -> String) -> Vec<Stri
     for step in race.example.requests.iter().flat_map(|request| &request.steps) {
         let Some(statement) = &step.statement else { continue };
         if seen.insert((statement, &step.values, &step.code)) {
-            lines.push(format!("  {}", shorten(statement)));
+            lines.push(format!("  {}", brief(statement, width)));
             lines.extend(notes(step).map(|note| format!("    {note}")));
         }
     }

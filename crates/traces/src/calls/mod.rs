@@ -37,6 +37,7 @@ pub mod undecided;
 pub mod waiting;
 mod work;
 
+pub(crate) use crate::statements::databases::Databases;
 pub(crate) use account::Account;
 pub(crate) use amounts::Amounts;
 pub(crate) use blame::Because;
@@ -58,7 +59,7 @@ pub(crate) use request::RequestKinds;
 #[doc(hidden)]
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
-pub(crate) use work::{Databases, Works};
+pub(crate) use work::Works;
 
 #[cfg(test)]
 mod tests;

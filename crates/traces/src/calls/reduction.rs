@@ -5,10 +5,10 @@
 //! their visit, and errors pass through them. They add a message or a name to a sentence. Only where a visit
 //! calls nobody and states no outcome do they count as evidence: that it stopped early.
 
+use super::Databases;
 use super::conventions::remote_address;
 use super::idle::IdleTimes;
 use super::timeouts::promptly;
-use super::work::Databases;
 use super::{Failures, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;

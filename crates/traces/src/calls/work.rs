@@ -2,98 +2,16 @@
 //! `POST /graphql`. The attributes are those of OpenTelemetry's semantic conventions.
 
 use super::Family;
-use crate::statements;
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::statements::{
+    self,
+    databases::{Databases, text},
+};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 
 /// Attributes that name an operation, the most specific first. All have few values.
 const OPERATIONS: [&str; 5] =
     ["graphql.operation.name", "celery.task_name", "http.route", "url.template", "rpc.method"];
-/// The statements of these systems are a command and its keys, which can't be told from names.
-const KEY_VALUE_STORES: [&str; 3] = ["redis", "valkey", "memcached"];
-
-/// The attributes with statements, as symbols of a store.
-struct Statements(Vec<Sym>);
-
-impl Statements {
-    fn new(store: &SpanStore) -> Self {
-        Self(["db.query.text", "db.statement", "sql.query"].iter().filter_map(|name| store.key(name)).collect())
-    }
-
-    /// The statement as it was recorded; empty if there is none.
-    fn recorded(&self, span: StoredSpan<'_>) -> Sym {
-        match self.0.iter().find_map(|key| span.attribute(*key)) {
-            Some(Any::Str(text)) => text,
-            _ => Sym::EMPTY,
-        }
-    }
-}
-
-/// The attributes of calls to databases, as symbols of a store.
-pub(crate) struct Databases {
-    systems: Vec<Sym>,
-    operations: Vec<Sym>,
-    statements: Statements,
-}
-
-fn text(span: StoredSpan<'_>, keys: &[Sym]) -> Option<Sym> {
-    keys.iter().find_map(|key| match span.attribute(*key)? {
-        Any::Str(text) if text != Sym::EMPTY => Some(text),
-        _ => None,
-    })
-}
-
-impl Databases {
-    pub(crate) fn new(store: &SpanStore) -> Self {
-        let find = |names: [&str; 2]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self {
-            systems: find(["db.system.name", "db.system"]),
-            operations: find(["db.operation.name", "db.operation"]),
-            statements: Statements::new(store),
-        }
-    }
-
-    pub(crate) fn has_statements(&self) -> bool {
-        !self.statements.0.is_empty()
-    }
-
-    pub(super) fn system(&self, span: StoredSpan<'_>) -> Option<Sym> {
-        text(span, &self.systems).filter(|_| span.kind() == SpanKind::Client)
-    }
-
-    /// The system that a span of any kind names; empty if there is none.
-    pub(crate) fn named_system(&self, span: StoredSpan<'_>) -> Sym {
-        text(span, &self.systems).unwrap_or(Sym::EMPTY)
-    }
-
-    /// The statement as it was recorded; empty if there is none.
-    pub(crate) fn statement(&self, span: StoredSpan<'_>) -> Sym {
-        self.statements.recorded(span)
-    }
-
-    /// Whether a span of any kind names a database or a statement.
-    pub(crate) fn is_named_by(&self, span: StoredSpan<'_>) -> bool {
-        text(span, &self.systems).is_some() || self.runs_statement(span)
-    }
-
-    /// The command with its keys, if a span calls a key-value store.
-    pub(crate) fn command<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {
-        self.is_key_value_store(span).then(|| span.store().text(self.statements.recorded(span)))
-    }
-
-    pub(crate) fn runs_statement(&self, span: StoredSpan<'_>) -> bool {
-        self.statements.recorded(span) != Sym::EMPTY
-    }
-
-    /// Whether a span is about a database, but records neither a statement nor a command.
-    pub(crate) fn is_without_statement(&self, span: StoredSpan<'_>) -> bool {
-        self.system(span).is_some() && !self.runs_statement(span) && text(span, &self.operations).is_none()
-    }
-
-    pub(crate) fn is_key_value_store(&self, span: StoredSpan<'_>) -> bool {
-        text(span, &self.systems).is_some_and(|system| KEY_VALUE_STORES.contains(&span.store().text(system)))
-    }
-}
 
 /// What the spans of a store do: a statement without its values, or the name of the span with its route, method or task.
 #[derive(Clone, Debug, Default)]
@@ -132,7 +50,7 @@ impl Works {
         let mut numbers: HashMap<String, u32> = [(String::new(), 0)].into_iter().collect();
         let mut known: HashMap<(Sym, &str), u32> = HashMap::default();
         for span in store.iter() {
-            let statement = databases.statements.recorded(span);
+            let statement = databases.statement(span);
             let own = || operation(span).map(|(rank, value)| (rank, store.text(value)));
             let named =
                 || [own(), of_inner_spans.get(&span.index()).copied()].into_iter().flatten().min_by_key(|of| of.0);

@@ -112,9 +112,10 @@ fn delete(row: TableUse) -> TableUse {
 /// The commands that are missing here are atomic, or read nothing that a write is usually based on.
 fn steps(line: &CommandLine, first_slot: usize) -> Vec<StatementStep> {
     let of = Uses { line, first_slot };
-    let relative = SqlOperand::Relative;
+    let relative = SqlOperand::Increment;
     let uses: Vec<TableUse> = match &*line.name {
         "WATCH" => return vec![StatementStep::Watch],
+        "EXEC" | "UNWATCH" | "DISCARD" => return vec![StatementStep::Unwatch],
         "SELECT" => return vec![StatementStep::UseSchema(of.argument(0))],
 
         "GET" | "GETEX" => vec![read(of.key(0), "string")],
@@ -139,12 +140,12 @@ fn steps(line: &CommandLine, first_slot: usize) -> Vec<StatementStep> {
 
         "SISMEMBER" => vec![read(of.field(1), "set")],
         "SCARD" | "SMEMBERS" => vec![read(of.key(0), "set")],
-        "SADD" | "SREM" => vec![of.write(of.key(0), "set", relative)],
+        "SADD" | "SREM" => of.positions(1, 1).map(|at| of.write(of.field(at), "set", SqlOperand::Derived)).collect(),
         "LLEN" | "LRANGE" | "LINDEX" => vec![read(of.key(0), "list")],
         "LPUSH" | "RPUSH" => vec![of.write(of.key(0), "list", relative)],
         "ZSCORE" => vec![read(of.field(1), "sorted set")],
         "ZCARD" | "ZCOUNT" => vec![read(of.key(0), "sorted set")],
-        "ZADD" | "ZINCRBY" => vec![of.write(of.key(0), "sorted set", relative)],
+        "ZADD" | "ZINCRBY" => vec![of.write(of.field(line.arguments.len().max(2) - 1), "sorted set", relative)],
 
         // A script is atomic. It counts as a delete with a condition, which is how a lock is released.
         "EVAL" | "EVALSHA" | "FCALL" => {

@@ -2,14 +2,17 @@
 
 use super::{RowCondition, SlotValue, SqlOperand};
 use sqlparser::ast::{
-    BinaryOperator, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName, Query,
-    UnaryOperator, Value, Visit, Visitor,
+    BinaryOperator, DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName,
+    Query, UnaryOperator, Value, Visit, Visitor,
 };
 use std::cmp::Ordering;
 use std::ops::ControlFlow;
 
 const AGGREGATES: [&str; 7] = ["count", "sum", "avg", "min", "max", "bool_and", "bool_or"];
-const CLOCKS: [&str; 7] = [
+/// Functions whose result is a time.
+const CLOCKS: [&str; 9] = [
+    "to_timestamp",
+    "from_unixtime",
     "now",
     "current_timestamp",
     "localtimestamp",
@@ -134,10 +137,23 @@ pub(super) fn operand(expression: &Expr) -> SqlOperand {
     let value = match bare(expression).expression {
         Expr::Value(value) => &value.value,
         Expr::TypedString(typed) => &typed.value.value,
+        // A bulk update chooses one of the client's values by the id.
+        Expr::Case { conditions, else_result, .. }
+            if !conditions
+                .iter()
+                .map(|when| &when.result)
+                .chain(else_result.as_deref())
+                .any(|result| operand(result).is_relative()) =>
+        {
+            return SqlOperand::Opaque;
+        }
         computed => {
             let mentions = Mentions::of(computed);
             return match mentions.columns.is_empty() && mentions.subqueries.is_empty() {
-                false => SqlOperand::Relative,
+                false if matches!(computed, Expr::BinaryOp { .. }) && mentions.subqueries.is_empty() => {
+                    SqlOperand::Increment
+                }
+                false => SqlOperand::Derived,
                 true if mentions.has_clock => SqlOperand::Now,
                 true => SqlOperand::Opaque,
             };
@@ -176,6 +192,11 @@ pub(super) struct Comparison {
 
 impl Comparison {
     fn new(column: &Expr, ordering: Ordering, operands: Vec<SqlOperand>) -> Option<Self> {
+        // The date of a time is another value.
+        if matches!(column, Expr::Cast { data_type: DataType::Date, .. }) {
+            return None;
+        }
+
         let Bare { expression, ignores_case } = bare(column);
         let Qualified { qualifier, name } = Qualified::column(expression)?;
         let are_values =
@@ -199,6 +220,18 @@ impl Comparison {
         Some(vec![Self::binary(expr, &BinaryOperator::GtEq, low)?, Self::binary(expr, &BinaryOperator::LtEq, high)?])
     }
 
+    /// The equalities that suffice for a term. ORMs spell an equality without case as `LIKE`.
+    pub(super) fn alternatives(term: &Expr) -> impl Iterator<Item = Self> {
+        chain(term, &BinaryOperator::Or).into_iter().filter_map(|side| match side {
+            Expr::ILike { negated: false, expr, pattern, .. } | Expr::Like { negated: false, expr, pattern, .. } => {
+                let mut comparison = Self::equal(expr, operand(pattern))?;
+                comparison.condition.ignores_case = true;
+                Some(comparison)
+            }
+            side => Self::of(side),
+        })
+    }
+
     fn of(term: &Expr) -> Option<Self> {
         let null = SqlOperand::Constant(SlotValue::Null);
         match term {
@@ -215,13 +248,7 @@ impl Comparison {
                 Expr::Array(array) => Self::new(left, Ordering::Equal, array.elem.iter().map(operand).collect()),
                 list => Self::equal(left, operand(list)),
             },
-            // ORMs spell an equality without case like this. A pattern with wildcards is equal to no value, so it matches nothing.
-            Expr::ILike { negated: false, expr, pattern, .. } | Expr::Like { negated: false, expr, pattern, .. } => {
-                let mut comparison = Self::equal(expr, operand(pattern))?;
-                comparison.condition.ignores_case |= matches!(term, Expr::ILike { .. });
-                Some(comparison)
-            }
-            Expr::BinaryOp { op: BinaryOperator::Or, .. } => Self::alternatives(term),
+            Expr::BinaryOp { op: BinaryOperator::Or, .. } => Self::one_of(term),
             Expr::BinaryOp { left, op, right } => Self::binary(left, op, right),
             column => Self::equal(column, boolean(true)),
         }
@@ -242,7 +269,7 @@ impl Comparison {
     }
 
     /// `a = 1 OR a = 2` is `a IN (1, 2)`.
-    fn alternatives(term: &Expr) -> Option<Self> {
+    fn one_of(term: &Expr) -> Option<Self> {
         let terms = chain(term, &BinaryOperator::Or).into_iter();
         let mut equalities = terms.map(|term| Self::of(term).filter(|found| found.condition.is_equality()));
 

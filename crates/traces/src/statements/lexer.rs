@@ -127,7 +127,7 @@ pub(super) fn lex(text: &str, flavor: Flavor) -> Vec<Lexeme<'_>> {
     let mut lexemes: Vec<Lexeme<'_>> = Vec::with_capacity(tokens.len());
     let mut rest = tokens.into_iter();
     while !rest.as_slice().is_empty() {
-        let found = slot_at(rest.as_slice(), lexemes.last(), flavor);
+        let found = slot_at(rest.as_slice(), &lexemes, flavor);
         let Some(mut lexeme) = rest.next() else { break };
         if let Some(FoundSlot { slot, tokens }) = found {
             lexeme.range.end = rest.by_ref().take(tokens - 1).last().map_or(lexeme.range.end, |last| last.range.end);
@@ -192,11 +192,11 @@ struct FoundSlot {
 }
 
 /// The literal or placeholder that the tokens begin with.
-fn slot_at(tokens: &[Lexeme<'_>], previous: Option<&Lexeme<'_>>, flavor: Flavor) -> Option<FoundSlot> {
+fn slot_at(tokens: &[Lexeme<'_>], before: &[Lexeme<'_>], flavor: Flavor) -> Option<FoundSlot> {
     let first = tokens.first()?;
     let next = tokens.get(1);
     let attached = next.filter(|next| !next.follows_space);
-    let follows_operand = previous.is_some_and(Lexeme::ends_operand);
+    let follows_operand = before.last().is_some_and(Lexeme::ends_operand);
     let is_json = flavor == Flavor::Json;
     let is_key = is_json && next.is_some_and(|next| next.is(":"));
 
@@ -224,7 +224,7 @@ fn slot_at(tokens: &[Lexeme<'_>], previous: Option<&Lexeme<'_>>, flavor: Flavor)
                 Token::Word(word) => word.keyword != Keyword::NoKeyword,
                 _ => next.is_any(&[",", ")", ";"]),
             });
-            literal(&word.value, 1).filter(|_| ends_value && previous.is_some_and(|before| before.is_any(&["=", ":"])))
+            literal(&word.value, 1).filter(|_| ends_value && expects_value(before))
         }
         _ if is_json => None,
 
@@ -245,6 +245,16 @@ fn slot_at(tokens: &[Lexeme<'_>], previous: Option<&Lexeme<'_>>, flavor: Flavor)
             found(parameter(name.text), 2)
         }
         _ => None,
+    }
+}
+
+/// Whether these lexemes end with a comparison, or inside a list of values.
+fn expects_value(before: &[Lexeme<'_>]) -> bool {
+    match before {
+        [.., last] if last.is_any(&["=", ":", "<>", "!=", "LIKE"]) => true,
+        [.., keyword, open] if open.is("(") => keyword.is_any(&["IN", "VALUES"]),
+        [.., separator, value, comma] => comma.is(",") && value.slot.is_some() && separator.is_any(&["(", ","]),
+        _ => false,
     }
 }
 

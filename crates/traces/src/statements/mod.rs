@@ -6,6 +6,7 @@
 
 mod command_line;
 mod commands;
+pub(crate) mod databases;
 mod expressions;
 mod lexer;
 mod parameters;
@@ -17,13 +18,12 @@ mod text;
 
 pub(crate) use command_line::CommandLine;
 pub use commands::KEY_COLUMN;
-pub use parameters::SlotValue;
 pub use schema::{SchemaError, UniqueKeys};
 pub use template::*;
 pub use text::{replace_literals, shape};
 
-use crate::calls::Databases;
 use crate::store::{SpanStore, StoredSpan, Sym};
+use databases::Databases;
 use foldhash::HashMap;
 use lexer::{Flavor, Slot};
 use parameters::ParameterKeys;

@@ -6,25 +6,13 @@
 //! | `db.postgresql.values`, `db.mysql.values` | Node.js | `["7", "null"]`, `[7,ann]` |
 //! | `db.statement.parameters` | Python, with `repr` | `(7, Decimal('2.5'))`, `{'id': 7}` |
 
+use super::SlotValue;
 use super::lexer::Slot;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 
 /// Deeper values are taken as text, which bounds the recursion.
 const MAX_DEPTH: usize = 3;
-
-/// The value of a literal or a parameter. Drivers send numbers and their text alike, so both are text.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SlotValue {
-    /// It is not recorded.
-    Unknown,
-    /// `NULL`.
-    Null,
-    /// A string, a number, `true`, `false` or a time.
-    Text(String),
-    /// An array, or the list of `IN`.
-    List(Vec<SlotValue>),
-}
 
 /// The parameters of one execution.
 #[derive(Default)]

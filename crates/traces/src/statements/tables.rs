@@ -50,7 +50,15 @@ impl Scope<'_> {
 
     /// Adds the conditions of a term to their relation. Returns whether they are equivalent to the term.
     fn restrict(&mut self, term: &Expr) -> bool {
-        let Some(comparisons) = Comparison::all_of(term) else { return false };
+        let Some(comparisons) = Comparison::all_of(term) else {
+            for Comparison { qualifier, condition } in Comparison::alternatives(term) {
+                if let Some(owner) = self.owners(qualifier.as_deref()).next() {
+                    owner.used.alternatives.push(condition);
+                }
+            }
+            return false;
+        };
+
         comparisons.into_iter().all(|Comparison { qualifier, condition }| {
             // Without the schema, an unqualified column of a join is taken for one of the first table.
             let owner = self.owners(qualifier.as_deref()).next();

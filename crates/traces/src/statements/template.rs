@@ -1,6 +1,5 @@
 //! What a statement does, independent of its values and its dialect. All names are in lower case.
 
-use super::SlotValue;
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -54,6 +53,8 @@ pub enum StatementStep {
     Unlock,
     /// Makes the next transaction of Redis conditional.
     Watch,
+    /// Ends that.
+    Unwatch,
     /// Chooses the schema or database of unqualified names.
     UseSchema(SqlOperand),
     /// Sets a variable of the application, by which row-level security may select a tenant.
@@ -138,7 +139,9 @@ pub struct TableUse {
     pub conditions: Vec<RowCondition>,
     /// Whether something else also selects the rows, such as a join, a disjunction or a function.
     pub has_other_conditions: bool,
-    /// Whether a write depends on a subquery.
+    /// The equalities among those other conditions: the sides of an `OR`, and `LIKE`.
+    pub alternatives: Vec<RowCondition>,
+    /// Whether a write depends on a subquery, or is a script of Redis.
     pub has_subquery: bool,
     /// The columns that a write sets.
     pub assignments: Vec<ColumnAssignment>,
@@ -216,6 +219,19 @@ pub struct ColumnAssignment {
     pub value: SqlOperand,
 }
 
+/// The value of a literal or a parameter. Drivers send numbers and their text alike, so both are text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SlotValue {
+    /// It is not recorded.
+    Unknown,
+    /// `NULL`.
+    Null,
+    /// A string, a number, `true`, `false` or a time.
+    Text(String),
+    /// An array, or the list of `IN`.
+    List(Vec<SlotValue>),
+}
+
 /// Where a value comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SqlOperand {
@@ -225,13 +241,20 @@ pub enum SqlOperand {
     Constant(SlotValue),
     /// The time of the server.
     Now,
-    /// Computed from the stored data, as in `balance + 1`.
-    Relative,
+    /// Arithmetic on the stored data, as in `balance + 1`.
+    Increment,
+    /// Otherwise computed from the stored data, as in `GREATEST(bid, 5)`.
+    Derived,
     /// Computed from values of the client, or a default.
     Opaque,
 }
 
 impl SqlOperand {
+    /// Whether the server computes it from the current data.
+    pub fn is_relative(&self) -> bool {
+        matches!(self, Self::Increment | Self::Derived)
+    }
+
     /// The value, if it is recorded and neither null nor a list.
     pub fn text<'a>(&'a self, slots: &'a [SlotValue]) -> Option<&'a str> {
         let value = match self {

@@ -351,7 +351,8 @@ pub struct StoredSpan<'a> {
 
 impl<'a> StoredSpan<'a> {
     #[inline]
-    pub(crate) fn store(self) -> &'a SpanStore {
+    #[doc(hidden)]
+    pub fn store(self) -> &'a SpanStore {
         self.store
     }
 

@@ -4,10 +4,7 @@ use super::argument;
 use super::parts::{name, prose};
 use crate::outcome::{Race, RaceExample, Reason};
 use crate::report::markup::escape;
-use crate::report::races::{Boundary, advice, boundaries, notes};
-use crate::report::text::shortened;
-
-const MAX_STATEMENT_LENGTH: usize = 240;
+use crate::report::races::{Boundary, STATEMENT_WIDTH, advice, boundaries, brief, notes};
 
 pub(super) fn race(out: &mut String, race: &Race) {
     put!(out, "<p>{}</p>", prose(&race.summary()));
@@ -38,7 +35,7 @@ fn side_by_side(out: &mut String, example: &RaceExample) {
             if lane == boundary.lane && !boundary.is_end {
                 let height = rows[row..].iter().position(|end| end.lane == lane && end.is_end).unwrap_or(0) + 1;
                 let step = &request.steps[boundary.step];
-                let text = escape(&shortened(step.statement.as_ref().unwrap_or(&step.verb), MAX_STATEMENT_LENGTH));
+                let text = escape(&brief(step.statement.as_ref().unwrap_or(&step.verb), STATEMENT_WIDTH));
                 let notes: String =
                     notes(step).map(|note| format!("<br><span class=\"dim\">{}</span>", name(&note))).collect();
                 put!(out, "<td rowspan=\"{height}\">{text}{notes}</td>");

@@ -16,6 +16,7 @@ pub(super) mod waterfall;
 pub(super) mod why;
 
 use super::cases::{KEYS, meanwhile, some_keys};
+pub(super) use super::markup::shortened;
 use super::numbers::{count, counted};
 use super::printable::printable;
 use super::style::{BAD, DIM, HEAD, ODD, mark};
@@ -182,16 +183,6 @@ fn skipped(out: &mut String, report: &Report, look: &Look) {
         let more = counted((inputs.len() - shown) as u64, "more input");
         put!(out, "{ODD}!{ODD:#} {more} with pieces skipped {DIM}(-v shows which){DIM:#}");
     }
-}
-
-/// Shortens a name in its middle, since similar names often differ only at one end.
-pub(super) fn shortened(name: &str, width: usize) -> String {
-    let length = name.chars().count();
-    if length <= width {
-        return name.to_owned();
-    }
-    let (head, tail) = ((width - 1) / 2, width - 1 - (width - 1) / 2);
-    name.chars().take(head).chain(['…']).chain(name.chars().skip(length - tail)).collect()
 }
 
 // ---- check -----------------------------------------------------------------------------------------------------

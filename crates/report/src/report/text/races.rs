@@ -1,13 +1,14 @@
 //! Races in the `text` report.
 
-use super::{more, shortened};
+use super::more;
 use crate::outcome::{FullReport, RaceExample, SpanRef};
 use crate::report::style::{DIM, HEAD, mark};
 use crate::report::{Look, races};
 
 pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
     let limit = look.limit.unwrap_or(usize::MAX);
-    let width = if look.verbosity > 0 { usize::MAX } else { look.width.saturating_sub(4).max(40) };
+    let width =
+        if look.verbosity > 0 { usize::MAX } else { look.width.saturating_sub(4).clamp(40, races::STATEMENT_WIDTH) };
 
     for race in races::shown(report).take(limit) {
         if let Some(excuse) = report.excuse(&race.fingerprint) {
@@ -21,7 +22,7 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
             continue;
         }
 
-        races::details(race, &|statement| shortened(statement, width)).iter().for_each(|line| put!(out, "  {line}"));
+        races::details(race, width).iter().for_each(|line| put!(out, "  {line}"));
         for (at, request) in race.example.requests.iter().enumerate() {
             let SpanRef { trace_id, operation, .. } = &request.span;
             put!(out, "    {DIM}{} is {operation} in trace {trace_id}{DIM:#}", RaceExample::label(at));

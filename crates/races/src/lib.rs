@@ -1,0 +1,82 @@
+//! Finds races between requests in the database, cache and messaging spans of ordinary traces.
+//!
+//! Each request is taken as one transaction, and its statements as accesses to rows (T. Warszawski and P. Bailis, *ACIDRain*,
+//! 2017). Spans record no results, so dependencies (A. Adya, 1999) come from time:
+//!
+//! ```text
+//! A  ├ SELECT ┤        ├ UPDATE ┤
+//! B      ├ SELECT ┤               ├ UPDATE ┤
+//! ```
+//!
+//! B's read ended before A's write began, so it missed that write, and B precedes A in any serial order (`rw`). B then overwrote
+//! it, so A precedes B (`ww`). That cycle is a race. There are no `wr` edges, because a snapshot or a replica may hide an earlier
+//! write. Every edge rests on spans of its own two requests, so sampling hides races and never invents one.
+//!
+//! `record` turns spans into [`Recording`]s, `rows` says which accesses meet, `conflicts` orders them, each module of `shapes`
+//! closes one kind of cycle, and `findings` groups the cycles by object.
+//!
+//! This crate is no API boundary: `causet` has the function that is promised.
+
+#[macro_use]
+extern crate causet_report;
+
+mod conflicts;
+mod coverage;
+mod cycle;
+mod example;
+mod findings;
+mod hint;
+mod predict;
+mod record;
+mod request;
+mod rows;
+mod shapes;
+mod value;
+
+pub use hint::has_overlapping_writes;
+pub use record::Recording;
+
+use causet_checkers::order::Sort;
+use causet_report::outcome::{Race, RaceCoverage};
+use causet_traces::statements::UniqueKeys;
+use conflicts::Conflicts;
+use findings::Findings;
+use std::time::Duration;
+
+/// What to look for, and what the user has declared.
+pub struct RaceSearch<'a> {
+    /// By how much any two clocks differ at most.
+    pub clock_uncertainty: Option<Duration>,
+    /// The unique keys for predictions; `None` for no predictions.
+    pub predict_with: Option<&'a UniqueKeys>,
+    /// Whether a limit was reached. The search then returns what it has.
+    pub is_stopped: &'a dyn Fn() -> bool,
+}
+
+/// The result of a search.
+pub struct FoundRaces {
+    /// The best evidence first.
+    pub races: Vec<Race>,
+    /// What was examined.
+    pub coverage: RaceCoverage,
+}
+
+impl RaceSearch<'_> {
+    /// O(accesses · log accesses).
+    pub fn run(&self, recording: Recording) -> FoundRaces {
+        let Recording { mut requests, clocks, tally } = recording;
+        // The result must not depend on how the traces were divided into partitions.
+        requests.order_by_key(|request| (request.start, request.key));
+
+        let conflicts = Conflicts::new(&requests, clocks.order(self.clock_uncertainty), self.is_stopped);
+        let mut findings = Findings::default();
+        for find in shapes::ALL {
+            find(&conflicts, &mut findings);
+        }
+        if let Some(keys) = self.predict_with {
+            predict::find(&conflicts, keys, &mut findings);
+        }
+
+        FoundRaces { races: findings.ranked(), coverage: tally.coverage(&requests) }
+    }
+}

@@ -1,0 +1,182 @@
+//! Turns spans into requests with their accesses.
+
+mod accesses;
+mod attributes;
+mod layers;
+mod transactions;
+
+use crate::coverage::Tally;
+use crate::request::{Handler, Outgoing, Request, SpanKey};
+use accesses::AccessReader;
+use attributes::Attributes;
+use causet_traces::calls::{Family, Sampling};
+use causet_traces::causal::before::{ClockEvidence, SpanTimes};
+use causet_traces::statements::Statements;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
+use foldhash::HashSet;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// What some whole traces did to shared objects. It outlives their store, and the recordings of several stores merge.
+#[derive(Default)]
+pub struct Recording {
+    pub(crate) requests: Vec<Request>,
+    pub(crate) clocks: ClockEvidence,
+    pub(crate) tally: Tally,
+}
+
+impl Recording {
+    /// Reads a store in O(spans), until `is_stopped`. The text of values is only kept with `shows_values`.
+    pub fn of(store: &SpanStore, family: &Family, shows_values: bool, is_stopped: &dyn Fn() -> bool) -> Self {
+        let attributes = Attributes::new(store);
+        let mut reader = Reader {
+            family,
+            times: SpanTimes::new(store, family),
+            sampling: Sampling::new(store),
+            statements: Statements::new(store),
+            accesses: AccessReader::new(&attributes, shows_values),
+            attributes: &attributes,
+            handlers: HashSet::default(),
+        };
+
+        let mut requests = Vec::new();
+        for trace in family.by_trace().iter().take_while(|_| !is_stopped()) {
+            let spans = trace.iter().map(|&span| store.span(span as usize));
+            requests.extend(divide(spans, family).into_iter().filter_map(|members| reader.request(&members)));
+        }
+        Self { requests, clocks: reader.times.evidence(), tally: reader.accesses.tally }
+    }
+
+    /// Adds other traces.
+    pub fn merge(&mut self, other: Self) {
+        self.requests.extend(other.requests);
+        self.clocks.merge(other.clocks);
+        self.tally.merge(other.tally);
+    }
+}
+
+/// The spans of one request.
+struct Members<'a> {
+    /// `None` if that span is missing.
+    head: Option<StoredSpan<'a>>,
+    /// In the order of their starts, with the head.
+    spans: Vec<StoredSpan<'a>>,
+}
+
+fn is_entry(span: StoredSpan<'_>) -> bool {
+    matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
+}
+
+fn begins_request(span: StoredSpan<'_>, family: &Family) -> bool {
+    is_entry(span)
+        || family.parent(span.index()).is_none_or(|parent| span.store().span(parent).process() != span.process())
+}
+
+/// The requests of a trace. The children of a missing span are one request.
+fn divide<'a>(trace: impl Iterator<Item = StoredSpan<'a>>, family: &Family) -> Vec<Members<'a>> {
+    let mut requests: BTreeMap<u64, Members<'a>> = BTreeMap::new();
+    for top in trace.filter(|span| begins_request(*span, family)) {
+        let is_orphan = top.parent() != 0 && family.parent(top.index()).is_none() && !is_entry(top);
+        let members = requests.entry(if is_orphan { top.parent() } else { top.id() });
+        let members = members.or_insert(Members { head: (!is_orphan).then_some(top), spans: Vec::new() });
+
+        let mut pending = vec![top];
+        while let Some(span) = pending.pop() {
+            let children = family.children(span.index()).iter().map(|&child| span.store().span(child as usize));
+            pending.extend(children.filter(|child| !begins_request(*child, family)));
+            members.spans.push(span);
+        }
+    }
+
+    // Where starts are whole milliseconds, the order of export tells which statement ended first.
+    requests.values_mut().for_each(|members| members.spans.sort_by_key(|span| (span.start(), span.index())));
+    requests.into_values().collect()
+}
+
+struct Reader<'a> {
+    family: &'a Family,
+    times: SpanTimes<'a>,
+    sampling: Sampling,
+    statements: Statements,
+    accesses: AccessReader<'a>,
+    attributes: &'a Attributes,
+    handlers: HashSet<Arc<Handler>>,
+}
+
+impl<'a> Reader<'a> {
+    /// `None` if the request can't be part of any race.
+    fn request(&mut self, members: &Members<'a>) -> Option<Request> {
+        let Members { head, spans } = members;
+        let first = head.or(spans.first().copied())?;
+
+        let statements = layers::merged(spans, self.family, &mut self.statements);
+        let work = self.accesses.read(*head, &statements);
+        let calls: Box<[Outgoing]> = spans.iter().filter_map(|span| self.outgoing(*span)).collect();
+        let http = self.attributes.http(first);
+        let delivery = (first.kind() == SpanKind::Consumer).then(|| Box::new(self.attributes.message(first)));
+        let concerns_resource = http.is_some_and(|http| !http.is_get || http.status == 404);
+        if work.accesses.is_empty() && calls.is_empty() && delivery.is_none() && !concerns_resource {
+            return None;
+        }
+
+        let handler = self.handler(first, head.is_some());
+        let starts = spans.iter().map(|span| self.times.start(*span)).filter(|start| start.is_recorded());
+        let start = starts.clone().next()?;
+        Some(Request {
+            key: SpanKey { trace_id: first.trace_id(), span_id: first.id() },
+            handler,
+            clock: start.clock,
+            lateness_ns: starts.map(|start| start.latest - start.earliest).max()?,
+            start: start.earliest,
+            end: spans.iter().map(|span| span.end().max(span.start())).max()?,
+            accesses: work.accesses.into(),
+            calls,
+            causes: self.causes(first),
+            http,
+            delivery,
+            session: work.session,
+            chose_schema: work.chose_schema,
+            is_sampled: self.sampling.weight(first) > 1.0,
+        })
+    }
+
+    fn handler(&mut self, span: StoredSpan<'_>, is_head: bool) -> Arc<Handler> {
+        let route = if is_head { self.attributes.route(span) } else { "a request whose span is missing".to_owned() };
+        let handler = Handler { service: span.service_text().to_owned(), route };
+
+        let shared = self.handlers.get(&handler).cloned().unwrap_or_else(|| Arc::new(handler));
+        self.handlers.insert(Arc::clone(&shared));
+        shared
+    }
+
+    fn parent(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        Some(span.store().span(self.family.parent(span.index())?))
+    }
+
+    /// Some libraries nest two spans for one send. The outer one stands for both.
+    fn outer_send(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        let is_pair = |parent: &StoredSpan<'_>| parent.kind() == SpanKind::Producer && parent.name() == span.name();
+        self.parent(span).filter(|parent| span.kind() == SpanKind::Producer && is_pair(parent))
+    }
+
+    fn outgoing(&self, span: StoredSpan<'a>) -> Option<Outgoing> {
+        let is_send = span.kind() == SpanKind::Producer && self.outer_send(span).is_none();
+        let is_call =
+            span.kind() == SpanKind::Client && !self.attributes.is_of_database(span) && !self.statements.has_text(span);
+        (span.is_timed() && (is_send || is_call)).then(|| Outgoing {
+            span_id: span.id(),
+            start: span.start(),
+            end: span.end(),
+            has_failed: span.has_failed() || self.attributes.lacks_response(span),
+            target: self.attributes.target(span),
+            message: is_send.then(|| Box::new(self.attributes.message(span))),
+        })
+    }
+
+    fn causes(&self, head: StoredSpan<'a>) -> Box<[SpanKey]> {
+        let parent = self.parent(head).map(|parent| self.outer_send(parent).unwrap_or(parent));
+        let parent = parent.map(|parent| SpanKey { trace_id: parent.trace_id(), span_id: parent.id() });
+        let links = head.links().map(|link| SpanKey { trace_id: link.trace_id, span_id: link.span_id });
+        parent.into_iter().chain(links.filter(|link| Some(*link) != parent)).collect()
+    }
+}

@@ -1,0 +1,242 @@
+//! A request with its accesses: all that the search keeps of the spans.
+
+use crate::value::{Scalar, Value};
+use causet_traces::causal::before::{ClockId, Moment};
+use causet_traces::statements::{SqlIsolation, SqlVerb, TableUse, Template};
+use std::ops::Deref;
+use std::sync::Arc;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(crate) struct SpanKey {
+    pub trace_id: u128,
+    pub span_id: u64,
+}
+
+/// What serves a request.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Handler {
+    pub service: String,
+    pub route: String,
+}
+
+/// The work of one process for a server span, a consumer span or a root span. Its times are readings of one clock.
+pub(crate) struct Request {
+    pub key: SpanKey,
+    pub handler: Arc<Handler>,
+    pub clock: ClockId,
+    /// By how much the true readings may be later than the recorded ones.
+    pub lateness_ns: u64,
+    pub start: u64,
+    pub end: u64,
+    /// In program order, without the writes that are known to have no effect.
+    pub accesses: Box<[Access]>,
+    /// Calls to other services, and sent messages.
+    pub calls: Box<[Outgoing]>,
+    /// The calls or sends that it handles.
+    pub causes: Box<[SpanKey]>,
+    pub http: Option<Http>,
+    pub delivery: Option<Box<Message>>,
+    /// A hash of the variables that it set in the database.
+    pub session: u64,
+    pub chose_schema: bool,
+    pub is_sampled: bool,
+}
+
+impl Request {
+    pub(crate) fn moment(&self, reading: u64) -> Moment {
+        Moment { clock: self.clock, earliest: reading, latest: reading.saturating_add(self.lateness_ns) }
+    }
+
+    pub(crate) fn steps(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
+        (0..self.accesses.len()).map(|index| Step { request: self, index })
+    }
+
+    pub(crate) fn writes(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
+        self.steps().filter(|step| step.is_write())
+    }
+
+    pub(crate) fn reads(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
+        self.steps().filter(|step| !step.is_write())
+    }
+
+    /// Whether it is another request, whose recorded times overlap. This only selects pairs; it orders nothing.
+    pub(crate) fn overlaps(&self, other: &Self) -> bool {
+        self.key != other.key && self.start <= other.end && other.start <= self.end
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Http {
+    /// A hash of the service and the path; for a response with the status 201, of its location if it has one.
+    pub resource: u64,
+    pub status: u16,
+    pub is_get: bool,
+    /// Whether the response says that `resource` was created.
+    pub has_created: bool,
+    /// Whether the route has a parameter.
+    pub names_one: bool,
+}
+
+pub(crate) struct Outgoing {
+    pub span_id: u64,
+    pub start: u64,
+    pub end: u64,
+    pub has_failed: bool,
+    /// A hash of the URL; 0 if there is none.
+    pub target: u64,
+    pub message: Option<Box<Message>>,
+}
+
+pub(crate) struct Message {
+    /// The pattern of the queue's or topic's name.
+    pub destination: String,
+    /// A hash of the destination, routing key and partition, within which a broker keeps the order.
+    pub channel: u64,
+    /// A hash of the message's id or offset.
+    pub id: Option<u64>,
+    /// A hash of the consumer group.
+    pub group: u64,
+}
+
+/// What the accesses of one statement to one table have in common.
+pub(crate) struct Site {
+    pub template: Arc<Template>,
+    pub used: Arc<TableUse>,
+    /// A hash of the server, database, schema and table.
+    pub table: u64,
+    /// The name of the table, or the pattern of the key. Empty if the key is not recorded.
+    pub object: String,
+    /// `file:line`.
+    pub code: Option<String>,
+}
+
+/// What became of a write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fate {
+    Committed,
+    NotRecorded,
+    RolledBack,
+    /// Its transaction has no spans, but an error or a retry followed it.
+    PresumedRolledBack,
+}
+
+impl Fate {
+    pub(crate) fn may_survive(self) -> bool {
+        matches!(self, Self::Committed | Self::NotRecorded)
+    }
+}
+
+/// What few spans record, or few reports need.
+#[derive(Default)]
+pub(crate) struct Details {
+    pub returned_ids: Option<ReturnedIds>,
+    /// The parameters, if the user has asked to see them.
+    pub shown_values: Vec<String>,
+}
+
+pub(crate) struct ReturnedIds {
+    pub column: String,
+    pub values: Vec<Scalar>,
+}
+
+/// One read or write of some rows, or of a key.
+pub(crate) struct Access {
+    pub site: Arc<Site>,
+    pub span_id: u64,
+    pub start: u64,
+    pub end: u64,
+    /// A read sees nothing that is committed after this time. A write is invisible to others before it.
+    pub horizon: u64,
+    /// By slot.
+    pub values: Arc<[Value]>,
+    pub details: Option<Box<Details>>,
+    /// Whether it returned or changed a row, if that is recorded.
+    pub has_rows: Option<bool>,
+    /// Numbers the transactions of the request. Where their ends are not recorded, all have one number.
+    pub transaction: u32,
+    pub isolation: SqlIsolation,
+    pub fate: Fate,
+    /// Whether the request held a lock of any kind, or watched a key.
+    pub is_locked: bool,
+    /// Whether it is a command of Redis that is dropped if a watched key has changed.
+    pub is_watched: bool,
+}
+
+impl Access {
+    pub(crate) fn used(&self) -> &TableUse {
+        &self.site.used
+    }
+
+    pub(crate) fn verb(&self) -> SqlVerb {
+        self.used().verb
+    }
+
+    pub(crate) fn is_write(&self) -> bool {
+        self.verb() != SqlVerb::Select
+    }
+
+    pub(crate) fn is_key_value(&self) -> bool {
+        self.site.template.is_key_value
+    }
+
+    pub(crate) fn returned_ids(&self) -> Option<&ReturnedIds> {
+        self.details.as_ref()?.returned_ids.as_ref()
+    }
+
+    /// Whether both run the same statement on the same table, with any values.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        self.site.table == other.site.table
+            && self.verb() == other.verb()
+            && self.site.template.shape == other.site.template.shape
+    }
+}
+
+/// How many accesses of a request are searched for one that is related to another. It keeps batch jobs linear.
+pub(crate) const MAX_DISTANCE: usize = 1_000;
+
+/// An access in its request.
+#[derive(Clone, Copy)]
+pub(crate) struct Step<'a> {
+    pub request: &'a Request,
+    pub index: usize,
+}
+
+impl Deref for Step<'_> {
+    type Target = Access;
+
+    fn deref(&self) -> &Access {
+        self.access()
+    }
+}
+
+impl<'a> Step<'a> {
+    pub(crate) fn access(self) -> &'a Access {
+        &self.request.accesses[self.index]
+    }
+
+    /// The earlier steps of the request, the nearest first.
+    pub(crate) fn earlier(self) -> impl Iterator<Item = Self> + Clone {
+        (0..self.index).rev().take(MAX_DISTANCE).map(move |index| Self { index, ..self })
+    }
+
+    pub(crate) fn later(self) -> impl DoubleEndedIterator<Item = Self> + Clone {
+        (self.index + 1..self.request.accesses.len()).take(MAX_DISTANCE).map(move |index| Self { index, ..self })
+    }
+
+    /// The reads whose results the application can have had, the nearest first.
+    pub(crate) fn earlier_reads(self) -> impl Iterator<Item = Self> + Clone {
+        let latest_start = self.request.moment(self.start).latest;
+        self.earlier().filter(move |read| !read.is_write() && read.span_id != self.span_id && read.end <= latest_start)
+    }
+
+    /// The steps after this one and before another of its request.
+    pub(crate) fn until(self, end: Self) -> impl Iterator<Item = Self> + Clone {
+        self.later().take_while(move |step| step.index < end.index)
+    }
+
+    /// Whether the request called a service or sent a message between this step and another.
+    pub(crate) fn calls_before(self, end: Self) -> bool {
+        let calls = &self.request.calls;
+        calls.get(calls.partition_point(|call| call.start < self.start)).is_some_and(|call| call.start <= end.start)
+    }
+}

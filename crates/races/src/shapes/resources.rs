@@ -1,0 +1,48 @@
+//! An HTTP resource is created, and then not found.
+
+use crate::conflicts::Conflicts;
+use crate::cycle::{Cycle, Doubts, Edge, Event, Relation};
+use crate::findings::Findings;
+use crate::request::Request;
+use causet_report::outcome::{MissingFact, RaceKind};
+use causet_traces::statements::SqlVerb;
+use foldhash::HashMap;
+
+pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
+    let mut creators: HashMap<u64, &'a Request> = HashMap::default();
+    for request in conflicts.requests() {
+        let Some(http) = request.http else { continue };
+        if http.has_created {
+            creators.insert(http.resource, request);
+        } else if !http.is_get {
+            // Any other method may remove or hide it.
+            creators.remove(&http.resource);
+        } else if http.status == 404 {
+            findings.add(creators.get(&http.resource).and_then(|creator| cycle(conflicts, creator, request)));
+        }
+    }
+}
+
+fn cycle<'a>(conflicts: &Conflicts<'a>, creator: &'a Request, reader: &'a Request) -> Option<Cycle<'a>> {
+    let insert = creator.writes().find(|write| write.verb() == SqlVerb::Insert);
+    // The span of a server may end after its reply, which follows the insert.
+    let created_at = insert.map_or(creator.end, |insert| insert.end.min(creator.end));
+    let order = conflicts.before(creator.moment(created_at), reader.moment(reader.start))?;
+
+    // A reader that asked the same server after the commit has another reason, such as a missing permission.
+    let read = insert.and_then(|insert| reader.reads().rfind(|read| read.site.object == insert.site.object));
+    match read.zip(insert) {
+        Some((read, insert)) if read.site.table == insert.site.table => _ = conflicts.missed(read, insert)?,
+        Some((read, _)) if read.has_rows == Some(true) => return None,
+        Some(_) => {}
+        None if reader.reads().any(|read| !read.is_key_value()) => return None,
+        None => {}
+    }
+
+    let from = insert.map_or(Event::Whole(creator), Event::Access);
+    let to = read.map_or(Event::Whole(reader), Event::Access);
+    let edges =
+        vec![Edge { from, relation: Relation::Preceded, to }, Edge { from: to, relation: Relation::Missed, to: from }];
+    // A request that is not recorded may have deleted it.
+    Some(Cycle::new(RaceKind::CreatedNotFound, &reader.handler.route, edges, order | Doubts::about(MissingFact::Spans)))
+}

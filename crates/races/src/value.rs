@@ -1,0 +1,147 @@
+//! Values, reduced to what comparisons need. The text of a parameter is not kept, so no report can show it by mistake.
+
+use causet_traces::statements::SlotValue;
+use foldhash::quality::FixedState;
+use std::cmp::Ordering;
+use std::hash::{BuildHasher, Hash};
+
+/// A hash that is the same for all stores.
+pub(crate) fn digest(value: impl Hash) -> u64 {
+    FixedState::default().hash_one(value)
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Value {
+    Unknown,
+    One(Scalar),
+    List(Box<[Scalar]>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Null,
+    /// Equal to the numbers 0 and 1, as in MySQL and SQLite.
+    Boolean,
+    Number,
+    Time,
+    Text,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Scalar {
+    /// The hash of the text in lower case.
+    pub folded: u64,
+    /// Tells apart texts that differ only in case.
+    case: u32,
+    kind: Kind,
+    /// Orders numbers and times.
+    rank: f64,
+}
+
+impl Scalar {
+    pub(crate) const NULL: Self = Self { folded: 0, case: 0, kind: Kind::Null, rank: 0.0 };
+    pub(crate) const FALSE: Self = Self { kind: Kind::Boolean, ..Self::integer(0) };
+    pub(crate) const TRUE: Self = Self { kind: Kind::Boolean, ..Self::integer(1) };
+
+    const fn integer(number: i64) -> Self {
+        Self { folded: number as u64, case: 0, kind: Kind::Number, rank: number as f64 }
+    }
+
+    /// `true`, `1` and `1.00` are one value, as are the spellings of a time.
+    pub(crate) fn of(text: &str) -> Self {
+        match text {
+            "true" => Self::TRUE,
+            "false" => Self::FALSE,
+            _ => Self::number(text).or_else(|| Self::time(text)).unwrap_or_else(|| Self {
+                folded: digest(text.to_lowercase()),
+                case: digest(text) as u32,
+                kind: Kind::Text,
+                rank: 0.0,
+            }),
+        }
+    }
+
+    fn number(text: &str) -> Option<Self> {
+        // `007` is a code, and another one than `7`.
+        let is_padded = matches!(text.as_bytes(), [b'0', b'0'..=b'9', ..]);
+        if is_padded || !text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.' | b'-')) {
+            return None;
+        }
+
+        let rank = text.parse().ok()?;
+        let shortest = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text };
+        Some(
+            shortest
+                .parse()
+                .map_or(Self { folded: digest(shortest), case: 0, kind: Kind::Number, rank }, Self::integer),
+        )
+    }
+
+    /// A date of ISO 8601 with an optional time. One application is taken to write one offset.
+    fn time(text: &str) -> Option<Self> {
+        const DIGITS: usize = "YYYYMMDDhhmmssffffff".len();
+        let (date, time) = text.split_at_checked("YYYY-MM-DD".len())?;
+        let is_date = date
+            .bytes()
+            .enumerate()
+            .all(|(at, byte)| if at == 4 || at == 7 { byte == b'-' } else { byte.is_ascii_digit() });
+        let is_time = time.is_empty()
+            || time.get(3..4) == Some(":") && time.bytes().all(|byte| b"0123456789 T:.+-Z".contains(&byte));
+        if !is_date || !is_time {
+            return None;
+        }
+
+        let digits = date.chars().chain(time.split(['+', '-']).next()?.chars()).filter(char::is_ascii_digit);
+        let digits: String = digits.chain(std::iter::repeat('0')).take(DIGITS).collect();
+        Some(Self { folded: digest(&digits), case: 0, kind: Kind::Time, rank: digits.parse().ok()? })
+    }
+
+    pub(crate) fn is_time(self) -> bool {
+        self.kind == Kind::Time
+    }
+
+    pub(crate) fn is_number(self) -> bool {
+        self.kind == Kind::Number
+    }
+
+    pub(crate) fn is_null(self) -> bool {
+        self.kind == Kind::Null
+    }
+
+    pub(crate) fn equals(self, other: Self, ignores_case: bool) -> bool {
+        self.is_null() == other.is_null() && self.folded == other.folded && (ignores_case || self.case == other.case)
+    }
+
+    /// `None` for texts, whose order depends on the collation, and for values that are too close to tell.
+    pub(crate) fn compare(self, other: Self) -> Option<Ordering> {
+        if self.equals(other, false) {
+            return Some(Ordering::Equal);
+        }
+        self.rank.partial_cmp(&other.rank).filter(|ordering| self.kind == other.kind && ordering.is_ne())
+    }
+}
+
+impl Value {
+    pub(crate) fn of(value: &SlotValue) -> Self {
+        match value {
+            SlotValue::Unknown => Self::Unknown,
+            SlotValue::Null => Self::One(Scalar::NULL),
+            SlotValue::Text(text) => Self::One(Scalar::of(text)),
+            SlotValue::List(items) => {
+                let scalars = items.iter().map(|item| match Self::of(item) {
+                    Self::One(scalar) => Some(scalar),
+                    _ => None,
+                });
+                scalars.collect::<Option<_>>().map_or(Self::Unknown, Self::List)
+            }
+        }
+    }
+
+    pub(crate) fn scalars(&self) -> Option<&[Scalar]> {
+        match self {
+            Self::Unknown => None,
+            Self::One(scalar) => Some(std::slice::from_ref(scalar)),
+            Self::List(scalars) => Some(scalars),
+        }
+    }
+}

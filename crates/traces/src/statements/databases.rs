@@ -1,0 +1,90 @@
+//! The attributes that make a span a call to a database.
+
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+
+/// The statements of these systems are a command and its keys, which can't be told from names.
+const KEY_VALUE_STORES: [&str; 3] = ["redis", "valkey", "memcached"];
+
+/// The attributes with statements, as symbols of a store.
+struct TextKeys(Vec<Sym>);
+
+impl TextKeys {
+    fn new(store: &SpanStore) -> Self {
+        Self(["db.query.text", "db.statement", "sql.query"].iter().filter_map(|name| store.key(name)).collect())
+    }
+
+    /// The statement as it was recorded; empty if there is none.
+    fn recorded(&self, span: StoredSpan<'_>) -> Sym {
+        match self.0.iter().find_map(|key| span.attribute(*key)) {
+            Some(Any::Str(text)) => text,
+            _ => Sym::EMPTY,
+        }
+    }
+}
+
+/// The attributes of calls to databases, as symbols of a store.
+pub(crate) struct Databases {
+    systems: Vec<Sym>,
+    operations: Vec<Sym>,
+    statements: TextKeys,
+}
+
+/// The first of some attributes that has a text.
+pub(crate) fn text(span: StoredSpan<'_>, keys: &[Sym]) -> Option<Sym> {
+    keys.iter().find_map(|key| match span.attribute(*key)? {
+        Any::Str(text) if text != Sym::EMPTY => Some(text),
+        _ => None,
+    })
+}
+
+impl Databases {
+    pub(crate) fn new(store: &SpanStore) -> Self {
+        let find = |names: [&str; 2]| names.iter().filter_map(|name| store.key(name)).collect();
+        Self {
+            systems: find(["db.system.name", "db.system"]),
+            operations: find(["db.operation.name", "db.operation"]),
+            statements: TextKeys::new(store),
+        }
+    }
+
+    pub(crate) fn has_statements(&self) -> bool {
+        !self.statements.0.is_empty()
+    }
+
+    pub(crate) fn system(&self, span: StoredSpan<'_>) -> Option<Sym> {
+        text(span, &self.systems).filter(|_| span.kind() == SpanKind::Client)
+    }
+
+    /// The system that a span of any kind names; empty if there is none.
+    pub(crate) fn named_system(&self, span: StoredSpan<'_>) -> Sym {
+        text(span, &self.systems).unwrap_or(Sym::EMPTY)
+    }
+
+    /// The statement as it was recorded; empty if there is none.
+    pub(crate) fn statement(&self, span: StoredSpan<'_>) -> Sym {
+        self.statements.recorded(span)
+    }
+
+    /// Whether a span of any kind names a database or a statement.
+    pub(crate) fn is_named_by(&self, span: StoredSpan<'_>) -> bool {
+        text(span, &self.systems).is_some() || self.runs_statement(span)
+    }
+
+    /// The command with its keys, if a span calls a key-value store.
+    pub(crate) fn command<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {
+        self.is_key_value_store(span).then(|| span.store().text(self.statements.recorded(span)))
+    }
+
+    pub(crate) fn runs_statement(&self, span: StoredSpan<'_>) -> bool {
+        self.statements.recorded(span) != Sym::EMPTY
+    }
+
+    /// Whether a span is about a database, but records neither a statement nor a command.
+    pub(crate) fn is_without_statement(&self, span: StoredSpan<'_>) -> bool {
+        self.system(span).is_some() && !self.runs_statement(span) && text(span, &self.operations).is_none()
+    }
+
+    pub(crate) fn is_key_value_store(&self, span: StoredSpan<'_>) -> bool {
+        text(span, &self.systems).is_some_and(|system| KEY_VALUE_STORES.contains(&span.store().text(system)))
+    }
+}

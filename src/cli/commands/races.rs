@@ -1,0 +1,93 @@
+//! `causet races`: races between requests, from ordinary traces.
+
+use super::analyze::quoted;
+use crate::cli::args::{self, Global};
+use crate::cli::limits;
+use crate::formats::KeyMode;
+use crate::outcome::{FullReport, InputError, Report};
+use crate::pipeline::{self, Plan, RaceOptions};
+use crate::units;
+use std::path::PathBuf;
+use std::time::Duration;
+
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "The spans of database calls need their parameters: `causet explain recording-races`.
+An observed race exits with 1, and a possible one with 3, unless the baseline or [[suppress]] has it.
+
+Examples:
+  causet races traces/
+  causet races traces/ --open
+  causet races traces/ --predict --schema schema.sql")]
+pub(in crate::cli) struct Arguments {
+    #[command(flatten)]
+    inputs: args::Inputs,
+    /// Also report reads followed by writes that nothing visible protects; these never fail the run
+    #[arg(long)]
+    predict: bool,
+    /// SQL with the unique constraints for --predict, such as the output of `pg_dump --schema-only`
+    #[arg(long, value_name = "FILE")]
+    schema: Option<PathBuf>,
+    /// By how much the clocks of any two processes differ at most, such as 2ms; 0ms on one machine
+    #[arg(long, value_name = "DURATION", value_parser = units::duration)]
+    clock_uncertainty: Option<Duration>,
+    #[command(flatten)]
+    window: args::BackendWindow,
+    #[command(flatten)]
+    configuration: args::Configuration,
+    #[command(flatten)]
+    reporting: args::Reporting,
+}
+
+pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    limits::report("races", &args.reporting, global, |context, _| {
+        let plan = match plan(&args.configuration) {
+            Ok(plan) => plan,
+            Err(errors) => return Ok(Report { errors, ..Report::new("races") }.into()),
+        };
+
+        let configured = plan.as_ref().and_then(|plan| RaceOptions::configured(&plan.loaded)).unwrap_or_default();
+        let options = RaceOptions {
+            predict: args.predict || configured.predict,
+            schema: args.schema.clone().or(configured.schema),
+            clock_uncertainty: args.clock_uncertainty.or(configured.clock_uncertainty),
+        };
+        if args.schema.is_some() && !options.predict {
+            return Err("--schema only affects predictions; add --predict".to_owned());
+        }
+
+        let mut inputs = args.inputs.inputs(KeyMode::Auto)?;
+        if let Some(plan) = &plan {
+            inputs.ignore = plan.ignore.and(&inputs.ignore);
+        }
+        let context = &args.window.searching(args.configuration.reading(context)?, &inputs.paths)?;
+
+        let mut report = pipeline::races(&inputs, &options, context);
+        if let Some(plan) = &plan {
+            plan.excuse(&mut report, context);
+        }
+        report.next = next(&inputs.paths, &options, &report).into_iter().collect();
+        Ok(report)
+    })
+}
+
+/// The configuration, if there is one, as if it had `[races]`.
+fn plan(configuration: &args::Configuration) -> Result<Option<Plan>, Vec<InputError>> {
+    let Some(mut loaded) = configuration.load().map_err(|error| vec![error])? else { return Ok(None) };
+    loaded.races.get_or_insert_default();
+    Plan::new(loaded).map(Some)
+}
+
+/// The command that shows a request of the first race; without any, the one that predicts races.
+fn next(paths: &[String], options: &RaceOptions, report: &FullReport) -> Option<String> {
+    if paths.iter().any(|path| path == "-") || report.race_coverage.as_ref()?.statements == 0 {
+        return None;
+    }
+
+    let paths = paths.iter().map(|path| quoted(path)).collect::<Vec<_>>().join(" ");
+    match report.races.as_ref()?.iter().find(|race| report.excuse(&race.fingerprint).is_none()) {
+        Some(race) => {
+            Some(format!("causet analyze {paths} --trace-id {}", race.example.requests.first()?.span.trace_id))
+        }
+        None => (!options.predict).then(|| format!("causet races {paths} --predict")),
+    }
+}

@@ -1,0 +1,106 @@
+//! `races`: from traces to the races between their requests.
+
+use super::{Context, Inputs, fold_traces};
+use crate::calls::Family;
+use crate::config::Loaded;
+use crate::formats::Source;
+use crate::outcome::{Answer, FullReport, Gap, InputError, Report};
+use crate::store::SpanStore;
+use causet_races::{RaceSearch, Recording};
+use causet_traces::statements::{SchemaError, UniqueKeys};
+use std::io::Read;
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The options of [`races`].
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct RaceOptions {
+    /// Whether to also report reads followed by writes that nothing visible protects.
+    pub predict: bool,
+    /// A file of SQL with the unique constraints, which rule out predictions.
+    pub schema: Option<PathBuf>,
+    /// By how much the clocks of any two processes differ at most.
+    pub clock_uncertainty: Option<Duration>,
+}
+
+/// Reads traces, and finds the races between their requests. The verdict is violated if one is observed, and unknown if one is
+/// possible. Spans that exceed the memory limit of the context go to temporary files.
+pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullReport {
+    let recorded = fold_traces(inputs, context, Recording::default, |recording, spans| {
+        let repaired = spans.repaired();
+        recording.merge(record(&repaired.store, &Family::new(&repaired.store), context));
+        Ok(())
+    });
+    let (recording, mut report) = match recorded {
+        Ok((recording, data)) => (recording, FullReport::from(data.report("races"))),
+        Err(message) => {
+            let errors = vec![InputError { path: "traces".to_owned(), position: None, message }];
+            return Report { errors, ..Report::new("races") }.into();
+        }
+    };
+
+    if report.errors.is_empty() {
+        options.search(recording, context, &mut report);
+    }
+
+    // An unreadable part may have the other half of a race.
+    let Report { inputs, gate, cause, .. } = &mut report.report;
+    if let Some(gate) = gate {
+        let lost = inputs.iter().filter_map(|input| Some((input.path.clone(), input.lost()?)));
+        gate.gaps.extend(lost.map(|(place, message)| Gap { answer: Answer::Unknown, place, message }));
+    }
+    *cause = context.stopped().or(cause.take());
+    report
+}
+
+/// What the search needs of some whole traces.
+pub(super) fn record(store: &SpanStore, family: &Family, context: &Context) -> Recording {
+    Recording::of(store, family, context.privacy().shows_values(), &|| context.stopped().is_some())
+}
+
+impl RaceOptions {
+    /// The options in `[races]`, if the configuration has that section.
+    pub(crate) fn configured(loaded: &Loaded) -> Option<Self> {
+        let section = loaded.races.as_ref()?;
+        Some(Self {
+            predict: section.predict,
+            schema: section.schema.as_ref().map(|path| loaded.folder().join(path)),
+            clock_uncertainty: section.clock_uncertainty.as_ref().map(|duration| duration.value),
+        })
+    }
+
+    /// Adds the races of a recording to a report.
+    pub(super) fn search(&self, recording: Recording, context: &Context, report: &mut FullReport) {
+        let keys = match self.unique_keys() {
+            Ok(keys) => keys,
+            Err(error) => return report.errors.push(error),
+        };
+        if context.stopped().is_some() {
+            return;
+        }
+
+        context.begin("races");
+        let search = RaceSearch {
+            clock_uncertainty: self.clock_uncertainty,
+            predict_with: self.predict.then_some(&keys),
+            is_stopped: &|| context.stopped().is_some(),
+        };
+        let found = search.run(recording);
+        report.set_races(found.races, found.coverage);
+    }
+
+    fn unique_keys(&self) -> Result<UniqueKeys, InputError> {
+        let Some(path) = &self.schema else { return Ok(UniqueKeys::default()) };
+        let error = |position, message| InputError { path: path.display().to_string(), position, message };
+
+        let mut bytes = Vec::new();
+        Source::open(path)
+            .and_then(|mut source| source.read_to_end(&mut bytes))
+            .map_err(|cause| error(None, cause.to_string()))?;
+        UniqueKeys::parse(&String::from_utf8_lossy(&bytes)).map_err(|cause| match cause {
+            SchemaError::Malformed { line } => error(Some(format!("line {line}")), cause.to_string()),
+            SchemaError::Empty => error(None, cause.to_string()),
+        })
+    }
+}

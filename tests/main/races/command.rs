@@ -1,0 +1,98 @@
+//! The verb, the gate and the reports.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// An empty folder to run commands in.
+struct Project(PathBuf);
+
+impl Project {
+    fn new(name: &str) -> Self {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("races-{name}"));
+        _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder).unwrap();
+        for (name, recording) in [
+            ("observed", "races/tutorial/racy.otlp.zst"),
+            ("fixed", "races/tutorial/fixed.otlp.zst"),
+            ("possible", "races/oscar/more-profile.otlp.zst"),
+            ("serial", "races/oscar/serial.otlp.zst"),
+            ("redacted", "races/shop/python-stale-cache-fixed.otlp.zst"),
+            ("unrelated", "gate/bad.jsonl"),
+        ] {
+            fs::copy(Path::new("testdata").join(recording), folder.join(name)).unwrap();
+        }
+        Self(folder)
+    }
+
+    fn configure(&self, text: &str) {
+        fs::write(self.0.join("causet.toml"), text).unwrap();
+    }
+
+    #[track_caller]
+    fn run(&self, line: &str, code: i32) -> String {
+        let output =
+            Command::new(env!("CARGO_BIN_EXE_causet")).args(line.split(' ')).current_dir(&self.0).output().unwrap();
+        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert_eq!(output.status.code(), Some(code), "{line}: {text}");
+        text
+    }
+}
+
+#[test]
+fn certainty_decides_the_exit_code() {
+    let project = Project::new("codes");
+    assert!(project.run("races observed", 1).contains("lost update on accounts.balance"));
+    assert!(project.run("races possible", 3).contains("causet explain recording-races"));
+    assert!(project.run("races redacted", 3).contains("without the key"));
+    assert!(project.run("races fixed", 0).contains("examined"));
+    assert!(project.run("races serial --predict --limit 0", 0).contains("predicted lost update on basket_line"));
+    assert!(project.run("races serial --predict --schema unrelated", 2).contains("unrelated"));
+    project.run("races unrelated", 4);
+
+    project.configure("[races]\n");
+    project.run("gate observed", 1);
+    project.run("gate possible", 3);
+    project.run("gate fixed", 0);
+    assert!(project.run("gate unrelated", 0).contains("no two requests"));
+    assert!(project.run("analyze observed", 0).contains("causet races observed"));
+    assert!(!project.run("analyze unrelated", 0).contains("causet races"));
+}
+
+#[test]
+fn an_accepted_race_does_not_count_and_outlives_runs_without_it() {
+    let project = Project::new("baseline");
+    project.configure("[races]\n");
+    project.run("baseline write possible", 0);
+    project.run("gate observed", 1);
+    project.run("baseline update --accept-new observed", 0);
+    for line in ["races possible", "gate possible", "races observed", "gate observed", "gate fixed"] {
+        assert!(!project.run(line, 0).contains("no longer occurs"));
+    }
+
+    project.run("baseline prune fixed", 0);
+    project.run("races observed", 1);
+    for (filter, code) in [("object = 'acc*'", 0), ("object = 'other'", 1), ("operation = 'GET /other'", 1)] {
+        project.configure(&format!("[races]\n[[suppress]]\nrule = 'lost-update'\nreason = 'known'\n{filter}\n"));
+        project.run("races observed", code);
+        project.run("gate observed", code);
+    }
+}
+
+#[test]
+fn each_report_has_the_race_and_its_values_only_on_request() {
+    let project = Project::new("reports");
+    for format in ["text", "json", "ndjson", "junit", "sarif", "html", "markdown"] {
+        let report = project.run(&format!("races possible --report {format}"), 3);
+        assert!(report.contains("auth_user") && report.contains("FOR UPDATE"), "{format}");
+        assert!(!report.contains("pbkdf2") && !report.contains("@example.com"), "{format}");
+        assert!(
+            project.run(&format!("races possible --report {format} --show-values"), 3).contains("pbkdf2"),
+            "{format}"
+        );
+    }
+
+    let schema = serde_json::from_str(&project.run("generate schema", 0)).unwrap();
+    let report = serde_json::from_str(&project.run("races observed --report json", 1)).unwrap();
+    assert!(jsonschema::is_valid(&schema, &report));
+}

@@ -1,0 +1,85 @@
+//! The schedules in `testdata/races/schedules.txt`, which describes its syntax.
+
+use super::{Span, search};
+use causet::outcome::Race;
+use causet_traces::statements::UniqueKeys;
+use std::collections::BTreeSet;
+
+fn spans(lines: &[&str]) -> Vec<Span> {
+    let mut spans = Vec::new();
+    for (requests, text) in lines.iter().filter_map(|line| line.split_once(": ")) {
+        let (text, result) = text.split_once(" -> ").unwrap_or((text, ""));
+        let (system, text) = text.strip_prefix("redis ").map_or(("postgresql", text), |command| ("redis", command));
+
+        for trace in requests.bytes().map(|name| u64::from(name - b'A')) {
+            let text = text.replace('#', &(trace + 1).to_string());
+            let span =
+                Span::statement(trace, 1 + 2 * spans.len() as u64, system, &text).with("db.postgresql.values", "[]");
+            spans.push(Span { has_failed: result == "error", ..span.with("db.response.returned_rows", result) });
+        }
+    }
+
+    let end = 2 * spans.len() as u64 + 1;
+    let traces: BTreeSet<u64> = spans.iter().map(|span| span.trace).collect();
+    spans.extend(traces.into_iter().map(|trace| Span::request(trace, 0, end)));
+    spans
+}
+
+fn describe(race: &Race) -> String {
+    let missing: String = race.missing.iter().map(|fact| format!(", {}", fact.id())).collect();
+    format!("= {} {} {}{missing}", race.certainty.id(), race.kind.id(), race.object)
+}
+
+#[test]
+fn each_schedule_has_its_races() {
+    let file = std::fs::read_to_string("testdata/races/schedules.txt").unwrap();
+    let mut wrong = Vec::new();
+    for paragraph in file.split("\n\n").skip(1) {
+        let (title, rest) = paragraph.split_once('\n').unwrap();
+        let lines: Vec<&str> = rest.lines().collect();
+        let keys = lines
+            .iter()
+            .find_map(|line| line.strip_prefix("predict "))
+            .map(|schema| UniqueKeys::parse(schema).unwrap());
+
+        let (races, coverage) = search(&[&spans(&lines)], keys.as_ref());
+        let found: Vec<String> = races.iter().map(describe).collect();
+        if !found.iter().eq(lines.iter().filter(|line| line.starts_with("= "))) || coverage.unparsed_statements > 0 {
+            wrong.push(format!("{title}: {found:?} {:?}", coverage.unparsed));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn the_spans_of_an_orm_and_its_driver_are_one_statement() {
+    let mut all = spans(&["AB: SELECT count(*) FROM t WHERE k = 1", "AB: INSERT INTO t (k) VALUES (1)"]);
+    for at in 0..4 {
+        let text = all[at].attributes[1].1.replace('1', "?");
+        let outer = Span { id: all[at].id + 100, ..Span::statement(all[at].trace, all[at].start, "postgresql", &text) };
+        all[at].parent = outer.id;
+        all.push(outer);
+    }
+
+    let (races, coverage) = search(&[&all], None);
+    assert_eq!((races.len(), coverage.statements, coverage.writes_without_parameters), (1, 4, 0));
+
+    all.last_mut().unwrap().has_failed = true;
+    assert_eq!(search(&[&all], None).0, []);
+}
+
+#[test]
+fn what_can_not_be_examined_is_counted_and_named() {
+    let lines = [
+        "AB: UPDATE t SET a = $1 WHERE id = $2",
+        "A: redis SET ? ?",
+        "AB: CALL pay('secret')",
+        "A: SELECT a FROM t WHERE b = 'sec",
+    ];
+    let (races, coverage) = search(&[&spans(&lines)], None);
+
+    assert_eq!(races, []);
+    assert_eq!((coverage.writes_without_parameters, coverage.writes_without_keys, coverage.unparsed_writes), (2, 1, 2));
+    let named: Vec<_> = coverage.unparsed.iter().map(|each| (&*each.statement, each.count)).collect();
+    assert_eq!(named, [("CALL pay(?)", 2), ("SELECT a FROM t WHERE b = ?", 1)]);
+}
