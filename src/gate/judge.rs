@@ -81,8 +81,12 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
 
 /// Judges an expectation.
 pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
-    let results =
-        Results { findings: subject.findings, violations: subject.violations, stand_in: &|_| "…".to_owned() };
+    let results = Results {
+        findings: subject.findings,
+        violations: subject.violations,
+        stand_in: &|_| "…".to_owned(),
+        is_private: &|_| false,
+    };
     expectation.judged(&expectation.evidence(subject)?, results)
 }
 
@@ -170,6 +174,7 @@ impl Judge<'_> {
                     is_sampled: facts.max_weight > 1.0,
                     missing: leaf.missing,
                     stand_in: self.results.stand_in,
+                    is_private: self.results.is_private,
                 };
                 keyed::judged(&rule, seen, recording, pass)
             }

@@ -35,6 +35,8 @@ pub(crate) struct Results<'a> {
     pub violations: Option<u64>,
     /// What a report shows for a private value.
     pub stand_in: &'a dyn Fn(&str) -> String,
+    /// Whether the values of an attribute are private.
+    pub is_private: &'a dyn Fn(&str) -> bool,
 }
 
 fn no_data(of: String) -> Measured {

@@ -179,6 +179,15 @@ fn a_call_that_two_libraries_record_counts_once() {
 }
 
 #[test]
+fn the_ends_of_a_call_count_once_and_a_count_needs_its_deadline() {
+    let desk = Desk::new("keyed-count");
+    let client = step(2, "b", 3, 9).of("app", 3);
+    desk.record(&[step(1, "a", 1, 2), step(3, "b", 4, 8).of("bank", 2).below(&client), client]);
+    desk.expect(r#"unique("b", by = "key")"#).assert_exit(&[0], "one call");
+    desk.expect(RULES[1]).assert_exit(&[3], "a second may follow");
+}
+
+#[test]
 fn mistakes_have_a_position() {
     for (text, at, message) in [
         (r#"unique("a")"#, 0, "expected a key"),

@@ -25,6 +25,8 @@ enum Edit {
     LostSpans,
     WithoutList,
     SlowList,
+    OtherCallForCheck,
+    LostInnerSpan,
 }
 
 /// Each with what `diff` and the gate say.
@@ -128,13 +130,18 @@ impl Shop {
     }
 
     fn order(&mut self, visit: u64) {
-        if ![Edit::NoPermissionCheck, Edit::WriteFirst].contains(&self.edit) {
+        if ![Edit::NoPermissionCheck, Edit::WriteFirst, Edit::OtherCallForCheck].contains(&self.edit) {
             self.call(visit, "auth", "POST /permit");
         }
         self.query(visit, "INSERT INTO orders VALUES (?)");
         match self.edit {
             Edit::WriteFirst => self.call(visit, "auth", "POST /permit"),
             Edit::DoubledCall => self.query(visit, "INSERT INTO orders VALUES (?)"),
+            Edit::LostInnerSpan => self.query(visit + 1, "SELECT 1"),
+            Edit::OtherCallForCheck => {
+                let call = self.begin("shop", "GET /ads", CLIENT, visit);
+                self.end(call);
+            }
             Edit::NewCall => self.query(visit, "DELETE FROM carts"),
             _ => {}
         }
@@ -252,6 +259,22 @@ fn what_was_not_recorded_is_named_and_no_violation() {
     expect(&folder, "baseline structure", &[0], "6 handlers");
     expect(&folder, "baseline structure --prune", &[0], "- handler shop GET /list");
     expect(&folder, "gate base", &[0], "not in the file, so not checked: shop GET /list");
+}
+
+#[test]
+fn no_further_change_hides_a_regression() {
+    let folder = project("hidden");
+    record(&folder.join("head"), 0, Edit::OtherCallForCheck, 1);
+    expect(&folder, "diff base head --fail-on high", &[1], "no longer calls `auth POST /permit`");
+
+    record(&folder.join("head"), 0, Edit::LostInnerSpan, 1);
+    expect(&folder, "gate", &[3], "lacks a span");
+
+    // Only half of the visits have these.
+    for edit in [Edit::NoPermissionCheck, Edit::WriteFirst, Edit::QueryForEachRow] {
+        record(&folder.join("head"), 0, edit, 1);
+        expect(&folder, "gate base head", &[1], "makes the calls");
+    }
 }
 
 #[test]

@@ -147,8 +147,11 @@ impl<'a> KeySpans<'a> {
 
             let wanted = times.map_or(1..=usize::MAX, |times| times..=times);
             let is_due = self.clocks.elapsed(span.moments.start, self.last).least >= within;
+            let is_met = wanted.contains(&certain) && wanted.contains(&possible);
+            let may_repeat = times.is_some() && within != i128::MAX && !is_due;
             let trouble = match () {
-                () if wanted.contains(&certain) && wanted.contains(&possible) => continue,
+                () if is_met && may_repeat => Trouble::Pending,
+                () if is_met => continue,
                 () if certain > *wanted.end() => Trouble::Conflict,
                 () if possible >= *wanted.start() => Trouble::Unordered,
                 () if is_due => Trouble::Lacking,

@@ -181,14 +181,15 @@ impl<'a> Reader<'a> {
         nearest
     }
 
-    /// Whether a call is the only one inside of another call of its process. A library and its driver may both record one call.
+    /// Whether a span records the same call as its parent, as a driver does below its library, and a server below its client.
     fn is_wrapped(&self, span: StoredSpan<'_>) -> bool {
         let Some(parent) = self.family.parent(span.index()).map(|parent| self.store.span(parent)) else { return false };
         let siblings = self.family.children(parent.index()).iter().map(|&child| self.store.span(child as usize));
-        matches!(span.kind(), SpanKind::Client | SpanKind::Producer)
+        let is_layer = matches!(span.kind(), SpanKind::Client | SpanKind::Producer)
             && parent.kind() == span.kind()
-            && parent.process() == span.process()
-            && siblings.filter(|sibling| sibling.kind() == span.kind()).nth(1).is_none()
+            && parent.process() == span.process();
+        let is_other_end = span.kind() == SpanKind::Server && parent.kind() == SpanKind::Client;
+        (is_layer || is_other_end) && siblings.filter(|sibling| sibling.kind() == span.kind()).nth(1).is_none()
     }
 
     fn repeats_parent(&mut self, span: StoredSpan<'_>, condition: &Condition) -> bool {

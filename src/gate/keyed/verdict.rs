@@ -18,6 +18,8 @@ pub(in crate::gate) struct Recording<'a> {
     pub missing: Option<usize>,
     /// What a report shows for a private value.
     pub stand_in: &'a dyn Fn(&str) -> String,
+    /// Whether the values of an attribute are private.
+    pub is_private: &'a dyn Fn(&str) -> bool,
 }
 
 struct Example<'a> {
@@ -71,7 +73,8 @@ pub(in crate::gate) fn judged(
         parts.push("if the clocks of these processes may differ, set `clock_uncertainty`".to_owned());
     }
 
-    let show: &dyn Fn(&str) -> String = if seen.has_columns { recording.stand_in } else { &str::to_owned };
+    let is_private = seen.has_columns || rule.by.iter().flat_map(|names| names.split('|')).any(recording.is_private);
+    let show: &dyn Fn(&str) -> String = if is_private { recording.stand_in } else { &str::to_owned };
     let key: Vec<String> =
         rule.by.iter().zip(example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
     parts.push(format!("the first is {}", key.join(", ")));

@@ -4,6 +4,7 @@ use super::Run;
 use super::plan::beside;
 use crate::calls::Family;
 use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureSnapshot};
+use crate::config::Incomplete;
 use crate::outcome::{Answer, Expectation, InputError, fingerprint};
 use crate::pipeline::{Context, Inputs, Plan, quoted};
 use crate::units::counted;
@@ -61,8 +62,17 @@ impl Run<'_> {
         };
         let path = self.plan.structure_path().display().to_string();
 
-        let unvisited = snapshot.unvisited(run);
-        let visited = snapshot.handlers() - unvisited.len();
+        let (incomplete, unvisited): (Vec<&str>, Vec<&str>) =
+            snapshot.unvisited(run).into_iter().partition(|handler| run.is_incomplete(handler));
+        if !incomplete.is_empty() {
+            let message = format!("not checked, because each of their traces lacks a span: {}", incomplete.join(", "));
+            match self.plan.loaded.config.traces.incomplete {
+                Incomplete::Fail => self.gap(Answer::Unknown, path.clone(), message),
+                Incomplete::Warn => self.warn(path.clone(), message),
+            }
+        }
+
+        let visited = snapshot.handlers() - unvisited.len() - incomplete.len();
         if visited == 0 {
             return self.gap(Answer::Empty, path, "the traces visit none of its handlers".to_owned());
         }

@@ -283,7 +283,12 @@ impl Run<'_> {
             let with = |findings: &[Finding]| {
                 planned.that.judged(
                     evidence.as_ref().map_err(Clone::clone)?,
-                    Results { findings, violations, stand_in: &|value| self.context.privacy().stand_in(value) },
+                    Results {
+                        findings,
+                        violations,
+                        stand_in: &|value| self.context.privacy().stand_in(value),
+                        is_private: &|name| self.context.privacy().hides(name),
+                    },
                 )
             };
             match with(&findings) {

@@ -30,11 +30,19 @@ pub(super) fn condition(report: &FullReport) -> String {
     report.condition(deciding).map(|condition| format!(" {condition}")).unwrap_or_default()
 }
 
+/// Whether a file is one that a store keeps beside its data.
+pub(super) fn is_marker(path: &str) -> bool {
+    [".lock", ".archiving", ".causet-end"].iter().any(|name| std::path::Path::new(path).ends_with(name))
+}
+
 /// `2 files ignored: runs/.tmp (hidden), …`; `None` if there are none.
 pub(super) fn ignored_files(report: &Report) -> Option<String> {
     const NAMED: usize = 10;
-    let files =
-        report.inputs.iter().filter_map(|input| Some(format!("{} ({})", input.path, input.ignored_by.as_ref()?)));
+    let files = report
+        .inputs
+        .iter()
+        .filter(|input| !is_marker(&input.path))
+        .filter_map(|input| Some(format!("{} ({})", input.path, input.ignored_by.as_ref()?)));
     let files: Vec<String> = files.collect();
     let (named, more) = if files.len() > NAMED { (&files[..NAMED], ", …") } else { (&files[..], "") };
     (!files.is_empty()).then(|| format!("{} ignored: {}{more}", counted(files.len() as u64, "file"), named.join(", ")))

@@ -106,7 +106,7 @@ impl Privacy {
     }
 
     /// Whether all of an attribute is hidden, with the keys of a map.
-    pub(crate) fn hides(&self, name: &str) -> bool {
+    pub fn hides(&self, name: &str) -> bool {
         self.exposure(name) == Exposure::Private
     }
 

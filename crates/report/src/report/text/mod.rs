@@ -137,10 +137,8 @@ fn cause(out: &mut String, report: &Report) {
 /// Files that rules pass over. Hidden ones have their own line, since no one chose to ignore them; the tool's own are
 /// shown only on request.
 fn ignored(out: &mut String, report: &Report, look: &Look) {
-    let is_own = |path: &str| {
-        [".lock", ".archiving", ".causet-end"].iter().any(|name| std::path::Path::new(path).ends_with(name))
-    };
-    let is_expected = |path: &str, rule: &str| matches!(rule, "simulated run" | "recorded run") || is_own(path);
+    let is_expected =
+        |path: &str, rule: &str| matches!(rule, "simulated run" | "recorded run") || headline::is_marker(path);
     let files = report.inputs.iter().filter_map(|input| Some((&*input.path, input.ignored_by.as_deref()?)));
     let files = files.filter(|(path, rule)| look.verbosity > 0 || !is_expected(path, rule));
     let groups: (Vec<_>, Vec<_>) = files.partition(|(_, rule)| look.verbosity > 0 || *rule != "hidden");

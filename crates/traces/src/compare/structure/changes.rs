@@ -129,19 +129,12 @@ impl Comparison<'_> {
     fn presence(&mut self, all_of_base: &Structure, all_of_head: &Structure) {
         let (base, head) = (self.base, self.head);
         // A call whose callee has no span below it gets another name, but it is still made.
-        let has_lost_answers = has_more_unanswered(base, head);
-        let has_gained_answers = has_more_unanswered(head, base);
-        let gains_callee =
-            head.calls.keys().any(|call| all_of_head.handlers.contains_key(call) && base.making(call).is_rare());
-        let mut loses_callee = false;
-
-        for (call, counts) in &base.calls {
+        for call in base.calls.keys() {
             let Some(rise) = self.rise(|handler| handler.making(call).others()) else { continue };
-            if counts.target.is_unanswered && gains_callee {
+            if is_answered_in(head, base, call) {
                 continue;
             }
-            let is_unanswered = has_lost_answers && all_of_base.handlers.contains_key(call);
-            loses_callee |= is_unanswered;
+            let is_unanswered = is_unanswered_in(head, base, call);
 
             let (severity, what) =
                 if all_of_head.begins_traces(call) && (is_unanswered || !all_of_base.begins_traces(call)) {
@@ -156,11 +149,9 @@ impl Comparison<'_> {
             self.report(["gone", call], severity, &what, rise);
         }
 
-        for (call, counts) in &head.calls {
+        for call in head.calls.keys() {
             let Some(rise) = self.rise(|handler| handler.making(call)) else { continue };
-            if counts.target.is_unanswered && loses_callee
-                || has_gained_answers && all_of_head.handlers.contains_key(call)
-            {
+            if is_answered_in(base, head, call) || is_unanswered_in(base, head, call) {
                 continue;
             }
             let what = match head.usual_times(call) {
@@ -256,10 +247,15 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether the visits of `other` usually make an unanswered call more often than those of `one`.
-fn has_more_unanswered(one: &Handler, other: &Handler) -> bool {
-    let mut unanswered = other.calls.iter().filter(|(_, counts)| counts.target.is_unanswered);
-    unanswered.any(|(call, counts)| {
-        counts.times.keys().any(|times| other.above(call, times - 1).is_usual() && one.above(call, times - 1).is_rare())
+/// Whether a run still makes a call of `other`, but lacks the span of its handler.
+fn is_unanswered_in(run: &Handler, other: &Handler, call: &str) -> bool {
+    other.calls[call].unanswered_names.iter().any(|name| {
+        let mut counts = run.calls.get(name).into_iter().flat_map(|counts| counts.times.keys());
+        counts.any(|times| run.above(name, times - 1).is_usual() && other.above(name, times - 1).is_rare())
     })
+}
+
+/// Whether a run has the span of a handler for an unanswered call of `other`.
+fn is_answered_in(run: &Handler, other: &Handler, call: &str) -> bool {
+    run.calls.iter().any(|(callee, counts)| counts.unanswered_names.contains(call) && other.making(callee).is_rare())
 }

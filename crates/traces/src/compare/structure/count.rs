@@ -31,14 +31,17 @@ impl Structure {
         let mut structure = Self::default();
 
         // A call whose parent is lost would be missing from its visit.
-        let mut is_skipped = family.idle_polls(store);
+        let mut is_incomplete = vec![false; store.traces().len()];
         for orphan in family.orphans(store).filter(|span| !is_served(*span)) {
-            is_skipped[orphan.trace()] |= family.roots()[orphan.trace()] != Some(orphan.index() as u32);
+            is_incomplete[orphan.trace()] |= family.roots()[orphan.trace()] != Some(orphan.index() as u32);
         }
 
+        let is_idle = family.idle_polls(store);
         let mut visits: BTreeMap<Rc<str>, Vec<StoredSpan<'_>>> = BTreeMap::new();
-        for span in store.iter().filter(|span| !is_skipped[span.trace()] && !calls.is_inner(*span)) {
-            if names.is_call(span) {
+        for span in store.iter().filter(|span| !is_idle[span.trace()] && !calls.is_inner(*span)) {
+            if is_incomplete[span.trace()] {
+                structure.incomplete.extend(is_visit(span, calls).then(|| names.of_handler(span).text.to_string()));
+            } else if names.is_call(span) {
                 structure.detached.extend((span.parent() == 0).then(|| names.of_call(span).text.to_string()));
             } else if is_visit(span, calls) && span.is_timed() && !family.account(store).is_interrupted(span) {
                 visits.entry(names.of_handler(span).text).or_default().push(span);
@@ -141,6 +144,7 @@ impl Handler {
         for (at, Repeated { name, spans }) in made.iter().enumerate() {
             let counts = entry(&mut self.calls, name);
             counts.target = counts.target.max(name.target);
+            counts.unanswered_names.extend(name.unanswered.as_deref().map(str::to_owned));
             *counts.times.entry(spans.len() as u64).or_default() += 1;
 
             self.add_order(

@@ -25,6 +25,8 @@ pub struct Structure {
     handlers: BTreeMap<String, Handler>,
     /// The calls that begin a trace of their own.
     detached: BTreeSet<String>,
+    /// The handlers with a visit that was not counted, because its trace lacks a span.
+    incomplete: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -52,6 +54,8 @@ struct CallCounts {
     /// The visits in which they overlapped. In both maps, a repeated call also has an entry for itself.
     parallel: BTreeMap<String, u64>,
     target: Target,
+    /// The names that it would have without the span of its handler.
+    unanswered_names: BTreeSet<String>,
 }
 
 /// What is known about a call beyond its name.
@@ -143,6 +147,7 @@ impl Structure {
     /// Adds the counts of other traces.
     pub fn merge(&mut self, other: Self) {
         self.detached.extend(other.detached);
+        self.incomplete.extend(other.incomplete);
         for (name, theirs) in other.handlers {
             let ours = self.handlers.entry(name).or_default();
             ours.visits += theirs.visits;
@@ -156,6 +161,7 @@ impl Structure {
                 ours.failed += theirs.failed;
                 ours.ignored += theirs.ignored;
                 ours.target = ours.target.max(theirs.target);
+                ours.unanswered_names.extend(theirs.unanswered_names);
                 add_counts(&mut ours.times, theirs.times);
                 add_counts(&mut ours.before, theirs.before);
                 add_counts(&mut ours.parallel, theirs.parallel);
@@ -166,6 +172,11 @@ impl Structure {
     /// The handlers that had a successful visit.
     fn visited(&self) -> impl Iterator<Item = (&String, &Handler)> {
         self.handlers.iter().filter(|(_, handler)| handler.visits > 0)
+    }
+
+    /// Whether a visit of a handler was not counted, because its trace lacks a span.
+    pub fn is_incomplete(&self, handler: &str) -> bool {
+        self.incomplete.contains(handler)
     }
 
     fn begins_traces(&self, name: &str) -> bool {

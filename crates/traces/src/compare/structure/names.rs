@@ -14,6 +14,8 @@ const MAX_WRAPPERS: usize = 8;
 pub(super) struct Name {
     pub text: Rc<str>,
     pub target: Target,
+    /// Of an answered request: the text that it would have without the span of its handler.
+    pub unanswered: Option<Rc<str>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -79,7 +81,9 @@ impl<'a> Names<'a> {
             calls.children_of(*span).filter(|child| !calls.is_inside(*child)).max_by_key(|child| child.start())
         });
         match below.take(MAX_WRAPPERS).find(|span| !self.is_call(*span)) {
-            Some(visit) => self.of_handler(visit),
+            Some(visit) => {
+                Name { unanswered: Some(self.name(Role::Request, host, call).text), ..self.of_handler(visit) }
+            }
             None => self.name(Role::Request, host, call),
         }
     }
@@ -101,7 +105,7 @@ impl<'a> Names<'a> {
             let party = self.store.text(party);
             let party = if role == Role::Handler { party.to_owned() } else { host_name(party) };
             let target = Target { is_unanswered: role == Role::Request, access: access(&operation) };
-            Name { text: one_line(&format!("{party} {operation}")).into(), target }
+            Name { text: one_line(&format!("{party} {operation}")).into(), target, unanswered: None }
         });
         name.clone()
     }

@@ -45,7 +45,7 @@ impl Deviation {
     fn of(deviating: Visits) -> Self {
         match deviating.some {
             0 => Self::None,
-            some if 2 * some <= deviating.all => Self::Slight,
+            some if deviating.is_rare() || 2 * some <= deviating.all && some < MIN_VISITS_OF_TEST => Self::Slight,
             _ => Self::Contradiction,
         }
     }
@@ -108,6 +108,12 @@ impl StructureSnapshot {
         let mut has_unanswered = false;
         for fact in old.symmetric_difference(new) {
             match fact {
+                // Missing spans explain no further calls.
+                Fact::Calls { call, max, .. }
+                    if self.handlers.contains_key(call) && handler.above(call, *max).some > 0 =>
+                {
+                    return false;
+                }
                 Fact::Calls { call, .. } if self.handlers.contains_key(call) && !run.begins_traces(call) => {
                     has_lost_callee = true;
                 }
@@ -209,13 +215,16 @@ impl Fact {
             Self::Calls { call, presence, min, max } => {
                 let making = handler.making(call);
                 let within = handler.above(call, min - 1).some - handler.above(call, *max).some;
-                if *presence == Presence::Rare && making.some == making.all && making.all >= MIN_VISITS_OF_TEST {
+                if *presence == Presence::Rare && making.is_usual() && making.all >= MIN_VISITS_OF_TEST {
                     return Deviation::Contradiction;
                 }
                 let all = if *presence == Presence::Always { making.all } else { making.some };
-                return Deviation::of(Visits { some: all - within, all });
+                return Deviation::of(Visits { some: all - within, all: making.all });
             }
-            Self::Order { first, second } => handler.orders(first, second).before.is_rare(),
+            Self::Order { first, second } => {
+                let orders = handler.orders(first, second);
+                orders.before.is_rare() || Deviation::of(orders.after) == Deviation::Contradiction
+            }
             Self::Parallel { one, other } => {
                 let orders = handler.orders(one, other);
                 [orders.before, orders.after].into_iter().any(is_without_exception)
