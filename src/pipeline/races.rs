@@ -6,7 +6,7 @@ use crate::config::Loaded;
 use crate::formats::Source;
 use crate::outcome::{Answer, FullReport, Gap, InputError, Report};
 use crate::store::SpanStore;
-use causet_races::{RaceSearch, Recording};
+use causet_races::{RaceSearch, RecordedRequests};
 use causet_traces::statements::{SchemaError, UniqueKeys};
 use std::io::Read;
 use std::path::PathBuf;
@@ -27,13 +27,16 @@ pub struct RaceOptions {
 /// Reads traces, and finds the races between their requests. The verdict is violated if one is observed, and unknown if one is
 /// possible. Spans that exceed the memory limit of the context go to temporary files.
 pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullReport {
-    let recorded = fold_traces(inputs, context, Recording::default, |recording, spans| {
+    let recorded = fold_traces(inputs, context, RecordedRequests::default, |recording, spans| {
         let repaired = spans.repaired();
         recording.merge(record(&repaired.store, &Family::new(&repaired.store), context));
         Ok(())
     });
     let (recording, mut report) = match recorded {
-        Ok((recording, data)) => (recording, FullReport::from(data.report("races"))),
+        Ok((recording, data)) => {
+            data.note_histories(context);
+            (recording, FullReport::from(data.report("races")))
+        }
         Err(message) => {
             let errors = vec![InputError { path: "traces".to_owned(), position: None, message }];
             return Report { errors, ..Report::new("races") }.into();
@@ -55,8 +58,8 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
 }
 
 /// What the search needs of some whole traces.
-pub(super) fn record(store: &SpanStore, family: &Family, context: &Context) -> Recording {
-    Recording::of(store, family, context.privacy().shows_values(), &|| context.stopped().is_some())
+pub(super) fn record(store: &SpanStore, family: &Family, context: &Context) -> RecordedRequests {
+    RecordedRequests::of(store, family, context.privacy().shows_values(), &|| context.stopped().is_some())
 }
 
 impl RaceOptions {
@@ -71,7 +74,7 @@ impl RaceOptions {
     }
 
     /// Adds the races of a recording to a report.
-    pub(super) fn search(&self, recording: Recording, context: &Context, report: &mut FullReport) {
+    pub(super) fn search(&self, recording: RecordedRequests, context: &Context, report: &mut FullReport) {
         let keys = match self.unique_keys() {
             Ok(keys) => keys,
             Err(error) => return report.errors.push(error),

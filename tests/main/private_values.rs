@@ -174,7 +174,6 @@ fn no_report_has_a_secret_and_verdicts_are_those_of_the_recorded_values() {
         for verb in [
             "analyze head.json --fail-on low",
             "analyze head.json --trace-id 00000000000000000000000000000040",
-            "races head.json --predict",
             "analyze base.json --operation missing",
             "diff base.json head.json --fail-on low",
             "gate head.json",

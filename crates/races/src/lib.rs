@@ -12,7 +12,7 @@
 //! it, so A precedes B (`ww`). That cycle is a race. There are no `wr` edges, because a snapshot or a replica may hide an earlier
 //! write. Every edge rests on spans of its own two requests, so sampling hides races and never invents one.
 //!
-//! `record` turns spans into [`Recording`]s, `rows` says which accesses meet, `conflicts` orders them, each module of `shapes`
+//! `record` turns spans into [`RecordedRequests`], `rows` says which accesses meet, `conflicts` orders them, each module of `shapes`
 //! closes one kind of cycle, and `findings` groups the cycles by object.
 //!
 //! This crate is no API boundary: `causet` has the function that is promised.
@@ -34,7 +34,7 @@ mod shapes;
 mod value;
 
 pub use hint::has_overlapping_writes;
-pub use record::Recording;
+pub use record::RecordedRequests;
 
 use causet_checkers::order::Sort;
 use causet_report::outcome::{Race, RaceCoverage};
@@ -63,8 +63,8 @@ pub struct FoundRaces {
 
 impl RaceSearch<'_> {
     /// O(accesses · log accesses).
-    pub fn run(&self, recording: Recording) -> FoundRaces {
-        let Recording { mut requests, clocks, tally } = recording;
+    pub fn run(&self, recording: RecordedRequests) -> FoundRaces {
+        let RecordedRequests { mut requests, clocks, tally } = recording;
         // The result must not depend on how the traces were divided into partitions.
         requests.order_by_key(|request| (request.start, request.key));
 

@@ -4,7 +4,7 @@ use crate::cli::args::{self, Global, severity};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, rows};
 use crate::formats::KeyMode;
-use crate::outcome::{Report, Severity};
+use crate::outcome::{FullReport, Severity};
 pub(super) use crate::pipeline::quoted;
 use crate::pipeline::{self, AnalyzeOptions, Moment};
 
@@ -70,7 +70,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 /// Commands to suggest: first the trace that shows the most likely root cause, else the worst finding, else the slowest
 /// trace.
-fn next(args: &Arguments, report: &Report) -> Vec<String> {
+fn next(args: &Arguments, report: &FullReport) -> Vec<String> {
     let inputs = &args.inputs.inputs;
     if inputs.iter().any(|input| input == "-") {
         return Vec::new();
@@ -103,7 +103,6 @@ fn next(args: &Arguments, report: &Report) -> Vec<String> {
             traces.next().map(|trace| format!("causet analyze {read} --trace-id {trace}"))
         }
     };
-    // The analysis suggests verbs without knowing the inputs.
-    let suggested = report.next.iter().map(|verb| format!("{verb} {read}{window}"));
-    check.into_iter().chain(closer).chain(suggested).collect()
+    let races = report.has_overlapping_writes.then(|| format!("causet races {read}{window}"));
+    check.into_iter().chain(closer).chain(races).collect()
 }

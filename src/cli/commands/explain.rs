@@ -4,6 +4,7 @@ use super::Cli;
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
+use crate::outcome::RaceKind;
 use crate::registry::no_such;
 use clap::CommandFactory;
 
@@ -20,6 +21,7 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
         "gate" => return Ok(print(crate::gate::DOCUMENTATION)),
         #[cfg(feature = "collect")]
         "collect" => return Ok(print(crate::collect::DOCUMENTATION)),
+        id if RaceKind::ALL.iter().any(|kind| kind.id() == id) => return run(&Arguments { id: "races".to_owned() }),
         _ => {}
     }
     let entries = entries();

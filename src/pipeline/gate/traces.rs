@@ -20,7 +20,7 @@ use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
 use crate::pipeline::races::{self, RaceOptions};
 use crate::store::SpanStore;
-use causet_races::Recording;
+use causet_races::RecordedRequests;
 use std::collections::BTreeSet;
 
 impl Run<'_> {
@@ -32,7 +32,7 @@ impl Run<'_> {
         let mut totals = self.partitions.is_some().then(Totals::default);
         let mut structure = self.plan.structure_path().exists().then(Structure::default);
         let race_options = RaceOptions::configured(&self.plan.loaded);
-        let mut recording = Recording::default();
+        let mut recording = RecordedRequests::default();
         let is_whole = self.each_group(data, |run, read| {
             // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();

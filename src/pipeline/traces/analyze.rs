@@ -159,9 +159,7 @@ pub(crate) fn look(
         return;
     }
     context.begin("overview and findings");
-    if causet_races::has_overlapping_writes(store) {
-        report.next.push("causet races".to_owned());
-    }
+    report.has_overlapping_writes = causet_races::has_overlapping_writes(store);
     let graph = CausalOutline::new(store);
     report.repairs.extend(leaked_contexts(store, graph.family()));
     let (seen, found) = rayon::join(

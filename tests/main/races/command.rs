@@ -49,6 +49,8 @@ fn certainty_decides_the_exit_code() {
     assert!(project.run("races serial --predict --limit 0", 0).contains("predicted lost update on basket_line"));
     assert!(project.run("races serial --predict --schema unrelated", 2).contains("unrelated"));
     project.run("races unrelated", 4);
+    project.run("races observed --report svg", 2);
+    assert!(project.run("explain lost-update", 0).contains("`lost-update`"));
 
     project.configure("[races]\n");
     project.run("gate observed", 1);

@@ -9,7 +9,7 @@ mod statements;
 use causet::calls::Family;
 use causet::outcome::{Race, RaceCoverage};
 use causet::store::{Any, NewSpan, SpanStore, StoreBuilder};
-use causet_races::{RaceSearch, Recording};
+use causet_races::{RaceSearch, RecordedRequests};
 use causet_traces::statements::UniqueKeys;
 
 /// No time is a whole millisecond, which would look like a coarse clock.
@@ -75,9 +75,9 @@ fn store(spans: &[Span]) -> SpanStore {
 
 /// Searches groups of whole traces.
 fn search(groups: &[&[Span]], predict_with: Option<&UniqueKeys>) -> (Vec<Race>, RaceCoverage) {
-    let mut recording = Recording::default();
+    let mut recording = RecordedRequests::default();
     for store in groups.iter().map(|spans| store(spans)) {
-        recording.merge(Recording::of(&store, &Family::new(&store), false, &|| false));
+        recording.merge(RecordedRequests::of(&store, &Family::new(&store), false, &|| false));
     }
     let found = RaceSearch { clock_uncertainty: None, predict_with, is_stopped: &|| false }.run(recording);
     (found.races, found.coverage)

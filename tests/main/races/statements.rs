@@ -114,5 +114,7 @@ fn each_damaged_statement_is_counted() {
 fn a_schema_that_can_not_be_read_is_refused() {
     assert_eq!(UniqueKeys::parse("class User(Model): pass").unwrap_err(), SchemaError::Empty);
     let dump = "\\restrict abc\nCREATE TABLE a (id int PRIMARY KEY);\nCREATE UNIQUE INDEX ON;";
-    assert_eq!(UniqueKeys::parse(dump).unwrap_err(), SchemaError::Malformed { line: 3 });
+    for line_end in ["\n", "\r\n", "\r"] {
+        assert_eq!(UniqueKeys::parse(&dump.replace('\n', line_end)).unwrap_err(), SchemaError::Malformed { line: 3 });
+    }
 }

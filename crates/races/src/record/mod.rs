@@ -19,13 +19,13 @@ use std::sync::Arc;
 
 /// What some whole traces did to shared objects. It outlives their store, and the recordings of several stores merge.
 #[derive(Default)]
-pub struct Recording {
+pub struct RecordedRequests {
     pub(crate) requests: Vec<Request>,
     pub(crate) clocks: ClockEvidence,
     pub(crate) tally: Tally,
 }
 
-impl Recording {
+impl RecordedRequests {
     /// Reads a store in O(spans), until `is_stopped`. The text of values is only kept with `shows_values`.
     pub fn of(store: &SpanStore, family: &Family, shows_values: bool, is_stopped: &dyn Fn() -> bool) -> Self {
         let attributes = Attributes::new(store);

@@ -31,6 +31,10 @@ pub struct FullReport {
     /// What that search has examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub race_coverage: Option<super::RaceCoverage>,
+    /// Whether an analysis has seen a reason to suggest a search for races.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub has_overlapping_writes: bool,
     /// What only the `html` page shows.
     #[serde(skip)]
     #[doc(hidden)]

@@ -60,6 +60,7 @@ impl UniqueKeys {
     /// # Errors
     /// If it has no table, or if a constraint may be in a statement that can't be parsed.
     pub fn parse(dump: &str) -> Result<Self, SchemaError> {
+        let dump = dump.replace("\r\n", "\n").replace('\r', "\n");
         // Lines with a backslash are commands of psql, and have no semicolon.
         let lines =
             dump.trim_start_matches('\u{feff}').lines().map(|line| if line.starts_with('\\') { "" } else { line });

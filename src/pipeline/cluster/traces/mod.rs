@@ -217,6 +217,7 @@ fn count(
         verify(partition, sent_on[partition], concluded.received, "spans")?;
         totals.merge(concluded.totals);
         if partition == SAMPLE {
+            report.has_overlapping_writes = concluded.has_overlapping_writes;
             report.analysis = concluded.analysis;
         }
     }

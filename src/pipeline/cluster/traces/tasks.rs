@@ -61,6 +61,7 @@ pub(super) struct Concluded {
     pub received: u64,
     pub totals: Totals,
     pub analysis: Analysis,
+    pub has_overlapping_writes: bool,
 }
 
 /// The blocks of the second shuffle.
@@ -156,6 +157,7 @@ pub(super) fn conclude(
         let (mut report, (sample, _)) = (FullReport::default(), agreed.prepared(read, false, task)?);
         look(&sample, Part::default(), &options, task.context, &mut report);
         task.context.exhibit_traces(&sample, &report);
+        concluded.has_overlapping_writes = report.has_overlapping_writes;
         concluded.analysis = report.report.analysis;
         if let Some(counts) = counts {
             counts.compare(sample, &mut concluded.analysis);
