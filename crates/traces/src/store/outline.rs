@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 /// Names the rules by which this build finds duplicates, defects and failures. What was recorded under another name is not used,
 /// which makes queries on stored files slow. A test notices each change of their source.
 #[doc(hidden)]
-pub const OUTLINE_RULES: u64 = 0xd758_c20b_ab0b_8e31;
+pub const OUTLINE_RULES: u64 = 0xce64_582f_bb26_6d93;
 
 impl SpanStore {
     /// Whether no two spans have the same ids, nothing needs a repair, and no setting decides an outcome. O(spans).
@@ -126,7 +126,7 @@ mod tests {
         let hash =
             bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
         assert!(
-            hash == 0xd758_c20b_ab0b_8e31,
+            hash == 0xce64_582f_bb26_6d93,
             "put {hash:#x} here; if any span is judged differently now, also into OUTLINE_RULES"
         );
     }
