@@ -183,6 +183,24 @@ fn a_second_fault_of_one_route_never_lowers_a_verdict() {
 }
 
 #[test]
+fn a_dead_replica_stays_critical_while_its_peers_fail_too() {
+    let folder = new_folder("replica");
+    save(&folder.join("base"), &record(1000, &[], |_| true));
+
+    for percent in [15, 35, 60] {
+        let faults = [Harm::FailingReplica, Harm::Failing(percent)].map(|harm| Fault {
+            route: 0,
+            harm,
+            requests: 160..REQUESTS,
+        });
+        save(&folder.join("head"), &record(percent, &faults, |_| true));
+        for command in ["diff base head", "analyze head"] {
+            assert_eq!(Judgment::of(&folder, command).severity(), Some(Severity::Critical), "{command}, {percent} %");
+        }
+    }
+}
+
+#[test]
 fn an_incident_is_no_regression_from_itself_or_from_its_other_half() {
     let folder = new_folder("itself");
     let seeds = 35 / crate::stride() as u64;

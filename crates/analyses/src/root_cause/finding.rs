@@ -15,6 +15,9 @@ pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("doc
 /// The prefix of the evidence for a second change of the same service.
 pub(super) const ALSO: &str = "also-";
 
+/// The evidence for an instance whose share of failures has risen more than the other numbers show.
+pub(super) const WORST_INSTANCE: &str = "failed-on-worst-instance";
+
 /// The severity of a cause's most severe change. Nothing for an unlikely cause.
 pub(super) fn severity(cause: &RootCause) -> Option<Severity> {
     severity_of_change(cause, "").max(severity_of_change(cause, ALSO))
@@ -25,6 +28,7 @@ fn severity_of_change(cause: &RootCause, prefix: &str) -> Option<Severity> {
     let spans = number("spans").filter(|_| cause.confidence > Confidence::Low)?;
     Some(match (number("call-time").or(number("request-time")), number("failed")) {
         (Some(time), _) => Slowdown::of_ms([time.baseline?, time.value]).severity(),
+        _ if let Some(worst) = number(WORST_INSTANCE) => severity_of_failures(worst.value - worst.baseline?),
         (_, Some(failed)) => {
             let usual = failed.baseline.zip(spans.baseline).map_or(0.0, |(failed, spans)| failed / spans);
             severity_of_failures(failed.value / spans.value - usual)

@@ -1,13 +1,12 @@
 //! Errors that begin somewhere more often than they should: in an operation, in a service, or on an instance.
 
 use crate::calls::Operation;
-use crate::change::{MEDIUM_SLOWDOWN, MIN_RISE};
+use crate::change::{CHANCE, MEDIUM_SLOWDOWN, MIN_RISE};
 use crate::root_cause::clue::{Change, Clue, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::error_origin::Failing;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{Test, discoveries};
-use crate::root_cause::traffic::Traffic;
 use std::collections::BTreeMap;
 
 /// Such errors weigh at least as much as a slowdown by a third.
@@ -139,9 +138,9 @@ struct Instances<'a> {
 /// Service and name of the operation, the responsible service, and whether that is the caller.
 type Responsibility<'a> = ([&'a str; 3], bool);
 
-fn by_instance(traffic: &Traffic) -> BTreeMap<Responsibility<'_>, Instances<'_>> {
+fn by_instance<'a>(operations: impl Iterator<Item = Entry<'a>> + Clone) -> BTreeMap<Responsibility<'a>, Instances<'a>> {
     let mut all: BTreeMap<Responsibility<'_>, Instances<'_>> = BTreeMap::new();
-    for entry @ (of, failing) in &traffic.failures {
+    for entry @ (of, failing) in operations.clone() {
         let workers = failing.workers.iter().map(|(worker, share)| (&worker.service, &worker.instance, false, share));
         let callers = failing.callers.iter().map(|(instance, share)| (&of.service, instance, true, share));
         for (service, instance, is_caller, share) in workers.chain(callers) {
@@ -154,7 +153,7 @@ fn by_instance(traffic: &Traffic) -> BTreeMap<Responsibility<'_>, Instances<'_>>
             }
         }
     }
-    for entry @ (of, failing) in &traffic.failures {
+    for entry @ (of, failing) in operations {
         for ((service, address), failed) in &failing.addresses {
             let Some(instances) = all.get_mut(&([&of.service, &of.name, service], false)) else { continue };
             // Calls that succeed have no message. The address is taken to get as many calls as an average instance.
@@ -167,11 +166,46 @@ fn by_instance(traffic: &Traffic) -> BTreeMap<Responsibility<'_>, Instances<'_>>
     all
 }
 
+/// The shares of an operation's calls that fail on one instance.
+pub(crate) struct InstanceFailures {
+    pub usual: f64,
+    pub now: f64,
+}
+
+impl InstanceFailures {
+    /// The greatest rise among the instances that fail more often than their peers, beyond chance. It is measured from the past,
+    /// and not from the peers: a dead replica is no less severe because the others have begun to fail too.
+    pub(crate) fn worst(contrast: Contrast<'_>, operation: &Operation<String>) -> Option<Self> {
+        // All failures are on one side of a comparison by outcome.
+        if !contrast.is_over_time() && contrast.baseline != Baseline::Peers {
+            return None;
+        }
+
+        let past = by_instance(contrast.normal.namesakes(operation));
+        let mut outliers = Vec::new();
+        for (key, instances) in by_instance(contrast.now.namesakes(operation)) {
+            for (name, (share, _)) in &instances.each {
+                if share.test(instances.all.minus(*share)).p_value < CHANCE / instances.each.len() as f64 {
+                    let usual = past.get(&key).map(|past| past.each.get(name).map_or(past.all, |(own, _)| *own));
+                    outliers.push(Self { usual: usual.unwrap_or_default().value(), now: share.value() });
+                }
+            }
+        }
+        outliers.into_iter().max_by(|a, b| a.rise().total_cmp(&b.rise()))
+    }
+
+    pub(crate) fn rise(&self) -> f64 {
+        self.now - self.usual
+    }
+}
+
 /// Each instance that fails more often than its peers, and than it did before.
 fn of_instances(contrast: Contrast<'_>) -> Vec<Candidate<'_>> {
     let (Contrast { normal, now, baseline }, peerless) = (contrast, contrast.peerless());
-    let (past, mut candidates) = (by_instance(normal), Vec::new());
-    for (key @ ([.., service], _), instances) in by_instance(now).into_iter().filter(|(_, of)| of.all.some > 0) {
+    let (past, mut candidates) = (by_instance(normal.failures.iter()), Vec::new());
+    for (key @ ([.., service], _), instances) in
+        by_instance(now.failures.iter()).into_iter().filter(|(_, of)| of.all.some > 0)
+    {
         for (instance, (share, entry)) in instances.each {
             let (Some(entry), peers) = (entry, instances.all.minus(share)) else { continue };
             if caller_at_fault(contrast, entry).is_some() {

@@ -13,8 +13,10 @@ pub(super) use quotes::quoted;
 use super::calls::parties::Column;
 use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
+use super::evidence::failures::InstanceFailures;
 use super::evidence::host::BadHost;
 use super::evidence::work::MoreWork;
+use super::finding::WORST_INSTANCE;
 use super::measures::point::Point;
 use super::measures::runs::Overlap;
 use super::measures::timing::Place;
@@ -22,6 +24,7 @@ use super::share::Share;
 use super::shift::Shift;
 use super::suspect::Suspect;
 use crate::calls::Operation;
+use crate::change::severity_of_failures;
 use crate::outcome::{Evidence, RootCause, SpanRef};
 use crate::units::show_duration;
 
@@ -269,7 +272,15 @@ fn failures(
         Some(ns) => format!("{subject} takes {} on average, so that callers time out, in {often}", show_duration(ns)),
         None => format!("{subject} fails in {often}"),
     };
-    (text, is_own.then(|| name.clone()), counts("failed", shares))
+
+    let mut numbers = counts("failed", shares);
+    // The shares of instances lack the successes of inner spans.
+    if let Some(worst) = InstanceFailures::worst(contrast, of).filter(|_| contrast.now.inner_spans(of, |_| true) == 0)
+        && severity_of_failures(worst.rise()) > severity_of_failures(now.value() - before.value())
+    {
+        numbers.push(evidence(WORST_INSTANCE, [worst.usual, worst.now], "ratio"));
+    }
+    (text, is_own.then(|| name.clone()), numbers)
 }
 
 /// Names in a sentence; of many, the first three.

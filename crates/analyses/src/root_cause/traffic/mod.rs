@@ -204,7 +204,7 @@ impl Traffic {
     pub(super) fn namesakes<'a>(
         &'a self,
         of: &Operation<String>,
-    ) -> impl Iterator<Item = (&'a Operation<String>, &'a Failing<String>)> {
+    ) -> impl Iterator<Item = (&'a Operation<String>, &'a Failing<String>)> + Clone {
         let following = self.failures.range(Operation { peer: String::new(), ..of.clone() }..);
         following.take_while(move |(other, _)| other.service == of.service && other.name == of.name)
     }
