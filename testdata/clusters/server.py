@@ -29,6 +29,10 @@ registers: dict[str, Any] = {}
 
 
 def perform(request: dict[str, Any]) -> object:
+    if "REQUEST_LOG" in os.environ:
+        with open(os.environ["REQUEST_LOG"], "a") as requests:
+            print(request["f"], file=requests)
+
     key, value = str(request["key"]), request["input"]
     with lock:
         if request["f"] == "read":

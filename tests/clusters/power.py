@@ -23,6 +23,8 @@ ROOT = Path(__file__).resolve().parents[2]
 MISTAKES = ["rewrite", "rename", "pointer", "dsync", "folder"]
 OPTIONS = "--faults power-loss --rate 60 --settle 30s --report json"
 QUICKLY = "--workload lin-kv --fault-interval 300ms"
+# All but `clocks`, which stores nothing for its clients.
+INCLUDED_SYSTEMS = "raft paxos multi-paxos zab cache two-phase three-phase kv spanner mapreduce chain filestore"
 # By name: the arguments of `causet run`, and the packages.
 STORES = {
     "sqlite": (f"examples/findings/sqlite.toml {QUICKLY}", []),
@@ -30,8 +32,7 @@ STORES = {
     "redis": (f"examples/clusters/redis-always.toml --property linearizable {QUICKLY}", ["apt:redis-server"]),
     "etcd": (f"examples/findings/etcd-single.toml {QUICKLY}", ["apt:etcd-server"]),
     "postgres": (f"tests/clusters/postgres-single.toml --property linearizable {QUICKLY}", ["apt:postgresql"]),
-    # All included systems have the same write-ahead log.
-    "raft": ("raft --fault-interval 700ms", []),
+    **{system: (f"{system} --fault-interval 700ms", []) for system in INCLUDED_SYSTEMS.split()},
 }
 
 
@@ -44,10 +45,16 @@ def run(causet: Path, arguments: str, out: Path, programs: list[Path]) -> Any:
     return json.loads(report)
 
 
+def is_write(operation: Any) -> bool:
+    if operation["f"] == "txn":
+        return any(step[0] != "r" for step in operation["input"])
+    return operation["f"] not in ("read", "get", "learn")
+
+
 def losses_after_writes(report: Any, out: Path) -> int:
     history = map(json.loads, (out / "history.jsonl").read_text().splitlines())
     acknowledged = [op for op in history if op["status"] == "ok" and op["output"] is not False]
-    times = [op["return"] for op in acknowledged if op["f"] not in ("read", "get")]
+    times = [op["return"] for op in acknowledged if is_write(op)]
 
     losses, restart = 0, 0
     for fault in report["run"]["faults"]:

@@ -29,7 +29,7 @@ fn ladder(model: &str) -> &'static [&'static str] {
 /// A stronger property that the run can't be said to have.
 pub(super) enum Stronger {
     Violated(&'static str),
-    /// Its check reached a limit.
+    /// Its check reached a limit, or failed.
     Undecided(&'static str),
 }
 
@@ -43,7 +43,7 @@ pub(super) fn try_stronger(performed: &[Performed], checked: &CheckOptions, cont
     }
 
     context.begin("checking stronger levels");
-    let history = lab::history(performed).ok()?;
+    let Ok(history) = lab::history(performed) else { return Some(Stronger::Undecided(levels[0])) };
     let limited = context.within(Limits { timeout: Some(TIMEOUT), ..Limits::default() });
     levels.into_iter().find_map(|property| {
         let query = Query {
@@ -56,10 +56,11 @@ pub(super) fn try_stronger(performed: &[Performed], checked: &CheckOptions, cont
             budget: Budget { bytes: Some(MAX_SEARCH_BYTES), stop: limited.stop().clone(), ..Budget::default() },
             ..Query::default()
         };
-        match check(&history, &query).ok()?.verdict {
-            Verdict::Violated(_) => Some(Stronger::Violated(property)),
-            Verdict::Unknown(cause) if cause.kind != CauseKind::Unsupported => Some(Stronger::Undecided(property)),
-            _ => None,
+        match check(&history, &query).map(|checked| checked.verdict) {
+            Ok(Verdict::Violated(_)) => Some(Stronger::Violated(property)),
+            Ok(Verdict::Unknown(cause)) if cause.kind != CauseKind::Unsupported => Some(Stronger::Undecided(property)),
+            Ok(_) => None,
+            Err(_) => Some(Stronger::Undecided(property)),
         }
     })
 }

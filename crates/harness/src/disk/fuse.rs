@@ -15,7 +15,7 @@ use fuser::{
 };
 use nix::errno::Errno;
 use nix::libc::{self, S_IFDIR, S_IFIFO, S_IFLNK, S_IFMT, S_IFREG, S_IFSOCK};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ffi::{OsStr, OsString};
 use std::ops::Range;
 use std::os::unix::ffi::OsStrExt;
@@ -36,20 +36,36 @@ pub(super) struct Device {
     pub stalled: Option<Vec<ReplyEmpty>>,
     /// The number of syncs that still complete after the stall has begun.
     pub syncs_before_stall: u64,
-    /// When the latest writes were made.
-    pub write_times: VecDeque<Instant>,
+    pub latest_writes: VecDeque<TimedWrite>,
+    /// The files that were written while clients were served, before some power loss.
+    pub awaiting_recovery: BTreeSet<u64>,
+    /// Whether one of them has been read since.
+    pub was_read_back: bool,
+}
+
+pub(super) struct TimedWrite {
+    pub time: Instant,
+    pub file: u64,
 }
 
 impl Device {
     pub(super) fn new(tree: Tree) -> Self {
-        Self { tree, epoch: 0, stalled: None, syncs_before_stall: 0, write_times: VecDeque::new() }
+        Self {
+            tree,
+            epoch: 0,
+            stalled: None,
+            syncs_before_stall: 0,
+            latest_writes: VecDeque::new(),
+            awaiting_recovery: BTreeSet::new(),
+            was_read_back: false,
+        }
     }
 
-    fn note_write(&mut self) {
-        if self.write_times.len() == MAX_WRITE_TIMES {
-            self.write_times.pop_front();
+    fn note_write(&mut self, file: u64) {
+        if self.latest_writes.len() == MAX_WRITE_TIMES {
+            self.latest_writes.pop_front();
         }
-        self.write_times.push_back(Instant::now());
+        self.latest_writes.push_back(TimedWrite { time: Instant::now(), file });
     }
 }
 
@@ -331,7 +347,10 @@ impl Filesystem for Mount {
         _: Option<LockOwner>,
         reply: ReplyData,
     ) {
-        let read = self.on_tree(|tree| Ok(tree.inode(file.0)?.contents.read(offset, length.into())));
+        let read = self.on_device(|device| {
+            device.was_read_back |= device.awaiting_recovery.contains(&file.0);
+            Ok(device.tree.inode(file.0)?.contents.read(offset, length.into()))
+        });
         answer!(reply, read, |bytes| reply.data(&bytes));
     }
 
@@ -348,7 +367,7 @@ impl Filesystem for Mount {
         reply: ReplyWrite,
     ) {
         let written = self.on_device(|device| {
-            device.note_write();
+            device.note_write(file.0);
             match device.tree.free_pages() {
                 0 => Err(Errno::ENOSPC),
                 _ => device.tree.change(file.0, |contents| contents.write(offset, bytes)),

@@ -135,7 +135,7 @@ impl Disk {
     pub fn sync_all(&self) {
         let mut device = lock(&self.device);
         device.tree.sync_all();
-        device.write_times.clear();
+        device.latest_writes.clear();
     }
 
     /// Called when the clients begin. Real servers were installed long before a power loss, so their first files keep their names.
@@ -198,13 +198,29 @@ impl Disk {
 
     /// Whether any process has written to a file.
     pub fn was_written(&self) -> bool {
-        !lock(&self.device).write_times.is_empty()
+        !lock(&self.device).latest_writes.is_empty()
     }
 
     /// Whether one of the latest writes was made in this period.
     pub fn was_written_during(&self, period: &Range<Instant>) -> bool {
-        let times = &lock(&self.device).write_times;
-        times.get(times.partition_point(|time| *time < period.start)).is_some_and(|time| period.contains(time))
+        let writes = &lock(&self.device).latest_writes;
+        writes
+            .get(writes.partition_point(|write| write.time < period.start))
+            .is_some_and(|write| period.contains(&write.time))
+    }
+
+    /// Watches for reads of the files that were written since some time. Returns whether there are any.
+    pub(crate) fn await_recovery(&self, since: Instant) -> bool {
+        let device = &mut *lock(&self.device);
+        let writes = device.latest_writes.iter().rev().take_while(|write| write.time >= since);
+        device.awaiting_recovery.extend(writes.map(|write| write.file));
+        device.latest_writes.back().is_some_and(|write| write.time >= since)
+    }
+
+    /// Whether a watched file has been read; `None` if none is watched.
+    pub(crate) fn was_read_back(&self) -> Option<bool> {
+        let device = lock(&self.device);
+        (!device.awaiting_recovery.is_empty()).then_some(device.was_read_back)
     }
 
     /// Puts the present files into the real folder, in place of what it has.

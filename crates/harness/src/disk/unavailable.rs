@@ -64,6 +64,14 @@ impl Disk {
         match *self {}
     }
 
+    pub(crate) fn await_recovery(&self, _: Instant) -> bool {
+        match *self {}
+    }
+
+    pub(crate) fn was_read_back(&self) -> Option<bool> {
+        match *self {}
+    }
+
     #[doc(hidden)]
     pub fn was_written(&self) -> bool {
         match *self {}

@@ -1,7 +1,7 @@
 //! What the faults of disks have changed, and whether a power loss has tested anything.
 //!
 //! A server may keep only its pid file or its log in the data folder. Values can't be recognized in files, so times decide: a
-//! durable write reaches some disk between its call and its response.
+//! durable write reaches some disk between its call and its response. So does a log of requests, but nobody reads that after a restart.
 
 use super::stage::Stage;
 use super::{Disruption, lock};
@@ -77,7 +77,22 @@ impl Stage<'_> {
         if self.cluster.survives_total_crash() && !self.latest_writes().values().any(|writes| self.are_stored(writes)) {
             return Some(0);
         }
-        Some(victims.iter().filter(|node| self.has_written_while_serving(**node)).count() as u64)
+        let mut hit = 0;
+        for &node in victims {
+            if let Some((disk, since)) = self.cluster.disk(node).zip(self.serving_since(node)) {
+                hit += u64::from(disk.await_recovery(since));
+            }
+        }
+        Some(hit)
+    }
+
+    /// Why the power losses prove nothing, if the servers have recovered without their disks. Some read only on demand, so this
+    /// is asked after the final reads.
+    pub(super) fn recovery_without_disks(&self) -> Option<String> {
+        let was_read_back = self.disks().filter_map(Disk::was_read_back).max()?;
+        (!was_read_back && self.cluster.survives_total_crash()).then(|| {
+            "after a power loss no node read what it had written to its data folder; is the data elsewhere?".to_owned()
+        })
     }
 
     /// By function, since some functions store nothing: the times from call to response.
@@ -99,13 +114,12 @@ impl Stage<'_> {
         stored > 1 && 2 * stored > writes.len()
     }
 
-    /// Whether a node has written since the first acknowledged write after its last start.
-    fn has_written_while_serving(&self, node: usize) -> bool {
+    /// The call of the first acknowledged write after the last start of a node.
+    fn serving_since(&self, node: usize) -> Option<Instant> {
         let start_ns = self.restarts_of(node).iter().filter_map(|window| window.end_ns).max().unwrap_or(0) as u64;
         let operations = lock(&self.operations);
         let writes = operations.iter().filter(|of| of.has_written());
         let first_ns = writes.map(|of| of.performed.call_ns).find(|call_ns| *call_ns >= start_ns);
-        let period = first_ns.map(|first_ns| self.clock.instant(first_ns)..Instant::now());
-        period.zip(self.cluster.disk(node)).is_some_and(|(period, disk)| disk.was_written_during(&period))
+        first_ns.map(|first_ns| self.clock.instant(first_ns))
     }
 }

@@ -369,7 +369,7 @@ impl<'a> Stage<'a> {
         self.trial.mean_gap()?;
         let futile = futile(&lock(&self.operations));
         let gap = futile.or_else(|| lock(&self.unanswered_read).take()).or_else(|| Some(self.shortfall()?.text));
-        self.always_skipped().or(gap).or_else(|| self.missing_failover())
+        self.always_skipped().or(gap).or_else(|| self.missing_failover()).or_else(|| self.recovery_without_disks())
     }
 
     fn summary(&self, manifest: &RunManifest, operations: &[Recorded]) -> LiveRun {

@@ -99,12 +99,14 @@ fn during_fault(fault: &FaultCoverage) -> String {
     let name = if kind == "command" { "--fault-command" } else { kind.as_str() };
     let Some(effects) = fault.effects else { return format!("{} succeeded during {name}", count(*ok)) };
 
-    let verb = match name {
-        "partition" | "one-way" | "bridge" | "drop" => "dropped",
-        "delay" => "held back",
-        _ => return format!("{} succeeded during {name} (took effect {})", count(*ok), counted(effects, "time")),
+    let effect = match name {
+        "partition" | "one-way" | "bridge" | "drop" => format!("dropped {}", counted(effects, "message")),
+        "delay" => format!("held back {}", counted(effects, "message")),
+        "power-loss" if effects == 0 => "hit no node that stored writes before it acknowledged them".to_owned(),
+        "power-loss" => format!("hit a node with stored writes {}", counted(effects, "time")),
+        _ => format!("hit a node {}", counted(effects, "time")),
     };
-    format!("{name} {verb} {}; {} succeeded meanwhile", counted(effects, "message"), counted(*ok, "operation"))
+    format!("{name} {effect}; {} succeeded meanwhile", counted(*ok, "operation"))
 }
 
 /// The repairs of the traces, a line each.

@@ -95,6 +95,8 @@ struct Setup {
     source: Box<dyn OperationSource>,
     /// What to say if it finds nothing, such as that a known bug was enabled.
     caveat: Option<String>,
+    /// What to say with any verdict.
+    warning: Option<String>,
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
@@ -105,7 +107,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 }
 
 fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<FullReport, String> {
-    let Setup { test, mut cluster, source, caveat } = setup;
+    let Setup { test, mut cluster, source, caveat, warning } = setup;
     let run = match trial::record(&test, &mut *cluster, source, context) {
         Err(message) if cluster.failure().is_some() => {
             let errors = vec![InputError { path: cluster.name(), position: None, message }];
@@ -115,8 +117,9 @@ fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<FullRepo
     };
     let to_shrink = args.shrink.map(|budget| (budget, run.clone()));
     let mut report = trial::check(&test, run, context);
+    let history = test.trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
+    report.remark(&history, RemarkKind::Warning, warning);
     if matches!(report.answer(), Some(Answer::Holds | Answer::Unknown)) {
-        let history = test.trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
         report.remark(&history, RemarkKind::Warning, caveat);
     }
     if let Some((budget, run)) = to_shrink {
@@ -207,7 +210,7 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
     let caveat = cluster.mutant.map(|mutant| crate::lab::known_bug::missed_bug_hint(id, mutant));
-    Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), caveat })
+    Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), caveat, warning: None })
 }
 
 /// The name of the program goes into the files of the run, and a URL may have a password.
@@ -239,5 +242,5 @@ fn program(args: &Arguments) -> Result<Setup, String> {
     });
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
     let source = workload.source(args.trial.keys_of(workload), true)?;
-    Ok(Setup { test: args.trial.with_model(test)?, cluster: Box::new(cluster), source, caveat: None })
+    Ok(Setup { test: args.trial.with_model(test)?, cluster: Box::new(cluster), source, caveat: None, warning: None })
 }

@@ -140,6 +140,16 @@ fn a_power_loss_tests_nothing_if_the_writes_go_to_another_folder() {
 }
 
 #[test]
+fn a_log_of_requests_in_the_data_folder_is_no_data() {
+    let script = "export REQUEST_LOG={data}/requests CAUSET_DATA=.";
+    let Some(project) = with_script("logged", script, "nodes = 1").filter(|_| has_fuse("power-logged")) else {
+        return;
+    };
+    let mut command = causet("run", &project.0.join("out"), "--faults power-loss --duration 3s --settle 30s");
+    assert_says(&finish(command.arg(project.0.join("store.toml")), 3), "no node read what it had written");
+}
+
+#[test]
 fn the_sync_of_a_file_keeps_its_name_only_with_the_option() {
     let faults: Vec<String> = (1..=6).map(|seed| format!("kind = 'power-loss', seed = {seed}")).collect();
     for keeps_names in [false, true] {
