@@ -18,11 +18,29 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
             continue;
         }
 
-        let rivals = rivals.into_iter().filter(|rival| contends(write, *rival, &sources));
-        findings.add(Cycle::best(
-            rivals.filter_map(|rival| Contest { conflicts, write, sources: &sources, rival }.cycle()),
-        ));
+        // The hotter a row is, the more rivals close a cycle. So one is only examined if it could be better evidence.
+        let own_doubts = inevitable_doubts(write, &sources);
+        let mut best: Option<Cycle<'a>> = None;
+        for rival in rivals {
+            let contest = Contest { conflicts, write, sources: &sources, rival };
+            if best.as_ref().is_none_or(|best| contest.may_surpass(best, own_doubts))
+                && contends(write, rival, &sources)
+            {
+                best = Cycle::best(best.into_iter().chain(contest.cycle()));
+            }
+        }
+        findings.add(best);
     }
+}
+
+/// What is missing in every cycle through a write, whoever its rival is.
+fn inevitable_doubts(write: Step<'_>, sources: &[Source<'_>]) -> Doubts {
+    let uses_a_read =
+        write.changes().any(|change| sources.iter().any(|source| is_based_on(write, change, source.read)));
+    let closest = sources.iter().max_by_key(|source| source.overlap);
+    effect(write)
+        | Doubts::unless(uses_a_read, MissingFact::Use)
+        | closest.map_or(Doubts::NONE, |source| same_row(source.read, source.overlap))
 }
 
 fn contends(write: Step<'_>, rival: Step<'_>, sources: &[Source<'_>]) -> bool {
@@ -63,6 +81,11 @@ struct StaleColumn<'a> {
 }
 
 impl<'a> Contest<'a, '_> {
+    fn may_surpass(&self, best: &Cycle<'_>, own_doubts: Doubts) -> bool {
+        let may_show_equal_values = || !best.wrote_same && self.write.writes_same(&self.rival) == Some(true);
+        best.doubts != Doubts::NONE && (own_doubts.len() < best.doubts.len() || may_show_equal_values())
+    }
+
     fn cycle(&self) -> Option<Cycle<'a>> {
         let Self { conflicts, write, rival, .. } = *self;
         let wrote_same = write.writes_same(&rival) == Some(true);
