@@ -42,7 +42,11 @@ fn with_json_parsed(record: &Value) -> Value {
 fn proposed_for_list(traces: &[Value]) -> Option<String> {
     let first = traces.first().filter(|first| !crate::traces::records::is_span(first))?;
     fields(first).find_map(|(list, _)| {
-        let spans: Vec<Value> = traces.iter().filter_map(|trace| nested::spans(trace, list)).flatten().collect();
+        let spans: Vec<Value> = traces
+            .iter()
+            .filter_map(|trace| nested::spans(trace, nested::SpanList { name: list, span_id: None }))
+            .flatten()
+            .collect();
         let section = proposed(&spans).filter(|section| !section.contains("span-id = \"trace."))?;
         Some(section.replacen("[spans]\n", &format!("[spans]\nlist = {}\n", toml::Value::from(list)), 1))
     })

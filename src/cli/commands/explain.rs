@@ -25,7 +25,8 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
         _ => {}
     }
     let entries = entries();
-    let definitions = definitions::of(&args.id.replace(' ', "-"));
+    let is_finding = args.id.strip_prefix("F-").is_some_and(|number| number.parse::<u64>().is_ok());
+    let definitions = definitions::of(&if is_finding { "F-1".to_owned() } else { args.id.replace(' ', "-") });
     let found: Vec<&(String, Page)> =
         entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
     let Some(((_, page), others)) = found.split_first() else {
@@ -65,7 +66,7 @@ fn invariant(id: &str) -> Option<String> {
 fn unknown(id: &str, entries: &[(String, Page)]) -> String {
     let glossary = definitions::all().into_iter().filter(|definition| definition.topic == GLOSSARY);
     let known: Vec<&str> = entries.iter().map(|(_, page)| page.id).chain(glossary.flat_map(|row| row.ids())).collect();
-    format!("{} (see `causet list topics`)", no_such("entry", id, known.iter().copied()))
+    format!("{} (see `causet list --help`)", no_such("entry", id, known.iter().copied()))
 }
 
 /// All entries in the order of the registries, each with a path that no other has: `models/kv`, or `raft/no-dedup`.

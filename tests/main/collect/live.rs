@@ -65,9 +65,7 @@ fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_
 #[test]
 fn sampled_operations_are_not_judged() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command
-        .args(["collect", "--max-delay", "1h", "--property", "linearizable", "--report", "ndjson"])
-        .stdout(Stdio::piped());
+    command.args(["collect", "--max-delay", "1h", "--property", "linearizable", "--json"]).stdout(Stdio::piped());
     let mut collector = Collector::run(command);
     let mut lines = BufReader::new(collector.process.stdout.take().unwrap());
 

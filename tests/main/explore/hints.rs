@@ -183,3 +183,20 @@ fn a_nested_span_without_an_end_is_not_lost() {
     desk.write("run.json", &json!({"id": "run", "spans": [root]}).to_string());
     expect(&desk, "query run.json --where failed", 0, &["1 of 2 spans"]);
 }
+
+#[test]
+fn nested_spans_with_a_mapped_id_have_their_parent() {
+    let start = 1_760_000_000_000_u64;
+    let child = json!({"ref": "00000000000000b2", "name": "child", "start": start + 1, "end": start + 2});
+    let root =
+        json!({"ref": "00000000000000a1", "name": "root", "start": start, "end": start + 9, "children": [child]});
+
+    let desk = desk_with("nested-id", &lines([json!({"id": "one", "spans": [root]})]));
+    desk.write("causet.toml", "[spans]\nspan-id = 'ref'");
+    expect(&desk, "query input --where parent('root')", 0, &["1 of 2 spans"]);
+}
+
+#[test]
+fn the_number_of_any_finding_is_explained() {
+    expect(&Desk::new("hints-number"), "explain F-47", 0, &["the number of a finding"]);
+}

@@ -101,6 +101,9 @@ struct Judging {
     /// Format of violations and findings on standard output
     #[arg(long, value_enum, default_value_t = Stream::Text, value_name = "FORMAT")]
     report: Stream,
+    /// Print them as JSON, one on each line; short for --report ndjson
+    #[arg(long, conflicts_with = "report")]
+    json: bool,
 }
 
 /// Several instances that share the load. All of them get the same settings, except for --id.
@@ -303,7 +306,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
 
 fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u8, String> {
     let collector = collector(args, global, loaded)?;
-    let stream = args.live.report;
+    let stream = if args.live.json { Stream::Ndjson } else { args.live.report };
     let publish: Publish = Arc::new(move |report| {
         let _ = output::print(&if stream == Stream::Ndjson { news_as_json(report) } else { news(report) });
     });

@@ -1,5 +1,6 @@
 //! `[spans]` in causet.toml: the names that a table gives to the fields of a span. It renames them to those that `roles.rs` knows.
 
+use super::nested::{SpanList, USUAL_LIST};
 use super::roles::{REPLACED, Role, SCHEMA_STATUS, role_of};
 use super::values::{any_id, attribute_pairs, is_missing, is_raised, parsed, truth};
 use crate::options::history::OneOrMore;
@@ -155,8 +156,8 @@ impl SpanMapping {
     }
 
     /// The field of a trace that lists its spans.
-    pub(super) fn list(&self) -> &str {
-        self.list.as_deref().unwrap_or(super::nested::USUAL_LIST)
+    pub(super) fn list(&self) -> SpanList<'_> {
+        SpanList { name: self.list.as_deref().unwrap_or(USUAL_LIST.name), span_id: self.span_id.as_deref() }
     }
 
     /// A record or a header with an empty field for each path that leads into JSON in it. That is enough to recognize a span.

@@ -79,7 +79,7 @@ const LARGE: [&[&str]; 4] = [
     &["root_id", "span_id", "resource"],
 ];
 
-fn leads_to(head: &[u8], notation: Notation, list: &str, is_span: &dyn Fn(&Value) -> bool) -> bool {
+fn leads_to(head: &[u8], notation: Notation, list: nested::SpanList<'_>, is_span: &dyn Fn(&Value) -> bool) -> bool {
     let has_span = |document: &Value| Contents::of(document, list, is_span).records.iter().any(is_span);
     records::leading(head, notation, 3, &has_span).iter().any(has_span)
 }

@@ -11,13 +11,27 @@ use super::values::any_id;
 use crate::text::names::{field, fields};
 use causet_checkers::history::Value;
 
-pub(crate) const USUAL_LIST: &str = "spans";
+/// The field of a trace that lists its spans.
+#[derive(Clone, Copy)]
+pub(crate) struct SpanList<'a> {
+    pub name: &'a str,
+    /// The field with the id of each, if the user has named it.
+    pub span_id: Option<&'a str>,
+}
+
+impl SpanList<'_> {
+    fn id_of(self, span: &Value) -> Option<&Value> {
+        self.span_id.and_then(|name| field(span, name)).or_else(|| with_role(span, Role::SpanId))
+    }
+}
+
+pub(crate) const USUAL_LIST: SpanList<'_> = SpanList { name: "spans", span_id: None };
 
 type Fields = Vec<(Value, Value)>;
 
 /// The items of a trace's list as records of their own; `None` if it has no such list.
-pub(crate) fn spans(trace: &Value, list: &str) -> Option<Vec<Value>> {
-    let items = field(trace, list)?.as_list()?;
+pub(crate) fn spans(trace: &Value, list: SpanList<'_>) -> Option<Vec<Value>> {
+    let items = field(trace, list.name)?.as_list()?;
     if items.iter().all(|item| with_role(item, Role::TraceId).is_some()) {
         return None;
     }
@@ -50,7 +64,7 @@ fn normalized(name: &str, value: &Value) -> (Value, Value) {
 }
 
 /// Adds a span, and the spans that are listed inside it as its children. The parser has limited the depth.
-fn flatten(span: &Value, list: &str, parent: Option<&Value>, inherited: &Fields, records: &mut Vec<Value>) {
+fn flatten(span: &Value, list: SpanList<'_>, parent: Option<&Value>, inherited: &Fields, records: &mut Vec<Value>) {
     let mut record = inherited.clone();
     if let Some(parent) = parent.filter(|_| with_role(span, Role::Parent).is_none()) {
         record.push(normalized("parent_span_id", parent));
@@ -58,7 +72,10 @@ fn flatten(span: &Value, list: &str, parent: Option<&Value>, inherited: &Fields,
 
     let mut children = Vec::new();
     for (name, value) in fields(span) {
-        match value.as_list().filter(|items| name == list || items.iter().any(|item| is_child(item, inherited))) {
+        match value
+            .as_list()
+            .filter(|items| name == list.name || items.iter().any(|item| is_child(item, list, inherited)))
+        {
             Some(items) => children.extend(items),
             None => record.push(normalized(name, value)),
         }
@@ -66,12 +83,13 @@ fn flatten(span: &Value, list: &str, parent: Option<&Value>, inherited: &Fields,
     records.push(Value::Map(record.into()));
 
     for child in children {
-        flatten(child, list, with_role(span, Role::SpanId), inherited, records);
+        flatten(child, list, list.id_of(span), inherited, records);
     }
 }
 
-fn is_child(item: &Value, inherited: &Fields) -> bool {
+fn is_child(item: &Value, list: SpanList<'_>, inherited: &Fields) -> bool {
     let own = fields(item).map(|(name, value)| (Value::str(name), value.clone()));
-    with_role(item, Role::SpanId).is_some()
-        && has_usual_fields(&Value::Map(own.chain(inherited.iter().cloned()).collect()))
+    list.id_of(item).is_some_and(|id| {
+        has_usual_fields(&Value::Map(own.chain(inherited.iter().cloned()).chain([normalized("span_id", id)]).collect()))
+    })
 }

@@ -27,7 +27,7 @@ pub(super) struct Contents {
 
 impl Contents {
     /// The records in a document, or the document if it has none. A trace may have its spans in the field `list`.
-    pub(super) fn of(document: &Value, list: &str, is_span: &dyn Fn(&Value) -> bool) -> Self {
+    pub(super) fn of(document: &Value, list: nested::SpanList<'_>, is_span: &dyn Fn(&Value) -> bool) -> Self {
         if is_span(document) {
             return Self { records: vec![document.clone()], ..Self::default() };
         }
@@ -44,7 +44,7 @@ impl Contents {
         contents
     }
 
-    fn search(&mut self, value: &Value, list: &str, is_span: &dyn Fn(&Value) -> bool, depth: usize) {
+    fn search(&mut self, value: &Value, list: nested::SpanList<'_>, is_span: &dyn Fn(&Value) -> bool, depth: usize) {
         if let Some(segment) = field(value, "Document").filter(|_| field(value, "Id").is_some()) {
             // X-Ray's API has the segment as text, and its console as an object.
             match segment.as_str().map_or_else(|| Some(segment.clone()), json_value).filter(is_span) {
