@@ -143,6 +143,114 @@ fn the_spans_confirm_the_headline_of_any_fault() {
     }
 }
 
+/// What the sentences about `cart` and its statements may say of a recording.
+struct Recount {
+    own_ms: f64,
+    gap_ms: f64,
+    visit_ms: f64,
+    statements_per_visit: f64,
+    visits: f64,
+    failed: f64,
+    without_calls: f64,
+}
+
+fn median_ms(durations: impl Iterator<Item = u64>) -> f64 {
+    let mut durations: Vec<u64> = durations.collect();
+    durations.sort_unstable();
+    durations[(durations.len() - 1) / 2] as f64 / 1e6
+}
+
+impl Recount {
+    fn of(store: &SpanStore) -> Self {
+        let below = |parent: StoredSpan<'_>| -> Vec<u64> {
+            store
+                .iter()
+                .filter(|span| span.trace() == parent.trace() && span.parent() == parent.id())
+                .map(StoredSpan::duration)
+                .collect()
+        };
+        let own_ns = |span: StoredSpan<'_>| span.duration() - below(span).iter().sum::<u64>();
+        let named = |name| store.iter().filter(move |span| span.name_text() == name);
+
+        let visits = named("list").count() as f64;
+        Self {
+            own_ms: median_ms(named("list").map(own_ns)),
+            gap_ms: median_ms(named("fetch").map(own_ns)),
+            visit_ms: median_ms(named("list").map(StoredSpan::duration)),
+            statements_per_visit: named("SELECT").count() as f64 / visits,
+            visits,
+            failed: named("list").filter(|span| span.status() == StatusCode::Error).count() as f64,
+            without_calls: named("list").filter(|span| below(*span).is_empty()).count() as f64,
+        }
+    }
+}
+
+/// `web` calls `cart`, which runs statements. The fault is named by the words of its headline.
+fn cart(request: &mut Request, fault: &str, seed: u64) {
+    let noise = mixed(request.number ^ (seed + 1) << 20);
+    let is_hit = noise % 100 < 60;
+    let wait = 2 + noise % 3 + if fault == "network and queue time" { 150 + noise % 41 } else { 0 };
+    let work = 9 + noise % 7 + if fault == "own time" { 200 + noise % 53 } else { 0 };
+    let statements = match fault {
+        "times on average" => 9 + noise % 11,
+        "makes no calls" if is_hit => 0,
+        _ => 1 + noise % 13 / 9,
+    };
+    let error = (fault == "fails in" && is_hit || noise % 100 >= 96).then_some("out of order");
+
+    let end = wait + work + 8 * statements;
+    request.root(end + 2).error = error;
+    request.span(1, "web", "fetch", CLIENT, [1, end + 1]).error = error;
+    request.span(2, "cart", "list", SERVER, [wait, end]).error = error;
+    for start in (0..statements).map(|at| wait + 8 * at) {
+        request
+            .span(3, "cart", "SELECT", CLIENT, [start, start + 8])
+            .with("db.system", "mysql")
+            .with("db.query.text", "SELECT * FROM carts");
+    }
+}
+
+#[test]
+fn the_spans_confirm_each_number_of_both_sides() {
+    let number = Regex::new(r"\d+(\.(\d+))?").unwrap();
+    let faults = ["own time", "network and queue time", "times on average", "makes no calls", "fails in"];
+    for (fault, seed) in faults.repeat(3).into_iter().zip(0..) {
+        let [normal, input] = [("", seed + 100), (fault, seed)].map(|(name, seed)| {
+            record(150, |request| {
+                cart(request, name, seed);
+                // The times of failed calls do not count.
+                if fault != "fails in" {
+                    request.spans.iter_mut().for_each(|span| span.error = None);
+                }
+            })
+        });
+        let [before, now] = [&normal, &input].map(|data| Recount::of(&data.spans));
+        let rise = |usual: f64, present: f64| vec![usual, present, present / usual];
+        let share = |usual: f64, present: f64| {
+            vec![present, now.visits, 100.0 * present / now.visits, 100.0 * usual / before.visits]
+        };
+        let expected = match fault {
+            "own time" => rise(before.own_ms, now.own_ms),
+            "network and queue time" => rise(before.gap_ms, now.gap_ms),
+            "times on average" => {
+                [vec![now.statements_per_visit, before.statements_per_visit], rise(before.visit_ms, now.visit_ms)]
+                    .concat()
+            }
+            "makes no calls" => share(before.without_calls, now.without_calls),
+            _ => share(before.failed, now.failed),
+        };
+
+        let cause = analyzed(&input, Some(&normal)).analysis.root_causes.remove(0);
+        let reason = &cause.reason;
+        assert!(cause.service == "cart" && reason.contains(fault) && reason.contains("`list`"), "{fault}: {reason}");
+        assert_eq!(number.find_iter(reason).count(), expected.len(), "{reason}");
+        for (said, counted) in number.captures_iter(reason).zip(expected) {
+            let last_digit = 0.1f64.powi(said.get(2).map_or(0, |decimals| decimals.len() as i32));
+            assert!((said[0].parse::<f64>().unwrap() - counted).abs() <= 0.501 * last_digit, "{counted}: {reason}");
+        }
+    }
+}
+
 fn recording(file: &str) -> Data {
     read(&Inputs::new([format!("testdata/{file}")]), &Context::default())
 }

@@ -110,6 +110,43 @@ fn errors_in_front_of_a_healthy_server_belong_to_the_host_that_was_called() {
 }
 
 #[test]
+fn time_in_front_of_a_healthy_server_belongs_to_the_host_that_was_called() {
+    for (address, work_ms, expected) in
+        [("mesh.internal", 0, "mesh.internal"), ("mesh.internal", 40, "cart"), ("Cart.prod", 0, "cart")]
+    {
+        let data = record(120, |request| {
+            let (wait, work) = if request.number >= 60 { (300, work_ms) } else { (0, 0) };
+            let end = 18 + wait + work + request.noise(3);
+            request.root(end + 2);
+            request.span(1, "web", "GET", CLIENT, [1, end + 1]).with("server.address", address);
+            request.span(2, "cart", "list", SERVER, [2 + wait, end]);
+        });
+        assert_eq!(causes(&data)[0].service, expected, "{address}, {work_ms} ms");
+    }
+}
+
+#[test]
+fn a_call_without_its_statement_is_no_wait_for_a_pool() {
+    for (name, expected) in [
+        ("pg-pool.connect", "web"),
+        ("load_connections", "postgresql"),
+        ("get connection", "web"),
+        ("SELECT checkout", "postgresql"),
+    ] {
+        let data = record(120, |request| {
+            let end = 5 + request.noise(3) + if request.number >= 60 { 300 } else { 0 };
+            request.root(end + 10);
+            request.span(1, "web", name, CLIENT, [1, end]).with("db.system", "postgresql");
+            request
+                .span(1, "web", "SELECT", CLIENT, [end + 1, end + 8])
+                .with("db.system", "postgresql")
+                .with("db.query.text", "SELECT * FROM carts");
+        });
+        assert_eq!(causes(&data)[0].service, expected, "{name}");
+    }
+}
+
+#[test]
 fn new_rejections_beside_a_reference_are_a_cause() {
     for agent in ["app", "browser"] {
         let [normal, now] = [200, 400].map(|code| {

@@ -1,6 +1,6 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::calls::{Account, Call, Family, Operation, RequestKinds, Sampling};
+use crate::calls::{Call, Family, Operation, RequestKinds, Sampling};
 use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{collected, hashed, mixed, nearest_rank, quantile, sorted};
@@ -102,6 +102,7 @@ pub(super) struct PerTrace {
 struct Made {
     trace: u32,
     span: u32,
+    address: u32,
     /// Of a call that ended.
     latency: Option<u64>,
     failed: bool,
@@ -122,7 +123,7 @@ impl Calls {
         let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
         let addresses = family.addresses(store);
         let peers: Vec<u64> = addresses.texts().iter().map(|address| mixed(hashed(address))).collect();
-        let part = |call: &Made| kinds[call.trace as usize] ^ peers[addresses.number(store.span(call.span as usize))];
+        let part = |call: &Made| kinds[call.trace as usize] ^ peers[call.address as usize];
         for (_, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
@@ -152,7 +153,7 @@ impl Calls {
             |span| is_own_call(family, span).then(|| kind_of(family, span, None)),
             |made: &mut Vec<Made>, span| {
                 made.extend(Made::new(
-                    account,
+                    family,
                     span,
                     span.is_timed().then(|| account.busy(span)),
                     reduced.has_failed(span),
@@ -164,8 +165,7 @@ impl Calls {
             |span| Some(kind_of(family, span, Some(between_services(reduced, span)?.caller.service()))),
             |made: &mut Vec<Made>, span| {
                 made.extend(
-                    Call::to(span, reduced)
-                        .and_then(|call| Made::new(account, span, call.latency(), call.has_failed())),
+                    Call::to(span, reduced).and_then(|call| Made::new(family, span, call.latency(), call.has_failed())),
                 );
             },
         ));
@@ -175,10 +175,11 @@ impl Calls {
 
 impl Made {
     /// A span that waits for work only counts if it fails.
-    fn new(account: &Account, span: StoredSpan<'_>, latency: Option<u64>, failed: bool) -> Option<Self> {
-        (failed || !account.is_idle(span)).then(|| Self {
+    fn new(family: &Family, span: StoredSpan<'_>, latency: Option<u64>, failed: bool) -> Option<Self> {
+        (failed || !family.account(span.store()).is_idle(span)).then(|| Self {
             trace: span.trace() as u32,
             span: span.index() as u32,
+            address: family.addresses(span.store()).number(span) as u32,
             latency,
             failed,
         })
@@ -225,14 +226,20 @@ fn group(
     group.failed = failed.map(|call| span_ref(store, call.span as usize));
     group.stats.errors = made.iter().filter(|call| call.failed).count() as u64;
     group.stats.calls = made.len() as u64;
-    made.sort_by_key(|call| call.latency.map_or(0, |ns| ns.saturating_add(1)));
-    let slow = &made[nearest_rank(0.9, made.len() as u64) as usize];
-    group.slow = span_ref(store, slow.span as usize);
-    let parts = collected(made.iter().map(|call| (part(call), call)), |part: &mut Part, call| {
+
+    let mut parts = collected(made.iter().map(|call| (part(call), call)), |part: &mut Part, call| {
         part.calls += 1;
         part.errors += u64::from(call.failed);
         part.durations.extend(call.latency);
     });
+    parts.iter_mut().for_each(|(_, part)| part.durations.sort_unstable());
+    // A stable sort only merges these runs.
+    let mut durations: Vec<u64> = parts.iter().flat_map(|(_, part)| &part.durations).copied().collect();
+    durations.sort();
     group.parts = parts.into_iter().collect();
-    group.with_durations(made.iter().filter_map(|call| call.latency).collect())
+
+    let rank = nearest_rank(0.9, made.len() as u64) as usize;
+    let (_, slow, _) = made.select_nth_unstable_by_key(rank, |call| (call.latency, call.trace, call.span));
+    group.slow = span_ref(store, slow.span as usize);
+    group.with_durations(durations)
 }

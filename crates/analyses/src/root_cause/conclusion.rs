@@ -97,7 +97,15 @@ impl Conclusion {
             let sightings = Sightings::new(calls, &clue, &is_now);
             let course = Course::new(&sightings, clue.change.usual());
             let separators = &sightings.separators(calls, course.map_or(0, |course| course.start_ns));
-            let inquiry = Inquiry { calls, contrast, clue: &clue, sightings: &sightings, course, separators };
+            let inquiry = Inquiry {
+                calls,
+                contrast,
+                clue: &clue,
+                sightings: &sightings,
+                suspects: &suspects,
+                course,
+                separators,
+            };
             let attribution = residents.is_empty().then(|| inquiry.attribution()).flatten();
             if matches!(attribution, Some(Attribution::Clients)) {
                 continue;
@@ -285,7 +293,7 @@ fn reassign(cause: &mut RootCause, service: String, reason: &str) {
 
 /// Adds what the spans say. A host or a zone needs no scope.
 fn describe(cause: &mut RootCause, inquiry: &Inquiry<'_, '_>, needs_scope: bool, is_now: &dyn Fn(usize) -> bool) {
-    let &Inquiry { calls, contrast, clue, sightings, course, separators } = inquiry;
+    let &Inquiry { calls, contrast, clue, sightings, course, separators, .. } = inquiry;
     explain::details::quote(cause, clue, calls, contrast, sightings);
     if needs_scope {
         explain::details::locate(cause, clue, separators);

@@ -1,81 +1,117 @@
-//! What was measured of each request, as two columns of numbers.
+//! What was measured of each request, as columns of numbers.
 //!
 //! A *fact* is the number of a note, which says what is measured, and a value. A span has a handful of them in a row:
 //!
 //! | note | value |
 //! |---|---|
-//! | [`SPAN_ID`] | its id |
 //! | `cart` runs `GET /cart` on `cart-2` | its duration, without the time in which it was idle |
-//! | [`IDLE`], if it was | that time |
 //! | own time in `GET /cart` on `cart-2` | that time |
 
 use super::calls::request::{Request, Seen};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
-pub(super) const SPAN_ID: u32 = 0;
-pub(super) const IDLE: u32 = 1;
+/// This bit of a note's number marks the last fact of a span.
+const ENDS_SPAN: u32 = 1 << 31;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct FactTable {
     /// In the order of their keys, so that the first ones at any place are a sample.
     pub requests: Vec<Reduced>,
-    pub notes: Vec<u32>,
-    pub values: Vec<u64>,
+    spans: Vec<SpanRow>,
+    notes: Vec<u32>,
+    values: Vec<u64>,
 }
 
 /// A request, and where its facts are.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Reduced {
     pub request: Request,
-    pub trace_id: u128,
+    trace_id: u128,
     /// The position of its trace.
     pub trace: usize,
-    pub facts: Range<usize>,
+    first_span: u32,
+    facts: Range<u32>,
 }
 
-/// A fact, by the position of its request and its own position in that.
+#[derive(Serialize, Deserialize)]
+struct SpanRow {
+    id: u64,
+    duration_ns: u64,
+}
+
+/// A value with the positions of its request and its span. A sample is scattered over the whole table, so it keeps its
+/// values, and most tests need nothing else.
 #[derive(Clone, Copy)]
-pub(super) struct FactId {
+pub(super) struct Fact {
     pub request: u32,
-    pub offset: u32,
+    span: u32,
+    pub value: u64,
 }
 
 impl FactTable {
-    /// The facts of a request, each with the number of its note and its value.
-    pub(super) fn of(&self, request: usize) -> impl Iterator<Item = (FactId, usize, u64)> {
-        let range = self.requests[request].facts.clone();
-        let facts = self.notes[range.clone()].iter().zip(&self.values[range]).enumerate();
-        facts.map(move |(offset, (note, value))| {
-            (FactId { request: request as u32, offset: offset as u32 }, *note as usize, *value)
+    #[inline]
+    pub(super) fn push(&mut self, note: u32, value: u64) {
+        self.notes.push(note);
+        self.values.push(value);
+    }
+
+    /// Says whose facts were pushed last. The spans of a request come one after the other.
+    #[inline]
+    pub(super) fn end_span(&mut self, trace: usize, Seen { request, trace: trace_id, span: id, duration_ns }: Seen) {
+        *self.notes.last_mut().expect("each span has a fact") |= ENDS_SPAN;
+        let end = self.len();
+        match self.requests.last_mut() {
+            Some(last) if (last.trace, last.request.key) == (trace, request.key) => last.facts.end = end,
+            last => {
+                let facts = last.map_or(0, |last| last.facts.end)..end;
+                self.requests.push(Reduced { request, trace_id, trace, first_span: self.spans.len() as u32, facts });
+            }
+        }
+        self.spans.push(SpanRow { id, duration_ns });
+    }
+
+    /// Adds the facts of another table. `numbers` are those that its notes have in this one.
+    pub(super) fn append(&mut self, other: Self, numbers: &[u32]) {
+        let (facts, spans) = (self.len(), self.spans.len() as u32);
+        self.requests.extend(other.requests.into_iter().map(|of| Reduced {
+            first_span: spans + of.first_span,
+            facts: facts + of.facts.start..facts + of.facts.end,
+            ..of
+        }));
+        self.spans.extend(other.spans);
+        self.notes.extend(other.notes.into_iter().map(|note| numbers[(note & !ENDS_SPAN) as usize] | note & ENDS_SPAN));
+        self.values.extend(other.values);
+    }
+
+    pub(super) fn finish(&mut self) {
+        self.requests.sort_unstable_by_key(|of| (of.request.key, of.facts.start));
+        self.notes.shrink_to_fit();
+        self.values.shrink_to_fit();
+    }
+
+    #[inline]
+    pub(super) fn len(&self) -> u32 {
+        u32::try_from(self.notes.len()).expect("fewer than 2^32 facts")
+    }
+
+    /// The facts of a request, each with the number of its note.
+    #[inline]
+    pub(super) fn of(&self, request: usize) -> impl Iterator<Item = (usize, Fact)> {
+        let Reduced { first_span, facts, .. } = &self.requests[request];
+        let (mut span, range) = (*first_span, facts.start as usize..facts.end as usize);
+        self.notes[range.clone()].iter().zip(&self.values[range]).map(move |(note, &value)| {
+            let fact = Fact { request: request as u32, span, value };
+            span += u32::from(note & ENDS_SPAN != 0);
+            ((note & !ENDS_SPAN) as usize, fact)
         })
     }
 
-    #[inline]
-    pub(super) fn position(&self, fact: FactId) -> usize {
-        self.requests[fact.request as usize].facts.start + fact.offset as usize
-    }
-
-    #[inline]
-    pub(super) fn value(&self, fact: FactId) -> u64 {
-        self.values[self.position(fact)]
-    }
-
-    #[inline]
-    pub(super) fn trace_id(&self, fact: FactId) -> u128 {
-        self.requests[fact.request as usize].trace_id
-    }
-
     /// The span that a fact is about.
-    pub(super) fn span(&self, fact: FactId) -> Seen {
-        let Reduced { request, trace_id, .. } = &self.requests[fact.request as usize];
-        let first = self.notes[..=self.position(fact)].iter().rposition(|note| *note == SPAN_ID).unwrap_or(0);
-        let idle_ns = if self.notes.get(first + 2) == Some(&IDLE) { self.values[first + 2] } else { 0 };
-        Seen {
-            request: *request,
-            trace: *trace_id,
-            span: self.values[first],
-            duration_ns: self.values[first + 1] + idle_ns,
-        }
+    #[inline]
+    pub(super) fn span(&self, fact: Fact) -> Seen {
+        let Reduced { request, trace_id, .. } = self.requests[fact.request as usize];
+        let SpanRow { id, duration_ns } = self.spans[fact.span as usize];
+        Seen { request, trace: trace_id, span: id, duration_ns }
     }
 }

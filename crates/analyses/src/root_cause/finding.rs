@@ -28,7 +28,9 @@ fn severity_of_change(cause: &RootCause, prefix: &str) -> Option<Severity> {
     let spans = number("spans").filter(|_| cause.confidence > Confidence::Low)?;
     Some(match (number("call-time").or(number("request-time")), number("failed")) {
         (Some(time), _) => Slowdown::of_ms([time.baseline?, time.value]).severity(),
-        _ if let Some(worst) = number(WORST_INSTANCE) => severity_of_failures(worst.value - worst.baseline?),
+        _ if let Some(worst) = number(WORST_INSTANCE) => {
+            severity_of_failures(worst.value - worst.baseline.unwrap_or(0.0))
+        }
         (_, Some(failed)) => {
             let usual = failed.baseline.zip(spans.baseline).map_or(0.0, |(failed, spans)| failed / spans);
             severity_of_failures(failed.value / spans.value - usual)

@@ -1,7 +1,7 @@
 //! A bounded, reproducible sample of requests, each with the time that it spent at one place.
 
 use super::calls::request::{Request, Seen};
-use super::facts::{FactId, FactTable};
+use super::facts::{Fact, FactTable};
 use crate::statistics::mixed;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
@@ -26,24 +26,69 @@ pub(super) struct Observation {
     pub span: u64,
 }
 
-fn total_ns(table: &FactTable, calls: &[FactId]) -> u64 {
-    calls.iter().map(|call| table.value(*call)).fold(0, u64::saturating_add)
+/// The part of an [`Observation`] that needs no span. It is enough to show that nothing has changed.
+#[derive(Clone, Copy)]
+pub(super) struct Stay {
+    pub key: u64,
+    pub request_ns: u64,
+    pub calls: u32,
+    pub total_ns: u64,
+}
+
+impl Stay {
+    #[inline]
+    fn new(table: &FactTable, calls: &[Fact]) -> Self {
+        let Request { key, duration_ns: request_ns, .. } = table.span(calls[0]).request;
+        let total_ns = calls.iter().map(|call| call.value).fold(0, u64::saturating_add);
+        Self { key, request_ns, calls: calls.len() as u32, total_ns }
+    }
+
+    /// The mean duration of the calls.
+    #[inline]
+    pub(super) fn ms(self) -> f64 {
+        self.total_ns as f64 / 1e6 / f64::from(self.calls)
+    }
+}
+
+/// One of the calls of a request, by a hash of its id.
+#[inline]
+fn draw(table: &FactTable, calls: &[Fact]) -> Fact {
+    let lot = |call: &Fact| {
+        let seen = table.span(*call);
+        mixed(seen.span ^ seen.request.key)
+    };
+    calls[1..].iter().fold(calls[0], |drawn, call| std::cmp::min_by_key(drawn, *call, lot))
 }
 
 impl Observation {
-    fn new(table: &FactTable, calls: &[FactId]) -> Option<Self> {
-        let spans = calls.iter().map(|call| (table.span(*call), table.value(*call)));
-        let (drawn, drawn_ns) = spans.min_by_key(|(seen, _)| mixed(seen.span ^ seen.request.key))?;
-        let Seen { request: Request { key, kind, duration_ns: request_ns }, trace, span, duration_ns } = drawn;
+    #[inline]
+    fn new(table: &FactTable, calls: &[Fact]) -> Self {
+        let drawn = draw(table, calls);
+        let Stay { key, request_ns, calls, total_ns } = Stay::new(table, calls);
+        let Seen { request: Request { kind, .. }, trace, span, duration_ns } = table.span(drawn);
         // A message waits before its span begins.
-        let (whole_ns, total_ns) = (duration_ns.max(drawn_ns), total_ns(table, calls));
-        Some(Self { key, kind, request_ns, calls: calls.len() as u32, total_ns, drawn_ns, whole_ns, trace, span })
+        let whole_ns = duration_ns.max(drawn.value);
+        Self { key, kind, request_ns, calls, total_ns, drawn_ns: drawn.value, whole_ns, trace, span }
+    }
+
+    fn stay(&self) -> Stay {
+        Stay { key: self.key, request_ns: self.request_ns, calls: self.calls, total_ns: self.total_ns }
     }
 
     /// The mean duration of the calls.
     pub(super) fn ms(&self) -> f64 {
-        self.total_ns as f64 / 1e6 / f64::from(self.calls)
+        self.stay().ms()
     }
+}
+
+/// The whole requests of a sample.
+#[derive(Clone)]
+pub(super) struct RequestTimes {
+    pub durations_ns: Vec<u64>,
+    /// The number of their calls at the place.
+    pub calls: u64,
+    /// Whether each consists of nothing else.
+    pub are_alone: bool,
 }
 
 /// A sample of durations.
@@ -60,24 +105,30 @@ pub(super) struct Samples {
 #[derive(Clone, Default, Deserialize)]
 #[serde(from = "Vec<Observation>")]
 struct Kept {
-    facts: Option<(Arc<FactTable>, Vec<FactId>)>,
+    facts: Option<(Arc<FactTable>, Vec<Fact>)>,
     observations: OnceLock<Vec<Observation>>,
     ascending_ms: OnceLock<Vec<f64>>,
+    requests: OnceLock<RequestTimes>,
 }
 
 impl Kept {
-    fn by_request(&self) -> impl Iterator<Item = (&FactTable, &[FactId])> {
-        self.facts.iter().flat_map(|(table, facts)| {
-            facts.chunk_by(|a, b| a.request == b.request).map(move |calls| (&**table, calls))
-        })
+    /// A value for each request, from whichever form the sample has.
+    #[inline]
+    fn column<T>(
+        &self,
+        of_facts: impl Fn(&FactTable, &[Fact]) -> T,
+        of_observation: impl Fn(&Observation) -> T,
+    ) -> Vec<T> {
+        let Some((table, facts)) = &self.facts else {
+            return self.observations.get().into_iter().flatten().map(of_observation).collect();
+        };
+        let mut column = Vec::with_capacity(facts.len().min(MAX_REQUESTS));
+        column.extend(facts.chunk_by(|a, b| a.request == b.request).map(|calls| of_facts(table, calls)));
+        column
     }
 
     fn get(&self) -> &[Observation] {
-        self.observations.get_or_init(|| {
-            let mut all = Vec::with_capacity(self.by_request().count());
-            all.extend(self.by_request().filter_map(|(table, calls)| Observation::new(table, calls)));
-            all
-        })
+        self.observations.get_or_init(|| self.column(Observation::new, Observation::clone))
     }
 
     fn take(&mut self) -> Vec<Observation> {
@@ -117,8 +168,17 @@ impl Samples {
     }
 
     /// `kept` are the facts of the first requests, in the order of their keys.
-    pub(super) fn new(spans: u64, table: &Arc<FactTable>, kept: Vec<FactId>) -> Self {
+    pub(super) fn new(spans: u64, table: &Arc<FactTable>, kept: Vec<Fact>) -> Self {
         Self { spans, kept: Kept { facts: Some((Arc::clone(table), kept)), ..Kept::default() }, limit: None }
+    }
+
+    /// A sample that is put together from others.
+    pub(super) fn of(requests: Vec<Observation>) -> Self {
+        Self {
+            spans: requests.iter().map(|request| u64::from(request.calls)).sum(),
+            kept: requests.into(),
+            limit: None,
+        }
     }
 
     /// Adds other requests. Call [`Self::trim`] after the last.
@@ -147,16 +207,28 @@ impl Samples {
 
     /// The number of requests that are kept.
     pub(super) fn requests(&self) -> usize {
-        self.kept.observations.get().map_or_else(|| self.kept.by_request().count(), Vec::len)
+        self.kept.column(|_, _| (), |_| ()).len()
+    }
+
+    pub(super) fn stays(&self) -> Vec<Stay> {
+        self.kept.column(Stay::new, Observation::stay)
     }
 
     /// The mean duration of the calls of each request. They are sorted once, however often they are compared.
     pub(super) fn ascending_ms(&self) -> &[f64] {
-        self.kept.ascending_ms.get_or_init(|| match self.kept.observations.get() {
-            Some(requests) => ascending(requests.iter().map(Observation::ms)),
-            None => ascending(
-                self.kept.by_request().map(|(table, calls)| total_ns(table, calls) as f64 / 1e6 / calls.len() as f64),
-            ),
+        self.kept.ascending_ms.get_or_init(|| {
+            ascending(self.kept.column(|table, calls| Stay::new(table, calls).ms(), Observation::ms).into_iter())
+        })
+    }
+
+    pub(super) fn request_times(&self) -> &RequestTimes {
+        self.kept.requests.get_or_init(|| {
+            let stays = self.stays();
+            RequestTimes {
+                durations_ns: stays.iter().map(|stay| stay.request_ns).collect(),
+                calls: stays.iter().map(|stay| u64::from(stay.calls)).sum(),
+                are_alone: stays.iter().all(|stay| stay.total_ns == stay.request_ns),
+            }
         })
     }
 
@@ -168,13 +240,18 @@ impl Samples {
 
     /// A quantile of the durations of calls in nanoseconds; 0 if there are none.
     pub(super) fn quantile(&self, q: f64) -> u64 {
-        let mut durations: Vec<u64> = self.kept().iter().map(|request| request.drawn_ns).collect();
+        let mut durations = self.kept.column(|table, calls| draw(table, calls).value, |request| request.drawn_ns);
         crate::statistics::quantiles(&mut durations, [q])[0]
     }
 
     /// The key up to which a trimmed sample has all requests.
     pub(super) fn complete_up_to(&self) -> u64 {
-        self.kept().get(self.limit.unwrap_or(MAX_REQUESTS) - 1).map_or(u64::MAX, |last| last.key)
+        let last = self.limit.unwrap_or(MAX_REQUESTS) - 1;
+        let key = match self.kept.observations.get() {
+            Some(requests) => requests.get(last).map(|request| request.key),
+            None => self.stays().get(last).map(|stay| stay.key),
+        };
+        key.unwrap_or(u64::MAX)
     }
 
     pub(super) fn kept(&self) -> &[Observation] {

@@ -7,6 +7,7 @@ use super::evidence::{early_end, failures, idle, load, more_calls, vanished};
 use super::suspect::{Facts, Reach, Suspect};
 use super::{slowness, symptoms};
 use causet_checkers::order::Sort;
+use foldhash::HashMap;
 use std::collections::BTreeMap;
 
 /// Symptoms may explain each other in a circle. The limit avoids quadratic time among thousands of services.
@@ -41,9 +42,12 @@ pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
     }
     symptoms::explain(contrast, &repertoires, &mut suspects);
     suspects.values_mut().for_each(Suspect::add_facts);
+
+    // A cause may be a symptom itself.
+    let explainers: HashMap<&str, &str> =
+        suspects.values().filter_map(|suspect| Some((suspect.service, suspect.symptom_of()?))).collect();
     for (cause, weight) in suspects.values().flat_map(Suspect::symptoms).collect::<Vec<_>>() {
-        // A cause may be a symptom itself.
-        let causes = std::iter::successors(Some(cause), |cause| suspects.get(cause)?.symptom_of());
+        let causes = std::iter::successors(Some(cause), |cause| explainers.get(cause).copied());
         if let Some(root) = causes.take(suspects.len().min(MAX_CHAIN)).last().and_then(|root| suspects.get_mut(root)) {
             root.facts.explains = root.facts.explains.max(weight);
         }

@@ -4,7 +4,7 @@
 //! So a change of all calls, a slow tail and a slow instance are measured alike, and a few slow requests in the
 //! reference only affect its highest quantiles.
 
-use super::samples::{Observation, Samples, ascending};
+use super::samples::{Observation, RequestTimes, Samples, ascending};
 use super::significance::{MIN_REQUESTS, Test};
 use crate::change::{self, CHANCE, Durations, LatencyChange, RESOLUTION_MS, Slowdown};
 use crate::statistics::{grouped, nearest_rank, quantiles, sorted};
@@ -56,36 +56,31 @@ impl Shift {
         if normal.spans == 0 {
             return Self::default();
         }
-        Self::of_sorted(normal.kept(), now.kept(), [normal, now].map(Samples::ascending_ms))
-    }
-
-    pub(super) fn new(normal: &[Observation], now: &[Observation]) -> Self {
-        let [before, after] = [normal, now].map(|requests| ascending(requests.iter().map(Observation::ms)));
-        Self::of_sorted(normal, now, [&before, &after])
-    }
-
-    fn of_sorted(normal: &[Observation], now: &[Observation], [before, after]: [&[f64]; 2]) -> Self {
-        if normal.is_empty() || now.is_empty() {
+        let [before, after] = [normal, now].map(Samples::ascending_ms);
+        if before.is_empty() || after.is_empty() {
             return Self::default();
         }
+
         let (mut effect, mut added_ms) = Slowdown::of_quantiles(before, after);
         let mut calls = CallDurations::default();
         if effect.ln() > MIN_EFFECT {
-            if let Some([before, after]) = standardized(normal, now, median(before)) {
+            if let Some([before, after]) = standardized(normal.kept(), now.kept(), median(before)) {
                 let within_kinds = Slowdown::of_quantiles(&before, &after);
                 effect = if within_kinds.0 < effect { within_kinds.0 } else { effect };
                 added_ms *= (within_kinds.1 / added_ms).min(1.0);
             }
-            calls = CallDurations::new(normal, now);
+            calls = CallDurations::new(normal.kept(), now.kept());
         }
-        let calls_per_request = now.iter().map(|request| f64::from(request.calls)).sum::<f64>() / now.len() as f64;
+
+        let [normal, now] = [normal, now].map(Samples::request_times);
+        let calls_per_request = now.calls as f64 / after.len() as f64;
         Self {
             test: Test::of_ranks(before, after),
             potential: potential(normal, now, [before, after]),
             effect,
             added_ms: added_ms * calls_per_request,
-            request_ms: request_quantile(normal.iter(), 0.5),
-            requests: [normal.len() as u64, now.len() as u64],
+            request_ms: quantile_ms(normal.durations_ns.clone(), 0.5),
+            requests: [before.len() as u64, after.len() as u64],
             calls,
         }
     }
@@ -124,20 +119,18 @@ pub(super) fn rough_effect(before: &[f64], now: &[f64]) -> f64 {
     (cubes / now.len() as f64).cbrt()
 }
 
-fn potential(normal: &[Observation], now: &[Observation], ascending: [&[f64]; 2]) -> f64 {
-    let all = || normal.iter().chain(now);
+fn potential(normal: &RequestTimes, now: &RequestTimes, ascending: [&[f64]; 2]) -> f64 {
     // A stable sort merges the two runs in linear time.
     let mut durations = ascending.concat();
     durations.sort_by(f64::total_cmp);
-    let (fastest, slowest) = durations.split_at(normal.len());
-    let calls_per_request = all().map(|request| f64::from(request.calls)).sum::<f64>() / durations.len() as f64;
-    let request_ms = request_quantile(all(), 0.25);
+    let (fastest, slowest) = durations.split_at(normal.durations_ns.len());
+    let calls_per_request = (normal.calls + now.calls) as f64 / durations.len() as f64;
+    let request_ms = quantile_ms([&*normal.durations_ns, &now.durations_ns].concat(), 0.25);
     ((median(slowest) - median(fastest)) * calls_per_request / (request_ms + RESOLUTION_MS)).ln_1p()
 }
 
-/// A quantile of the durations of whole requests, in milliseconds.
-fn request_quantile<'a>(requests: impl Iterator<Item = &'a Observation>, q: f64) -> f64 {
-    quantiles(&mut requests.map(|request| request.request_ns).collect::<Vec<_>>(), [q])[0] as f64 / 1e6
+fn quantile_ms(mut durations_ns: Vec<u64>, q: f64) -> f64 {
+    quantiles(&mut durations_ns, [q])[0] as f64 / 1e6
 }
 
 fn quantile(ascending: &[f64], q: f64) -> f64 {

@@ -92,9 +92,10 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
 fn callers<'a>(cause: &'a RootCause, analysis: &'a Analysis) -> BTreeSet<&'a str> {
     let mut callers: BTreeSet<&str> = cause.waiting.iter().map(String::as_str).collect();
     let mut next: Vec<&str> = callers.iter().copied().chain([&*cause.service]).collect();
+    let calls = analysis.tables.iter().flat_map(|tables| &tables.dependencies);
+    let mut by_callee = foldhash::HashMap::from_iter(grouped(calls.map(|call| (&*call.callee, &*call.caller))));
     while let Some(callee) = next.pop() {
-        let calls = analysis.tables.iter().flat_map(|tables| &tables.dependencies).filter(|call| call.callee == callee);
-        next.extend(calls.map(|call| &*call.caller).filter(|caller| callers.insert(caller)));
+        next.extend(by_callee.remove(callee).into_iter().flatten().filter(|caller| callers.insert(caller)));
     }
     callers
 }

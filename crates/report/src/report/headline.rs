@@ -102,8 +102,8 @@ fn during_fault(fault: &FaultCoverage) -> String {
     let effect = match name {
         "partition" | "one-way" | "bridge" | "drop" => format!("dropped {}", counted(effects, "message")),
         "delay" => format!("held back {}", counted(effects, "message")),
-        "power-loss" if effects == 0 => "hit no node that stored writes before it acknowledged them".to_owned(),
-        "power-loss" => format!("hit a node with stored writes {}", counted(effects, "time")),
+        "power-loss" if effects == 0 => "hit no node that wrote to its disk along with the clients".to_owned(),
+
         _ => format!("hit a node {}", counted(effects, "time")),
     };
     format!("{name} {effect}; {} succeeded meanwhile", counted(*ok, "operation"))

@@ -1,7 +1,7 @@
 //! How much work a span did: tokens, rows, bytes. More work is not slower work.
 
 use super::Family;
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, Projection, SpanKind, SpanStore, StoredSpan, Sym};
 
 /// An attribute with one of these words in its name measures work …
 const AMOUNTS: [&str; 11] =
@@ -26,54 +26,52 @@ const OTHERS: [&str; 16] = [
     "gc",
 ];
 
-/// The attributes that measure work, as symbols of a store.
+/// The attributes that measure work, if a store has any.
 #[doc(hidden)]
-pub struct Amounts(Vec<Sym>);
+pub struct Amounts<'a>(Option<Projection<'a>>);
 
-impl Amounts {
+impl<'a> Amounts<'a> {
     /// Finds the attributes in a store.
-    pub fn new(store: &SpanStore) -> Self {
+    pub fn new(store: &'a SpanStore) -> Self {
         let is_amount = |key: &Sym| {
             let name = store.text(*key).to_ascii_lowercase();
             let words = || name.split(|letter: char| !letter.is_ascii_alphabetic());
             words().any(|word| AMOUNTS.iter().any(|amount| word.ends_with(amount)) && !word.ends_with("account"))
                 && !words().any(|word| OTHERS.iter().any(|other| word.starts_with(other)))
         };
-        let mut keys = crate::statistics::sorted(store.attributes().keys().filter(is_amount));
-        keys.dedup();
-        Self(keys)
+        let keys: Vec<Sym> = store.attributes().keys().filter(is_amount).collect();
+        Self((!keys.is_empty()).then(|| store.attributes().projection(&keys)))
     }
 
-    /// The amounts of a span. Either end of a call may have recorded them, or the span that made the call. What
+    /// Visits the amounts of a span. Either end of a call may have recorded them, or the span that made the call. What
     /// a call returns is also the work of the span that made it.
-    pub fn of<'a>(&'a self, family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = (Sym, u64)> + use<'a> {
-        let parent = || family.upwards(span).nth(1);
-        let is_call = |call: &StoredSpan<'_>| {
-            call.kind() == SpanKind::Client && self.0.iter().any(|key| call.attribute(*key).is_some())
+    #[inline]
+    pub fn visit(&self, family: &Family, span: StoredSpan<'_>, mut visit: impl FnMut(Sym, u64)) {
+        let Some(amounts) = &self.0 else { return };
+        let parent = family.parent(span.index()).map(|parent| span.store().span(parent));
+        let mut calls = family.children_of(span);
+        let holders = match span.kind() {
+            SpanKind::Client => [Some(span), calls.next(), parent],
+            _ => [
+                Some(span),
+                parent.filter(|caller| caller.kind() == SpanKind::Client),
+                calls.find(|call| call.kind() == SpanKind::Client && amounts.has_any(call.attributes())),
+            ],
         };
-        let others = match span.kind() {
-            _ if self.0.is_empty() => [None; 2],
-            SpanKind::Client => [family.children_of(span).next(), parent()],
-            _ => [parent().filter(|caller| caller.kind() == SpanKind::Client), family.children_of(span).find(is_call)],
-        };
-        let holders = [Some(span).filter(|_| !self.0.is_empty()), others[0], others[1]];
-        let pairs =
-            holders.into_iter().flatten().flat_map(|holder| holder.store().attributes().pairs(holder.attributes()));
-        // Usually a store has so few of these attributes that looking for each is quicker than listing those of the spans.
-        let (few, mut listed) = match self.0.len() {
-            0..=4 => (&self.0[..], Vec::new()),
-            _ => (
-                &[][..],
-                crate::statistics::sorted(pairs.map(|(key, _)| key).filter(|key| self.0.binary_search(key).is_ok())),
-            ),
-        };
-        listed.dedup();
-        few.iter().copied().chain(listed).filter_map(move |key| {
-            let amount = match holders.iter().flatten().find_map(|holder| holder.attribute(key))? {
-                Any::Double(amount) => amount as i64,
-                amount => span.store().integer(amount)?,
-            };
-            Some((key, u64::try_from(amount).ok()?))
-        })
+
+        let holders = holders.map(|holder| holder.map(StoredSpan::attributes).unwrap_or_default());
+        for (rank, holder) in holders.iter().enumerate() {
+            for (key, value) in amounts.pairs(*holder) {
+                let is_known =
+                    holders[..rank].iter().any(|nearer| amounts.pairs(*nearer).any(|(known, _)| known == key));
+                let amount =
+                    if let Any::Double(amount) = value { Some(amount as i64) } else { span.store().integer(value) };
+                if let Some(amount @ 0..) = amount
+                    && !is_known
+                {
+                    visit(key, amount as u64);
+                }
+            }
+        }
     }
 }

@@ -147,6 +147,11 @@ impl Failures {
         self.http_codes(span).any(|code| code >= 100)
     }
 
+    #[doc(hidden)]
+    pub fn is_http_not_found(&self, span: StoredSpan<'_>) -> bool {
+        self.http_codes(span).any(|code| code == 404)
+    }
+
     /// Whether the response has an HTTP status of 4xx, which is no failure of a server.
     #[doc(hidden)]
     pub fn is_client_error(&self, span: StoredSpan<'_>) -> bool {

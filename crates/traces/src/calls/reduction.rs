@@ -88,7 +88,7 @@ fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBit
     inner
 }
 
-/// The spans that get a connection from a pool. They look like calls to the database, but run no statement, and a statement
+/// The spans that get a connection from a pool. They look like calls to the database, but say so in their names, and a statement
 /// follows them.
 fn waits_for_pools(store: &SpanStore, family: &Family) -> Vec<usize> {
     let databases = Databases::new(store);
@@ -97,11 +97,11 @@ fn waits_for_pools(store: &SpanStore, family: &Family) -> Vec<usize> {
         return waits;
     }
     let may_wait = |span: &StoredSpan<'_>| {
-        databases.is_without_statement(*span)
+        databases.gets_connection(*span)
             && !span.has_failed()
             && family.children_of(*span).all(|child| child.resource_id() == span.resource_id())
     };
-    let candidates = store.classes().select(store, |span| databases.is_without_statement(span)).filter(may_wait);
+    let candidates = store.classes().select(store, |span| databases.gets_connection(span)).filter(may_wait);
     let callers: FixedBitSet = candidates.filter_map(|span| family.parent(span.index())).collect();
     for caller in callers.ones().map(|span| store.span(span)) {
         let mut calls: Vec<StoredSpan<'_>> =
@@ -110,7 +110,7 @@ fn waits_for_pools(store: &SpanStore, family: &Family) -> Vec<usize> {
         let mut next_statement = None;
         for call in calls.into_iter().rev() {
             match databases.system(call) {
-                system if !databases.is_without_statement(call) => next_statement = system,
+                system if !databases.gets_connection(call) => next_statement = system,
                 system if system == next_statement && may_wait(&call) => waits.push(call.index()),
                 _ => {}
             }

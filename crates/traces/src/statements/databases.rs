@@ -7,8 +7,16 @@ pub(super) const KEY_VALUE_STORES: [&str; 3] = ["redis", "valkey", "memcached"];
 
 pub(crate) const STATEMENT_ATTRIBUTES: [&str; 3] = ["db.query.text", "db.statement", "sql.query"];
 
-/// The conventions name the span of a query after its operation, also where they allow to omit its text.
-const SQL_VERBS: [&str; 9] = ["SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "CALL", "EXECUTE", "COMMIT", "ROLLBACK"];
+/// These end the names of the spans in which drivers get a connection, such as `pg-pool.connect` or `HikariDataSource.getConnection`.
+const CONNECTING: [&str; 4] = ["connect", "connection", "acquire", "checkout"];
+
+fn is_connecting(span_name: &str) -> bool {
+    // The conventions name a query after its operation and its table or database, as in `SELECT checkout`.
+    let is_query =
+        span_name.split_once(' ').is_some_and(|(verb, _)| verb.bytes().all(|byte| byte.is_ascii_uppercase()));
+    let name = span_name.to_ascii_lowercase();
+    !is_query && CONNECTING.iter().any(|word| name.ends_with(word))
+}
 
 /// How PostgreSQL, MongoDB, SQL Server, SQLite, Oracle and MySQL report a unique violation, in lower case.
 const DUPLICATES: [&str; 3] = ["duplicate key", "unique constraint", "duplicate entry"];
@@ -99,17 +107,13 @@ impl Databases {
         self.statements.recorded(span) != Sym::EMPTY
     }
 
-    /// Whether a span is about a database, but neither its attributes nor its name speak of a statement or a command.
-    pub fn is_without_statement(&self, span: StoredSpan<'_>) -> bool {
+    /// Whether a span says that it gets a connection to a database. That it lacks a statement is not enough: many are not recorded.
+    pub fn gets_connection(&self, span: StoredSpan<'_>) -> bool {
         self.system(span).is_some()
             && !self.runs_statement(span)
             && text(span, &self.operations).is_none()
             && text(span, &self.subjects).is_none()
-            && !span
-                .name_text()
-                .split(' ')
-                .next()
-                .is_some_and(|word| SQL_VERBS.iter().any(|verb| verb.eq_ignore_ascii_case(word)))
+            && is_connecting(span.name_text())
     }
 
     /// Whether a call failed because its row exists: SQLSTATE 23505. Many drivers record only a message.

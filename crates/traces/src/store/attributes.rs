@@ -6,6 +6,7 @@
 
 use super::lists::Lists;
 use super::strings::Sym;
+use causet_checkers::order::Sort;
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use serde::{Deserialize, Serialize};
@@ -201,8 +202,8 @@ impl Shapes {
 /// Where the runs of each shape have the values of some keys.
 pub(crate) struct Projection<'a> {
     attributes: &'a Attributes,
-    /// By shape: the position of each value, and whether it is wide.
-    places: Lists<(u32, bool)>,
+    /// By shape: the position and the column of each value, in the order of the keys.
+    places: Lists<(u32, Column)>,
     /// By shape: a number for the keys that it has, with their types; 0 for none.
     layouts: Vec<u32>,
 }
@@ -214,6 +215,14 @@ impl Projection<'_> {
         !rows.is_empty() && self.layouts[self.attributes.words[rows.0 as usize] as usize] != 0
     }
 
+    /// The attributes of a run that have these keys.
+    #[inline]
+    pub(crate) fn pairs(&self, rows: Rows) -> impl Iterator<Item = Attribute> {
+        let run = &self.attributes.words[rows.0 as usize..];
+        let places = if rows.is_empty() { &[] } else { self.places.of(run[0]) };
+        places.iter().map(|(at, column)| (column.0, self.attributes.value(column, run[1 + *at as usize])))
+    }
+
     /// Appends words that two runs only share if they have the same values, in whatever order.
     #[inline]
     pub(crate) fn encode(&self, rows: Rows, to: &mut Vec<u32>) {
@@ -223,7 +232,7 @@ impl Projection<'_> {
 
         let run = &self.attributes.words[rows.0 as usize..];
         to.push(self.layouts[run[0] as usize]);
-        for &(at, is_wide) in self.places.of(run[0]) {
+        for &(at, (_, _, is_wide)) in self.places.of(run[0]) {
             let word = run[1 + at as usize];
             if is_wide {
                 let bits = self.attributes.wide[word as usize];
@@ -287,16 +296,18 @@ impl Attributes {
 
     /// Finds some keys in all shapes.
     pub(crate) fn projection(&self, keys: &[Sym]) -> Projection<'_> {
+        let keys: foldhash::HashSet<Sym> = keys.iter().copied().collect();
         let mut places = Vec::new();
         let mut layouts = Vec::new();
         let mut numbers = foldhash::HashMap::from_iter([(Vec::new(), 0)]);
         for shape in 0..self.shapes.ends.len() as u32 {
-            let columns = self.shapes.get(shape);
-            let mut layout = Vec::new();
-            for at in keys.iter().filter_map(|key| columns.iter().position(|column| column.0 == *key)) {
-                places.push((shape, (at as u32, columns[at].2)));
-                layout.push(columns[at]);
-            }
+            let columns = (0..).zip(self.shapes.get(shape).iter().copied());
+            let mut found: Vec<(u32, Column)> = columns.filter(|(_, (key, ..))| keys.contains(key)).collect();
+            found.order_by_key(|(_, (key, ..))| *key);
+            found.dedup_by_key(|(_, (key, ..))| *key);
+            places.extend(found.iter().map(|place| (shape, *place)));
+
+            let layout: Vec<Column> = found.into_iter().map(|(_, column)| column).collect();
             let next = numbers.len() as u32;
             layouts.push(*numbers.entry(layout).or_insert(next));
         }

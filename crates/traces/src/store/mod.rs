@@ -33,6 +33,7 @@ mod urls;
 
 #[doc(hidden)]
 pub use attributes::Packed;
+pub(crate) use attributes::Projection;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
 #[doc(hidden)]
 pub use builder::Outlet;

@@ -35,7 +35,7 @@ pub(super) struct Calls<'a> {
     /// Those of the table of calls.
     pub classes: &'a Classes,
     declared: Vec<Declared>,
-    pub amounts: Amounts,
+    pub amounts: Amounts<'a>,
     pub databases: Databases,
     pub failures: Failures,
     pub messages: Messages,

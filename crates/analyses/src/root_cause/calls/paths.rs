@@ -48,5 +48,6 @@ pub(super) fn is_named_after(address: &str, service: &str) -> bool {
 
 /// Whether an address has a name, and not that of the service that answers there.
 pub(crate) fn is_other_host(address: &str, service: &str) -> bool {
-    address.starts_with(char::is_alphabetic) && !address.starts_with("localhost") && !is_named_after(address, service)
+    let [host, service] = [address, service].map(|name| name.replace(['-', '_', ' '], "").to_lowercase());
+    host.starts_with(char::is_alphabetic) && !host.starts_with("localhost") && !is_named_after(&host, &service)
 }

@@ -5,7 +5,6 @@ use super::{Census, Moments};
 use crate::calls::Operation;
 use crate::change::RESOLUTION_MS;
 use crate::root_cause::add_all;
-
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::timing::{Gauge, Place};
@@ -141,7 +140,7 @@ impl Blocks {
         let mut all: Vec<Counting> = slots.keys.iter().map(|_| Counting::default()).collect();
         for (block, root, request) in requests {
             let duration = Moments::of(log_ms(root.busy_ns as f64));
-            for (fact, note, value) in steps.facts.of(request) {
+            for (note, fact) in steps.facts.of(request) {
                 for slot in slots.of(note) {
                     let (subject, counting) = (&slots.keys[slot], &mut all[slot]);
                     if fact.request != counting.request || counting.spans == 0 {
@@ -150,7 +149,7 @@ impl Blocks {
                         counting.block = block as u32;
                         counting.series.requests = counting.series.requests.plus(duration);
                     }
-                    counting.sum += if subject.is_share() { f64::from(are_affected[note]) } else { value as f64 };
+                    counting.sum += if subject.is_share() { f64::from(are_affected[note]) } else { fact.value as f64 };
                     counting.spans += 1;
                 }
             }

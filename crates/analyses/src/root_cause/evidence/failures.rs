@@ -168,14 +168,15 @@ fn by_instance<'a>(operations: impl Iterator<Item = Entry<'a>> + Clone) -> BTree
 
 /// The shares of an operation's calls that fail on one instance.
 pub(crate) struct InstanceFailures {
-    pub usual: f64,
+    /// Unknown if there is no normal traffic.
+    pub usual: Option<f64>,
     pub now: f64,
 }
 
 impl InstanceFailures {
-    /// The greatest rise among the instances that fail more often than their peers, beyond chance. It is measured from the past,
+    /// The greatest rise among the suspect's instances that fail more often than their peers, beyond chance. It is measured from the past,
     /// and not from the peers: a dead replica is no less severe because the others have begun to fail too.
-    pub(crate) fn worst(contrast: Contrast<'_>, operation: &Operation<String>) -> Option<Self> {
+    pub(crate) fn worst(contrast: Contrast<'_>, clue: &Clue<'_>, operation: &Operation<String>) -> Option<Self> {
         // All failures are on one side of a comparison by outcome.
         if !contrast.is_over_time() && contrast.baseline != Baseline::Peers {
             return None;
@@ -183,11 +184,13 @@ impl InstanceFailures {
 
         let past = by_instance(contrast.normal.namesakes(operation));
         let mut outliers = Vec::new();
-        for (key, instances) in by_instance(contrast.now.namesakes(operation)) {
+        for (key @ ([.., service], _), instances) in by_instance(contrast.now.namesakes(operation)) {
             for (name, (share, _)) in &instances.each {
-                if share.test(instances.all.minus(*share)).p_value < CHANCE / instances.each.len() as f64 {
+                let is_suspect = service == clue.service && clue.scope.instance().is_none_or(|only| only == name);
+                if is_suspect && share.test(instances.all.minus(*share)).p_value < CHANCE / instances.each.len() as f64
+                {
                     let usual = past.get(&key).map(|past| past.each.get(name).map_or(past.all, |(own, _)| *own));
-                    outliers.push(Self { usual: usual.unwrap_or_default().value(), now: share.value() });
+                    outliers.push(Self { usual: usual.map(Share::value), now: share.value() });
                 }
             }
         }
@@ -195,7 +198,7 @@ impl InstanceFailures {
     }
 
     pub(crate) fn rise(&self) -> f64 {
-        self.now - self.usual
+        self.now - self.usual.unwrap_or(0.0)
     }
 }
 

@@ -58,7 +58,7 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     let shift = |(place, [normal, now]): &(&Place<String>, [&Times<String>; 2])| {
         let shift = Shift::between(&normal.all, &now.all);
         // A call that is a whole trace, such as a worker's poll, matters only by what it could add to a request.
-        let is_alone = normal.all.spans > 0 && now.all.kept().iter().all(|call| call.total_ns == call.request_ns);
+        let is_alone = normal.all.spans > 0 && now.all.request_times().are_alone;
         let is_chore = is_alone && matches!(place, Place::Gap { .. });
         Shift { request_ms: shift.request_ms.max(if is_chore { typical_ms } else { 0.0 }), ..shift }
     };
@@ -148,7 +148,7 @@ fn pooled_test(places: &[[&Samples; 2]]) -> Test {
         let middle = (both.len() - 1) / 2;
         let usual = *both.select_nth_unstable_by(middle, f64::total_cmp).1;
         for (side, samples) in sides.iter_mut().zip(samples) {
-            let requests = samples.kept().iter().take_while(|request| request.key <= complete);
+            let requests = samples.stays().into_iter().take_while(|request| request.key <= complete);
             side.extend(requests.map(|request| (request.key, (request.ms() - usual) * f64::from(request.calls))));
         }
     }
@@ -208,7 +208,8 @@ fn compare_sites<'a>(
         }
         let peers = everyone.iter().filter(|(_, other)| *other != instance).map(|(request, _)| **request);
         let peers: Vec<Observation> = peers.take(MAX_PEER_REQUESTS).collect();
-        let beside_peers = Shift::new(&peers, &comparable(samples.kept(), &peers));
+        let own = Samples::of(comparable(samples.kept(), &peers));
+        let beside_peers = Shift::between(&Samples::of(peers), &own);
         let past = normal
             .sites
             .get(&(end, instance.to_owned()))

@@ -12,6 +12,7 @@ use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::scope::Separator;
 use crate::root_cause::significance::MIN_REQUESTS;
+use crate::root_cause::suspect::Suspect;
 use crate::statistics::grouped;
 use crate::store::{SpanKind, StoredSpan};
 use crate::units::show_duration;
@@ -34,6 +35,7 @@ pub(crate) struct Inquiry<'a, 'b> {
     pub contrast: Contrast<'b>,
     pub clue: &'b Clue<'b>,
     pub sightings: &'b Sightings<'a>,
+    pub suspects: &'b [Suspect<'b>],
     pub course: Option<Course>,
     pub separators: &'b [Separator<'b>],
 }
@@ -47,6 +49,7 @@ impl<'a> Inquiry<'a, '_> {
                 .or_else(|| self.held_pool()),
             Change::EarlyEnd(..) => self.wrong_requests(),
             Change::Timing(Place::Own { .. }, _) => self.held_pool(),
+            Change::Timing(Place::Gap { is_message: false, .. }, _) => self.delay_in_between(),
             _ => None,
         }
     }
@@ -87,7 +90,7 @@ impl<'a> Inquiry<'a, '_> {
             format!("it sends `{}` to {suspect}, and normally to {service}", quoted(route))
         } else {
             // A server that refuses a token also answers before it has matched a route.
-            self.most(|call| self.is_not_found(call))?;
+            self.most(|call| calls.failures.is_http_not_found(call))?;
             routes.iter().find(|(service, _)| *service == suspect)?;
             if self.most(|call| kinds.path(calls.root(call)) == kinds.path(call)).is_some() {
                 return self.wrong_requests();
@@ -139,11 +142,30 @@ impl<'a> Inquiry<'a, '_> {
         });
 
         let is_steady = self.contrast.baseline == Baseline::Reference && self.clue.scope == Scope::All;
-        is_steady && are_few && !is_any_broken && self.most(|span| self.is_not_found(span)).is_some()
+        is_steady
+            && are_few
+            && !is_any_broken
+            && self.most(|span| self.calls.failures.is_http_not_found(span)).is_some()
     }
 
-    fn is_not_found(&self, span: StoredSpan<'_>) -> bool {
-        self.calls.failures.error_code(span).as_deref() == Some("HTTP 404")
+    /// Calls to a host with another name lose time before or after the callee's span. A callee that is slower itself, or on some of
+    /// its instances, has a queue of its own.
+    fn delay_in_between(&self) -> Option<Attribution> {
+        let (calls, suspect) = (self.calls, self.clue.service);
+        let address = prevailing(self.sightings.bad.iter().map(|call| {
+            let is_answered = call.kind() == SpanKind::Client
+                && calls.callee(*call).is_some_and(|visit| visit.service_text() == suspect);
+            (is_answered.then(|| calls.names.text(calls.names.peer(*call).name)), 1)
+        }))?;
+
+        let mut changes = self.suspects.iter().filter(|of| of.service == suspect).flat_map(Suspect::proven);
+        let is_healthy = changes.all(|clue| {
+            clue.scope == Scope::All
+                && matches!(clue.change, Change::Timing(Place::Gap { service, .. }, _) if service == suspect)
+        });
+        let reason = format!("time is lost there although {suspect} behind it is not slower");
+        (is_healthy && paths::is_other_host(address, suspect))
+            .then(|| Attribution::Other { service: address.to_owned(), reason })
     }
 
     /// The caller got an error from a host with another name, although the callee had answered with a success.
@@ -171,7 +193,7 @@ impl<'a> Inquiry<'a, '_> {
         let calls = self.calls;
         let waits = self.sightings.bad.iter().filter_map(|bad| {
             let mut parts = calls.with_inner_spans(*bad).into_iter();
-            parts.find(|part| part.duration() > calls.own_time(*bad) / 2 && calls.databases.is_without_statement(*part))
+            parts.find(|part| part.duration() > calls.own_time(*bad) / 2 && calls.databases.gets_connection(*part))
         });
         let waits: Vec<_> = waits.collect();
         let first = *waits.first().filter(|_| 2 * waits.len() > self.sightings.bad.len())?;

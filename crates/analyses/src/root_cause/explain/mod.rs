@@ -275,10 +275,16 @@ fn failures(
 
     let mut numbers = counts("failed", shares);
     // The shares of instances lack the successes of inner spans.
-    if let Some(worst) = InstanceFailures::worst(contrast, of).filter(|_| contrast.now.inner_spans(of, |_| true) == 0)
+    if let Some(worst) =
+        InstanceFailures::worst(contrast, clue, of).filter(|_| contrast.now.inner_spans(of, |_| true) == 0)
         && severity_of_failures(worst.rise()) > severity_of_failures(now.value() - before.value())
     {
-        numbers.push(evidence(WORST_INSTANCE, [worst.usual, worst.now], "ratio"));
+        numbers.push(Evidence {
+            name: WORST_INSTANCE.to_owned(),
+            value: worst.now,
+            baseline: worst.usual,
+            unit: "ratio".to_owned(),
+        });
     }
     (text, is_own.then(|| name.clone()), numbers)
 }

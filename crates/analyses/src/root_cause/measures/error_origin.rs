@@ -68,7 +68,7 @@ impl Failure {
     pub(crate) fn of<'a>(calls: &Calls<'a>, step: &Step<'a>, delay_ns: u64) -> Self {
         let (account, span) = (calls.account, step.span);
         let waiter = account.timed_out(span);
-        let waits_for_pool = calls.databases.is_without_statement(span) && calls.failures.has_timed_out(span);
+        let waits_for_pool = calls.databases.gets_connection(span) && calls.failures.has_timed_out(span);
         let root = calls.family.roots()[span.trace()].map(|root| calls.store.span(root as usize));
         let reason = calls.failures.reason(account.inner_error(span).unwrap_or(span));
         let lower = reason.to_ascii_lowercase();

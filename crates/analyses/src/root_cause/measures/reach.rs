@@ -2,7 +2,7 @@
 
 use super::point::{Point, Role};
 use crate::calls::Operation;
-use crate::root_cause::calls::{Calls, Step};
+use crate::root_cause::calls::{Calls, Few, Step};
 use crate::root_cause::share::Share;
 use crate::store::{StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
@@ -39,29 +39,44 @@ pub(crate) struct Reach<'a> {
     pub is_excused: bool,
 }
 
+impl<'a> Reach<'a> {
+    fn first(of: Operation, role: Role, span: StoredSpan<'a>) -> Self {
+        Self { point: Point { of, after: [Sym::EMPTY; 2] }, span, role, is_last: false, is_excused: false }
+    }
+}
+
+/// Visits the first point of a span, and the one after each call that it made.
+#[inline(always)]
+fn follow<'a>(
+    calls: &Calls<'a>,
+    first: Reach<'a>,
+    made: &[StoredSpan<'a>],
+    is_excused: bool,
+    visit: &mut impl FnMut(Reach<'a>),
+) {
+    let mut last = first;
+    for &call in made {
+        visit(last);
+        // Without a client span between them, the child itself is the callee.
+        let callee = calls.callee(call).filter(|_| !calls.parties.are_apart(call, first.span));
+        last.point.after = [callee.unwrap_or(call).service(), calls.names.work(call)];
+        last.span = call;
+    }
+    visit(Reach { is_last: true, is_excused, ..last });
+}
+
 /// Visits the points that a span reached.
 pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl FnMut(Reach<'a>)) {
     let (role, span) = (Role::of(step.span), step.span);
-    let mut add = |of: Operation, role: Role, span: StoredSpan<'a>, made: &mut dyn Iterator<Item = StoredSpan<'a>>| {
-        let mut last =
-            Reach { point: Point { of, after: [Sym::EMPTY; 2] }, span, role, is_last: false, is_excused: false };
-        for call in made {
-            visit(last);
-            // Without a client span between them, the child itself is the callee.
-            let callee = calls.callee(call).filter(|_| !calls.parties.are_apart(call, span));
-            last.point.after = [callee.unwrap_or(call).service(), calls.names.work(call)];
-            last.span = call;
-        }
-        visit(Reach { is_last: true, is_excused: has_reason(calls, step), ..last });
+    let answers: Few<StoredSpan<'a>> = match role {
+        Role::Call => step.children.iter().copied().filter(|child| child.resource_id() != span.resource_id()).collect(),
+        Role::Message => calls.messages.handler(span).or(step.callee).into_iter().collect(),
+        Role::Visit | Role::Inner => Few::new(),
     };
-    let mut children = step.children.iter().copied();
-    match role {
-        Role::Call => {
-            add(step.operation, role, span, &mut children.filter(|child| child.resource_id() != span.resource_id()));
-        }
-        Role::Message => add(step.operation, role, span, &mut calls.messages.handler(span).or(step.callee).into_iter()),
-        Role::Visit | Role::Inner => add(step.operation, role, span, &mut children),
-    }
+    let made = if role == Role::Visit { &step.children } else { &answers };
+    let is_excused = has_reason(calls, step);
+    follow(calls, Reach::first(step.operation, role, span), made, is_excused, &mut visit);
+
     let is_opaque = || !calls.account.is_origin(span) && !declares_success(calls, span);
     if role == Role::Visit && step.children.is_empty() && is_opaque() {
         for inner in calls.with_inner_spans(span) {
@@ -69,7 +84,7 @@ pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl Fn
                 calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
             parts.sort_by_key(|part| part.start());
             let of = Operation { service: span.service(), name: calls.names.work(inner), peer: span.service() };
-            add(of, Role::Inner, inner, &mut parts.into_iter());
+            follow(calls, Reach::first(of, Role::Inner, inner), &parts, is_excused, &mut visit);
         }
     }
 }

@@ -209,9 +209,9 @@ pub(crate) fn gauge(calls: &Calls<'_>, step: &Step<'_>, mut note: impl FnMut(Gau
     for Measurement { place, ns, worker, caller } in all(calls, step) {
         note(Gauge::Time { place, worker, caller }, ns);
         if !matches!(place, Place::Gap { is_message: true, .. }) {
-            for (attribute, amount) in calls.amounts.of(calls.all_spans, step.span) {
+            calls.amounts.visit(calls.all_spans, step.span, |attribute, amount| {
                 note(Gauge::Amount { place, attribute }, amount);
-            }
+            });
         }
     }
 }

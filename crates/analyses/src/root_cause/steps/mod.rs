@@ -85,8 +85,6 @@ pub(super) struct Actor {
 /// What the value of a fact is.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum Note {
-    SpanId,
-    Idle,
     /// The time in which a visit or call was busy.
     Step(Actor),
     /// The start of a trace.

@@ -2,27 +2,38 @@
 
 use super::{Actor, Note, Root, Steps, Trace};
 use crate::calls::{Because, in_chunks};
+use crate::root_cause::calls::request::Seen;
 use crate::root_cause::calls::{Calls, Step};
-use crate::root_cause::facts::{FactTable, IDLE, Reduced, SPAN_ID};
+use crate::root_cause::facts::FactTable;
 use crate::root_cause::measures::error_origin::Failure;
-use crate::root_cause::measures::reach;
+use crate::root_cause::measures::reach::{self, Arrival};
 use crate::root_cause::measures::runs::Succession;
-use crate::root_cause::measures::timing;
+use crate::root_cause::measures::timing::{self, Gauge};
 use crate::statistics::sorted;
 use crate::store::{SpanKind, StoredSpan, Sym};
-use std::sync::Arc;
-
+use foldhash::HashMap;
 use foldhash::fast::RandomState;
 use indexmap::IndexSet;
 use std::cell::RefCell;
+use std::hash::Hash;
+use std::sync::Arc;
 
 /// Errors are followed through so many callers. The limit avoids quadratic time on artificial traces.
 const MAX_DEPTH: usize = 32;
 
 /// The facts of some traces.
+#[derive(Default)]
 struct Reduction {
     facts: FactTable,
     notes: IndexSet<Note, RandomState>,
+}
+
+/// The numbers of the notes that every span has. In a table of one type, they are found several times faster than among all.
+#[derive(Default)]
+struct Frequent {
+    actors: HashMap<Actor, u32>,
+    gauges: HashMap<Gauge, u32>,
+    arrivals: HashMap<Arrival, u32>,
 }
 
 impl Steps {
@@ -33,9 +44,7 @@ impl Steps {
         let chunks = in_chunks(wanted.len(), |chunk| Reduction::new(calls, &wanted[chunk]));
         let Reduction { mut facts, notes } =
             chunks.into_iter().reduce(Reduction::followed_by).expect("there is a chunk");
-        facts.requests.sort_unstable_by_key(|of| (of.request.key, of.facts.start));
-        facts.notes.shrink_to_fit();
-        facts.values.shrink_to_fit();
+        facts.finish();
 
         let mut steps = Self {
             traces,
@@ -73,7 +82,7 @@ impl Steps {
                 Note::Reached(arrival) => _ = arrival.point.map(add),
                 Note::Failed { failure, .. } => failure.waiter.into_iter().for_each(add),
                 Note::Awaited { callee: name, .. } | Note::Succeeded(name, _) => add(name),
-                Note::SpanId | Note::Idle | Note::Arrived | Note::Called(..) | Note::PassedDown(_) => {}
+                Note::Arrived | Note::Called(..) | Note::PassedDown(_) => {}
             }
         }
         sorted(all.into_inner().into_iter())
@@ -112,21 +121,11 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
 
 impl Reduction {
     fn new(calls: &Calls<'_>, traces: &[usize]) -> Self {
-        let mut all = Self { facts: FactTable::default(), notes: [Note::SpanId, Note::Idle].into_iter().collect() };
+        let (mut all, mut frequent) = (Self::default(), Frequent::default());
         for &trace in traces {
             calls.visit(trace, |request, span| {
-                let start = all.facts.notes.len();
-                all.add(calls, &calls.step(request, span));
-                let facts = start..all.facts.notes.len();
-                match all
-                    .facts
-                    .requests
-                    .last_mut()
-                    .filter(|last| (last.trace, last.request.key) == (trace, request.key))
-                {
-                    Some(last) => last.facts.end = facts.end,
-                    None => all.facts.requests.push(Reduced { request, trace_id: span.trace_id(), trace, facts }),
-                }
+                all.add(calls, &calls.step(request, span), &mut frequent);
+                all.facts.end_span(trace, Seen::of(request, span));
             });
         }
         all
@@ -134,31 +133,27 @@ impl Reduction {
 
     fn followed_by(mut self, next: Self) -> Self {
         let numbers: Vec<u32> = next.notes.into_iter().map(|note| self.notes.insert_full(note).0 as u32).collect();
-        let before = self.facts.notes.len();
-        let moved = next
-            .facts
-            .requests
-            .into_iter()
-            .map(|of| Reduced { facts: before + of.facts.start..before + of.facts.end, ..of });
-        self.facts.requests.extend(moved);
-        self.facts.notes.extend(next.facts.notes.into_iter().map(|note| numbers[note as usize]));
-        self.facts.values.extend(next.facts.values);
+        self.facts.append(next.facts, &numbers);
         self
     }
 
-    #[inline]
-    fn push(&mut self, note: u32, value: u64) {
-        self.facts.notes.push(note);
-        self.facts.values.push(value);
-    }
-
-    #[inline]
     fn note(&mut self, note: Note, value: u64) {
-        let number = self.notes.get_index_of(&note).unwrap_or_else(|| self.notes.insert_full(note).0);
-        self.push(number as u32, value);
+        self.facts.push(self.notes.insert_full(note).0 as u32, value);
     }
 
-    fn add<'a>(&mut self, calls: &Calls<'a>, step: &Step<'a>) {
+    #[inline(always)]
+    fn note_frequent<K: Copy + Eq + Hash>(
+        &mut self,
+        known: &mut HashMap<K, u32>,
+        key: K,
+        note: fn(K) -> Note,
+        value: u64,
+    ) {
+        let number = *known.entry(key).or_insert_with(|| self.notes.insert_full(note(key)).0 as u32);
+        self.facts.push(number, value);
+    }
+
+    fn add<'a>(&mut self, calls: &Calls<'a>, step: &Step<'a>, Frequent { actors, gauges, arrivals }: &mut Frequent) {
         let (span, operation, worker) = (step.span, step.operation, calls.worker(step));
         let actor = Actor {
             operation,
@@ -170,18 +165,13 @@ impl Reduction {
             waits_for_worker: span.kind() != SpanKind::Producer,
             is_origin: calls.is_origin(span),
         };
-        let busy_ns = calls.account.busy(span);
-        self.push(SPAN_ID, span.id());
-        self.note(Note::Step(actor), busy_ns);
-        if busy_ns < span.duration() {
-            self.push(IDLE, span.duration() - busy_ns);
-        }
+        self.note_frequent(actors, actor, Note::Step, calls.account.busy(span));
         if actor.request.is_some() {
             self.note(Note::Arrived, span.start());
         }
 
-        timing::gauge(calls, step, |gauge, value| self.note(Note::Measured(gauge), value));
-        reach::arrivals(calls, step, |arrival, ns| self.note(Note::Reached(arrival), ns));
+        timing::gauge(calls, step, |gauge, value| self.note_frequent(gauges, gauge, Note::Measured, value));
+        reach::arrivals(calls, step, |arrival, ns| self.note_frequent(arrivals, arrival, Note::Reached, ns));
         if let Some((succession, ns)) = Succession::of(step) {
             self.note(Note::Called(operation, succession), ns);
         }

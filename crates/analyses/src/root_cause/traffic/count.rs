@@ -7,7 +7,8 @@ use super::Traffic;
 use crate::calls::Operation;
 use crate::outcome::TimeWindow;
 use crate::root_cause::calls::parties::Party;
-use crate::root_cause::facts::FactId;
+use crate::root_cause::calls::request::Seen;
+use crate::root_cause::facts::Fact;
 use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::timing::{Part, Place, Times};
 use crate::root_cause::samples::Samples;
@@ -48,8 +49,6 @@ enum Tallied {
     Roots([Sym; 2]),
     Arrivals,
     Times((Place<Sym>, Part, Sym)),
-    /// The facts that are looked at one by one.
-    Errors,
 }
 
 fn add_share(add: &mut dyn FnMut(Tallied), whose: Whose, is_affected: bool) {
@@ -93,7 +92,6 @@ fn sets(steps: &Steps, extent: Extent<'_>, note: &Note, add: &mut dyn FnMut(Tall
             add_share(add, Whose::Stops(arrival.point), stops);
         }
         Note::Called(of, succession) if is_over_time => add_share(add, Whose::Sequential(of), succession.is_sequential),
-        Note::Failed { .. } | Note::PassedDown(_) => add(Tallied::Errors),
         _ => {}
     }
 }
@@ -112,6 +110,8 @@ struct RequestCount {
 struct NoteTotal {
     count: u64,
     sum: u64,
+    /// Whether its facts are looked at one by one.
+    is_error: bool,
 }
 
 /// The counts of one window.
@@ -120,7 +120,7 @@ struct Counter {
     totals: Vec<NoteTotal>,
     /// By set.
     requests: Vec<RequestCount>,
-    kept: Vec<Vec<FactId>>,
+    kept: Vec<Vec<Fact>>,
 }
 
 impl Traffic {
@@ -159,10 +159,14 @@ impl Counter {
         let requests = slots.keys.iter().map(|set| {
             let kept = match set {
                 Tallied::Spans(_) => 0,
-                Tallied::Errors | Tallied::Affected(_) => u32::MAX,
+                Tallied::Affected(_) => u32::MAX,
                 _ => Samples::share_of(extent.parts) as u32,
             };
             RequestCount { last: u32::MAX, requests: 0, kept }
+        });
+        let totals = steps.notes.iter().map(|note| NoteTotal {
+            is_error: matches!(note, Note::Failed { .. } | Note::PassedDown(_)),
+            ..NoteTotal::default()
         });
         Self {
             traffic: Traffic {
@@ -170,17 +174,17 @@ impl Counter {
                 locations: steps.locations.clone(),
                 ..Traffic::default()
             },
-            totals: vec![NoteTotal::default(); steps.notes.len()],
+            totals: totals.collect(),
             requests: requests.collect(),
             kept: vec![Vec::new(); slots.keys.len()],
         }
     }
 
     fn add(&mut self, steps: &Steps, slots: &Slots<Tallied>, request: usize) {
-        for (fact, note, value) in steps.facts.of(request) {
+        for (note, fact) in steps.facts.of(request) {
             let total = &mut self.totals[note];
             total.count += 1;
-            total.sum = total.sum.saturating_add(value);
+            total.sum = total.sum.saturating_add(fact.value);
 
             for set in slots.of(note) {
                 let counted = &mut self.requests[set];
@@ -189,6 +193,9 @@ impl Counter {
                 if counted.requests <= counted.kept {
                     self.kept[set].push(fact);
                 }
+            }
+            if total.is_error {
+                self.traffic.add_error(&steps.notes[note], &steps.facts.span(fact), fact.value);
             }
         }
     }
@@ -220,7 +227,7 @@ impl Traffic<Sym> {
         }
     }
 
-    fn add_note(&mut self, note: &Note, NoteTotal { count, sum }: NoteTotal, extent: Extent<'_>) {
+    fn add_note(&mut self, note: &Note, NoteTotal { count, sum, .. }: NoteTotal, extent: Extent<'_>) {
         match *note {
             Note::Step(Actor {
                 operation: Operation { service, name, .. },
@@ -249,14 +256,14 @@ impl Traffic<Sym> {
         }
     }
 
-    fn add_set(&mut self, steps: &Steps, set: Tallied, size: Share, kept: Vec<FactId>) {
+    fn add_set(&mut self, steps: &Steps, set: Tallied, size: Share, kept: Vec<Fact>) {
         let facts = &steps.facts;
         let samples = match set {
             Tallied::Spans(whose) => return self.share(whose).merge(size),
             Tallied::Affected(whose) => {
-                let trace = kept.iter().map(|fact| facts.trace_id(*fact)).min();
-                let examples = kept.iter().filter(|fact| Some(facts.trace_id(**fact)) == trace);
-                let example = trace.zip(examples.map(|fact| facts.span(*fact).span).min());
+                let spans = kept.iter().map(|fact| facts.span(*fact));
+                let trace = spans.clone().map(|seen| seen.trace).min();
+                let example = spans.filter(|seen| Some(seen.trace) == trace).map(|seen| (seen.trace, seen.span)).min();
                 return self.share(whose).merge(Share {
                     some: size.all,
                     affected_requests: size.requests,
@@ -264,7 +271,6 @@ impl Traffic<Sym> {
                     ..Share::default()
                 });
             }
-            Tallied::Errors => return kept.into_iter().for_each(|fact| self.add_error(steps, fact)),
             Tallied::Runs(of) => &mut self.runs.entry(of).or_default().durations,
             Tallied::Roots(request) => self.roots.entry(request).or_default(),
             Tallied::Arrivals => &mut self.arrivals,
@@ -280,13 +286,12 @@ impl Traffic<Sym> {
         *samples = Samples::new(size.all, facts, kept);
     }
 
-    fn add_error(&mut self, steps: &Steps, fact: FactId) {
-        let (facts, seen) = (&steps.facts, steps.facts.span(fact));
-        match steps.notes[facts.notes[facts.position(fact)] as usize] {
+    fn add_error(&mut self, note: &Note, seen: &Seen, delay_ns: u64) {
+        match *note {
             Note::Failed { of, worker, failure } => {
-                self.failures.entry(of).or_default().add_failure(&seen, worker, &failure, facts.value(fact));
+                self.failures.entry(of).or_default().add_failure(seen, worker, &failure, delay_ns);
             }
-            Note::PassedDown(of) => self.failures.entry(of).or_default().add_passed_down(&seen),
+            Note::PassedDown(of) => self.failures.entry(of).or_default().add_passed_down(seen),
             _ => {}
         }
     }

@@ -87,7 +87,7 @@ impl Traffic {
         for traffic in &mut all {
             // The result outlives the steps, and must not keep facts alive that are larger than its samples.
             let kept: usize = traffic.samples().map(|samples| samples.requests()).sum();
-            if kept * size_of::<Observation>() < size_of_val(&steps.facts.values[..]) {
+            if kept * size_of::<Observation>() < steps.facts.len() as usize * size_of::<u64>() {
                 traffic.trim();
             }
         }
