@@ -251,6 +251,37 @@ fn the_spans_confirm_each_number_of_both_sides() {
     }
 }
 
+#[test]
+fn only_services_that_fail_are_said_to_fail() {
+    // `web` lowers its timeout. `cart` and `stock` below it succeed as ever.
+    let data = record(200, |request| {
+        let end = 100 + request.noise(60);
+        let error = (request.number >= 100 && end > 120).then_some("deadline exceeded");
+        let waited = if error.is_some() { 120 } else { end + 3 };
+        request.root(waited + 1).error = error;
+        request.span(1, "web", "GET", CLIENT, [1, waited]).error = error;
+        request.span(2, "cart", "list", SERVER, [2, end + 2]);
+        request.call(3, "stock", [3, end]);
+    });
+
+    let cause = analyzed(&data, None).analysis.root_causes.remove(0);
+    let impact = cause.impact.as_ref().unwrap();
+    assert_eq!((&*cause.service, cause.waiting.len(), impact.explained), ("web", 0, impact.traces), "{cause:?}");
+}
+
+#[test]
+fn a_headline_says_if_it_omits_failed_calls() {
+    for is_mixed in [false, true] {
+        let data = record(200, |request| {
+            let passes_on = is_mixed && request.number % 20 == 1;
+            let fault = if passes_on { Fault::Server } else { Fault::Address };
+            shop(request, Some(fault), passes_on || request.number >= 100);
+        });
+        let reason = analyzed(&data, None).analysis.root_causes.remove(0).reason;
+        assert_eq!(reason.contains("are not counted"), is_mixed, "{reason}");
+    }
+}
+
 fn recording(file: &str) -> Data {
     read(&Inputs::new([format!("testdata/{file}")]), &Context::default())
 }

@@ -299,6 +299,13 @@ fn describe(cause: &mut RootCause, inquiry: &Inquiry<'_, '_>, needs_scope: bool,
         explain::details::locate(cause, clue, separators);
     }
 
+    let mut alike = sightings.seen.iter().chain(&sightings.elsewhere).filter(|of| is_now(of.span.trace()));
+    if matches!(clue.change, Change::Failures(..))
+        && alike.any(|of| of.span.has_failed() && calls.account.because(of.span).is_some())
+    {
+        cause.reason += "; errors that begin elsewhere are not counted";
+    }
+
     let times_out = matches!(clue.change, Change::Failures(of, _) if contrast.now.failures.get(of).is_some_and(|of| of.times_out()));
     if let Some(course) = course.filter(|_| contrast.is_over_time() && (clue.is_timing() || times_out)) {
         cause.reason.extend(explain::load::newcomer(calls, clue.service, course.start_ns, is_now));

@@ -120,7 +120,7 @@ fn impact<'a>(
         // By service: its distance from the root, and the time for which it waited.
         let mut above: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
         for (span, ns) in there {
-            callers(calls, span, clue.service)
+            callers(calls, span, clue)
                 .into_iter()
                 .for_each(|(of, depth)| above.entry(of).or_insert([depth, 0])[1] += ns);
         }
@@ -155,6 +155,11 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
         return true;
     }
 
+    let has_given_up = || calls.account.timed_out(span).is_some_and(|waiter| waiter.service_text() == clue.service);
+    if !clue.is_timing() && !span.has_failed() && has_given_up() {
+        return true;
+    }
+
     let is_failing = matches!(clue.change, Change::Failures(operation, _) if is_operation(calls, span, operation));
     let called = [Some(calls.names.peer(span).name), calls.callee(span).map(StoredSpan::service)];
     if !is_failing && !called.into_iter().flatten().any(|name| calls.names.text(name) == clue.service) {
@@ -170,11 +175,14 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
     })
 }
 
-/// The other services that a span and its ancestors run in, with their distance from the root.
-fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, suspect: &str) -> BTreeMap<Sym, u64> {
-    let ancestors = std::iter::successors(Some(span.index()), |span| calls.family.parent(*span));
-    let services: Vec<Sym> = ancestors.map(|span| calls.store.span(span).service()).collect();
-    let others = services.into_iter().rev().zip(0..).filter(|(service, _)| calls.store.text(*service) != suspect);
-    // Of several spans of a service, the last in the map counts: that closest to the root.
-    others.collect::<Vec<_>>().into_iter().rev().collect()
+/// The services that wait for the suspect in a span, or fail with it, each with its least distance from the root.
+fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> BTreeMap<Sym, u64> {
+    let path: Vec<StoredSpan<'_>> = calls.family.upwards(span).collect();
+    // A caller that gives up too early is above the span, and those between them do not wait for it.
+    let suspect = path.iter().position(|span| span.service_text() == clue.service).unwrap_or(0);
+
+    let above = path.iter().zip((0..path.len() as u64).rev()).skip(suspect);
+    let affected =
+        above.filter(|(span, _)| span.service_text() != clue.service && (clue.is_timing() || span.has_failed()));
+    affected.map(|(span, depth)| (span.service(), depth)).collect()
 }

@@ -267,7 +267,7 @@ fn failures(
 
     let text = match failing.and_then(|failing| failing.overlong_ns()) {
         Some(ns) if failing.is_some_and(|failing| contrast.is_impatience(of, failing)) => {
-            format!("it times out on {subject}, which takes {} as usual, in {often}", show_duration(ns))
+            format!("it times out on {subject}, whose slower calls take {} as usual, in {often}", show_duration(ns))
         }
         Some(ns) => format!("{subject} takes {} on average, so that callers time out, in {often}", show_duration(ns)),
         None => format!("{subject} fails in {often}"),

@@ -236,21 +236,23 @@ pub(crate) fn closer(report: &Report) -> Option<&String> {
 /// The traces that a suspect explains, and the services that wait for it, as sentences.
 pub(crate) fn effects(cause: &RootCause) -> impl Iterator<Item = String> {
     let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
-    [
-        cause.impact.as_ref().map(|impact| explained(impact, service(cause))),
-        waiting(&cause.waiting, slow, service(cause)),
-    ]
-    .into_iter()
-    .flatten()
+    [cause.impact.as_ref().map(|impact| explained(impact, cause)), waiting(&cause.waiting, slow, service(cause))]
+        .into_iter()
+        .flatten()
 }
 
-fn explained(impact: &Impact, service: &str) -> String {
+fn explained(impact: &Impact, cause: &RootCause) -> String {
+    let service = service(cause);
+    let calls = if cause.fault.as_deref() == Some("network") { " and its connections" } else { "" };
     let Impact { operation, traces, explained, share, failed, .. } = impact;
     let of = format!("{} of {}", count(*explained), count(*traces));
     match failed {
         true => format!("in {of} failed `{operation}` traces, the error started in {service}"),
         false => {
-            format!("{of} slow `{operation}` traces spend {:.0} % of their critical path in {service}", share * 100.0)
+            format!(
+                "{of} slow `{operation}` traces spend {:.0} % of their critical path in {service}{calls}",
+                share * 100.0
+            )
         }
     }
 }
