@@ -162,8 +162,17 @@ impl Absence<'_> {
 
         while clock.elapsed() < begin + self.plan.timeout && clock.sleep(POLL, stop) {
             let elsewhere = servers_of_writes(self.stage, begin).into_iter().filter(|of| self.is_successor(*of));
-            if elsewhere.count() as u64 >= MIN_CASES || self.has_new_leader() {
+            if elsewhere.count() as u64 >= MIN_CASES {
                 return Takeover::After(clock.elapsed() - begin);
+            }
+            if self.has_new_leader() {
+                // Until it has taken a write, it can still fetch what the old one has accepted, and nothing is lost.
+                let elected = clock.elapsed();
+                let has_worked = || {
+                    servers_of_writes(self.stage, elected).into_iter().any(|of| of.is_none() || self.is_successor(of))
+                };
+                wait(self.stage, begin + self.plan.timeout, &has_worked);
+                return Takeover::After(elected - begin);
             }
             if may_guess && servers_of_writes(self.stage, begin + patience(self.stage)).contains(&None) {
                 return Takeover::Unclear;

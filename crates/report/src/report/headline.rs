@@ -84,7 +84,7 @@ pub(super) fn covered(coverage: &RunCoverage) -> Vec<String> {
     }
     lines.extend(coverage.faults.iter().map(during_fault));
     lines.extend(coverage.faults.iter().filter_map(|fault| {
-        Some(format!("other nodes took the writes within {} of a {}", duration(fault.failover_ns?), fault.kind))
+        Some(format!("other nodes took over within {} of a {}", duration(fault.failover_ns?), fault.kind))
     }));
     lines.extend(
         (coverage.stalled_ns > 0)
