@@ -189,6 +189,27 @@ fn a_fault_of_the_writer_lasts_until_the_failover() {
 }
 
 #[test]
+fn the_old_leader_stays_away_until_the_new_one_has_taken_a_write() {
+    let nodes = "start = 'python3 client.py'\nsetup = 'printf n3 >leader'\nready = 'test -e ready'\nleader = 'grep -q {name} leader'";
+    let slow_start = "
+perform, elected = apply, None
+def apply(connection, op):
+    global elected
+    if LEADER.read_text() == 'n2':
+        elected = elected or time.time()
+        time.sleep(max(0, elected + 1.5 - time.time()))
+    return perform(connection, op)
+";
+    let Some(project) = project("slow-leader", nodes, "failover.py", slow_start) else { return };
+    let report =
+        finish(&mut project.run("--faults partition --duration 1s --fault-interval 100ms --rate 200 --clients 3"), 0);
+
+    let healed = report["run"]["faults"].as_array().unwrap().last().unwrap()["end_ns"].as_u64().unwrap();
+    let mut writes = history(&project).into_iter().filter(|op| op["f"] == "write" && op["status"] == "ok");
+    assert!(writes.any(|op| op["attempts"][0]["server"] == "n2" && op["return"].as_u64().unwrap() < healed));
+}
+
+#[test]
 fn a_stopped_run_counts_no_outage_after_its_end() {
     let Some(project) = project("stopped", IDLE_NODES, "objects.py", "workload = 'bank'") else { return };
     let run = project.run("--duration 30m --clients 1").spawn().unwrap();
