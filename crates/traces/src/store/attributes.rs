@@ -216,7 +216,7 @@ impl Projection<'_> {
     }
 
     /// The attributes of a run that have these keys.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn pairs(&self, rows: Rows) -> impl Iterator<Item = Attribute> {
         let run = &self.attributes.words[rows.0 as usize..];
         let places = if rows.is_empty() { &[] } else { self.places.of(run[0]) };

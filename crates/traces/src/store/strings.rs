@@ -1,6 +1,7 @@
 //! Interned text and bytes: in a finished store, equal strings have the same [`Sym`].
 
 use super::bloom::Again;
+use super::chunks::{in_chunks, joined};
 use foldhash::fast::RandomState;
 use hashbrown::HashTable;
 use serde::{Deserialize, Serialize};
@@ -180,11 +181,18 @@ impl Strings {
 pub(super) struct StringIndex {
     table: HashTable<(u32, Sym)>,
     collected: Vec<(u32, Sym)>,
-    /// By key (several keys can share a place): how many values were new since the last known one, less [`DOUBT`].
+    /// By key (several keys can share a place): the number of new values, less the bytes of the known ones.
     new_values: [i64; 64],
 }
 
-/// After a value that is known, so many must be new before the next ones are only collected.
+/// A collected string, and a known one with the same hash.
+struct Candidate {
+    hash: u32,
+    sym: Sym,
+    known: Sym,
+}
+
+/// A copy of a known value wastes its bytes. So as many values must be new before the next ones are only collected, up to this number.
 const DOUBT: i64 = 256;
 /// At the beginning, fewer are enough.
 const TRIAL: i64 = 32;
@@ -237,7 +245,9 @@ impl StringIndex {
         let count = strings.len();
         let sym = self.intern_bytes(strings, text)?;
         if sym.index() < count {
-            self.new_values[place] = -DOUBT;
+            // A copy also has an entry in `ends`.
+            let wasted = (text.len() + size_of::<usize>()) as i64;
+            self.new_values[place] = (self.new_values[place].min(0) - wasted).max(-DOUBT);
         }
         Some(sym)
     }
@@ -294,9 +304,23 @@ impl StringIndex {
             0 => return None,
             count => Again::among(self.table.len() + count, hashes),
         };
-        let mut symbols = Vec::new();
+
+        // Equal hashes nearly always mean equal texts. In a loop of their own, the comparisons wait for memory together.
+        let mut candidates = Vec::new();
         for (hash, sym) in collected.into_iter().filter(|(hash, _)| again.has(spread(*hash))) {
-            let Some(known) = self.find(strings, hash, strings.bytes(sym)) else {
+            match self.table.find(spread(hash), |entry| entry.0 == hash) {
+                Some(&(_, known)) => candidates.push(Candidate { hash, sym, known }),
+                None => self.index(hash, sym),
+            }
+        }
+        let are_equal = joined(in_chunks(candidates.len(), |chunk| {
+            let originals: Vec<&[u8]> = candidates[chunk.clone()].iter().map(|of| strings.bytes(of.known)).collect();
+            candidates[chunk].iter().zip(originals).map(|(of, original)| strings.bytes(of.sym) == original).collect()
+        }));
+
+        let mut symbols = Vec::new();
+        for (Candidate { hash, sym, known }, is_equal) in candidates.into_iter().zip(are_equal) {
+            let Some(known) = is_equal.then_some(known).or_else(|| self.find(strings, hash, strings.bytes(sym))) else {
                 self.index(hash, sym);
                 continue;
             };
@@ -358,6 +382,13 @@ mod tests {
         assert_eq!(strings.get(b), "cart");
         assert_eq!(strings.find("cart"), Some(b));
         assert_eq!(strings.len(), 3);
+    }
+
+    #[test]
+    fn collected_strings_with_one_hash_are_told_apart() {
+        let (mut strings, mut index) = (Strings::default(), StringIndex::default());
+        index.collected.extend(["a", "b", "a", "b"].map(|text| (7, strings.push(text))));
+        assert_eq!(index.finish(&mut strings), Some([0, 1, 2, 1, 2].map(Sym).to_vec()));
     }
 
     /// A builder with an attribute `id` in each of many spans: mostly new values, but every hundredth is an old one.
