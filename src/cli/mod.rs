@@ -50,13 +50,6 @@ pub fn main() -> ExitCode {
         }
         Err(error) => error.exit(),
     };
-    if let Some(threads) = cli.global.threads {
-        #[expect(unsafe_code, reason = "the number of threads can only be set in the environment")]
-        // SAFETY: this runs before any other thread is started, so no thread reads the environment at the same time.
-        unsafe {
-            crate::store::frames::limit_threads(threads);
-        }
-    }
     #[cfg(target_os = "linux")]
     if let Command::Run(args) = &cli.command {
         commands::run::before_threads(args);

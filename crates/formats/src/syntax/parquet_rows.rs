@@ -3,7 +3,7 @@
 //! A data frame would need a feature of polars for each nested or temporal type, and each lengthens the build. Its decoder has
 //! them all.
 
-use crate::store::frames::guarded;
+use crate::store::frames::{decode_column, guarded};
 use causet_checkers::history::Value;
 use polars_arrow::array::{
     Array, BinaryArray, BinaryViewArray, BooleanArray, FixedSizeBinaryArray, ListArray, MapArray, PrimitiveArray,
@@ -11,9 +11,7 @@ use polars_arrow::array::{
 };
 use polars_arrow::datatypes::{ArrowDataType, Field, TimeUnit};
 use polars_parquet::read::schema::parquet_to_arrow_schema;
-use polars_parquet::read::{
-    BasicDecompressor, Filter, PageReader, ParquetType, RowGroupMetadata, column_iter_to_arrays, read_metadata,
-};
+use polars_parquet::read::{ParquetType, RowGroupMetadata, read_metadata};
 use std::io::Cursor;
 use std::ops::Range;
 
@@ -78,16 +76,8 @@ fn cells(
     rows: Range<usize>,
     budget: &mut usize,
 ) -> Result<Vec<Value>, String> {
-    let (mut pages, mut types, count) = (Vec::new(), Vec::new(), rows.len());
-    for chunk in group.columns_under_root_iter(&field.name).into_iter().flatten() {
-        let Range { start, end } = chunk.byte_range();
-        let stored = bytes.get(start as usize..end as usize).ok_or("a column lies outside of the file")?;
-        let reader = PageReader::new(Cursor::new(stored.to_vec().into()), chunk, Vec::new(), MAX_PIECE_BYTES);
-        pages.push(BasicDecompressor::new(reader, Vec::new()));
-        types.push(&chunk.descriptor().descriptor.primitive_type);
-    }
-    let decoded = column_iter_to_arrays(pages, types, field.clone(), Some(Filter::Range(rows)));
-    let (arrays, _) = decoded.map_err(|error| error.to_string())?;
+    let count = rows.len();
+    let arrays = decode_column(bytes, group, field, rows)?;
     let cells = arrays.iter().flat_map(|array| (0..array.len()).map(move |at| (array, at)));
     let cells: Result<Vec<Value>, String> = cells.map(|(array, at)| value(&**array, at, budget)).collect();
     cells

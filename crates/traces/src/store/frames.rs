@@ -1,14 +1,23 @@
 //! Reading and writing tables as Parquet. Readers and writers of formats do not depend on polars or arrow.
+//!
+//! This uses the encoder and the decoder of polars, and no data frame, which would link the code for all its types and operations.
 
-use polars::prelude::{
-    ArrowDataType, ChunkedArray, DataFrame, IntoColumn, KeyValueMetadata, NamedFrom, ParquetReader, ParquetWriter,
-    PolarsError, PolarsNumericType, PolarsResult, SerReader, Series,
-};
+use polars::prelude::{PolarsError, PolarsResult};
+use polars_arrow::array::{Array, PrimitiveArray, Utf8ViewArray};
+use polars_arrow::datatypes::{ArrowDataType, ArrowSchema, Field};
+use polars_arrow::types::NativeType;
 use polars_parquet::parquet::compression::DecompressionContext;
 use polars_parquet::parquet::encoding::Encoding;
 use polars_parquet::parquet::encoding::hybrid_rle::HybridRleDecoder;
 use polars_parquet::parquet::page::{CompressedPage, DataPage, DictPage, Page, split_buffer};
-use polars_parquet::read::{ColumnChunkMetadata, PageReader, PhysicalType, decompress, read_metadata};
+use polars_parquet::read::{
+    BasicDecompressor, ColumnChunkMetadata, FileMetadata, Filter, PageReader, PhysicalType, RowGroupMetadata,
+    column_iter_to_arrays, decompress, fallible_streaming_iterator, infer_schema, read_metadata,
+};
+use polars_parquet::write::{
+    self, CompressionOptions, DynIter, DynStreamingIterator, FileWriter, KeyValue, WriteOptions,
+};
+use rayon::prelude::*;
 use std::borrow::Cow;
 use std::io::{self, Cursor, Write};
 use std::ops::Range;
@@ -31,6 +40,27 @@ pub enum Column<'a> {
     Text(Vec<Option<Cow<'a, str>>>),
 }
 
+impl Column<'_> {
+    fn field(&self, name: &str) -> Field {
+        let kind = match self {
+            Self::U32(_) => ArrowDataType::UInt32,
+            Self::U64(_) => ArrowDataType::UInt64,
+            Self::I32(_) => ArrowDataType::Int32,
+            Self::Text(_) => ArrowDataType::Utf8View,
+        };
+        Field::new(name.into(), kind, true)
+    }
+
+    fn into_array(self) -> Box<dyn Array> {
+        match self {
+            Self::U32(values) => PrimitiveArray::from_vec(values).boxed(),
+            Self::U64(values) => PrimitiveArray::from_vec(values).boxed(),
+            Self::I32(values) => PrimitiveArray::from_vec(values).boxed(),
+            Self::Text(values) => Utf8ViewArray::from_slice(values).boxed(),
+        }
+    }
+}
+
 /// Writes a table in pieces, one Parquet row group each.
 pub fn write_parquet(
     pieces: impl Iterator<Item = ColumnTable<'static>>,
@@ -46,22 +76,50 @@ pub fn write_parquet_with<'a>(
     metadata: &[(String, String)],
     to: &mut (dyn Write + Send),
 ) -> io::Result<()> {
-    let mut writer = None;
-    for piece in pieces {
-        let frame = frame(piece).map_err(io_error)?;
-        if writer.is_none() {
-            let metadata = Some(KeyValueMetadata::from_static(metadata.to_vec()));
-            let described = ParquetWriter::new(&mut *to).with_key_value_metadata(metadata);
-            writer = Some(described.batched(frame.schema()).map_err(io_error)?);
-        }
-        if let Some(writer) = &mut writer {
-            writer.write_batch(&frame).map_err(io_error)?;
-        }
+    let mut pieces = pieces.peekable();
+    let Some(first) = pieces.peek() else { return Ok(()) };
+    let schema: ArrowSchema = first.iter().map(|(name, column)| column.field(name)).collect();
+    let own = metadata.iter().map(|(key, value)| KeyValue { key: key.clone(), value: Some(value.clone()) });
+    let footer = [write::schema_to_metadata_key(&schema)].into_iter().chain(own).collect();
+
+    let options = WriteOptions {
+        statistics: write::StatisticsOptions::default(),
+        compression: CompressionOptions::Zstd(None),
+        version: write::Version::V1,
+        data_page_size: None,
+    };
+    let mut writer = FileWriter::try_new(to, schema, options).map_err(io_error)?;
+    pieces.try_for_each(|piece| write_group(&mut writer, piece)).map_err(io_error)?;
+    writer.end(Some(footer)).map(drop).map_err(io_error)
+}
+
+fn write_group(writer: &mut FileWriter<&mut (dyn Write + Send)>, piece: ColumnTable<'_>) -> PolarsResult<()> {
+    let fits_schema = piece.iter().map(|(name, column)| column.field(name)).eq(writer.schema().iter_values().cloned());
+    let arrays: Vec<Box<dyn Array>> = piece.into_iter().map(|(_, column)| column.into_array()).collect();
+    let rows = arrays.first().map_or(0, |array| array.len());
+    if !fits_schema || arrays.iter().any(|array| array.len() != rows) {
+        return Err(PolarsError::ShapeMismatch(
+            "all pieces need the same columns, each once, and of equal length".into(),
+        ));
     }
-    if let Some(writer) = writer {
-        writer.finish().map_err(io_error)?;
+    if rows == 0 {
+        return Ok(());
     }
-    Ok(())
+
+    let options = writer.options();
+    let columns = arrays.into_par_iter().zip(writer.parquet_schema().fields());
+    let columns: Vec<_> = columns.map(|(array, kind)| encode(&*array, kind, options)).collect();
+    let columns = columns.into_iter().collect::<PolarsResult<Vec<_>>>()?;
+    let streams = columns
+        .iter()
+        .map(|pages| Ok(DynStreamingIterator::new(fallible_streaming_iterator::convert(pages.iter().map(Ok)))));
+    writer.write(rows as u64, DynIter::new(streams))
+}
+
+fn encode(array: &dyn Array, kind: &write::ParquetType, options: WriteOptions) -> PolarsResult<Vec<CompressedPage>> {
+    let leaves =
+        write::array_to_columns(array.to_boxed(), kind.clone(), options, &write::get_dtype_encoding(array.dtype()))?;
+    leaves.into_iter().flatten().map(|page| Ok(write::compress(page?, Vec::new(), options.compression)?)).collect()
 }
 
 /// Preserves the `ErrorKind` of an operating system error.
@@ -71,25 +129,6 @@ fn io_error(error: PolarsError) -> io::Error {
         PolarsError::IO { error: inner, .. } => io::Error::new(inner.kind(), error.to_string()),
         _ => io::Error::other(error.to_string()),
     }
-}
-
-#[expect(clippy::needless_pass_by_value, reason = "the form that map_err wants")]
-fn message(error: PolarsError) -> String {
-    error.to_string()
-}
-
-fn frame(table: ColumnTable<'_>) -> PolarsResult<DataFrame> {
-    let columns = table.into_iter().map(|(name, column)| {
-        let name = name.into();
-        match column {
-            Column::U32(values) => Series::new(name, values),
-            Column::U64(values) => Series::new(name, values),
-            Column::I32(values) => Series::new(name, values),
-            Column::Text(values) => Series::new(name, values),
-        }
-        .into_column()
-    });
-    DataFrame::new_infer_height(columns.collect())
 }
 
 /// Reads the columns of `like`, with the same names and types, and passes them to `take` in pieces of `rows` rows.
@@ -105,9 +144,12 @@ pub fn read_parquet(
     rows: usize,
     mut take: impl FnMut(usize, Result<ColumnTable<'_>, String>),
 ) -> Result<(), String> {
-    let total = guarded(|| ParquetReader::new(Cursor::new(bytes)).num_rows())?;
-    for start in (0..total).step_by(rows) {
-        read_rows(bytes, like, start..(start + rows).min(total), &mut take);
+    let metadata = guarded(|| read_metadata(&mut Cursor::new(bytes)))?;
+    for start in (0..metadata.num_rows).step_by(rows) {
+        let end = start.saturating_add(rows).min(metadata.num_rows);
+        let decoded = guarded(|| decode_rows(bytes, &metadata, like, &(start..end)));
+        let table = decoded.as_ref().map_err(String::clone).and_then(|columns| table(columns, like));
+        take(start, table.map_err(|error| format!("rows {start} to {end}: {error}")));
     }
     Ok(())
 }
@@ -115,44 +157,58 @@ pub fn read_parquet(
 /// Whether a file has the columns of `like`, with the same types.
 #[doc(hidden)]
 pub fn has_columns(bytes: &[u8], like: &ColumnTable<'_>) -> bool {
-    let Ok(schema) = guarded(|| ParquetReader::new(Cursor::new(bytes)).schema()) else { return false };
-    like.iter().all(|(name, column)| {
-        let expected = match column {
-            Column::U32(_) => ArrowDataType::UInt32,
-            Column::U64(_) => ArrowDataType::UInt64,
-            Column::I32(_) => ArrowDataType::Int32,
-            Column::Text(_) => ArrowDataType::Utf8View,
-        };
-        schema.get(name).is_some_and(|field| field.dtype == expected)
-    })
+    let Ok(schema) = guarded(|| infer_schema(&read_metadata(&mut Cursor::new(bytes))?)) else { return false };
+    like.iter().all(|(name, column)| schema.get(name).is_some_and(|field| field.dtype == column.field(name).dtype))
 }
 
-/// Reads one piece, as [`read_parquet`] does.
-fn read_rows(
+/// The cells of a column, in parts.
+type Arrays = Vec<Box<dyn Array>>;
+
+fn decode_rows(
     bytes: &[u8],
+    metadata: &FileMetadata,
     like: &ColumnTable<'_>,
-    Range { start, end }: Range<usize>,
-    take: impl FnOnce(usize, Result<ColumnTable<'_>, String>),
-) {
-    let names = like.iter().map(|(name, _)| (*name).to_owned()).collect();
-    let frame = guarded(|| {
-        let mut reader = ParquetReader::new(Cursor::new(bytes));
-        // The decoder also opens the row groups outside of a slice, and would fail on a damaged one.
-        let mut metadata = (**reader.get_metadata()?).clone();
-        let (mut rows, mut omitted) = (0..0, 0);
-        metadata.row_groups.retain(|group| {
-            rows = rows.end..rows.end + group.num_rows();
-            omitted = if rows.end <= start { rows.end } else { omitted };
-            rows.start < end && start < rows.end
-        });
-        reader.set_metadata(metadata.into());
-        reader.with_columns(Some(names)).with_slice(Some((start - omitted, end - start))).finish()
-    });
-    let table = match &frame {
-        Ok(frame) => table(frame, like),
-        Err(error) => Err(error.clone()),
-    };
-    take(start, table.map_err(|error| format!("rows {start} to {end}: {error}")));
+    rows: &Range<usize>,
+) -> Result<Vec<Arrays>, String> {
+    let schema = infer_schema(metadata).map_err(|error| error.to_string())?;
+    let mut columns = Vec::new();
+    for (name, _) in like {
+        let field = schema.get(name).ok_or_else(|| format!("there is no column `{name}`"))?;
+        let (mut arrays, mut first) = (Vec::new(), 0usize);
+        for group in &metadata.row_groups {
+            let [start, end] = [rows.start, rows.end].map(|row| row.saturating_sub(first).min(group.num_rows()));
+            if start < end {
+                arrays.extend(decode_column(bytes, group, field, start..end)?);
+            }
+            first = first.saturating_add(group.num_rows());
+        }
+
+        if arrays.iter().map(|array| array.len()).sum::<usize>() != rows.len() {
+            return Err(format!("column `{name}` has too few cells"));
+        }
+        columns.push(arrays);
+    }
+    Ok(columns)
+}
+
+/// Some rows of a column in one row group. The decoder may panic on damaged data.
+#[doc(hidden)]
+pub fn decode_column(
+    file: &[u8],
+    group: &RowGroupMetadata,
+    field: &Field,
+    rows: Range<usize>,
+) -> Result<Arrays, String> {
+    let (mut pages, mut types) = (Vec::new(), Vec::new());
+    for chunk in group.columns_under_root_iter(&field.name).into_iter().flatten() {
+        let Range { start, end } = chunk.byte_range();
+        let stored = file.get(start as usize..end as usize).ok_or("a column lies outside of the file")?;
+        let reader = PageReader::new(Cursor::new(stored.to_vec().into()), chunk, Vec::new(), MOST_REPEATED);
+        pages.push(BasicDecompressor::new(reader, Vec::new()));
+        types.push(&chunk.descriptor().descriptor.primitive_type);
+    }
+    let decoded = column_iter_to_arrays(pages, types, field.clone(), Some(Filter::Range(rows)));
+    decoded.map(|(arrays, _)| arrays).map_err(|error| error.to_string())
 }
 
 /// The number of threads that are decoding.
@@ -183,38 +239,43 @@ pub fn guarded<T, E: ToString>(read: impl FnOnce() -> Result<T, E>) -> Result<T,
     result.map_err(|_| "damaged Parquet: the decoder gave up".to_owned())?.map_err(|error| error.to_string())
 }
 
-fn table<'a>(frame: &'a DataFrame, like: &ColumnTable<'_>) -> Result<ColumnTable<'a>, String> {
-    let column = |name: &str, like: &Column<'_>| -> PolarsResult<Column<'a>> {
-        let column = frame.column(name)?;
-        Ok(match like {
-            Column::U32(_) => Column::U32(numbers(column.u32()?)),
-            Column::U64(_) => Column::U64(numbers(column.u64()?)),
-            Column::I32(_) => Column::I32(numbers(column.i32()?)),
-            Column::Text(_) if column.str()?.null_count() == column.len() => Column::Text(vec![None; column.len()]),
-            Column::Text(_) => {
-                let text = column.str()?;
-                let size = |size: (usize, usize)| {
-                    text.downcast_iter().fold(size, |(all, stored), part| {
-                        (all + part.total_bytes_len(), stored + part.total_buffer_len())
-                    })
-                };
-                let (all, stored) = size((0, 0));
-                if all > MOST_REPEATED && all / 16 > stored {
-                    let message = format!("column `{name}` repeats {stored} bytes of text until they are {all}");
-                    return Err(PolarsError::ComputeError(message.into()));
-                }
-                let mut cells = Vec::with_capacity(text.len());
-                text.downcast_iter().for_each(|part| cells.extend(part.iter().map(|text| text.map(Cow::Borrowed))));
-                Column::Text(cells)
-            }
-        })
-    };
-    like.iter().map(|(name, like)| column(name, like).map(|column| (*name, column)).map_err(message)).collect()
+fn table<'a>(columns: &'a [Arrays], like: &ColumnTable<'_>) -> Result<ColumnTable<'a>, String> {
+    let columns = like.iter().zip(columns).map(|((name, like), arrays)| {
+        let column = match like {
+            Column::U32(_) => numbers(arrays).map(Column::U32),
+            Column::U64(_) => numbers(arrays).map(Column::U64),
+            Column::I32(_) => numbers(arrays).map(Column::I32),
+            Column::Text(_) => texts(arrays).map(Column::Text),
+        };
+        column.map(|column| (*name, column)).map_err(|reason| format!("column `{name}` {reason}"))
+    });
+    columns.collect()
+}
+
+fn typed<A: Array>(arrays: &Arrays) -> Result<Vec<&A>, String> {
+    arrays
+        .iter()
+        .map(|array| array.as_any().downcast_ref().ok_or_else(|| format!("has the type {:?}", array.dtype())))
+        .collect()
 }
 
 /// The numbers of a column; 0 for null.
-fn numbers<T: PolarsNumericType>(column: &ChunkedArray<T>) -> Vec<T::Native> {
-    column.cont_slice().map_or_else(|_| column.iter().map(Option::unwrap_or_default).collect(), <[_]>::to_vec)
+fn numbers<T: NativeType>(arrays: &Arrays) -> Result<Vec<T>, String> {
+    Ok(typed::<PrimitiveArray<T>>(arrays)?
+        .into_iter()
+        .flatten()
+        .map(|cell| cell.copied().unwrap_or_default())
+        .collect())
+}
+
+fn texts(arrays: &Arrays) -> Result<Vec<Option<Cow<'_, str>>>, String> {
+    let parts = typed::<Utf8ViewArray>(arrays)?;
+    let all: usize = parts.iter().map(|part| part.total_bytes_len()).sum();
+    let stored: usize = parts.iter().map(|part| part.total_buffer_len()).sum();
+    if all > MOST_REPEATED && all / 16 > stored {
+        return Err(format!("repeats {stored} bytes of text until they are {all}"));
+    }
+    Ok(parts.into_iter().flatten().map(|text| text.map(Cow::Borrowed)).collect())
 }
 
 /// Limit for the text in one piece, unless the file itself is larger: dictionary encoding can expand kilobytes to any
