@@ -117,6 +117,15 @@ pub enum RemarkKind {
 }
 
 impl FullReport {
+    /// The report after an edit of the texts in its JSON; `None` if the edit says that it changed nothing.
+    // Not generic: each crate that reads a report from JSON would get a megabyte of code.
+    #[doc(hidden)]
+    #[inline(never)]
+    pub fn with_edited_texts(&self, edit: &dyn Fn(&mut serde_json::Value) -> bool) -> Option<Self> {
+        let mut document = serde_json::to_value(self).expect("a report is plain data");
+        edit(&mut document).then(|| serde_json::from_value(document).expect("only names and sentences were changed"))
+    }
+
     /// Adds remarks on an input, except those that it has already.
     #[doc(hidden)]
     pub fn remark(&mut self, input: &str, kind: RemarkKind, texts: impl IntoIterator<Item = String>) {

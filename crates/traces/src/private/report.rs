@@ -57,9 +57,8 @@ impl Privacy {
         let exhibits = take(&mut report.exhibits);
         let span_attributes = take(&mut report.span_attributes);
 
-        let mut document = serde_json::to_value(&*report).expect("a report is plain data");
-        if self.conceal_value(&mut document) {
-            *report = serde_json::from_value(document).expect("only names and sentences were changed");
+        if let Some(concealed) = report.with_edited_texts(&|document| self.conceal_value(document)) {
+            *report = concealed;
         }
 
         report.rows = rows;
