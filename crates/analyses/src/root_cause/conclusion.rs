@@ -303,7 +303,7 @@ fn describe(cause: &mut RootCause, inquiry: &Inquiry<'_, '_>, needs_scope: bool,
     if matches!(clue.change, Change::Failures(..))
         && alike.any(|of| of.span.has_failed() && calls.account.because(of.span).is_some())
     {
-        cause.reason += "; errors that begin elsewhere are not counted";
+        cause.reason += " (errors that begin elsewhere are not counted)";
     }
 
     let times_out = matches!(clue.change, Change::Failures(of, _) if contrast.now.failures.get(of).is_some_and(|of| of.times_out()));

@@ -168,8 +168,9 @@ impl Absence<'_> {
             if self.has_new_leader() {
                 // Until it has taken a write, it can still fetch what the old one has accepted, and nothing is lost.
                 let elected = clock.elapsed();
+                let names_servers = servers_of_writes(self.stage, Duration::ZERO).iter().any(Option::is_some);
                 let has_worked = || {
-                    servers_of_writes(self.stage, elected).into_iter().any(|of| of.is_none() || self.is_successor(of))
+                    servers_of_writes(self.stage, elected).into_iter().any(|of| !names_servers || self.is_successor(of))
                 };
                 wait(self.stage, begin + self.plan.timeout, &has_worked);
                 return Takeover::After(elected - begin);

@@ -145,11 +145,29 @@ pub fn read_parquet(
     mut take: impl FnMut(usize, Result<ColumnTable<'_>, String>),
 ) -> Result<(), String> {
     let metadata = guarded(|| read_metadata(&mut Cursor::new(bytes)))?;
-    for start in (0..metadata.num_rows).step_by(rows) {
-        let end = start.saturating_add(rows).min(metadata.num_rows);
+    let mut total = 0usize;
+    let mut group_ends = Vec::new();
+    for group in &metadata.row_groups {
+        total = total.saturating_add(group.num_rows());
+        group_ends.push(total);
+    }
+
+    let mut start = 0;
+    while start < total {
+        let mut end = start.saturating_add(rows.max(1)).min(total);
         let decoded = guarded(|| decode_rows(bytes, &metadata, like, &(start..end)));
+        let group_end = group_ends[group_ends.partition_point(|group_end| *group_end <= start)];
+        // A damaged footer may claim any number of rows. Unless the last one of the group exists, its rest is skipped at once.
+        if decoded.is_err()
+            && end < group_end
+            && guarded(|| decode_rows(bytes, &metadata, like, &(group_end - 1..group_end))).is_err()
+        {
+            end = group_end;
+        }
+
         let table = decoded.as_ref().map_err(String::clone).and_then(|columns| table(columns, like));
         take(start, table.map_err(|error| format!("rows {start} to {end}: {error}")));
+        start = end;
     }
     Ok(())
 }
@@ -220,7 +238,7 @@ pub fn is_caught(place: &str) -> bool {
     place.contains("polars") && DECODING.load(Ordering::Relaxed) > 0
 }
 
-/// Limits the threads of the frame library, which has its own pool and reads the size only from the environment.
+/// Limits the threads of data frames, whose pool reads its size only from the environment. Parquet uses rayon's global pool.
 ///
 /// # Safety
 /// No other thread may read the environment at the same time.
@@ -282,7 +300,7 @@ fn texts(arrays: &Arrays) -> Result<Vec<Option<Cow<'_, str>>>, String> {
 /// size.
 const MOST_REPEATED: usize = 1 << 30;
 
-/// The decompressed pages of a column, which keep its dictionary: a data frame would repeat each text in every row. Only what our
+/// The decompressed pages of a column, which keep its dictionary: an array would repeat each text in every row. Only what our
 /// writer writes is decoded; anything else is left to [`read_parquet`], which also says what is wrong.
 #[doc(hidden)]
 pub struct PagedColumn {
@@ -428,5 +446,18 @@ mod tests {
         let mut pieces = [piece(1), piece(2)].into_iter();
         read_parquet(&bytes, &piece(0), 2, |_, table| assert_eq!(Some(table.unwrap()), pieces.next())).unwrap();
         assert_eq!(pieces.next(), None);
+    }
+
+    #[test]
+    fn pieces_need_not_end_where_row_groups_do() {
+        let piece = |numbers: Range<u64>| vec![("number", Column::U64(numbers.collect()))];
+        let mut bytes = Vec::new();
+        write_parquet([0..3, 3..3, 3..4, 4..11].map(piece).into_iter(), &mut bytes).unwrap();
+
+        for size in 1..=12 {
+            let mut expected = (0..11).step_by(size).map(|start| piece(start..11.min(start + size as u64)));
+            read_parquet(&bytes, &piece(0..0), size, |_, table| assert_eq!(table.ok(), expected.next())).unwrap();
+            assert_eq!(expected.next(), None);
+        }
     }
 }

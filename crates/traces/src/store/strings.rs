@@ -198,6 +198,8 @@ const DOUBT: i64 = 256;
 const TRIAL: i64 = 32;
 /// One of so many values is looked up nevertheless.
 const SAMPLE: i64 = 32;
+/// Collected strings are looked up in batches of this size, which bounds the memory for it.
+const BATCH_STRINGS: usize = 1 << 18;
 
 impl Default for StringIndex {
     fn default() -> Self {
@@ -305,9 +307,18 @@ impl StringIndex {
             count => Again::among(self.table.len() + count, hashes),
         };
 
+        let mut symbols = Vec::new();
+        for batch in collected.chunks(BATCH_STRINGS) {
+            self.look_up(strings, batch.iter().copied().filter(|(hash, _)| again.has(spread(*hash))), &mut symbols);
+        }
+        (!symbols.is_empty()).then_some(symbols)
+    }
+
+    /// Indexes the new ones of some collected strings, and enters the others in `symbols`.
+    fn look_up(&mut self, strings: &mut Strings, batch: impl Iterator<Item = (u32, Sym)>, symbols: &mut Vec<Sym>) {
         // Equal hashes nearly always mean equal texts. In a loop of their own, the comparisons wait for memory together.
         let mut candidates = Vec::new();
-        for (hash, sym) in collected.into_iter().filter(|(hash, _)| again.has(spread(*hash))) {
+        for (hash, sym) in batch {
             match self.table.find(spread(hash), |entry| entry.0 == hash) {
                 Some(&(_, known)) => candidates.push(Candidate { hash, sym, known }),
                 None => self.index(hash, sym),
@@ -318,19 +329,17 @@ impl StringIndex {
             candidates[chunk].iter().zip(originals).map(|(of, original)| strings.bytes(of.sym) == original).collect()
         }));
 
-        let mut symbols = Vec::new();
         for (Candidate { hash, sym, known }, is_equal) in candidates.into_iter().zip(are_equal) {
             let Some(known) = is_equal.then_some(known).or_else(|| self.find(strings, hash, strings.bytes(sym))) else {
                 self.index(hash, sym);
                 continue;
             };
             if symbols.is_empty() {
-                symbols = (0..strings.len() as u32).map(Sym).collect();
+                symbols.extend((0..strings.len() as u32).map(Sym));
             }
             symbols[sym.index()] = known;
             strings.unused.push(sym);
         }
-        (!symbols.is_empty()).then_some(symbols)
     }
 
     /// Removes all strings but the empty one, without looking them up.

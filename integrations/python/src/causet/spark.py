@@ -75,7 +75,7 @@ def run_task(binary: str, threads: int, order: bytes, number: int, blocks: Itera
         yield number, order
         yield from ((number, block) for block in blocks)
 
-    environment = {**os.environ, "RAYON_NUM_THREADS": str(threads), "POLARS_MAX_THREADS": str(threads)}
+    environment = {**os.environ, "RAYON_NUM_THREADS": str(threads)}
     with tempfile.TemporaryFile() as log:
         child = subprocess.Popen(
             [binary, "worker"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, env=environment

@@ -179,10 +179,10 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
 fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> BTreeMap<Sym, u64> {
     let path: Vec<StoredSpan<'_>> = calls.family.upwards(span).collect();
     // A caller that gives up too early is above the span, and those between them do not wait for it.
-    let suspect = path.iter().position(|span| span.service_text() == clue.service).unwrap_or(0);
+    let suspect = path.iter().position(|span| !clue.is_timing() && span.service_text() == clue.service).unwrap_or(0);
+    // A span without a status passes on the error of one below it.
+    let affected = path.iter().position(|span| clue.is_timing() || span.has_failed()).unwrap_or(path.len());
 
-    let above = path.iter().zip((0..path.len() as u64).rev()).skip(suspect);
-    let affected =
-        above.filter(|(span, _)| span.service_text() != clue.service && (clue.is_timing() || span.has_failed()));
-    affected.map(|(span, depth)| (span.service(), depth)).collect()
+    let above = path.iter().zip((0..path.len() as u64).rev()).skip(suspect.max(affected));
+    above.filter(|(span, _)| span.service_text() != clue.service).map(|(span, depth)| (span.service(), depth)).collect()
 }
