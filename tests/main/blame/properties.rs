@@ -133,6 +133,7 @@ fn more_traffic_neither_makes_cache_misses_a_cause_nor_hides_a_mild_one() {
         (Rewrite::Denser(10), "healthy-steady"),
         (Rewrite::Denser(10), "sequential"),
         (Rewrite::Surround(10), "sequential"),
+        (Rewrite::Surround(100), "sequential"),
         (Rewrite::Surround(10), "redis-stalls"),
         (Rewrite::Repeat(100), "redis-stalls"),
     ] {
@@ -161,7 +162,12 @@ fn diff_and_the_detectors_say_the_same_about_calls() {
 #[test]
 #[ignore = "slow"]
 fn a_hundred_times_the_traffic_has_the_same_cause() {
-    [Rewrite::Denser(100), Rewrite::Repeat(100), Rewrite::Surround(100)]
-        .into_iter()
-        .for_each(|rewrite| assert_keeps_the_suspect(rewrite, 24));
+    assert_keeps_the_suspect(Rewrite::Denser(100), 24);
+    assert_keeps_the_suspect(Rewrite::Repeat(100), 24);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_hundred_times_as_much_healthy_traffic_hides_no_cause() {
+    assert_keeps_the_suspect(Rewrite::Surround(100), 24);
 }

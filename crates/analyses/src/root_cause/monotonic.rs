@@ -93,6 +93,11 @@ pub(super) fn has_precedent(clue: &Clue<'_>, traffic: Surroundings<'_>) -> bool 
 fn affected(clue: &Clue<'_>, traffic: &Traffic) -> Option<Share> {
     Some(match &clue.change {
         Change::Timing(place, shift) => as_slow(&traffic.timings.get(*place)?.all, shift),
+        // Requests may be as slow for other reasons, so the calls themselves decide where they can.
+        Change::MoreCalls(point, ..) if !traffic.points.contains_key(*point) => return None,
+        Change::Sequential(operation, overlap, _) if overlap.is_one_by_one() => {
+            traffic.runs.get(*operation)?.sequential
+        }
         Change::MoreCalls(point, _, shift) => as_slow(&traffic.runs.get(&point.of)?.durations, shift),
         Change::Sequential(operation, _, shift) => as_slow(&traffic.runs.get(*operation)?.durations, shift),
         Change::Load(root, shift) => as_slow(traffic.roots.get(*root)?, shift),
