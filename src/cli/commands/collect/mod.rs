@@ -102,7 +102,7 @@ struct Judging {
     #[arg(long, value_enum, default_value_t = Stream::Text, value_name = "FORMAT")]
     report: Stream,
     /// Print them as JSON, one on each line; short for --report ndjson
-    #[arg(long, conflicts_with = "report")]
+    #[arg(long, overrides_with = "report")]
     json: bool,
 }
 

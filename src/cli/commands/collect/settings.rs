@@ -11,11 +11,11 @@ use clap::{Arg, CommandFactory, FromArgMatches};
 use std::ffi::OsString;
 use toml::{Spanned, Value};
 
-/// The options that can be settings: those of the verb alone, but not those that choose the file.
+/// The options that can be settings: those of the verb alone, but not those that choose the file, nor a shorthand.
 fn options() -> Vec<Arg> {
     let command = Cli::command();
     let command = command.find_subcommand("collect").expect("the verb exists");
-    let is_setting = |option: &&Arg| !matches!(option.get_long(), Some("config" | "no-config"));
+    let is_setting = |option: &&Arg| !matches!(option.get_long(), Some("config" | "no-config" | "json"));
     command.get_arguments().filter(is_setting).cloned().collect()
 }
 
@@ -98,6 +98,11 @@ mod tests {
         for part in ["store: Some(\"project/data\")", "keep: Some(3600s)", "replicas: 2", "peers: [\"a:1\", \"b:1\"]"] {
             assert!(found.contains(part), "{part}: {found}");
         }
+    }
+
+    #[test]
+    fn json_replaces_the_setting_for_reports() {
+        assert!(completed("report = 'text'", &["--json"]).unwrap().live.json);
     }
 
     #[test]
