@@ -118,7 +118,7 @@ pub enum RemarkKind {
 
 impl FullReport {
     /// The report after an edit of the texts in its JSON; `None` if the edit says that it changed nothing.
-    // Not generic: each crate that reads a report from JSON would get a megabyte of code.
+    /// It is not generic: each crate that reads a report from JSON would get a megabyte of code.
     #[doc(hidden)]
     #[inline(never)]
     pub fn with_edited_texts(&self, edit: &dyn Fn(&mut serde_json::Value) -> bool) -> Option<Self> {
