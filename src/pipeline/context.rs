@@ -21,6 +21,8 @@ use std::time::{Duration, Instant, SystemTime};
 
 /// The interval at which time and memory are checked.
 const PERIOD: Duration = Duration::from_millis(20);
+/// No process fills more new memory in that time.
+const MAX_GROWTH: u64 = 256 << 20;
 
 /// Time and memory limits. The default has none.
 #[derive(Clone, Copy, Debug, Default)]
@@ -251,11 +253,12 @@ impl Context {
         let (whole, stop, watched) = (self.clone(), part.stop.clone(), Arc::downgrade(&part.watched));
         let begin = Instant::now();
         let is_attempt = part.attempt.is_some();
-        let look = move || {
+        let mut watch = memory::Watch::default();
+        let mut look = move || {
             let max_bytes = limits.max_bytes(!is_attempt && whole.reprieve.is_held());
             match whole.stop.raised() {
                 None if limits.timeout.is_some_and(|timeout| begin.elapsed() >= timeout) => Some(CauseKind::Timeout),
-                None if max_bytes.is_some_and(memory::exceeds) => Some(CauseKind::Memory),
+                None if max_bytes.is_some_and(|bytes| watch.exceeds(bytes, MAX_GROWTH)) => Some(CauseKind::Memory),
                 raised => raised,
             }
         };

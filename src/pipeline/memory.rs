@@ -18,6 +18,26 @@ pub(super) fn exceeds(max_bytes: u64) -> bool {
     resident() > Some(max_bytes)
 }
 
+/// Compares the memory of the process with a limit, again and again.
+#[derive(Default)]
+pub(super) struct Watch {
+    /// The most that the process can use by now; nothing before the first look.
+    at_most: Option<u64>,
+}
+
+impl Watch {
+    /// Like [`exceeds`], if the process has grown by at most `growth` bytes since the last call. To ask the system each time
+    /// would take a hundredth of a core.
+    pub(super) fn exceeds(&mut self, max_bytes: u64, growth: u64) -> bool {
+        let may_exceed = |bytes: Option<u64>| bytes.is_none_or(|bytes| bytes > max_bytes);
+        self.at_most = self.at_most.map(|bytes| bytes.saturating_add(growth));
+        if may_exceed(self.at_most) {
+            self.at_most = resident();
+        }
+        may_exceed(self.at_most) && exceeds(max_bytes)
+    }
+}
+
 /// Returns freed memory to the system. The allocator of glibc would keep it, and it would count as used.
 pub(super) fn release_freed() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]

@@ -91,16 +91,16 @@ pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
 /// The service and the kind of each request, and the position of its root. One that a proxy could not forward belongs to those
 /// with the same path that it could.
 fn kinds(store: &SpanStore, family: &Family, roots: Vec<StoredSpan<'_>>) -> Vec<((Sym, u32), u32)> {
-    let kinds = RequestKinds::new(store);
+    let kinds = family.kinds(store);
     let mut forwarded: HashMap<_, u32> = HashMap::default();
     for root in roots.iter().filter(|root| kinds.handler(family, **root).index() != root.index()) {
         let kind = kinds.of_request(family, *root);
-        forwarded.entry(asked(&kinds, *root)).and_modify(|known| *known = kind.min(*known)).or_insert(kind);
+        forwarded.entry(asked(kinds, *root)).and_modify(|known| *known = kind.min(*known)).or_insert(kind);
     }
 
     let roots = roots.into_iter().map(|root| {
         let is_stranded = root.has_failed() && kinds.handler(family, root).index() == root.index();
-        let intended = is_stranded.then(|| forwarded.get(&asked(&kinds, root)).copied()).flatten();
+        let intended = is_stranded.then(|| forwarded.get(&asked(kinds, root)).copied()).flatten();
         ((root.service(), intended.unwrap_or_else(|| kinds.of_request(family, root))), root.index() as u32)
     });
     roots.collect()
@@ -244,9 +244,11 @@ impl Values {
                 _ => continue,
             };
 
-            let entry = self.attributes.entry((service, key));
-            let position = entry.index();
-            let current = &mut entry.or_default().current;
+            // Nearly all are known, and a look-up is much faster than `entry`.
+            let known = self.attributes.get_index_of(&(service, key));
+            let position =
+                known.unwrap_or_else(|| self.attributes.insert_full((service, key), Occurrences::default()).0);
+            let current = &mut self.attributes[position].current;
             if current.is_empty() {
                 self.seen.push(position);
             }

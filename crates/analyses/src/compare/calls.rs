@@ -1,6 +1,6 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::calls::{Call, Family, Operation, RequestKinds, Sampling};
+use crate::calls::{Call, Family, Operation, Sampling};
 use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{collected, hashed, mixed, nearest_rank, quantile, sorted};
@@ -118,7 +118,7 @@ impl Calls {
         let root_of = |trace: u32| root_operations[trace as usize];
         let weights = Sampling::new(store).evened(store, family, |trace| counts(trace).then_some(0));
         let counts = |trace: usize| counts(trace) && weights[trace] > 0.0;
-        let (kinds, works) = (RequestKinds::new(store), family.works(store));
+        let (kinds, works) = (family.kinds(store), family.works(store));
         let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of_request(family, root));
         let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
         let addresses = family.addresses(store);

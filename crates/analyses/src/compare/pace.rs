@@ -10,6 +10,8 @@ use crate::outcome::{Aspect, CallChange, Changes, RootCause, Severity};
 use crate::statistics::{Histogram, grouped, nearest_rank};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use foldhash::fast::RandomState;
+use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -94,18 +96,20 @@ impl Pace {
         let account = family.account(store);
         let works = family.works(store);
         let table = family.table(store);
-        let identities = table.classes().decide(store, |span| family.identity(span));
+        let mut identities = IndexSet::<_, RandomState>::default();
+        let numbers = table.classes().decide(store, |span| identities.insert_full(family.identity(span)).0 as u32);
         let measured = store.iter().filter(|span| {
             span.is_timed() && !calls.is_inner(*span) && !account.is_idle(*span) && !account.carries_error(*span)
         });
         // Client spans are often named after the protocol, so the callee tells them apart.
         let keyed = measured.map(|span| {
             let callee = calls.answer(span).map_or(Sym::EMPTY, StoredSpan::name);
-            ((identities[span], callee), table.own_ns(span))
+            ((numbers[span], callee), table.own_ns(span))
         });
 
         let mut pace = Self::default();
-        for ((identity, callee), durations) in grouped(keyed) {
+        for ((number, callee), durations) in grouped(keyed) {
+            let identity = identities[number as usize];
             let (peer, _) = family.addresses(store).describe(identity.peer);
             let party = store.text(if peer == Sym::EMPTY { identity.service } else { peer });
             let [service, name, callee] = [identity.service, identity.name, callee].map(|name| store.text(name));

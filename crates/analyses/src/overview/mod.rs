@@ -13,7 +13,7 @@ pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 pub use waterfall::{span_events, span_nodes};
 
 use crate::calls::waiting::{aligned, ends_inside};
-use crate::calls::{Call, Operation, Sampling, ServiceCalls, ServiceGraph};
+use crate::calls::{Call, Family, Operation, Sampling, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{PathSegment, bottlenecks, critical_path};
 use crate::outcome::{
@@ -184,12 +184,22 @@ pub(super) fn extent<'a>(aligned: impl Iterator<Item = (StoredSpan<'a>, i64)>) -
     intervals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
 }
 
+/// Whether a span is the root or lies within its parent. If all do, as is usual, no clock needs to be aligned.
+#[inline]
+fn is_nested(family: &Family, root: StoredSpan<'_>, span: StoredSpan<'_>) -> bool {
+    let contains = |parent: StoredSpan<'_>| parent.start() <= span.start() && span.end() <= parent.end();
+    span.is_timed() && family.upwards(span).nth(1).map_or(span.index() == root.index(), contains)
+}
+
 /// The requests that took longest: with their asynchronous parts, and without the time in which they waited for work.
 fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
     let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
     let (account, polls) = (graph.family().account(store), graph.family().idle_polls(store));
     let duration = |root: StoredSpan<'_>| {
         let spans = by_trace.of(root.trace() as u32);
+        if spans.iter().all(|span| is_nested(graph.family(), root, store.span(*span as usize))) {
+            return (account.busy(root), spans);
+        }
         let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
         ((to - from).saturating_sub(root.duration() - account.busy(root)), spans)
     };

@@ -35,7 +35,7 @@ impl Question {
     /// For one of so many `parts` into which a hash divides the traces.
     #[doc(hidden)]
     pub fn answer(&self, part: &Steps, parts: usize) -> Answer {
-        Census::of(part).answer(&self.asked, parts)
+        Census::of_part(part).answer(&self.asked, parts)
     }
 }
 

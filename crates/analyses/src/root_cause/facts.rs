@@ -8,6 +8,7 @@
 //! | own time in `GET /cart` on `cart-2` | that time |
 
 use super::calls::request::{Request, Seen};
+use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -27,7 +28,7 @@ pub(super) struct FactTable {
 #[derive(Serialize, Deserialize)]
 pub(super) struct Reduced {
     pub request: Request,
-    trace_id: u128,
+    pub trace_id: u128,
     /// The position of its trace.
     pub trace: usize,
     first_span: u32,
@@ -56,19 +57,25 @@ impl FactTable {
         self.values.push(value);
     }
 
-    /// Says whose facts were pushed last. The spans of a request come one after the other.
+    /// Says whose facts were pushed last.
     #[inline]
-    pub(super) fn end_span(&mut self, trace: usize, Seen { request, trace: trace_id, span: id, duration_ns }: Seen) {
+    pub(super) fn end_span(&mut self, span: StoredSpan<'_>) {
         *self.notes.last_mut().expect("each span has a fact") |= ENDS_SPAN;
+        self.spans.push(SpanRow { id: span.id(), duration_ns: span.duration() });
+    }
+
+    /// Says that the last so many spans are a request.
+    pub(super) fn end_request(&mut self, request: Request, trace: usize, trace_id: u128, spans: usize) {
         let end = self.len();
         match self.requests.last_mut() {
+            // Spans may have the same id.
             Some(last) if (last.trace, last.request.key) == (trace, request.key) => last.facts.end = end,
             last => {
                 let facts = last.map_or(0, |last| last.facts.end)..end;
-                self.requests.push(Reduced { request, trace_id, trace, first_span: self.spans.len() as u32, facts });
+                let first_span = (self.spans.len() - spans) as u32;
+                self.requests.push(Reduced { request, trace_id, trace, first_span, facts });
             }
         }
-        self.spans.push(SpanRow { id, duration_ns });
     }
 
     /// Adds the facts of another table. `numbers` are those that its notes have in this one.
@@ -105,6 +112,18 @@ impl FactTable {
             span += u32::from(note & ENDS_SPAN != 0);
             ((note & !ENDS_SPAN) as usize, fact)
         })
+    }
+
+    /// Loads the facts of some requests into the cache of the processor. In the order of their keys they are scattered, and
+    /// it is several times faster to wait for all at once than for each in turn.
+    pub(super) fn preload(&self, requests: &[usize]) {
+        const CACHE_LINE: usize = 64;
+
+        for Reduced { facts, .. } in requests.iter().map(|request| &self.requests[*request]) {
+            for at in (facts.start as usize..facts.end as usize).step_by(CACHE_LINE / size_of::<u64>()) {
+                std::hint::black_box(u64::from(self.notes[at]) ^ self.values[at]);
+            }
+        }
     }
 
     /// The span that a fact is about.

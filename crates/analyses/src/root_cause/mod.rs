@@ -144,7 +144,8 @@ fn add_differences(
 /// The suspects of an incident that is searched for in the traces of a store; empty if nothing happened. `starts` has the
 /// time of each trace, so that the search can be tried on traces in another order.
 pub fn search(store: &SpanStore, family: &Family, starts: &[Option<u64>]) -> Vec<RootCause> {
-    let census = Census { steps: &Steps::new(&Calls::new(store, family), |_| true), starts: starts.to_vec() };
+    let steps = Steps::new(&Calls::new(store, family), |_| true);
+    let census = Census { starts: starts.to_vec(), ..Census::of(&steps) };
     let incidents = census.polled(|poll| change_point::find(&poll.survey(None, false)?, poll));
     incidents.first().map_or_else(Vec::new, |incident| {
         let [normal, now] = &incident.counted.traffic;

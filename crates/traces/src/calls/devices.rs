@@ -46,6 +46,8 @@ impl Devices {
             })
         };
         let mut serves = FixedBitSet::with_capacity(store.resources().len());
+        let handlers = family.requests(store).filter(|root| root.kind() == SpanKind::Server);
+        serves.extend(handlers.map(|root| root.resource_id().index()));
         let mut calls = Vec::new();
         for call in Call::all(store, family) {
             serves.insert(call.callee.resource_id().index());
@@ -53,8 +55,6 @@ impl Devices {
                 calls.extend(Sighting::new(call));
             }
         }
-        let handlers = family.requests(store).filter(|root| root.kind() == SpanKind::Server);
-        serves.extend(handlers.map(|root| root.resource_id().index()));
         calls.retain(|sighting| !serves.contains(sighting.call.caller.resource_id().index()));
         let ends = |of: Sighting<'_>| ((of.call.caller.service(), of.call.callee.resource_id().index()), of.clock);
         let groups = grouped(calls.into_iter().map(ends)).into_iter();

@@ -102,6 +102,7 @@ pub struct Family {
     failed: OnceLock<FixedBitSet>,
     addresses: OnceLock<Addresses>,
     works: OnceLock<Works>,
+    kinds: OnceLock<RequestKinds>,
     table: OnceLock<CallTable>,
     idle_polls: OnceLock<Vec<bool>>,
     account: OnceLock<Account>,

@@ -6,29 +6,65 @@ use crate::statements::databases::text;
 use crate::statistics::{hashed, mixed};
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 
-/// Attributes that tell apart the requests of one span name, the most specific first.
-const ROUTES: [&str; 5] = ["graphql.operation.name", "http.route", "rpc.method", "url.path", "http.target"];
+/// Attributes that tell apart the requests of one span name, the most specific first. They are part of the class of a span …
+const ROUTES: [&str; 3] = ["graphql.operation.name", "http.route", "rpc.method"];
+/// … and these are not, since they may have ids.
+const PATHS: [&str; 2] = ["url.path", "http.target"];
 
 /// Tells which requests of a store do the same work.
 ///
 /// A proxy calls all its spans `GET`. The *kind* of a request is therefore that of its *handler*: the first span that does more
 /// than forward it.
+#[derive(Clone, Debug, Default)]
 #[doc(hidden)]
 pub struct RequestKinds {
-    routes: Vec<Sym>,
+    paths: Vec<Sym>,
     templates: Vec<Sym>,
     urls: Vec<Sym>,
+    by_class: Vec<Stated>,
+}
+
+/// What the spans of a class say about their request.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Stated {
+    name_hash: u64,
+    /// Nothing if only the path of each span tells.
+    route_hash: Option<u64>,
+    /// Whether they have matched a route that is no wildcard.
+    has_own_route: bool,
+}
+
+impl Family {
+    /// The kinds of the requests in the store that this is about, computed once. O(classes).
+    #[inline]
+    #[doc(hidden)]
+    pub fn kinds(&self, store: &SpanStore) -> &RequestKinds {
+        self.kinds.get_or_init(|| RequestKinds::new(store))
+    }
 }
 
 impl RequestKinds {
-    /// Finds the attributes in a store.
-    pub fn new(store: &SpanStore) -> Self {
+    fn new(store: &SpanStore) -> Self {
         let keys = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self {
-            routes: keys(&ROUTES),
+        let routes: Vec<Sym> = keys(&ROUTES);
+        let kinds = Self {
+            paths: keys(&PATHS),
             templates: keys(&["http.route"]),
             urls: keys(&["url.path", "http.target", "url.full", "http.url"]),
-        }
+            by_class: Vec::new(),
+        };
+
+        let stated = store.classes().decide(store, |span| Stated {
+            name_hash: hashed(span.name_text()),
+            route_hash: if span.kind() == SpanKind::Client { Some(0) } else { route_hash(span, &routes) },
+            has_own_route: kinds.template(span).is_some_and(|route| !route.ends_with('*')),
+        });
+        Self { by_class: stated.into_values(), ..kinds }
+    }
+
+    #[inline]
+    fn stated(&self, span: StoredSpan<'_>) -> Stated {
+        self.by_class[span.store().classes().of(span)]
     }
 
     /// The kind of the request that begins with a span, as a hash that is the same in all stores.
@@ -46,11 +82,12 @@ impl RequestKinds {
 
     /// The last call with the same path, if a span knows no route of its own.
     fn next_hop<'a>(&self, family: &Family, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
-        let (path, store) = (self.path(span)?, span.store());
-        if self.template(span).map_or(family.works(store).number(span) != 0, |route| !route.ends_with('*')) {
+        let store = span.store();
+        if self.stated(span).has_own_route || family.works(store).number(span) != 0 && self.template(span).is_none() {
             return None;
         }
 
+        let path = self.path(span)?;
         let calls = family.reduced(store).children_of(span).filter(|call| match call.kind() {
             SpanKind::Server if span.kind() == SpanKind::Client => true,
             // A proxy may strip a prefix.
@@ -77,17 +114,22 @@ impl RequestKinds {
 
     /// A hash of the name and route that one span states. That is all that a sampler knows of a request.
     pub fn of(&self, head: StoredSpan<'_>) -> u32 {
-        (hashed(head.name_text()) ^ self.route(head)) as u32
+        (self.stated(head).name_hash ^ self.route(head)) as u32
     }
 
     /// A hash of what a server span was asked for, without the parts of a path that look like ids.
+    #[inline]
     pub fn route(&self, span: StoredSpan<'_>) -> u64 {
-        let mut keys = self.routes.iter().filter(|_| span.kind() != SpanKind::Client);
-        let Some(Any::Str(route)) = keys.find_map(|key| span.attribute(*key)) else { return 0 };
-        let path = span.store().text(route).split(['?']).next().unwrap_or_default();
-        let words = path.split(['/']).filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
-        words.fold(0, |hash, word| mixed(hash ^ hashed(word)))
+        self.stated(span).route_hash.or_else(|| route_hash(span, &self.paths)).unwrap_or(0)
     }
+}
+
+/// By the first of some attributes that a span has.
+fn route_hash(span: StoredSpan<'_>, keys: &[Sym]) -> Option<u64> {
+    let Any::Str(route) = keys.iter().find_map(|key| span.attribute(*key))? else { return Some(0) };
+    let path = span.store().text(route).split(['?']).next().unwrap_or_default();
+    let words = path.split(['/']).filter(|word| !word.bytes().any(|byte| byte.is_ascii_digit()));
+    Some(words.fold(0, |hash, word| mixed(hash ^ hashed(word))))
 }
 
 impl Family {

@@ -3,7 +3,7 @@
 //! OpenTelemetry's probability samplers write their rejection threshold into the trace state, as `ot=th:…`. A span that was kept
 //! with the probability p has the *weight* 1/p.
 
-use super::{Family, RequestKinds};
+use super::Family;
 use crate::statistics::{grouped, quantiles, weighted_quantile};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
@@ -60,7 +60,7 @@ impl Sampling {
         if self.by_trace.is_empty() {
             return weights;
         }
-        let kinds = RequestKinds::new(store);
+        let kinds = family.kinds(store);
         let requests = family.requests(store);
         let alike = requests.filter_map(|root| Some(((group(root.trace())?, root.service(), kinds.of(root)), root)));
         for (_, mut roots) in grouped(alike) {

@@ -40,17 +40,17 @@ impl Frame {
     #[inline]
     fn new(store: &SpanStore, family: &Family, span: usize, [floor, now]: [u64; 2], children: &mut Waits) -> Self {
         let parent = store.span(span);
-        let waits = family.children(span).iter().filter_map(|&child| {
-            let wait = wait(parent, store.span(child as usize))?;
-            // The part after `now` is not waited for either.
-            (wait.start < now).then_some((child as usize, Wait { end: wait.end.min(now), ..wait }))
-        });
         let first = children.len();
-        children.extend(waits);
+        for child in family.children_of(parent) {
+            // The part after `now` is not waited for either.
+            if let Some(wait) = wait(parent, child).filter(|wait| wait.start < now) {
+                children.push((child.index(), Wait { end: wait.end.min(now), ..wait }));
+            }
+        }
         if children.len() > first + 1 {
             prefer_servers(family, parent, children, first);
+            children[first..].sort_unstable_by_key(|(child, wait)| (wait.end, Reverse((wait.start, *child))));
         }
-        children[first..].sort_unstable_by_key(|(child, wait)| (wait.end, Reverse((wait.start, *child))));
         Self { span, now, start: parent.start().max(floor), duration: parent.duration(), first }
     }
 

@@ -67,7 +67,10 @@ impl CriticalPaths {
                         node = node_of[root.index()];
                     }
                     if paths.nodes.get(node as usize).is_none_or(|parent| parent.depth < DEEPEST) {
-                        node = *known.entry((node, operation)).or_insert_with(|| paths.add(node, operation));
+                        node = match known.get(&(node, operation)) {
+                            Some(child) => *child,
+                            None => *known.entry((node, operation)).or_insert(paths.add(node, operation)),
+                        };
                     }
                     node_of[span] = node;
                 }

@@ -339,7 +339,13 @@ impl PagedColumn {
         let dictionary = reader.read_dict().ok()?.map(|page| Ok(CompressedPage::Dict(page)));
         let (mut chunk, mut bytes) = (Self { dictionary: None, pages: Vec::new() }, 0);
         for page in dictionary.into_iter().chain(reader) {
-            match decompress(page.ok()?, &mut Vec::new(), context).ok()? {
+            let page = page.ok()?;
+            // The decoder would clear a new buffer byte by byte. A dictionary does not tell its size, but its column does.
+            let size = match &page {
+                CompressedPage::Data(page) => page.uncompressed_size(),
+                CompressedPage::Dict(_) => column.uncompressed_size() as usize,
+            };
+            match decompress(page, &mut vec![0; size.min(MOST_REPEATED)], context).ok()? {
                 Page::Dict(page) if chunk.dictionary.is_none() => chunk.dictionary = Some(page),
                 Page::Dict(_) => return None,
                 Page::Data(page) => {

@@ -108,7 +108,7 @@ impl Structure {
 
         let is_idle = family.idle_polls(store);
         let mut handlers: IndexMap<usize, Counted<'_>, RandomState> = IndexMap::default();
-        let mut made = Vec::new();
+        let mut listing = Listing::default();
         let spans = calls.by_trace().items().iter().map(|span| store.span(*span as usize));
         for span in spans.filter(|span| !is_idle[span.trace()]) {
             let names = &mut numbering.names;
@@ -117,11 +117,11 @@ impl Structure {
             } else if names.is_call(span) {
                 structure.detached.extend((span.parent() == 0).then(|| names.of_call(span).text.to_string()));
             } else if is_visit(span, calls) && span.is_timed() && !family.account(store).is_interrupted(span) {
-                calls_of(span, family, &mut numbering, &mut made);
+                let made = listing.calls_of(span, family, &mut numbering);
                 let counted = handlers.entry(numbering.of_handler(span)).or_insert_with(|| Counted::new(span));
-                counted.add_visit(span, &made, has_succeeded[span], calls);
+                counted.add_visit(span, made, has_succeeded[span], calls);
                 if has_succeeded[span] {
-                    counted.add_calls(span, &made, &clocks);
+                    counted.add_calls(span, made, &clocks);
                 }
             }
         }
@@ -142,32 +142,46 @@ fn is_visit(span: StoredSpan<'_>, calls: &Family) -> bool {
         || calls.upwards(span).nth(1).map_or(span.parent() == 0, |parent| parent.resource_id() != span.resource_id())
 }
 
-/// Lists the calls of a visit by name, in the order in which each is first made. Of several attempts, only the last one counts.
-fn calls_of<'a>(visit: StoredSpan<'a>, family: &Family, numbering: &mut Numbering<'_>, made: &mut Vec<Made<'a>>) {
-    let calls = family.reduced(visit.store());
-    let account = family.account(visit.store());
+/// The calls of a visit, in memory that the next one uses again.
+#[derive(Default)]
+struct Listing<'a> {
+    made: Vec<Made<'a>>,
+    unvisited: Vec<StoredSpan<'a>>,
+    /// By the number of a name: the position of the first call with it.
+    firsts: Vec<Option<usize>>,
+}
 
-    made.clear();
-    let mut next: Vec<StoredSpan<'a>> = calls.children_of(visit).collect();
-    while let Some(span) = next.pop() {
-        if span.kind() == SpanKind::Consumer || is_leaked(visit, span) || account.is_idle(span) {
-            continue;
-        }
-        if !numbering.names.is_call(span) && !is_visit(span, calls) {
-            // Whether background work outlasts its visit is a matter of timing.
-            next.extend(calls.children_of(span));
-        } else if account.retried_at(span).is_none() {
-            made.push(Made { span, name: numbering.of_call(span, calls), first: 0 });
-        }
-    }
+impl<'a> Listing<'a> {
+    /// Lists them by name, in the order in which each is first made. Of several attempts, only the last one counts.
+    fn calls_of(&mut self, visit: StoredSpan<'a>, family: &Family, numbering: &mut Numbering<'_>) -> &[Made<'a>] {
+        let Self { made, unvisited, firsts } = self;
+        let calls = family.reduced(visit.store());
+        let account = family.account(visit.store());
 
-    if made.len() > 1 {
-        made.sort_by_key(|call| (call.span.start(), call.span.end()));
-        let mut firsts = HashMap::default();
-        for (at, call) in made.iter_mut().enumerate() {
-            call.first = *firsts.entry(call.name.text).or_insert(at);
+        made.clear();
+        unvisited.extend(calls.children_of(visit));
+        while let Some(span) = unvisited.pop() {
+            if span.kind() == SpanKind::Consumer || is_leaked(visit, span) || account.is_idle(span) {
+                continue;
+            }
+            if !numbering.names.is_call(span) && !is_visit(span, calls) {
+                // Whether background work outlasts its visit is a matter of timing.
+                unvisited.extend(calls.children_of(span));
+            } else if account.retried_at(span).is_none() {
+                made.push(Made { span, name: numbering.of_call(span, calls), first: 0 });
+            }
         }
-        made.sort_by_key(|call| call.first);
+
+        if made.len() > 1 {
+            made.sort_by_key(|call| (call.span.start(), call.span.end()));
+            firsts.resize(numbering.texts.len(), None);
+            for (at, call) in made.iter_mut().enumerate() {
+                call.first = *firsts[call.name.text].get_or_insert(at);
+            }
+            made.iter().for_each(|call| firsts[call.name.text] = None);
+            made.sort_by_key(|call| call.first);
+        }
+        made
     }
 }
 
@@ -198,7 +212,11 @@ impl<'a> Counted<'a> {
     }
 
     fn observe(&mut self, call: usize, observation: Observation) {
-        *self.observations.entry((call, observation)).or_default() += 1;
+        // Nearly all are known, and `get_mut` is much faster than `entry`.
+        match self.observations.get_mut(&(call, observation)) {
+            Some(visits) => *visits += 1,
+            None => _ = self.observations.insert((call, observation), 1),
+        }
     }
 
     /// The visits of a trace come one after the other.

@@ -79,7 +79,11 @@ impl Messages {
     }
 
     /// The message that a span handles.
+    #[inline]
     pub(crate) fn handled_by(&self, span: StoredSpan<'_>) -> Option<Message> {
+        if span.kind() != SpanKind::Consumer {
+            return None;
+        }
         self.handled.get(&(span.index() as u32)).copied()
     }
 }

@@ -10,7 +10,9 @@ pub(super) mod setting;
 pub(super) mod targets;
 
 use crate::calls::waiting::is_leaked;
-use crate::calls::{Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, Sampling, linked_spans};
+use crate::calls::{
+    Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, RequestKinds, Sampling, linked_spans,
+};
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 use foldhash::HashSet;
@@ -18,7 +20,7 @@ use ladder::Footing;
 use messages::Messages;
 use names::Names;
 use parties::{Parties, Party};
-use request::{Request, Requests};
+use request::Request;
 use setting::Setting;
 use std::cmp::Reverse;
 use std::num::NonZeroU32;
@@ -38,10 +40,10 @@ pub(super) struct Calls<'a> {
     pub amounts: Amounts<'a>,
     pub databases: Databases,
     pub failures: Failures,
+    pub kinds: &'a RequestKinds,
     pub messages: Messages,
     pub names: Names<'a>,
     pub parties: Parties,
-    pub requests: Requests,
     pub sampling: Sampling,
     pub targets: Targets,
     /// Whether spans inside of a process count as calls because they failed, while those that succeed do not.
@@ -55,8 +57,6 @@ pub(super) struct Declared {
     /// Whether they say that they succeeded, and do not only lack an error.
     pub success: bool,
     pub calls_cache: bool,
-    /// A hash of their route, unless it depends on the path.
-    pub route: Option<u64>,
 }
 
 /// Nearly all spans have only a few calls, which then need no allocation.
@@ -102,13 +102,11 @@ impl<'a> Calls<'a> {
     ) -> Self {
         let (family, linked) = (all_spans.reduced(store), linked_spans(store));
         let parties = Parties::new(store, family, &linked, known.map(|known| (&known.processes, &known.clusters)));
-        let (databases, failures, requests) = (Databases::new(store), Failures::new(store), Requests::new(store));
+        let (databases, failures) = (Databases::new(store), Failures::new(store));
         let classes = all_spans.table(store).classes();
         let declared = classes.firsts(store).map(|span| Declared {
             success: declares_success(&failures, span),
             calls_cache: databases.is_key_value_store(span),
-            route: (span.kind() == SpanKind::Client || requests.kinds.template(span).is_some())
-                .then(|| requests.kinds.route(span)),
         });
         let declared = declared.collect();
 
@@ -116,12 +114,12 @@ impl<'a> Calls<'a> {
             classes,
             declared,
             account: all_spans.account(store),
-            amounts: Amounts::new(store),
+            amounts: Amounts::new(store, all_spans),
             databases,
             failures,
+            kinds: all_spans.kinds(store),
             messages: Messages::new(store, all_spans, &linked, &parties, known.map(|known| &known.fastest)),
             names: Names::new(store, all_spans, known, familiar),
-            requests,
             sampling: Sampling::new(store),
             targets: Targets::default(),
             callee: Vec::new(),
@@ -152,25 +150,23 @@ impl<'a> Calls<'a> {
         starts
     }
 
-    /// The request that begins with a span.
-    pub(super) fn request(&self, head: StoredSpan<'_>) -> Request {
-        self.requests.of(self, head)
-    }
-
-    /// Visits the visits and calls of a trace, request after request.
-    pub(super) fn visit(&self, trace: usize, mut visit: impl FnMut(Request, StoredSpan<'a>)) {
-        self.requests.visit(self, trace, &mut visit);
-    }
-
     /// A span with its calls.
+    #[inline]
     pub(super) fn step(&self, request: Request, span: StoredSpan<'a>) -> Step<'a> {
-        let is_call = |child: &StoredSpan<'_>| !is_leaked(span, *child) && self.account.retried_at(*child).is_none();
-        let mut children: Few<StoredSpan<'a>> = self.family.children_of(span).filter(is_call).collect();
-        children.sort_by_key(|child| (child.start(), Reverse(child.end())));
+        let mut children = Few::new();
+        for child in self.family.children_of(span) {
+            if !is_leaked(span, child) && self.account.retried_at(child).is_none() {
+                children.push(child);
+            }
+        }
+        if children.len() > 1 {
+            children.sort_by_key(|child| (child.start(), Reverse(child.end())));
+        }
         Step { span, request, operation: self.operation(span), callee: self.callee(span), children }
     }
 
     /// The first child of a span that belongs to another service.
+    #[inline]
     pub(super) fn callee(&self, span: StoredSpan<'_>) -> Option<StoredSpan<'a>> {
         self.callee[span.index()].map(|callee| self.store.span(callee.get() as usize - 1))
     }
@@ -180,12 +176,12 @@ impl<'a> Calls<'a> {
         let called = self.names.text(self.names.peer(client).name);
         !called.is_empty()
             && !paths::is_named_after(called, server.service_text())
-            && paths::is_relayed(&self.requests.kinds, client, server)
+            && paths::is_relayed(self.kinds, client, server)
     }
 
     /// What the request does that begins with a span.
     pub(super) fn request_name(&self, head: StoredSpan<'_>) -> Sym {
-        self.names.work(self.requests.kinds.handler(self.all_spans, head))
+        self.names.work(self.kinds.handler(self.all_spans, head))
     }
 
     /// The span that stands for the trace of another one.
@@ -256,8 +252,8 @@ impl<'a> Calls<'a> {
     }
 
     /// The spans of a process that belong to a visit or call, with that span itself.
-    pub(super) fn with_inner_spans(&self, span: StoredSpan<'a>) -> Vec<StoredSpan<'a>> {
-        let (mut spans, mut next) = (vec![span], 0);
+    pub(super) fn with_inner_spans(&self, span: StoredSpan<'a>) -> Few<StoredSpan<'a>> {
+        let (mut spans, mut next) = (Few::from_elem(span, 1), 0);
         while let Some(&span) = spans.get(next) {
             spans.extend(self.all_spans.children_of(span).filter(|child| self.family.is_inner(*child)));
             next += 1;

@@ -4,9 +4,8 @@
 //! systems record all that a process does in a single trace.
 
 use super::Calls;
-use crate::calls::RequestKinds;
 use crate::statistics::mixed;
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 
 /// What the spans of a request have in common.
@@ -34,44 +33,39 @@ impl Seen {
     }
 }
 
-/// The requests of a store.
-pub(crate) struct Requests {
-    pub kinds: RequestKinds,
-}
-
-impl Requests {
-    pub(crate) fn new(store: &SpanStore) -> Self {
-        Self { kinds: RequestKinds::new(store) }
-    }
-
+impl Calls<'_> {
     /// The request that begins with a span.
-    pub(crate) fn of(&self, calls: &Calls<'_>, head: StoredSpan<'_>) -> Request {
+    pub(in crate::root_cause) fn request(&self, head: StoredSpan<'_>) -> Request {
         let trace = head.trace_id();
         Request {
             key: mixed(trace as u64 ^ mixed((trace >> 64) as u64 ^ mixed(head.id()))),
-            kind: self.kinds.of_request(calls.all_spans, head),
-            duration_ns: calls.account.busy(head),
+            kind: self.kinds.of_request(self.all_spans, head),
+            duration_ns: self.account.busy(head),
         }
     }
 
-    /// Visits the spans of a trace, request after request. O(spans).
-    pub(crate) fn visit<'a>(&self, calls: &Calls<'a>, trace: usize, mut visit: impl FnMut(Request, StoredSpan<'a>)) {
-        let (store, family) = (calls.store, calls.family);
+    /// Visits the requests of a trace, each with the positions of its visits and calls. O(spans).
+    pub(in crate::root_cause) fn visit(&self, trace: usize, visit: &mut dyn FnMut(Request, &[u32])) {
+        let (store, family) = (self.store, self.family);
         let Some(root) = family.roots()[trace] else { return };
-        let (request, spans) = (self.of(calls, store.span(root as usize)), family.by_trace().of(trace as u32));
-        let span = |at: &u32| store.span(*at as usize);
-        let is_head = |at: &u32| *at != root && span(at).links().len() > 0;
+        let (request, spans) = (self.request(store.span(root as usize)), family.by_trace().of(trace as u32));
+        let is_head = |at: &u32| *at != root && store.span(*at as usize).links().len() > 0;
         if !store.has_links() || !spans.iter().any(is_head) {
-            return spans.iter().for_each(|at| visit(request, span(at)));
+            return visit(request, spans);
         }
-        let tops = spans.iter().filter(|at| family.parent(**at as usize).is_none() && !is_head(at));
-        let mut walk = |request: Request, mut next: Vec<u32>| {
+
+        let with_descendants = |mut next: Vec<u32>| {
+            let mut all = Vec::new();
             while let Some(at) = next.pop() {
-                visit(request, span(&at));
+                all.push(at);
                 next.extend(family.children(at as usize).iter().filter(|child| !is_head(child)));
             }
+            all
         };
-        walk(request, tops.copied().collect());
-        spans.iter().filter(|at| is_head(at)).for_each(|head| walk(self.of(calls, span(head)), vec![*head]));
+        let tops = spans.iter().filter(|at| family.parent(**at as usize).is_none() && !is_head(at));
+        visit(request, &with_descendants(tops.copied().collect()));
+        for &head in spans.iter().filter(|at| is_head(at)) {
+            visit(self.request(store.span(head as usize)), &with_descendants(vec![head]));
+        }
     }
 }

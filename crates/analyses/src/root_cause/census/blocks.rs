@@ -8,6 +8,7 @@ use crate::root_cause::add_all;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::timing::{Gauge, Place};
+use crate::root_cause::segmentation::is_testable;
 use crate::root_cause::steps::{Actor, Note, Slots};
 use crate::store::Sym;
 use causet_checkers::order::Sort;
@@ -125,6 +126,21 @@ fn is_affected(note: &Note) -> bool {
     }
 }
 
+/// The series of each note. If there are no other traces, a share of none or of all can't change, and needs no series. Most are
+/// such: few operations ever fail.
+fn slots(census: &Census<'_>) -> Slots<Subject<Sym>> {
+    let notes = &census.steps.notes;
+    let mut slots = Slots::new(notes, subjects);
+    if census.is_whole {
+        let mut outcomes = vec![[false; 2]; slots.keys.len()];
+        for (number, note) in notes.iter().enumerate() {
+            slots.of(number).for_each(|slot| outcomes[slot][usize::from(is_affected(note))] = true);
+        }
+        slots.retain(|slot, subject| !subject.is_share() || outcomes[slot] == [true; 2]);
+    }
+    slots
+}
+
 impl Blocks {
     pub(super) fn new(census: &Census<'_>, timeline: &Timeline, thinning: &Thinning, weights: &[f64]) -> Self {
         let (steps, sample) = (census.steps, thinning.sample(census.steps));
@@ -135,7 +151,7 @@ impl Blocks {
         let mut requests: Vec<_> = requests.collect();
         requests.order_by_number(|(block, ..)| *block);
 
-        let slots = Slots::new(&steps.notes, subjects);
+        let slots = slots(census);
         let are_affected: Vec<bool> = steps.notes.iter().map(is_affected).collect();
         let mut all: Vec<Counting> = slots.keys.iter().map(|_| Counting::default()).collect();
         for (block, root, request) in requests {
@@ -155,9 +171,10 @@ impl Blocks {
             }
         }
 
-        let named = slots.keys.into_iter().zip(all).map(|(subject, mut counting)| {
+        let named = slots.keys.into_iter().zip(all).filter_map(|(subject, mut counting)| {
             counting.end_request(&subject);
-            (subject.map(|sym| steps.text(sym).to_owned()), counting.series)
+            let may_matter = !census.is_whole || is_testable(&counting.series.blocks);
+            may_matter.then(|| (subject.map(|sym| steps.text(sym).to_owned()), counting.series))
         });
         Self(named.collect())
     }

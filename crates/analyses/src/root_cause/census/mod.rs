@@ -128,11 +128,18 @@ pub(super) struct Census<'a> {
     pub steps: &'a Steps,
     /// The time of each trace.
     pub starts: Vec<Option<u64>>,
+    /// Whether these are all traces, so that no answer is merged with another.
+    pub is_whole: bool,
 }
 
 impl<'a> Census<'a> {
     pub(super) fn of(steps: &'a Steps) -> Self {
-        Self { steps, starts: steps.traces.iter().map(|trace| trace.start).collect() }
+        Self { steps, starts: steps.traces.iter().map(|trace| trace.start).collect(), is_whole: true }
+    }
+
+    /// Traces whose answers are merged with those of others.
+    pub(super) fn of_part(steps: &'a Steps) -> Self {
+        Self { is_whole: false, ..Self::of(steps) }
     }
 
     /// Lets a search ask these traces.

@@ -63,7 +63,7 @@ impl<'a> Inquiry<'a, '_> {
     /// The callee rejects paths that it has never served.
     fn wrong_route(&self) -> Option<Attribution> {
         let (calls, suspect) = (self.calls, self.clue.service);
-        let kinds = &calls.requests.kinds;
+        let kinds = calls.kinds;
         let caller = self.sightings.bad.first()?.service_text();
         let routes = self.contrast.normal.timings.keys().filter_map(|place| match place {
             Place::Gap { caller: of, service, operation, .. } if of == caller && operation.contains('/') => {

@@ -81,10 +81,9 @@ impl<'a> Sightings<'a> {
         let mut all = Vec::new();
         for of_trace in candidates.chunk_by(|a, b| a.0 == b.0) {
             let (trace, _) = of_trace[0];
-            calls.visit(trace, |request, span| {
-                if of_trace.binary_search(&(trace, span.index())).is_ok() {
-                    all.extend(sighting(calls, clue, request, span));
-                }
+            calls.visit(trace, &mut |request, spans| {
+                let wanted = spans.iter().filter(|span| of_trace.binary_search(&(trace, **span as usize)).is_ok());
+                all.extend(wanted.filter_map(|span| sighting(calls, clue, request, calls.store.span(*span as usize))));
             });
         }
 

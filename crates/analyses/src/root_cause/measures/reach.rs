@@ -7,6 +7,7 @@ use crate::root_cause::share::Share;
 use crate::store::{StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 
 /// The spans that reached a point.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -56,6 +57,11 @@ fn follow<'a>(
 ) {
     let mut last = first;
     for &call in made {
+        // Only a span of another process answers a call.
+        if first.role == Role::Call && call.resource_id() == first.span.resource_id() {
+            continue;
+        }
+
         visit(last);
         // Without a client span between them, the child itself is the callee.
         let callee = calls.callee(call).filter(|_| !calls.parties.are_apart(call, first.span));
@@ -68,19 +74,15 @@ fn follow<'a>(
 /// Visits the points that a span reached.
 pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl FnMut(Reach<'a>)) {
     let (role, span) = (Role::of(step.span), step.span);
-    let answers: Few<StoredSpan<'a>> = match role {
-        Role::Call => step.children.iter().copied().filter(|child| child.resource_id() != span.resource_id()).collect(),
-        Role::Message => calls.messages.handler(span).or(step.callee).into_iter().collect(),
-        Role::Visit | Role::Inner => Few::new(),
-    };
-    let made = if role == Role::Visit { &step.children } else { &answers };
+    let handler = (role == Role::Message).then(|| calls.messages.handler(span).or(step.callee)).flatten();
+    let made = if role == Role::Message { handler.as_slice() } else { &step.children };
     let is_excused = has_reason(calls, step);
     follow(calls, Reach::first(step.operation, role, span), made, is_excused, &mut visit);
 
     let is_opaque = || !calls.account.is_origin(span) && !declares_success(calls, span);
     if role == Role::Visit && step.children.is_empty() && is_opaque() {
         for inner in calls.with_inner_spans(span) {
-            let mut parts: Vec<_> =
+            let mut parts: Few<_> =
                 calls.all_spans.children_of(inner).filter(|part| !calls.failures.is_echo(*part)).collect();
             parts.sort_by_key(|part| part.start());
             let of = Operation { service: span.service(), name: calls.names.work(inner), peer: span.service() };
@@ -90,6 +92,7 @@ pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl Fn
 }
 
 /// Whether a span failed because of a call, was cancelled, found nothing to do, or is a call that failed, which `failures` counts.
+#[inline]
 fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
     let (account, span) = (calls.account, step.span);
     let is_unsent = || step.children.iter().chain([&span]).any(|span| account.carries_error(*span));
@@ -104,7 +107,7 @@ fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
 }
 
 /// How a span reached a point, in the terms of [`Reached`].
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Arrival {
     pub point: Point<Sym>,
     /// Whether no call follows; nothing if that says nothing about the span.
@@ -116,9 +119,22 @@ pub(crate) struct Arrival {
     is_after_cache: bool,
 }
 
+/// Every span has arrivals, and a derived hash would take a step for each field. The flags that it omits rarely differ.
+impl Hash for Arrival {
+    #[inline(always)]
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        let Point { of, after } = self.point;
+        let pair = |high: Sym, low: Sym| (high.index() as u64) << u32::BITS | low.index() as u64;
+        let rest = (of.peer.index() as u64) << 9 | u64::from(self.variant) << 1 | u64::from(self.stops == Some(true));
+        state.write_u64(pair(of.service, of.name));
+        state.write_u64(pair(after[0], after[1]));
+        state.write_u64(rest);
+    }
+}
+
 /// Those of a span, each with the duration of the call before it.
 pub(crate) fn arrivals<'a>(calls: &Calls<'a>, step: &Step<'a>, mut note: impl FnMut(Arrival, u64)) {
-    let route = calls.declared(step.span).route.unwrap_or_else(|| calls.requests.kinds.route(step.span));
+    let route = calls.kinds.route(step.span);
     let calls_directly = step.calls_directly();
     let variant = (u64::from(step.request.kind) ^ route.rotate_left(8)) as u8;
     reached(calls, step, |Reach { point, span, role, is_last, is_excused }| {

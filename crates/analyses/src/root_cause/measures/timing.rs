@@ -123,6 +123,12 @@ pub(crate) struct Measurement {
     pub caller: Sym,
 }
 
+impl Measurement {
+    pub(crate) fn gauge(self) -> Gauge {
+        Gauge::Time { place: self.place, worker: self.worker, caller: self.caller }
+    }
+}
+
 /// Where a span spent the time that no other span accounts for, and how long; nothing if it did not end, or if the time is
 /// not its own.
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
@@ -139,25 +145,35 @@ pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement>
         let place = Place::Gap { caller: party.service, service, operation, is_message: false };
         Measurement { place, ns, worker, caller: party.instance }
     };
-    let is_message = |child: &StoredSpan<'_>| child.kind() == SpanKind::Consumer;
     let (ns, peer) = (calls.own_time(span), calls.names.peer(span));
     // Some tracers give the client span of a database the name of the database as its service.
     let has_peer = ![Sym::EMPTY, party.service].contains(&peer.name);
-    // A library may wrap the call that goes over the network.
-    let is_call =
-        |child: &StoredSpan<'_>| calls.names.peer(*child).name != Sym::EMPTY || calls.callee(*child).is_some();
-    Some(match step.callee.filter(|callee| !is_message(callee)) {
+    Some(match step.callee.filter(|callee| !is_message(*callee)) {
         Some(callee) if step.calls_directly() => own(Some([callee.service(), calls.names.work(callee)]), ns),
         Some(callee) => gap(callee.service(), calls.names.work(callee), calls.party(callee).instance, ns),
-        None if !has_peer || step.children.iter().any(|child| !is_message(child) && is_call(child)) => own(None, ns),
+        None if !has_peer || wraps_call(calls, step) => own(None, ns),
         // The callee's span is missing, so nothing says where the time went.
         None if calls.targets.is_traced(peer.address) => return None,
         None => gap(peer.name, step.operation.name, Sym::EMPTY, ns),
     })
 }
 
+#[inline]
+fn is_message(child: StoredSpan<'_>) -> bool {
+    child.kind() == SpanKind::Consumer
+}
+
+/// Whether a span names a peer, but leaves the call that goes over the network to a child, as some libraries do.
+#[inline]
+pub(crate) fn wraps_call(calls: &Calls<'_>, step: &Step<'_>) -> bool {
+    let names_peer = |span: StoredSpan<'_>| calls.names.peer(span).name != Sym::EMPTY;
+    let is_call = |child: StoredSpan<'_>| !is_message(child) && (names_peer(child) || calls.callee(child).is_some());
+    step.callee.is_none_or(is_message) && names_peer(step.span) && step.children.iter().copied().any(is_call)
+}
+
 /// The wait of the message that a span handles.
-fn waited(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<Measurement> {
+#[inline]
+pub(crate) fn waited(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<Measurement> {
     let message = calls.messages.handled_by(span)?;
     let place = Place::Gap {
         caller: message.sender.service,
@@ -201,17 +217,8 @@ impl Gauge {
     }
 }
 
-/// Notes the times and amounts of a span, unless it failed or was cancelled: that says nothing about how long it usually takes.
-pub(crate) fn gauge(calls: &Calls<'_>, step: &Step<'_>, mut note: impl FnMut(Gauge, u64)) {
-    if calls.account.carries_error(step.span) || calls.account.is_interrupted(step.span) {
-        return;
-    }
-    for Measurement { place, ns, worker, caller } in all(calls, step) {
-        note(Gauge::Time { place, worker, caller }, ns);
-        if !matches!(place, Place::Gap { is_message: true, .. }) {
-            calls.amounts.visit(calls.all_spans, step.span, |attribute, amount| {
-                note(Gauge::Amount { place, attribute }, amount);
-            });
-        }
-    }
+/// Whether the times of a span count. One that failed or was cancelled says nothing about how long it usually takes.
+#[inline]
+pub(crate) fn is_typical(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
+    !calls.account.carries_error(span) && !calls.account.is_interrupted(span)
 }

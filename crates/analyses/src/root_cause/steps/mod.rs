@@ -5,6 +5,7 @@
 
 mod reduce;
 mod slots;
+mod walk;
 
 pub(super) use slots::Slots;
 

@@ -1,40 +1,18 @@
-//! The pass over the spans.
+//! Builds the table of steps from a store.
 
+use super::walk::Reduction;
 use super::{Actor, Note, Root, Steps, Trace};
-use crate::calls::{Because, in_chunks};
-use crate::root_cause::calls::request::Seen;
-use crate::root_cause::calls::{Calls, Step};
-use crate::root_cause::facts::FactTable;
-use crate::root_cause::measures::error_origin::Failure;
-use crate::root_cause::measures::reach::{self, Arrival};
-use crate::root_cause::measures::runs::Succession;
-use crate::root_cause::measures::timing::{self, Gauge};
+use crate::calls::in_chunks;
+use crate::root_cause::calls::Calls;
 use crate::statistics::sorted;
-use crate::store::{SpanKind, StoredSpan, Sym};
-use foldhash::HashMap;
+use crate::store::{StoredSpan, Sym};
 use foldhash::fast::RandomState;
 use indexmap::IndexSet;
 use std::cell::RefCell;
-use std::hash::Hash;
 use std::sync::Arc;
 
 /// Errors are followed through so many callers. The limit avoids quadratic time on artificial traces.
 const MAX_DEPTH: usize = 32;
-
-/// The facts of some traces.
-#[derive(Default)]
-struct Reduction {
-    facts: FactTable,
-    notes: IndexSet<Note, RandomState>,
-}
-
-/// The numbers of the notes that every span has. In a table of one type, they are found several times faster than among all.
-#[derive(Default)]
-struct Frequent {
-    actors: HashMap<Actor, u32>,
-    gauges: HashMap<Gauge, u32>,
-    arrivals: HashMap<Arrival, u32>,
-}
 
 impl Steps {
     /// Of the traces that are not wanted, it has only the roots. O(spans).
@@ -94,7 +72,7 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
         service: root.service(),
         name: calls.request_name(root),
         kind: calls.request(root).kind,
-        sampled_as: calls.requests.kinds.of(root),
+        sampled_as: calls.kinds.of(root),
         busy_ns: calls.account.busy(root),
         weight: calls.sampling.weight(root),
         has_failed: root.has_failed(),
@@ -117,79 +95,4 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
         }
     }
     traces
-}
-
-impl Reduction {
-    fn new(calls: &Calls<'_>, traces: &[usize]) -> Self {
-        let (mut all, mut frequent) = (Self::default(), Frequent::default());
-        for &trace in traces {
-            calls.visit(trace, |request, span| {
-                all.add(calls, &calls.step(request, span), &mut frequent);
-                all.facts.end_span(trace, Seen::of(request, span));
-            });
-        }
-        all
-    }
-
-    fn followed_by(mut self, next: Self) -> Self {
-        let numbers: Vec<u32> = next.notes.into_iter().map(|note| self.notes.insert_full(note).0 as u32).collect();
-        self.facts.append(next.facts, &numbers);
-        self
-    }
-
-    fn note(&mut self, note: Note, value: u64) {
-        self.facts.push(self.notes.insert_full(note).0 as u32, value);
-    }
-
-    #[inline(always)]
-    fn note_frequent<K: Copy + Eq + Hash>(
-        &mut self,
-        known: &mut HashMap<K, u32>,
-        key: K,
-        note: fn(K) -> Note,
-        value: u64,
-    ) {
-        let number = *known.entry(key).or_insert_with(|| self.notes.insert_full(note(key)).0 as u32);
-        self.facts.push(number, value);
-    }
-
-    fn add<'a>(&mut self, calls: &Calls<'a>, step: &Step<'a>, Frequent { actors, gauges, arrivals }: &mut Frequent) {
-        let (span, operation, worker) = (step.span, step.operation, calls.worker(step));
-        let actor = Actor {
-            operation,
-            span_name: calls.names.span_name(span),
-            request: (calls.root(span).index() == span.index()).then(|| calls.request_name(span)),
-            party: calls.party(span),
-            version: calls.parties.version(span),
-            worker,
-            waits_for_worker: span.kind() != SpanKind::Producer,
-            is_origin: calls.is_origin(span),
-        };
-        self.note_frequent(actors, actor, Note::Step, calls.account.busy(span));
-        if actor.request.is_some() {
-            self.note(Note::Arrived, span.start());
-        }
-
-        timing::gauge(calls, step, |gauge, value| self.note_frequent(gauges, gauge, Note::Measured, value));
-        reach::arrivals(calls, step, |arrival, ns| self.note_frequent(arrivals, arrival, Note::Reached, ns));
-        if let Some((succession, ns)) = Succession::of(step) {
-            self.note(Note::Called(operation, succession), ns);
-        }
-        let direct = step.children.iter().filter(|child| child.kind() == SpanKind::Server).map(|child| child.service());
-        for callee in direct.filter(|service| !actor.waits_for_worker || *service != worker.service) {
-            self.note(Note::Awaited { caller: operation.service, callee }, 0);
-        }
-
-        if calls.has_failing_leaves {
-            for inner in calls.with_inner_spans(span).into_iter().skip(1).filter(|inner| !inner.has_failed()) {
-                self.note(Note::Succeeded(calls.names.work(inner), actor.party), 0);
-            }
-        }
-        if actor.is_origin {
-            let delay_ns = calls.account.delay(calls.family, span);
-            self.note(Note::Failed { of: operation, worker, failure: Failure::of(calls, step, delay_ns) }, delay_ns);
-        } else if calls.account.carries_error(span) && matches!(calls.account.because(span), Some(Because::Waited(_))) {
-            self.note(Note::PassedDown(operation), 0);
-        }
-    }
 }

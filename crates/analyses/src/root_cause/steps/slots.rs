@@ -24,6 +24,16 @@ impl<K: Eq + Hash> Slots<K> {
         Self { keys: keys.into_iter().collect(), starts, positions }
     }
 
+    /// Lets no note be counted under the keys that fail a test. It gets each with its position, and positions stay as they are.
+    pub(in crate::root_cause) fn retain(&mut self, is_kept: impl Fn(usize, &K) -> bool) {
+        let (mut starts, mut positions) = (vec![0], Vec::new());
+        for note in 0..self.starts.len() - 1 {
+            positions.extend(self.of(note).filter(|at| is_kept(*at, &self.keys[*at])).map(|at| at as u32));
+            starts.push(positions.len() as u32);
+        }
+        (self.starts, self.positions) = (starts, positions);
+    }
+
     /// The positions of a note's keys.
     #[inline]
     pub(in crate::root_cause) fn of(&self, note: usize) -> impl Iterator<Item = usize> {

@@ -16,6 +16,9 @@ use crate::root_cause::share::Share;
 use crate::root_cause::steps::{Actor, Note, Slots, Steps};
 use crate::store::Sym;
 
+/// The facts of so many requests fit into the nearest cache.
+const PRELOADED_REQUESTS: usize = 32;
+
 /// How much to count.
 #[derive(Clone, Copy)]
 pub(in crate::root_cause) struct Extent<'a> {
@@ -106,10 +109,12 @@ struct RequestCount {
 }
 
 /// The facts with one note.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 struct NoteTotal {
     count: u64,
     sum: u64,
+    /// The smallest trace id and span id.
+    example: (u128, u64),
     /// Whether its facts are looked at one by one.
     is_error: bool,
 }
@@ -145,9 +150,12 @@ impl Traffic {
             }
         }
 
-        for (request, reduced) in steps.facts.requests.iter().enumerate() {
-            if let Some(window) = windows[reduced.trace] {
-                counters[window].add(steps, &slots, request);
+        let window_of = |request: usize| windows[steps.facts.requests[request].trace];
+        let requests: Vec<usize> = (0..steps.facts.requests.len()).filter(|at| window_of(*at).is_some()).collect();
+        for batch in requests.chunks(PRELOADED_REQUESTS) {
+            steps.facts.preload(batch);
+            for &request in batch {
+                window_of(request).into_iter().for_each(|window| counters[window].add(steps, &slots, request));
             }
         }
         counters.map(|counter| counter.finish(steps, &slots, extent))
@@ -158,15 +166,16 @@ impl Counter {
     fn new(steps: &Steps, slots: &Slots<Tallied>, extent: Extent<'_>) -> Self {
         let requests = slots.keys.iter().map(|set| {
             let kept = match set {
-                Tallied::Spans(_) => 0,
-                Tallied::Affected(_) => u32::MAX,
+                Tallied::Spans(_) | Tallied::Affected(_) => 0,
                 _ => Samples::share_of(extent.parts) as u32,
             };
             RequestCount { last: u32::MAX, requests: 0, kept }
         });
         let totals = steps.notes.iter().map(|note| NoteTotal {
+            count: 0,
+            sum: 0,
+            example: (u128::MAX, u64::MAX),
             is_error: matches!(note, Note::Failed { .. } | Note::PassedDown(_)),
-            ..NoteTotal::default()
         });
         Self {
             traffic: Traffic {
@@ -181,10 +190,14 @@ impl Counter {
     }
 
     fn add(&mut self, steps: &Steps, slots: &Slots<Tallied>, request: usize) {
+        let trace_id = steps.facts.requests[request].trace_id;
         for (note, fact) in steps.facts.of(request) {
             let total = &mut self.totals[note];
             total.count += 1;
             total.sum = total.sum.saturating_add(fact.value);
+            if trace_id <= total.example.0 {
+                total.example = total.example.min((trace_id, steps.facts.span(fact).span));
+            }
 
             for set in slots.of(note) {
                 let counted = &mut self.requests[set];
@@ -202,14 +215,15 @@ impl Counter {
 
     fn finish(self, steps: &Steps, slots: &Slots<Tallied>, extent: Extent<'_>) -> Traffic {
         let Self { mut traffic, totals, requests, kept } = self;
-        let mut spans = vec![0; slots.keys.len()];
+        let mut sizes: Vec<Share> =
+            requests.iter().map(|set| Share { requests: set.requests.into(), ..Share::default() }).collect();
         for (note, total) in totals.into_iter().enumerate().filter(|(_, total)| total.count > 0) {
-            slots.of(note).for_each(|set| spans[set] += total.count);
+            let facts = Share { all: total.count, example: Some(total.example), ..Share::default() };
+            slots.of(note).for_each(|set| sizes[set].merge(facts));
             traffic.add_note(&steps.notes[note], total, extent);
         }
-        for (set, kept) in kept.into_iter().enumerate().filter(|(set, _)| spans[*set] > 0) {
-            let size = Share { all: spans[set], requests: requests[set].requests.into(), ..Share::default() };
-            traffic.add_set(steps, slots.keys[set], size, kept);
+        for (set, kept) in kept.into_iter().enumerate().filter(|(set, _)| sizes[*set].all > 0) {
+            traffic.add_set(steps, slots.keys[set], sizes[set], kept);
         }
 
         // With text for symbols, it can be compared with the traffic of other stores.
@@ -257,19 +271,11 @@ impl Traffic<Sym> {
     }
 
     fn add_set(&mut self, steps: &Steps, set: Tallied, size: Share, kept: Vec<Fact>) {
-        let facts = &steps.facts;
         let samples = match set {
-            Tallied::Spans(whose) => return self.share(whose).merge(size),
+            Tallied::Spans(whose) => return self.share(whose).merge(Share { example: None, ..size }),
             Tallied::Affected(whose) => {
-                let spans = kept.iter().map(|fact| facts.span(*fact));
-                let trace = spans.clone().map(|seen| seen.trace).min();
-                let example = spans.filter(|seen| Some(seen.trace) == trace).map(|seen| (seen.trace, seen.span)).min();
-                return self.share(whose).merge(Share {
-                    some: size.all,
-                    affected_requests: size.requests,
-                    example,
-                    ..Share::default()
-                });
+                let Share { all: some, requests: affected_requests, example, .. } = size;
+                return self.share(whose).merge(Share { some, affected_requests, example, ..Share::default() });
             }
             Tallied::Runs(of) => &mut self.runs.entry(of).or_default().durations,
             Tallied::Roots(request) => self.roots.entry(request).or_default(),
@@ -283,7 +289,7 @@ impl Traffic<Sym> {
                 }
             }
         };
-        *samples = Samples::new(size.all, facts, kept);
+        *samples = Samples::new(size.all, &steps.facts, kept);
     }
 
     fn add_error(&mut self, note: &Note, seen: &Seen, delay_ns: u64) {
