@@ -252,6 +252,39 @@ fn the_spans_confirm_each_number_of_both_sides() {
 }
 
 #[test]
+fn the_spans_confirm_who_brought_new_load() {
+    let sentence =
+        Regex::new(r"new load from tenant=(?<tenant>\w+)(: `(?<name>.+?)`)? takes (?<percent>\d+) % of its time")
+            .unwrap();
+    for (seed, export) in (0..6).zip(["list", "export"].repeat(3)) {
+        let data = record(240, |request| {
+            let noise = mixed(request.number ^ (seed + 1) << 20);
+            let is_since = request.number >= 120;
+            let is_new = is_since && noise % 100 < 40 + 5 * seed;
+            let (tenant, name) = if is_new { ("bulk", export) } else { (["a", "b"][noise as usize % 2], "list") };
+            let end = 10 + noise % 7 + if is_since { 200 + noise % 53 } else { 0 };
+
+            request.root(end + 2);
+            request.span(1, "web", "fetch", CLIENT, [1, end + 1]);
+            request.span(2, "cart", name, SERVER, [2, end]).with("tenant", tenant);
+        });
+        let cause = analyzed(&data, None).analysis.root_causes.remove(0);
+        let said = sentence.captures(&cause.reason).expect(&cause.reason);
+
+        let onset_ns = cause.onset_ns.unwrap();
+        let visits = data.spans.iter().filter(|span| span.service_text() == "cart" && span.start() >= onset_ns);
+        let visits: Vec<_> = visits.collect();
+        let theirs = visits.iter().filter(|span| attribute(**span, "tenant").as_deref() == Some(&said["tenant"]));
+        let ns =
+            |spans: &mut dyn Iterator<Item = &StoredSpan<'_>>| spans.map(|span| span.duration() as f64).sum::<f64>();
+        let percent = 100.0 * ns(&mut theirs.clone()) / ns(&mut visits.iter());
+
+        assert_eq!((&said["tenant"], said.name("name").map_or("list", |name| name.as_str())), ("bulk", export));
+        assert_eq!(said["percent"], format!("{percent:.0}"), "{}", cause.reason);
+    }
+}
+
+#[test]
 fn only_services_that_fail_are_said_to_fail() {
     // `web` lowers its timeout. `cart` and `stock` below it succeed as ever.
     let data = record(200, |request| {

@@ -200,3 +200,26 @@ fn all_callers_of_a_cause_and_its_repetitions_stand_below_it() {
         assert!(matches!(tops[..], [only] if only.contains("root-cause")) && text.contains("↳ F-2"), "{text}");
     }
 }
+
+#[test]
+fn a_queue_is_no_cause_if_the_calls_that_block_its_workers_began_earlier() {
+    // A lock holds the two workers of `cart` for some requests of each cycle. The later ones wait in front of it.
+    let write = |request: &mut Request, left_ms: u64, is_first: bool| {
+        let (queued, end) = (if is_first { 0 } else { left_ms }, 10 + request.noise(3) + left_ms);
+        request.root(end + 4);
+        request.call(1, "cart", [1, end + 3])[1].times[0] += queued;
+        let statement = request.span(3, "cart", "SELECT", CLIENT, [3 + queued, end]);
+        statement.with("db.system", "postgresql").with("db.query.text", "SELECT * FROM carts");
+    };
+    let normal = record(400, |request| write(request, 0, false));
+
+    for (cycle, held) in [(20, 10u64), (30, 16), (40, 22)] {
+        let data = record(400, |request| {
+            let at = request.number % cycle;
+            write(request, if request.number >= 200 { 500 * held.saturating_sub(at) } else { 0 }, at < 2);
+        });
+        let mut causes = analyzed(&data, Some(&normal)).analysis.root_causes;
+        causes.retain(|cause| cause.confidence > Confidence::Low);
+        assert_eq!(services(&causes), ["postgresql"], "{causes:?}");
+    }
+}

@@ -4,6 +4,7 @@ mod bystanders;
 mod calls;
 mod headlines;
 mod incidents;
+mod lost_spans;
 mod properties;
 pub mod rewrites;
 mod scopes;

@@ -10,7 +10,8 @@ use super::evidence::release::Release;
 use super::explain::attribution::{Attribution, Inquiry};
 use super::explain::course::Course;
 use super::explain::sightings::Sightings;
-use super::suspect::{Facts, Reach};
+use super::measures::timing::Place;
+use super::suspect::{Facts, Reach, Suspect};
 use super::{MAX_CAUSES, explain, finding, monotonic, score};
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
@@ -42,6 +43,8 @@ struct Told {
     is_chronic: bool,
     /// The duration that it is about, in milliseconds.
     ms: Option<f64>,
+    /// Where that time is spent.
+    place: Option<Place<String>>,
 }
 
 /// What comes before the score in the order of causes; the first is the highest.
@@ -163,8 +166,30 @@ impl Conclusion {
                     && clue.change.shift().is_some_and(|shift| shift.harm().reaches(HIGH_SLOWDOWN)),
                 is_chronic: contrast.baseline == Baseline::Successes,
                 ms: clue.change.shift().map(|shift| shift.calls.telling.1[1]),
+                place: if let Change::Timing(place, _) = clue.change { Some(place.clone()) } else { None },
             };
             self.tell_once(known, new);
+        }
+
+        if contrast.baseline == Baseline::Reference {
+            self.demote_queues(known, &suspects);
+        }
+    }
+
+    /// The requests that block a service begin before those that queue behind them, so an incident may have only the queue. The
+    /// first `known` causes are those of incidents, and `suspects` are those of the whole input, which has both.
+    fn demote_queues(&mut self, known: usize, suspects: &[Suspect<'_>]) {
+        for clue in suspects.iter().flat_map(Suspect::proven) {
+            let (Change::Timing(place @ Place::Gap { .. }, _), Some(blocker)) = (&clue.change, clue.symptom_of) else {
+                continue;
+            };
+            let is_blocker =
+                |told: &Told| told.cause.service == blocker.service && told.cause.confidence > Confidence::Low;
+            if blocker.service != clue.service && self.told.iter().any(is_blocker) {
+                let is_queue =
+                    |told: &&mut Told| told.cause.service == clue.service && told.place.as_ref() == Some(place);
+                self.told[..known].iter_mut().filter(is_queue).for_each(|told| told.cause.confidence = Confidence::Low);
+            }
         }
     }
 

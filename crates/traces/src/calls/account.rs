@@ -2,7 +2,7 @@
 //!
 //! | what | belongs to | where |
 //! |---|---|---|
-//! | the error of a caller | the call that failed first | `blame` |
+//! | the error of a caller | the call that failed first, even if a span between them is missing | `blame` |
 //! | a cancelled call | the call beside it whose failure ended it | `blame` |
 //! | a timeout | the span that used most of the time until then, however deep, or the call that it waited for | `blame`, `timeouts` |
 //! | a failed attempt, and the pause until the next | the callee that refused | `retries` |

@@ -101,12 +101,16 @@ struct Errors<'a, 'b> {
     endings: HashMap<usize, Ending>,
     /// By span: its children that ended by themselves with an error, in the order of their ends.
     failed_calls: BTreeMap<usize, Vec<StoredSpan<'a>>>,
+    /// By visit: its failed calls whose parent is missing.
+    lost_calls: HashMap<usize, Vec<StoredSpan<'a>>>,
 }
 
 impl<'a, 'b> Errors<'a, 'b> {
     fn new(store: &'a SpanStore, family: &'b Family, erring: &'b FixedBitSet, inner: &InnerErrors) -> Self {
         let failures = Failures::new(store);
-        let mut errors = Self { family, erring, endings: HashMap::default(), failed_calls: BTreeMap::new() };
+        let lost_calls = lost_calls(store, family, erring);
+        let mut errors =
+            Self { family, erring, endings: HashMap::default(), failed_calls: BTreeMap::new(), lost_calls };
         for span in erring.ones().map(|span| store.span(span)) {
             let ending = match failures.ending(span) {
                 Ending::Error
@@ -184,9 +188,15 @@ impl<'a, 'b> Errors<'a, 'b> {
     fn decisive(&self, span: StoredSpan<'a>, is_reported: impl Fn(StoredSpan<'_>) -> bool) -> Option<StoredSpan<'a>> {
         let calls = || self.family.children_of(span);
         let last_success = calls().filter(|call| self.ending(*call).is_none()).map(StoredSpan::start).max();
+        // Nothing shows that the span even saw the error of a lost call, unless it made no other call afterwards.
+        let lost = self.lost_calls.get(&span.index()).into_iter().flatten().copied();
+        let lost = lost.filter(|call| Some(call.end()) >= last_success && is_reported(*call));
+
         let failed = || calls().filter(|call| is_reported(*call));
         let first = failed().filter(|call| Some(call.end()) >= last_success).min_by_key(|call| (call.end(), call.id()));
-        first.or_else(|| failed().max_by_key(|call| (call.end(), call.id())))
+        first
+            .or_else(|| lost.min_by_key(|call| (call.end(), call.id())))
+            .or_else(|| failed().max_by_key(|call| (call.end(), call.id())))
     }
 
     /// If a span failed because time ran out: the span whose time that was, which is itself or a caller with a deadline.
@@ -215,6 +225,36 @@ impl<'a, 'b> Errors<'a, 'b> {
         let is_shown = ending != Ending::TimedOut || timer.is_some() || last().any(is_running);
         (was_waiting && is_shown || expired.index() != span.index()).then_some(expired)
     }
+}
+
+/// A library that does not end its span when an exception passes never exports it, so the call that failed below it has no
+/// parent. It belongs to the failed visit of its process and trace during which it ran, if there is exactly one.
+fn lost_calls<'a>(store: &'a SpanStore, family: &Family, erring: &FixedBitSet) -> HashMap<usize, Vec<StoredSpan<'a>>> {
+    let spans = || erring.ones().map(|span| store.span(span)).filter(|span| span.is_timed());
+    let place = |span: StoredSpan<'_>| (span.trace(), span.resource_id());
+    let is_lost = |span: &StoredSpan<'_>| {
+        span.kind() == SpanKind::Client && span.parent() != 0 && family.parent(span.index()).is_none()
+    };
+    let mut lost: HashMap<usize, Vec<StoredSpan<'a>>> = HashMap::default();
+    if !spans().any(|span| is_lost(&span)) {
+        return lost;
+    }
+
+    let mut visits: HashMap<_, Vec<StoredSpan<'a>>> = HashMap::default();
+    for visit in spans().filter(|span| matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)) {
+        visits.entry(place(visit)).or_default().push(visit);
+    }
+    for call in spans().filter(is_lost) {
+        let near = visits.get(&place(call)).filter(|visits| visits.len() <= FAR).into_iter().flatten();
+        let mut around = near.filter(|visit| visit.start() <= call.start() && call.end() <= visit.end());
+        // Only a visit below the root is above the call for sure; others could explain it, and be explained by it.
+        if let (Some(visit), None) = (around.next(), around.next())
+            && family.upwards(*visit).take(FAR).any(|above| above.parent() == 0)
+        {
+            lost.entry(visit.index()).or_default().push(call);
+        }
+    }
+    lost
 }
 
 /// Whether something that ended so long after the start of a call was clearly too late for it.
