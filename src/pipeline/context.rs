@@ -21,8 +21,6 @@ use std::time::{Duration, Instant, SystemTime};
 
 /// The interval at which time and memory are checked.
 const PERIOD: Duration = Duration::from_millis(20);
-/// No process fills more new memory in that time.
-const MAX_GROWTH: u64 = 256 << 20;
 
 /// Time and memory limits. The default has none.
 #[derive(Clone, Copy, Debug, Default)]
@@ -258,7 +256,7 @@ impl Context {
             let max_bytes = limits.max_bytes(!is_attempt && whole.reprieve.is_held());
             match whole.stop.raised() {
                 None if limits.timeout.is_some_and(|timeout| begin.elapsed() >= timeout) => Some(CauseKind::Timeout),
-                None if max_bytes.is_some_and(|bytes| watch.exceeds(bytes, MAX_GROWTH)) => Some(CauseKind::Memory),
+                None if max_bytes.is_some_and(|bytes| watch.exceeds(bytes)) => Some(CauseKind::Memory),
                 raised => raised,
             }
         };

@@ -26,15 +26,14 @@ pub(super) struct Watch {
 }
 
 impl Watch {
-    /// Like [`exceeds`], if the process has grown by at most `growth` bytes since the last call. To ask the system each time
-    /// would take a hundredth of a core.
-    pub(super) fn exceeds(&mut self, max_bytes: u64, growth: u64) -> bool {
-        let may_exceed = |bytes: Option<u64>| bytes.is_none_or(|bytes| bytes > max_bytes);
-        self.at_most = self.at_most.map(|bytes| bytes.saturating_add(growth));
-        if may_exceed(self.at_most) {
-            self.at_most = resident();
-        }
-        may_exceed(self.at_most) && exceeds(max_bytes)
+    /// More than most machines can fill between two calls. On one that can, the limit is noticed a few calls late.
+    const MAX_GROWTH: u64 = 256 << 20;
+
+    /// Like [`exceeds`], but asks the system only when the limit may be near. To ask each time takes a hundredth of a core.
+    pub(super) fn exceeds(&mut self, max_bytes: u64) -> bool {
+        let grown = self.at_most.map(|bytes| bytes.saturating_add(Self::MAX_GROWTH));
+        self.at_most = grown.filter(|bytes| *bytes <= max_bytes).or_else(resident);
+        self.at_most > Some(max_bytes) && exceeds(max_bytes)
     }
 }
 
@@ -102,6 +101,18 @@ fn kibibytes(text: &str, name: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn a_watch_looks_again_when_the_limit_may_be_near() {
+        let mut watch = Watch::default();
+        assert!(!watch.exceeds(u64::MAX));
+        let seen = watch.at_most.unwrap();
+
+        assert!(!watch.exceeds(u64::MAX));
+        assert_eq!(watch.at_most, Some(seen + Watch::MAX_GROWTH));
+        assert!(watch.exceeds(1));
+    }
 
     #[test]
     fn the_smallest_limit_counts() {

@@ -222,4 +222,13 @@ fn a_queue_is_no_cause_if_the_calls_that_block_its_workers_began_earlier() {
         causes.retain(|cause| cause.confidence > Confidence::Low);
         assert_eq!(services(&causes), ["postgresql"], "{causes:?}");
     }
+
+    // A queue that is over long before the lock is an incident of its own.
+    let data = record(400, |request| {
+        let is_hit = (60..140).contains(&request.number) || request.number >= 300;
+        write(request, if is_hit { 400 } else { 0 }, request.number >= 300);
+    });
+    let mut causes = analyzed(&data, Some(&normal)).analysis.root_causes;
+    causes.retain(|cause| cause.confidence > Confidence::Low);
+    assert!(["cart", "postgresql"].iter().all(|service| services(&causes).contains(service)), "{causes:?}");
 }

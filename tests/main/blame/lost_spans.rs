@@ -26,18 +26,22 @@ fn the_cause_is_the_same_without_the_span_above_the_failed_call() {
         });
         let causes = causes(&data);
         assert_eq!(services(&causes), ["broker"], "{lost_percent} %: {causes:?}");
+        let impact = causes[0].impact.as_ref().unwrap();
+        assert_eq!(impact.explained, impact.traces, "{lost_percent} %");
     }
 }
 
 #[test]
-fn a_lost_call_explains_only_the_one_visit_that_can_have_made_it() {
+fn a_lost_call_explains_only_the_one_failed_visit_around_it() {
     type Change = fn(&mut Request);
     let changes: [(&str, Change); 5] = [
         ("none", |_| {}),
         ("a later call succeeds", |request| _ = request.span(1, "web", "GET", CLIENT, [41, 42])),
         ("it is in another process", |request| request.spans[4].resource.push(("host.name", "other".to_owned()))),
         ("it outlasts the visit", |request| request.spans[4].times[1] += 60),
-        ("two visits are around it", |request| request.span(2, "web", "again", SERVER, [2, 50]).error = Some("")),
+        ("two failed visits are around it", |request| {
+            request.span(2, "web", "again", SERVER, [2, 50]).error = Some("");
+        }),
     ];
     for (name, change) in changes {
         let data = record(1, |request| {

@@ -177,18 +177,23 @@ impl Conclusion {
     }
 
     /// The requests that block a service begin before those that queue behind them, so an incident may have only the queue. The
-    /// first `known` causes are those of incidents, and `suspects` are those of the whole input, which has both.
+    /// `suspects` of the whole input have both, and are held against the first `known` causes. A queue that is more severe than
+    /// all else still decides the verdict.
     fn demote_queues(&mut self, known: usize, suspects: &[Suspect<'_>]) {
         for clue in suspects.iter().flat_map(Suspect::proven) {
-            let (Change::Timing(place @ Place::Gap { .. }, _), Some(blocker)) = (&clue.change, clue.symptom_of) else {
+            let (Change::Timing(place @ Place::Gap { .. }, _), Some(of)) = (&clue.change, clue.symptom_of) else {
                 continue;
             };
-            let is_blocker =
-                |told: &Told| told.cause.service == blocker.service && told.cause.confidence > Confidence::Low;
-            if blocker.service != clue.service && self.told.iter().any(is_blocker) {
-                let is_queue =
-                    |told: &&mut Told| told.cause.service == clue.service && told.place.as_ref() == Some(place);
-                self.told[..known].iter_mut().filter(is_queue).for_each(|told| told.cause.confidence = Confidence::Low);
+            let is_likely = |told: &&Told| told.cause.confidence > Confidence::Low;
+            let blockers = self.told.iter().filter(is_likely).filter(|told| told.cause.service == of.service);
+            let Some(blocked) = blockers.map(|told| told.comparison.suspect).next() else { continue };
+
+            for told in self.told[..known].iter_mut().filter(|told| told.cause.service == clue.service) {
+                let queued = told.comparison.suspect;
+                let is_meanwhile = queued.start_ns <= blocked.end_ns && blocked.start_ns <= queued.end_ns;
+                if of.service != clue.service && told.place.as_ref() == Some(place) && is_meanwhile {
+                    told.cause.confidence = Confidence::Low;
+                }
             }
         }
     }

@@ -80,7 +80,7 @@ impl Counts {
     pub fn compare(&self, mut sample: SpanStore, analysis: &mut Analysis) {
         self.setting.with_calls(&mut sample, |calls| {
             let roots = Steps::new(calls, |_| false);
-            let census = &Census::of(&roots);
+            let census = &Census::of_part(&roots);
             match &self.basis {
                 Basis::Reference(sides, incidents) => {
                     add_differences(calls, census, sides.each_ref(), incidents, analysis);

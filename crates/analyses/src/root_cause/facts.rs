@@ -68,7 +68,7 @@ impl FactTable {
     pub(super) fn end_request(&mut self, request: Request, trace: usize, trace_id: u128, spans: usize) {
         let end = self.len();
         match self.requests.last_mut() {
-            // Spans may have the same id.
+            // Two heads with one span id have one key, and count as one request.
             Some(last) if (last.trace, last.request.key) == (trace, request.key) => last.facts.end = end,
             last => {
                 let facts = last.map_or(0, |last| last.facts.end)..end;

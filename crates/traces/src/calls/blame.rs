@@ -101,7 +101,7 @@ struct Errors<'a, 'b> {
     endings: HashMap<usize, Ending>,
     /// By span: its children that ended by themselves with an error, in the order of their ends.
     failed_calls: BTreeMap<usize, Vec<StoredSpan<'a>>>,
-    /// By visit: its failed calls whose parent is missing.
+    /// By failed visit: the failed calls without a parent that ran during it.
     lost_calls: HashMap<usize, Vec<StoredSpan<'a>>>,
 }
 
@@ -188,15 +188,11 @@ impl<'a, 'b> Errors<'a, 'b> {
     fn decisive(&self, span: StoredSpan<'a>, is_reported: impl Fn(StoredSpan<'_>) -> bool) -> Option<StoredSpan<'a>> {
         let calls = || self.family.children_of(span);
         let last_success = calls().filter(|call| self.ending(*call).is_none()).map(StoredSpan::start).max();
-        // Nothing shows that the span even saw the error of a lost call, unless it made no other call afterwards.
-        let lost = self.lost_calls.get(&span.index()).into_iter().flatten().copied();
-        let lost = lost.filter(|call| Some(call.end()) >= last_success && is_reported(*call));
-
         let failed = || calls().filter(|call| is_reported(*call));
-        let first = failed().filter(|call| Some(call.end()) >= last_success).min_by_key(|call| (call.end(), call.id()));
-        first
-            .or_else(|| lost.min_by_key(|call| (call.end(), call.id())))
-            .or_else(|| failed().max_by_key(|call| (call.end(), call.id())))
+        let lost = self.lost_calls.get(&span.index()).into_iter().flatten().copied().filter(|call| is_reported(*call));
+        let unrecovered = failed().chain(lost).filter(|call| Some(call.end()) >= last_success);
+        let first = unrecovered.min_by_key(|call| (call.end(), call.id()));
+        first.or_else(|| failed().max_by_key(|call| (call.end(), call.id())))
     }
 
     /// If a span failed because time ran out: the span whose time that was, which is itself or a caller with a deadline.
@@ -247,9 +243,9 @@ fn lost_calls<'a>(store: &'a SpanStore, family: &Family, erring: &FixedBitSet) -
     for call in spans().filter(is_lost) {
         let near = visits.get(&place(call)).filter(|visits| visits.len() <= FAR).into_iter().flatten();
         let mut around = near.filter(|visit| visit.start() <= call.start() && call.end() <= visit.end());
-        // Only a visit below the root is above the call for sure; others could explain it, and be explained by it.
+        // A visit below a lost call could explain that call, and be explained by it.
         if let (Some(visit), None) = (around.next(), around.next())
-            && family.upwards(*visit).take(FAR).any(|above| above.parent() == 0)
+            && family.upwards(*visit).take(FAR).any(|above| family.parent(above.index()).is_none() && !is_lost(&above))
         {
             lost.entry(visit.index()).or_default().push(call);
         }

@@ -299,6 +299,8 @@ fn texts(arrays: &Arrays) -> Result<Vec<Option<Cow<'_, str>>>, String> {
 /// Limit for the text in one piece, unless the file itself is larger: dictionary encoding can expand kilobytes to any
 /// size.
 const MOST_REPEATED: usize = 1 << 30;
+/// The most bytes that are reserved for a page because a header says so. It may be damaged.
+const MAX_RESERVED: usize = 16 << 20;
 
 /// The decompressed pages of a column, which keep its dictionary: an array would repeat each text in every row. Only what our
 /// writer writes is decoded; anything else is left to [`read_parquet`], which also says what is wrong.
@@ -345,7 +347,7 @@ impl PagedColumn {
                 CompressedPage::Data(page) => page.uncompressed_size(),
                 CompressedPage::Dict(_) => column.uncompressed_size() as usize,
             };
-            match decompress(page, &mut vec![0; size.min(MOST_REPEATED)], context).ok()? {
+            match decompress(page, &mut vec![0; size.min(MAX_RESERVED)], context).ok()? {
                 Page::Dict(page) if chunk.dictionary.is_none() => chunk.dictionary = Some(page),
                 Page::Dict(_) => return None,
                 Page::Data(page) => {

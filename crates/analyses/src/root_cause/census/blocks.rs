@@ -173,6 +173,7 @@ impl Blocks {
 
         let named = slots.keys.into_iter().zip(all).filter_map(|(subject, mut counting)| {
             counting.end_request(&subject);
+            // The search would skip it too, but the names of thousands of series take time.
             let may_matter = !census.is_whole || is_testable(&counting.series.blocks);
             may_matter.then(|| (subject.map(|sym| steps.text(sym).to_owned()), counting.series))
         });

@@ -137,7 +137,7 @@ impl<'a> Census<'a> {
         Self { steps, starts: steps.traces.iter().map(|trace| trace.start).collect(), is_whole: true }
     }
 
-    /// Traces whose answers are merged with those of others.
+    /// Only some of the traces.
     pub(super) fn of_part(steps: &'a Steps) -> Self {
         Self { is_whole: false, ..Self::of(steps) }
     }

@@ -70,7 +70,9 @@ fn first_errors<'a>(calls: &Calls<'a>, root: StoredSpan<'a>) -> Vec<(StoredSpan<
     let (account, mut next, mut first) = (calls.account, vec![root], Vec::new());
     while let Some(span) = next.pop() {
         match account.because(span) {
-            Some(Because::Call(_)) => {
+            Some(Because::Call(call)) => {
+                // A call whose parent span is lost is nobody's child.
+                next.extend(calls.family.parent(call).is_none().then(|| calls.store.span(call)));
                 next.extend(calls.family.children_of(span).filter(|child| account.carries_error(*child)));
             }
             Some(Because::Cancelled(_) | Because::Abandoned(_)) => {}

@@ -35,12 +35,23 @@ const EXAMPLES: usize = 3;
 pub(super) fn root_cause(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>) -> RootCause {
     let others = suspect.proven().filter(|other| other.scope == clue.scope && !std::ptr::eq(*other, clue));
     let (reason, operation, evidence) = reason(contrast, suspect, clue);
+    let mut exemplars = Vec::new();
+    for span in [clue].into_iter().chain(others).filter_map(|clue| example(&clue.change)) {
+        // One span may show several changes.
+        if !exemplars.contains(&span) {
+            exemplars.push(span);
+        }
+        if exemplars.len() == EXAMPLES {
+            break;
+        }
+    }
+
     RootCause {
         service: suspect.service.to_owned(),
         operation,
         fault: Some(fault(clue, suspect).to_owned()),
         reason,
-        exemplars: [clue].into_iter().chain(others).filter_map(|clue| example(&clue.change)).take(EXAMPLES).collect(),
+        exemplars,
         evidence,
         ..RootCause::default()
     }
