@@ -1,7 +1,10 @@
 //! `causet --help`: a description, first commands to try, the verbs by job, and the options.
 
 use super::commands::Cli;
-use clap::{Command, CommandFactory};
+use clap::builder::StyledStr;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Command, CommandFactory, Error};
+use std::ffi::OsString;
 
 const HEAD: &str = "\
 {about-with-newline}
@@ -44,4 +47,24 @@ pub(super) fn command() -> Command {
         }
     }
     command.help_template(format!("{template}\n{heading}Options:{heading:#}\n{{options}}{{after-help}}"))
+}
+
+/// Adds examples to the error for an unknown verb or option. They lead further than the usage does.
+pub(super) fn with_examples(mut error: Error, words: &[OsString]) -> Error {
+    const MAX_EXAMPLES: usize = 3;
+
+    let command = Cli::command();
+    let verb = words.iter().skip(1).find_map(|word| command.find_subcommand(word));
+    let help = match (error.kind(), verb) {
+        (ErrorKind::InvalidSubcommand, None) => HEAD.to_owned(),
+        (ErrorKind::UnknownArgument, Some(verb)) => verb.get_after_help().map(ToString::to_string).unwrap_or_default(),
+        _ => return error,
+    };
+
+    let examples = help.lines().filter(|line| line.starts_with("  causet ")).take(MAX_EXAMPLES);
+    let tips: Vec<StyledStr> = examples.map(|example| example.trim().to_owned().into()).collect();
+    if !tips.is_empty() {
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
+    }
+    error
 }

@@ -48,7 +48,7 @@ pub fn main() -> ExitCode {
             error.to_string().trim_end().lines().for_each(notes::note);
             return ExitCode::from(exit::USAGE);
         }
-        Err(error) => error.exit(),
+        Err(error) => help::with_examples(error, &words).exit(),
     };
     #[cfg(target_os = "linux")]
     if let Command::Run(args) = &cli.command {

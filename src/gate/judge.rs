@@ -14,7 +14,7 @@ pub use super::subject::{Judged, Subject};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
-use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives};
+use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, keys_in, other_names};
 use crate::outcome::{Answer, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
@@ -29,6 +29,11 @@ impl Expression {
     /// The attributes that its conditions name, and that no span has.
     pub(crate) fn absent_attributes(&self, store: &SpanStore) -> Vec<&str> {
         absent_attributes(&self.0, store)
+    }
+
+    /// A sentence for each attribute that its conditions name, and that spans also have under another name.
+    pub(crate) fn other_names(&self, store: &SpanStore) -> Vec<String> {
+        other_names(&keys_in(&self.0), store)
     }
 
     pub(crate) fn concerns_spans(&self) -> bool {

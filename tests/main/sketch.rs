@@ -8,6 +8,7 @@ use std::process::Command;
 pub const MS: u64 = 1_000_000;
 pub const SERVER: u8 = 2;
 pub const CLIENT: u8 = 3;
+pub const CONSUMER: u8 = 5;
 const EPOCH_NS: u64 = 1_800_000_000_000 * MS;
 
 /// A span. Times are nanoseconds since the start of the test.

@@ -26,7 +26,11 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     }
     let entries = entries();
     let is_finding = args.id.strip_prefix("F-").is_some_and(|number| number.parse::<u64>().is_ok());
-    let definitions = definitions::of(&if is_finding { "F-1".to_owned() } else { args.id.replace(' ', "-") });
+    let definitions = definitions::of(&match &args.id {
+        _ if is_finding => "F-1".to_owned(),
+        stand_in if stand_in.starts_with('‹') => "‹1›".to_owned(),
+        id => id.replace(' ', "-"),
+    });
     let found: Vec<&(String, Page)> =
         entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
     let Some(((_, page), others)) = found.split_first() else {

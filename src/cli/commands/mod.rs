@@ -72,6 +72,7 @@ pub(super) enum Command {
     #[cfg(feature = "mcp")]
     Mcp(mcp::Arguments),
     /// Compare two groups of traces: what became slower, fails, is new or vanished
+    #[command(alias = "compare")]
     Diff(diff::Arguments),
     /// Check histories of operations against consistency properties
     Check(check::Arguments),

@@ -34,7 +34,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_enum, value_name = "ORDER", requires = "traces")]
     sort: Option<TraceOrder>,
     /// Group by service, operation, kind, status, or attributes of spans and resources; repeatable [default: one group]
-    #[arg(long, value_name = "FIELD,…")]
+    #[arg(long, alias = "group-by", value_name = "FIELD,…")]
     by: Vec<String>,
     /// Add the sum of these numeric attributes in each group; repeatable
     #[arg(long, value_name = "KEY,…")]
@@ -69,7 +69,18 @@ struct Filters {
     period: args::Period,
 }
 
+/// Whether an input is a condition that lacks its flag. The numbers of all spans would look like its answer.
+fn is_condition(input: &str) -> bool {
+    [" == ", " != ", " = ", " < ", " > ", " <= ", " >= ", " ~ "].iter().any(|operator| input.contains(operator))
+        && !input.contains("://")
+        && !std::path::Path::new(input).exists()
+}
+
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    if let Some(condition) = args.inputs.inputs.iter().find(|input| is_condition(input)) {
+        return Err(format!("`{condition}` is no file; a condition follows --where"));
+    }
+
     let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
         args.filters.clone();
     let fields = |lists: &[String]| lists.iter().flat_map(|list| split_fields(list)).collect::<Vec<_>>();

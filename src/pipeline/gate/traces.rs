@@ -246,6 +246,9 @@ impl Run<'_> {
                 absent.iter().for_each(|proviso| judged.detail += &format!("; {}", proviso.advice));
             }
         }
+        if judged.answer == Answer::Holds {
+            that.other_names(store).iter().for_each(|sentence| judged.detail += &format!("; {sentence}"));
+        }
         judged
     }
 

@@ -1,9 +1,10 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
 use super::listing::{TraceList, TraceOrder};
-use crate::conditions::syntax::{self, Node, NodeKind};
+use crate::conditions::syntax::{self, Node};
 use crate::conditions::{
-    attribute, attribute_keys, concerns_outcome, concerns_relatives, is_similar, number_in, predicate,
+    attribute, attribute_keys, concerns_outcome, concerns_relatives, is_similar, keys_in, number_in, other_names,
+    predicate,
 };
 use crate::formats::traces::parquet::OutlineNeeds;
 use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, MatchingTrace, QueryRow, RemarkKind, Repair, Unknown};
@@ -230,7 +231,9 @@ impl<'a> QueryTally<'a> {
         filtered.rows.extend((omitted > 0).then(|| (table.to_owned(), omitted)));
         report.filtered = Some(filtered);
 
-        report.remark("--where", RemarkKind::Warning, absent(store, conditions.iter().flat_map(keys_in).collect()));
+        let keys: Vec<&str> = conditions.iter().flat_map(keys_in).collect();
+        report.remark("--where", RemarkKind::Warning, other_names(&keys, store));
+        report.remark("--where", RemarkKind::Warning, absent(store, keys));
         self.undecided.note(conditions.iter().any(concerns_relatives), &mut report);
         for (measure, others) in measures.iter().zip(self.not_numbers) {
             let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
@@ -324,20 +327,6 @@ fn extent(store: &SpanStore, spans: &[u32]) -> Extent {
     let mut traces = vec![false; store.traces().len()];
     spans.iter().for_each(|span| traces[store.span(*span as usize).trace()] = true);
     Extent { traces: traces.into_iter().filter(|seen| *seen).count() as u64, spans: spans.len() as u64 }
-}
-
-/// The keys of the attributes that a valid condition reads.
-fn keys_in(node: &Node) -> Vec<&str> {
-    match &node.kind {
-        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().flat_map(keys_in).collect(),
-        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => keys_in(inner),
-        NodeKind::Call(name, arguments) if name == "attribute" => match &arguments[..] {
-            [Node { kind: NodeKind::Text(key), .. }] => vec![key],
-            _ => Vec::new(),
-        },
-        NodeKind::Call(_, arguments) => arguments.iter().flat_map(keys_in).collect(),
-        _ => Vec::new(),
-    }
 }
 
 /// A warning for each key that no span has. It is no error: attributes such as `error.type` are absent while all is well.

@@ -1,7 +1,7 @@
 //! Each test begins with a file that gives no result, and does what the message says. The histories have a violation, which must survive.
 
 use super::{expect, recorded, requests};
-use crate::sketch::Desk;
+use crate::sketch::{CONSUMER, Desk, MS, SERVER, Sketch};
 use serde_json::{Value, json};
 
 fn desk_with(name: &str, text: &str) -> Desk {
@@ -199,4 +199,54 @@ fn nested_spans_with_a_mapped_id_have_their_parent() {
 #[test]
 fn the_number_of_any_finding_is_explained() {
     expect(&Desk::new("hints-number"), "explain F-47", 0, &["the number of a finding"]);
+}
+
+#[test]
+fn guesses_at_the_command_line_work_or_lead_to_a_result() {
+    let desk = recorded("guesses", &requests(6));
+    expect(&desk, "query spans.jsonl --group-by service", 0, &["web"]);
+    expect(&desk, "compare spans.jsonl spans.parquet", 3, &[]);
+
+    let hint = expect(&desk, "spans.jsonl", 2, &[]);
+    expect(&desk, &advised(&hint, "analyze ", ".jsonl").replace("traces", "spans"), 0, &["12 spans"]);
+    let hint = expect(&desk, "query spans.jsonl --errors", 2, &[]);
+    expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--where", "--traces")), 4, &["0 of 12 spans"]);
+    expect(&desk, "query spans.jsonl --where status>=500", 2, &["write `failed`", "http.response.status_code"]);
+
+    expect(&desk, "explain where", 0, &["causet query --help"]);
+    expect(&desk, "explain ‹12›", 0, &["--show-values"]);
+}
+
+#[test]
+fn a_condition_without_its_flag_gives_no_numbers() {
+    let desk = recorded("no-flag", &requests(6));
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+    let output = command.args(["query", "spans.jsonl", "duration > 1s"]).current_dir(&desk.0).output().unwrap();
+
+    assert_eq!((output.status.code(), &*output.stdout), (Some(2), &[][..]));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("follows --where"));
+}
+
+#[test]
+fn a_condition_on_one_name_of_an_attribute_is_told_of_the_other() {
+    let [old, new] = ["http.status_code", "http.response.status_code"];
+    let spans = requests(6).into_iter().zip([(old, 200), (new, 404)].repeat(6));
+    let desk = recorded("two-names", &spans.map(|(span, (key, code))| span.with(key, code)).collect::<Vec<_>>());
+    let [by_old, by_new] = [old, new].map(|key| format!("attribute('{key}')>=400"));
+
+    for input in ["spans.jsonl", "spans.parquet"] {
+        expect(&desk, &format!("query {input} --where {by_old}"), 4, &[new, "another name"]);
+        let both = expect(&desk, &format!("query {input} --where ({by_old})or({by_new})"), 0, &["6 of 12 spans"]);
+        assert!(!both.contains("another name"), "{both}");
+    }
+    let gate = desk.gate(&format!("[[expect]]\nthat = \"spans.count({by_old}) == 0\""));
+    assert!(gate.code == 0 && gate.text.contains(new), "{}", gate.text);
+}
+
+#[test]
+fn a_slow_trace_names_its_longest_part() {
+    let root = Sketch::new(1, "POST /orders", 0, 10 * MS).of("web", SERVER);
+    let task = |id, name, start, end| Sketch::new(id, name, start * MS, end * MS).below(&root).of("worker", CONSUMER);
+    let desk = recorded("longest-part", &[task(2, "print", 20, 2000), task(3, "notify", 2500, 2505), root.clone()]);
+    expect(&desk, "analyze spans.jsonl", 0, &["100 % worker print"]);
 }

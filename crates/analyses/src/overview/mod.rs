@@ -12,7 +12,7 @@ pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 #[doc(hidden)]
 pub use waterfall::{span_events, span_nodes};
 
-use crate::calls::waiting::{aligned, ends_inside};
+use crate::calls::waiting::aligned;
 use crate::calls::{Call, Family, Operation, Sampling, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{PathSegment, bottlenecks, critical_path};
@@ -213,8 +213,10 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
         // Without parents in a cycle, every trace has a root.
         let root = roots[store.span(*members.first()? as usize).trace()]? as usize;
         let span = store.span(root);
-        let top =
-            last_part(store, graph, members).filter(|part| part.duration() / 2 > account.busy(span)).unwrap_or(span);
+        // Asynchronous work may take far longer than the root that began it.
+        let parts = members.iter().map(|member| store.span(*member as usize));
+        let longest = parts.max_by_key(|part| (account.busy(*part), std::cmp::Reverse((part.start(), part.id()))));
+        let top = longest.filter(|part| account.busy(*part) / 2 > account.busy(span)).unwrap_or(span);
         Some(SlowTrace {
             trace_id: format!("{:032x}", span.trace_id()),
             prefix: prefix(store, span.trace_id()),
@@ -227,20 +229,6 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
         })
     };
     slow.into_iter().filter_map(trace).collect()
-}
-
-/// The span that ends last in a trace, or its highest ancestor that waited for it: the root, or asynchronous work.
-fn last_part<'a>(store: &'a SpanStore, graph: &CausalOutline, spans: &[u32]) -> Option<StoredSpan<'a>> {
-    let all = aligned(store, graph.family(), spans).into_iter();
-    let (last, _) = all.max_by_key(|(span, offset)| span.end().saturating_add_signed(*offset))?;
-    let waiting = |span: &StoredSpan<'a>| {
-        graph
-            .family()
-            .parent(span.index())
-            .map(|parent| store.span(parent))
-            .filter(|parent| ends_inside(*parent, *span))
-    };
-    std::iter::successors(Some(last), waiting).last()
 }
 
 /// The shortest unique prefix of a trace id, but at least [`PREFIX`] digits. The zeros that begin an id of 64 bits say

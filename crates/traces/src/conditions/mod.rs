@@ -261,14 +261,35 @@ pub fn concerns_outcome(node: &Node) -> bool {
 /// The keys in the conditions of an expression that no span has.
 #[doc(hidden)]
 pub fn absent_attributes<'n>(node: &'n Node, store: &SpanStore) -> Vec<&'n str> {
-    let calls = calls_in(node).into_iter().filter(|(name, _)| *name == "attribute");
-    let mut keys = sorted(calls.filter_map(|(_, arguments)| attribute_key(node, arguments).ok()));
-    keys.dedup();
+    let mut keys = keys_in(node);
     if !keys.is_empty() {
         let known = attribute_keys(store);
         keys.retain(|key| !known.contains(key));
     }
     keys
+}
+
+/// The keys of the attributes in the conditions of an expression, ascending.
+#[doc(hidden)]
+pub fn keys_in(node: &Node) -> Vec<&str> {
+    let calls = calls_in(node).into_iter().filter(|(name, _)| *name == "attribute");
+    let mut keys = sorted(calls.filter_map(|(_, arguments)| attribute_key(node, arguments).ok()));
+    keys.dedup();
+    keys
+}
+
+/// A sentence for each of some keys that the spans also have under a name which is not among them. The SDKs of one system often
+/// follow different versions of the conventions, and a condition on one name then misses the spans of the others.
+#[doc(hidden)]
+pub fn other_names(keys: &[&str], store: &SpanStore) -> Vec<String> {
+    let pairs = RENAMED.into_iter().flat_map(|(old, new)| [(old, new), (new, old)]);
+    let mut pairs: Vec<_> = pairs.filter(|(key, other)| keys.contains(key) && !keys.contains(other)).collect();
+    if !pairs.is_empty() {
+        let known = attribute_keys(store);
+        pairs.retain(|(_, other)| known.contains(other));
+    }
+    let sentence = |(key, other)| format!("some spans have `{other}`, another name of `{key}`; join both by `or`");
+    pairs.into_iter().map(sentence).collect()
 }
 
 /// The names in an expression, each with its arguments.
@@ -330,6 +351,13 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
             return Err((right.at, "expected quotes around a number this large, which compares it exactly".to_owned()));
         }
         return Ok(sym.map_or(Condition::Never, |sym| Condition::Number(sym, operator, *number)));
+    }
+    if field == "status" && matches!(right.kind, Syntax::Number(..)) {
+        let code = "for an HTTP code, attribute(\"http.response.status_code\")";
+        return Err((
+            right.at,
+            format!("`status` is \"unset\", \"ok\" or \"error\"; for any error write `failed`, and {code}"),
+        ));
     }
     let Syntax::Text(text) = &right.kind else {
         return Err((right.at, format!("expected text in quotes to compare `{field}` with")));

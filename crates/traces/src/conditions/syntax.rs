@@ -99,7 +99,10 @@ pub fn parse(text: &str) -> Result<Node, SyntaxError> {
     match parser.peek() {
         None => Ok(node),
         Some((at, token)) => {
-            Err((*at, format!("expected the end, `and`, `or` or a comparison, found {}", token.show())))
+            // After a bare name, a word such as `contains` or `like` was meant as an operator.
+            let is_operator = matches!((&parser.tokens[parser.next - 1].1, token), (Token::Name(_), Token::Name(_)));
+            let hint = if is_operator { "; compare by ==, !=, <, <=, > or >=, or a glob by ~ \"*text*\"" } else { "" };
+            Err((*at, format!("expected the end, `and`, `or` or a comparison, found {}{hint}", token.show())))
         }
     }
 }
