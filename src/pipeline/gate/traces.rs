@@ -246,9 +246,6 @@ impl Run<'_> {
                 absent.iter().for_each(|proviso| judged.detail += &format!("; {}", proviso.advice));
             }
         }
-        if judged.answer == Answer::Holds {
-            that.other_names(store).iter().for_each(|sentence| judged.detail += &format!("; {sentence}"));
-        }
         judged
     }
 
@@ -280,6 +277,9 @@ impl Run<'_> {
         let violations = (!self.plan.checks.is_empty()).then_some(violations);
         if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing > 0 {
             let message = format!("the parents of some spans are missing: {} in all", survey.missing);
+            self.warn("traces".to_owned(), message);
+        }
+        for message in self.plan.expectations.iter().flat_map(|planned| planned.that.other_names(store)) {
             self.warn("traces".to_owned(), message);
         }
         let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&survey.evidence);

@@ -272,7 +272,9 @@ fn the_spans_confirm_who_brought_new_load() {
         let said = sentence.captures(&cause.reason).expect(&cause.reason);
 
         let onset_ns = cause.onset_ns.unwrap();
-        let visits = data.spans.iter().filter(|span| span.service_text() == "cart" && span.start() >= onset_ns);
+        let roots = data.spans.iter().filter(|span| span.parent() == 0 && span.start() >= onset_ns);
+        let since: BTreeSet<usize> = roots.map(StoredSpan::trace).collect();
+        let visits = data.spans.iter().filter(|span| span.service_text() == "cart" && since.contains(&span.trace()));
         let visits: Vec<_> = visits.collect();
         let theirs = visits.iter().filter(|span| attribute(**span, "tenant").as_deref() == Some(&said["tenant"]));
         let ns =

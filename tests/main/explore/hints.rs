@@ -205,7 +205,7 @@ fn the_number_of_any_finding_is_explained() {
 fn guesses_at_the_command_line_work_or_lead_to_a_result() {
     let desk = recorded("guesses", &requests(6));
     expect(&desk, "query spans.jsonl --group-by service", 0, &["web"]);
-    expect(&desk, "compare spans.jsonl spans.parquet", 3, &[]);
+    expect(&desk, "compare spans.jsonl spans.parquet", 0, &["compared 6 traces"]);
 
     let hint = expect(&desk, "spans.jsonl", 2, &[]);
     expect(&desk, &advised(&hint, "analyze ", ".jsonl").replace("traces", "spans"), 0, &["12 spans"]);
