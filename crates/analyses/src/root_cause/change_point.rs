@@ -8,7 +8,7 @@ use super::causes::{self, Cause};
 use super::census::{Blocks, Compared, Period, Poll, Series, Sides, Subject, Survey};
 use super::clue::{Change, SYMPTOM, weight_of_rise};
 use super::contrast::{Baseline, Contrast};
-use super::segmentation::{Segmentation, Segmenter, Threshold, is_testable};
+use super::segmentation::{Segmentation, Segmenter, Threshold};
 use super::shift::{MIN_EFFECT, weight};
 use super::traffic::Traffic;
 use crate::change::{CHANCE, RESOLUTION_MS, Slowdown};
@@ -132,7 +132,7 @@ fn divide(testable: &[(&Subject<String>, &Series)], has_failures: bool, segmente
 
 /// The periods in which most changed; failures come first, so that no slowdown hides them.
 fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
-    let testable: Vec<_> = blocks.0.iter().filter(|(_, series)| is_testable(&series.blocks)).collect();
+    let testable: Vec<_> = blocks.0.iter().filter(|(_, series)| series.is_testable()).collect();
     let mut divided = divide(&testable, false, segmenter);
     divided.extend(divide(&testable, true, segmenter));
     divided.order_by(|a, b| b.size.total_cmp(&a.size));

@@ -45,15 +45,9 @@ fn total(series: &[(u32, Moments)]) -> Moments {
     series.iter().fold(Moments::default(), |all, (_, sums)| all.plus(*sums))
 }
 
-/// Whether a series could have two levels.
-pub(super) fn is_testable(series: &[(u32, Moments)]) -> bool {
-    let all = total(series);
-    all.count >= 2.0 * MIN_REQUESTS as f64 && all.deviations() > 0.0
-}
-
 impl Segmenter {
     /// Nothing if the logarithm of the likelihood ratio of two levels to one, less the cost of the changes, is below
-    /// the threshold. The series must be [testable](is_testable). O(blocks).
+    /// the threshold. The series must be [testable](super::census::Series::is_testable). O(blocks).
     pub(super) fn divide(
         &self,
         series: &[(u32, Moments)],

@@ -8,7 +8,7 @@ use crate::root_cause::add_all;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::timing::{Gauge, Place};
-use crate::root_cause::segmentation::is_testable;
+use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::steps::{Actor, Note, Slots};
 use crate::store::Sym;
 use causet_checkers::order::Sort;
@@ -59,6 +59,14 @@ pub(crate) struct Series {
     pub blocks: Vec<(u32, Moments)>,
     /// The logarithms of the durations of the requests.
     pub requests: Moments,
+}
+
+impl Series {
+    /// Whether it could have two levels.
+    pub(crate) fn is_testable(&self) -> bool {
+        let all = self.blocks.iter().fold(Moments::default(), |all, (_, sums)| all.plus(*sums));
+        all.count >= 2.0 * MIN_REQUESTS as f64 && all.deviations() > 0.0
+    }
 }
 
 fn log_ms(ns: f64) -> f64 {
@@ -174,7 +182,7 @@ impl Blocks {
         let named = slots.keys.into_iter().zip(all).filter_map(|(subject, mut counting)| {
             counting.end_request(&subject);
             // The search would skip it too, but the names of thousands of series take time.
-            let may_matter = !census.is_whole || is_testable(&counting.series.blocks);
+            let may_matter = !census.is_whole || counting.series.is_testable();
             may_matter.then(|| (subject.map(|sym| steps.text(sym).to_owned()), counting.series))
         });
         Self(named.collect())
