@@ -184,13 +184,13 @@ impl Conclusion {
             let (Change::Timing(place @ Place::Gap { .. }, _), Some(of)) = (&clue.change, clue.symptom_of) else {
                 continue;
             };
-            let is_likely = |told: &&Told| told.cause.confidence > Confidence::Low;
-            let blockers = self.told.iter().filter(is_likely).filter(|told| told.cause.service == of.service);
-            let Some(blocked) = blockers.map(|told| told.comparison.suspect).next() else { continue };
+            let lasting = self.told.iter().filter(|told| told.cause.confidence > Confidence::Low && !told.is_over);
+            let mut blockers = lasting.filter(|told| told.cause.service == of.service);
+            let Some(blocker) = blockers.next() else { continue };
+            let blocked_since_ns = blocker.cause.onset_ns.unwrap_or(blocker.comparison.suspect.start_ns);
 
             for told in self.told[..known].iter_mut().filter(|told| told.cause.service == clue.service) {
-                let queued = told.comparison.suspect;
-                let is_meanwhile = queued.start_ns <= blocked.end_ns && blocked.start_ns <= queued.end_ns;
+                let is_meanwhile = blocked_since_ns <= told.comparison.suspect.end_ns;
                 if of.service != clue.service && told.place.as_ref() == Some(place) && is_meanwhile {
                     told.cause.confidence = Confidence::Low;
                 }
