@@ -30,8 +30,8 @@ STAGES = {
     "private values, report": r"::private::|causet_report::report",
 }
 COUNTED_SPANS = 100_000
-# For each span of the input, about a tenth above what was measured.
-MAX_INSTRUCTIONS = {"analyze": 27_000, "diff": 22_500, "gate": 10_300}
+# For each span of the input, about a fifth above what was measured in a release build.
+MAX_INSTRUCTIONS = {"analyze": 24_200, "diff": 19_600, "gate": 10_300}
 DUCKDB = """SET threads = 1;
 SELECT s.name, count(*), count(*) FILTER (s.status.code = 2),
        quantile_disc(s.endTimeUnixNano::UBIGINT - s.startTimeUnixNano::UBIGINT, [0.5, 0.9, 0.99])
