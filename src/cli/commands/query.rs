@@ -73,6 +73,8 @@ struct Filters {
 fn is_condition(input: &str) -> bool {
     [" == ", " != ", " = ", " < ", " > ", " <= ", " >= ", " ~ "].iter().any(|operator| input.contains(operator))
         && !input.contains("://")
+        // A glob names files without being one.
+        && !input.contains(['*', '?', '[', '{'])
         && !std::path::Path::new(input).exists()
 }
 

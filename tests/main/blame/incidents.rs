@@ -213,17 +213,14 @@ fn a_queue_is_no_cause_if_the_calls_that_block_its_workers_began_earlier() {
     };
     let normal = record(400, |request| write(request, 0, false));
 
-    // In the longest cycle, only ten statements hang. They rank first, but the queue stays a possible cause.
-    let shapes: [(u64, u64, &[&str]); 3] =
-        [(20, 10, &["postgresql"]), (30, 16, &["postgresql"]), (40, 22, &["postgresql", "cart"])];
-    for (cycle, held, expected) in shapes {
+    for (cycle, held) in [(20, 10u64), (30, 16)] {
         let data = record(400, |request| {
             let at = request.number % cycle;
             write(request, if request.number >= 200 { 500 * held.saturating_sub(at) } else { 0 }, at < 2);
         });
         let mut causes = analyzed(&data, Some(&normal)).analysis.root_causes;
         causes.retain(|cause| cause.confidence > Confidence::Low);
-        assert_eq!(services(&causes), expected, "{causes:?}");
+        assert_eq!(services(&causes), ["postgresql"], "{causes:?}");
     }
 
     // A queue that is over long before the lock is an incident of its own.

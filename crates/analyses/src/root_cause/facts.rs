@@ -115,7 +115,7 @@ impl FactTable {
     }
 
     /// Loads the facts of some requests into the cache of the processor. In the order of their keys they are scattered, and
-    /// it is several times faster to wait for all at once than for each in turn.
+    /// the processor can wait for many at once, but not between the additions of a count.
     pub(super) fn preload(&self, requests: &[usize]) {
         const CACHE_LINE: usize = 64;
 
