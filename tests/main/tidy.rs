@@ -240,7 +240,7 @@ fn public_items_are_documented() {
     assert_eq!(breaches, Vec::<String>::new());
 }
 
-/// The crates that `cargo tree` lists for the target platform, each with its features.
+/// The crates that `cargo tree` lists, each with its features.
 fn features(arguments: &str) -> Vec<String> {
     let mut cargo = std::process::Command::new(env!("CARGO"));
     let output = cargo
@@ -260,10 +260,12 @@ fn features(arguments: &str) -> Vec<String> {
 #[test]
 #[cfg(target_os = "linux")]
 fn the_tests_reuse_the_dependencies_of_the_binary() {
-    let of_tests = features("--workspace --edges normal,dev,no-proc-macro");
-    let mut others = features("--edges normal,no-proc-macro");
-    assert!(others.len() > 100);
+    let of_binary = features("--edges normal");
+    assert!(of_binary.len() > 100);
 
-    others.retain(|line| !of_tests.contains(line));
-    assert_eq!(others, Vec::<String>::new(), "tests add features to these; add the same in Cargo.toml");
+    let name = |line: &str| line.split(' ').take(2).collect::<Vec<_>>().join(" ");
+    let chosen: std::collections::BTreeMap<String, &String> = of_binary.iter().map(|line| (name(line), line)).collect();
+    let mut others = features("--workspace --edges normal,build,dev");
+    others.retain(|line| chosen.get(&name(line)).is_some_and(|of_binary| *of_binary != line));
+    assert_eq!(others, Vec::<String>::new(), "these are compiled with two sets of features; see Cargo.toml");
 }
