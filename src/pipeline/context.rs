@@ -8,10 +8,11 @@
 use super::attempt::{Attempt, Reprieve};
 use super::filter::Filter;
 use super::memory;
-use super::trace_conditions::TraceConditions;
+use super::trace_conditions::{SelectedTraces, TraceConditions};
 use crate::config::Loaded;
 use crate::formats::ReadOptions;
 use crate::outcome::{Exhibits, Unknown};
+use crate::store::SpanStore;
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -189,6 +190,11 @@ impl Context {
 
     pub(crate) fn conditions(&self) -> &TraceConditions {
         &self.conditions
+    }
+
+    /// The traces that meet the conditions, among spans with the names as recorded.
+    pub(crate) fn selected_traces(&self, recorded: &SpanStore) -> Result<SelectedTraces, String> {
+        self.conditions.evaluate(recorded, |warning| self.warn(warning))
     }
 
     #[cfg(feature = "backends")]

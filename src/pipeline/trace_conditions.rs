@@ -1,32 +1,46 @@
 //! `--where` for the verbs that work on whole traces.
 
 use super::filter::{Filter, Selection};
-use crate::conditions::predicate;
-use crate::conditions::syntax::{self, SyntaxError};
+use crate::conditions::syntax::{self, Node, SyntaxError};
+use crate::conditions::{keys_in, other_names, predicate};
 use crate::outcome::{Extent, FilterFlag};
 use crate::store::SpanStore;
 use foldhash::HashSet;
+use std::sync::{Arc, OnceLock};
 
 /// Selects the traces in which one span meets all conditions. The default selects every trace.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct TraceConditions(Vec<String>);
+pub(crate) struct TraceConditions {
+    conditions: Vec<Condition>,
+    /// Set by the first warning, which each side and each partition would repeat.
+    warned: Arc<OnceLock<()>>,
+}
+
+#[derive(Clone, Debug)]
+struct Condition {
+    text: String,
+    syntax: Node,
+}
 
 impl TraceConditions {
     /// Checks the syntax before anything is read.
     pub(crate) fn new(texts: &[String]) -> Result<Self, String> {
+        let mut all = Self::default();
         for text in texts {
-            syntax::parse(text).map_err(|error| located(text, error))?;
+            let syntax = syntax::parse(text).map_err(|error| located(text, error))?;
+            all.conditions.push(Condition { text: text.clone(), syntax });
         }
-        Ok(Self(texts.to_vec()))
+        Ok(all)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.conditions.is_empty()
     }
 
     /// Conditions see the names as recorded, as in `query`, so this takes the spans before any renaming.
-    pub(crate) fn evaluate(&self, recorded: &SpanStore) -> Result<SelectedTraces, String> {
-        let flags = self.0.iter().map(|text| FilterFlag { flag: "where".to_owned(), value: text.clone() }).collect();
+    pub(super) fn evaluate(&self, recorded: &SpanStore, warn: impl Fn(&str)) -> Result<SelectedTraces, String> {
+        let flag = |condition: &Condition| FilterFlag { flag: "where".to_owned(), value: condition.text.clone() };
+        let flags = self.conditions.iter().map(flag).collect();
         if self.is_empty() || recorded.has_empty_inputs() {
             return Ok(SelectedTraces { ids: None, flags });
         }
@@ -34,9 +48,14 @@ impl TraceConditions {
         let repaired = recorded.repaired();
         let store = &*repaired.store;
         let mut predicates = Vec::new();
-        for text in &self.0 {
-            let built = syntax::parse(text).and_then(|node| predicate(&node, store));
-            predicates.push(built.map_err(|error| located(text, error))?);
+        for Condition { text, syntax } in &self.conditions {
+            predicates.push(predicate(syntax, store).map_err(|error| located(text, error))?);
+        }
+
+        let keys: Vec<&str> = self.conditions.iter().flat_map(|condition| keys_in(&condition.syntax)).collect();
+        let warnings = other_names(&keys, store);
+        if !warnings.is_empty() && self.warned.set(()).is_ok() {
+            warnings.iter().for_each(|warning| warn(&format!("--where: {warning}")));
         }
 
         // A span that may match keeps its trace. Otherwise, losing data could hide a failure from `--fail-on`.

@@ -116,7 +116,7 @@ fn convert(
     let (read, has_spans) = (data.spans.traces().len(), !data.spans.has_empty_inputs());
     if !filter.is_empty() || !context.conditions().is_empty() {
         data.check_filterable()?;
-        let selected = context.conditions().evaluate(&data.spans)?;
+        let selected = context.selected_traces(&data.spans)?;
         data.spans = filter.whole_traces(&data.spans, |id| selected.contains(id))?;
         context.note(&format!("the filters select {} of {read} traces", data.spans.traces().len()));
     }

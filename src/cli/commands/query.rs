@@ -2,6 +2,7 @@
 
 use crate::cli::args::{self, Global};
 use crate::cli::limits;
+use crate::conditions::syntax::{self, NodeKind};
 use crate::formats::KeyMode;
 use crate::pipeline::{self, Filter, QueryOptions, Scale, TraceOrder, TracePrefix};
 use crate::query::split_fields;
@@ -71,10 +72,9 @@ struct Filters {
 
 /// Whether an input is a condition that lacks its flag. The numbers of all spans would look like its answer.
 fn is_condition(input: &str) -> bool {
-    [" == ", " != ", " = ", " < ", " > ", " <= ", " >= ", " ~ "].iter().any(|operator| input.contains(operator))
-        && !input.contains("://")
-        // A glob names files without being one.
-        && !input.contains(['*', '?', '[', '{'])
+    let node = syntax::parse(&input.replace(" = ", " == "));
+    // The name of a file may be a name of the grammar too, but it has no operator.
+    node.is_ok_and(|node| !matches!(node.kind, NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..)))
         && !std::path::Path::new(input).exists()
 }
 

@@ -152,7 +152,7 @@ fn each_piece(
     let (partitions, mut data) = Partitions::new((catalog, count), (inputs, scale, narrowed), folder, None)?;
     data.check_filterable()?;
     partitions.each((inputs, context), &mut data.inputs, |spans| {
-        let selected = context.conditions().evaluate(spans)?;
+        let selected = context.selected_traces(spans)?;
         write(&filter.whole_traces(spans, |id| selected.contains(id))?)
     })?;
     Ok((data, 0))

@@ -83,7 +83,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
     report.repairs = crate::pipeline::inputs::repair::repairs_of(&repaired);
     let (mut store, mut part) = (repaired.store, Part::default());
     let mut options = Cow::Borrowed(options);
-    let selected = context.conditions().evaluate(&data.spans)?;
+    let selected = context.selected_traces(&data.spans)?;
     if !options.filter.is_empty() || !selected.is_everything() {
         context.begin("filtering");
         let Selection { keep, reference: window, trace, account } =

@@ -55,7 +55,7 @@ pub fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> 
     report.add_repairs(repaired.iter().flat_map(crate::pipeline::inputs::repair::repairs_of));
     let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];
     let selected =
-        inputs.iter().map(|data| context.conditions().evaluate(&data.spans)).collect::<Result<Vec<_>, _>>()?;
+        inputs.iter().map(|data| context.selected_traces(&data.spans)).collect::<Result<Vec<_>, _>>()?;
     let selected = [&selected[0], &selected[selected.len() - 1]];
     let [base, head] = match options.filter.is_empty() && context.conditions().is_empty() && options.division.is_none()
     {

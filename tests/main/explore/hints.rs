@@ -220,11 +220,13 @@ fn guesses_at_the_command_line_work_or_lead_to_a_result() {
 #[test]
 fn a_condition_without_its_flag_gives_no_numbers() {
     let desk = recorded("no-flag", &requests(6));
-    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.args(["query", "spans.jsonl", "duration > 1s"]).current_dir(&desk.0).output().unwrap();
+    for condition in ["duration > 1s", "duration>1s", "service = 'web'", "operation ~ 'GET*'", "not failed"] {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+        let output = command.args(["query", "spans.jsonl", condition]).current_dir(&desk.0).output().unwrap();
 
-    assert_eq!((output.status.code(), &*output.stdout), (Some(2), &[][..]));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("follows --where"));
+        assert_eq!((output.status.code(), &*output.stdout), (Some(2), &[][..]), "{condition}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains("follows --where"), "{condition}");
+    }
 }
 
 #[test]
@@ -238,6 +240,10 @@ fn a_condition_on_one_name_of_an_attribute_is_told_of_the_other() {
         expect(&desk, &format!("query {input} --where {by_old}"), 4, &[new, "another name"]);
         let both = expect(&desk, &format!("query {input} --where ({by_old})or({by_new})"), 0, &["6 of 12 spans"]);
         assert!(!both.contains("another name"), "{both}");
+    }
+    for verb in ["analyze spans.jsonl", "diff spans.jsonl spans.parquet"] {
+        let text = expect(&desk, &format!("{verb} --where attribute('{old}')>=200"), 0, &[new]);
+        assert_eq!(text.matches("another name").count(), 1, "{text}");
     }
     let gate = desk.gate(&format!("[[expect]]\nthat = \"spans.count({by_old}) == 0\""));
     assert!(gate.code == 0 && gate.text.contains(new), "{}", gate.text);

@@ -85,7 +85,7 @@ impl Side {
         // A name that only other partitions have is no mistake.
         let mut excerpt = recorded.clone();
         excerpt.set_synopsis(&Arc::new(names.clone()));
-        context.conditions().evaluate(&excerpt)
+        context.selected_traces(&excerpt)
     }
 }
 
