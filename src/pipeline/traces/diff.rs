@@ -54,8 +54,7 @@ pub fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> 
     let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
     report.add_repairs(repaired.iter().flat_map(crate::pipeline::inputs::repair::repairs_of));
     let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];
-    let selected =
-        inputs.iter().map(|data| context.selected_traces(&data.spans)).collect::<Result<Vec<_>, _>>()?;
+    let selected = inputs.iter().map(|data| context.selected_traces(&data.spans)).collect::<Result<Vec<_>, _>>()?;
     let selected = [&selected[0], &selected[selected.len() - 1]];
     let [base, head] = match options.filter.is_empty() && context.conditions().is_empty() && options.division.is_none()
     {

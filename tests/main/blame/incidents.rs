@@ -213,7 +213,7 @@ fn a_queue_is_no_cause_if_the_calls_that_block_its_workers_began_earlier() {
     };
     let normal = record(400, |request| write(request, 0, false));
 
-    for (cycle, held) in [(20, 10u64), (30, 16)] {
+    for (cycle, held) in [(20, 10u64), (25, 20), (30, 16), (40, 22), (50, 30)] {
         let data = record(400, |request| {
             let at = request.number % cycle;
             write(request, if request.number >= 200 { 500 * held.saturating_sub(at) } else { 0 }, at < 2);
@@ -221,6 +221,7 @@ fn a_queue_is_no_cause_if_the_calls_that_block_its_workers_began_earlier() {
         let mut causes = analyzed(&data, Some(&normal)).analysis.root_causes;
         causes.retain(|cause| cause.confidence > Confidence::Low);
         assert_eq!(services(&causes), ["postgresql"], "{causes:?}");
+        assert!(!causes[0].reason.contains("is over"), "the recording ends in a pause: {causes:?}");
     }
 
     // A queue that is over long before the lock is an incident of its own.
@@ -231,4 +232,68 @@ fn a_queue_is_no_cause_if_the_calls_that_block_its_workers_began_earlier() {
     let mut causes = analyzed(&data, Some(&normal)).analysis.root_causes;
     causes.retain(|cause| cause.confidence > Confidence::Low);
     assert!(["cart", "postgresql"].iter().all(|service| services(&causes).contains(service)), "{causes:?}");
+}
+
+#[test]
+fn beside_a_reference_a_stall_is_no_cause_but_a_regression_in_a_short_test_is() {
+    // The requests begin 20 ms apart, and `cart` takes 2 or 3 ms.
+    let recorded = |added_ms: &dyn Fn(u64) -> u64| {
+        record(400, |request| {
+            let (start, ms) = (480 * (400 - request.number), 2 + request.noise(2) + added_ms(request.number));
+            request.root(0).times = [start, start + ms + 4];
+            request.call(1, "cart", [start + 1, start + ms + 3]);
+        })
+    };
+    let normal = recorded(&|_| 0);
+
+    for (first, held) in [(100, 25), (200, 30), (250, 45)] {
+        let hit = first..first + held;
+        let stall = recorded(&|number| if hit.contains(&number) { 20 * (hit.end - number) } else { 0 });
+        let report = analyzed(&stall, Some(&normal));
+        assert_eq!(services(&report.analysis.root_causes), [""; 0], "{held}");
+        assert!(brief(&report).contains("in cart, a brief slowdown"), "{}", brief(&report));
+
+        let regression = recorded(&|number| if hit.contains(&number) { 40 } else { 0 });
+        assert_eq!(services(&analyzed(&regression, Some(&normal)).analysis.root_causes), ["cart"], "{held}");
+    }
+}
+
+#[test]
+fn a_service_that_stalls_itself_does_not_pass_its_queue_to_the_database() {
+    for cycle in [25, 50] {
+        // `cart` stops for 6 s of each cycle. One request is in its statement then, and one in its own work.
+        let write = |request: &mut Request, is_hit: bool| {
+            let at = request.number % cycle;
+            let left_ms = if is_hit { 500 * 12u64.saturating_sub(at) } else { 0 };
+            let end = 10 + request.noise(3) + left_ms;
+            request.root(end + 4);
+            request.call(1, "cart", [1, end + 3])[1].times[0] += if at < 2 { 0 } else { left_ms };
+            let statement = request.span(3, "cart", "SELECT", CLIENT, [3 + if at == 0 { 0 } else { left_ms }, end]);
+            statement.with("db.system", "postgresql").with("db.query.text", "SELECT * FROM carts");
+        };
+        let normal = record(400, |request| write(request, false));
+        let data = record(400, |request| write(request, request.number >= 200));
+
+        let causes = analyzed(&data, Some(&normal)).analysis.root_causes;
+        assert_eq!(services(&causes).first(), Some(&"cart"), "{causes:?}");
+    }
+}
+
+#[test]
+fn a_command_that_only_follows_the_failure_of_a_peer_is_not_the_callers_fault() {
+    // Once its broker refuses a message, the client only tries to connect again.
+    let recorded = |full_from: u64| {
+        record(200, |request| {
+            let (fails, has_given_up) = (request.number >= full_from, request.number >= full_from + 5);
+            request.root(20).error = fails.then_some("");
+            let name = if has_given_up { "LLEN" } else { "LPUSH" };
+            let command = request.span(1, "web", name, CLIENT, [1, 10]).with("db.system", "redis");
+            command.with("db.statement", format!("{name} ?")).error = fails.then_some("out of memory");
+        })
+    };
+
+    let normal = recorded(200);
+    for full_from in [60, 100, 150] {
+        assert_eq!(services(&analyzed(&recorded(full_from), Some(&normal)).analysis.root_causes), ["redis"]);
+    }
 }

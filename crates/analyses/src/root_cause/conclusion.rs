@@ -10,9 +10,9 @@ use super::evidence::release::Release;
 use super::explain::attribution::{Attribution, Inquiry};
 use super::explain::course::Course;
 use super::explain::sightings::Sightings;
-use super::measures::timing::Place;
-use super::suspect::{Facts, Reach, Suspect};
+use super::suspect::{Facts, Reach};
 use super::{MAX_CAUSES, explain, finding, monotonic, score};
+use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Evidence, Finding, RootCause};
 use crate::units::show_duration;
@@ -31,7 +31,8 @@ struct Told {
     /// For a host or a zone: the services that are affected there.
     residents: Vec<String>,
     comparison: Comparison,
-    is_error: bool,
+    /// The operation that fails, if it is about errors.
+    failing: Option<Operation<String>>,
     is_over: bool,
     /// Whether it is a slowdown that was there from the start and is over, like a long warm-up.
     has_fallen: bool,
@@ -43,8 +44,6 @@ struct Told {
     is_chronic: bool,
     /// The duration that it is about, in milliseconds.
     ms: Option<f64>,
-    /// Where that time is spent.
-    place: Option<Place<String>>,
 }
 
 /// What comes before the score in the order of causes; the first is the highest.
@@ -158,7 +157,7 @@ impl Conclusion {
                 seen_in,
                 residents,
                 comparison: comparison(contrast),
-                is_error,
+                failing: if let Change::Failures(of, _) = clue.change { Some(of.clone()) } else { None },
                 is_over: lasted.is_some(),
                 has_fallen,
                 is_slow: clue.change.shift().is_some_and(|shift| shift.harm().reaches(MEDIUM_SLOWDOWN)),
@@ -166,35 +165,8 @@ impl Conclusion {
                     && clue.change.shift().is_some_and(|shift| shift.harm().reaches(HIGH_SLOWDOWN)),
                 is_chronic: contrast.baseline == Baseline::Successes,
                 ms: clue.change.shift().map(|shift| shift.calls.telling.1[1]),
-                place: if let Change::Timing(place, _) = clue.change { Some(place.clone()) } else { None },
             };
             self.tell_once(known, new);
-        }
-
-        if contrast.baseline == Baseline::Reference {
-            self.demote_queues(known, &suspects);
-        }
-    }
-
-    /// The requests that block a service begin before those that queue behind them, so an incident may have only the queue. The
-    /// `suspects` of the whole input have both, and are held against the first `known` causes. A queue that is more severe than
-    /// all else still decides the verdict.
-    fn demote_queues(&mut self, known: usize, suspects: &[Suspect<'_>]) {
-        for clue in suspects.iter().flat_map(Suspect::proven) {
-            let (Change::Timing(place @ Place::Gap { .. }, _), Some(of)) = (&clue.change, clue.symptom_of) else {
-                continue;
-            };
-            let lasting = self.told.iter().filter(|told| told.cause.confidence > Confidence::Low && !told.is_over);
-            let mut blockers = lasting.filter(|told| told.cause.service == of.service);
-            let Some(blocker) = blockers.next() else { continue };
-            let blocked_since_ns = blocker.cause.onset_ns.unwrap_or(blocker.comparison.suspect.start_ns);
-
-            for told in self.told[..known].iter_mut().filter(|told| told.cause.service == clue.service) {
-                let is_meanwhile = blocked_since_ns <= told.comparison.suspect.end_ns;
-                if of.service != clue.service && told.place.as_ref() == Some(place) && is_meanwhile {
-                    told.cause.confidence = Confidence::Low;
-                }
-            }
         }
     }
 
@@ -224,7 +196,7 @@ impl Conclusion {
     /// Orders the causes by their standing, and then by their scores.
     fn rank(&mut self) {
         let lasting = || self.told.iter().filter(|told| !told.is_over);
-        let has_errors = lasting().any(|told| told.is_error);
+        let has_errors = lasting().any(Told::is_error);
         let has_slowdown = lasting().any(|told| told.is_slow && told.cause.confidence > Confidence::Low);
         let has_incident = lasting().any(|told| told.is_severe_incident && told.cause.confidence > Confidence::Low);
         let standing = |told: &Told| match told.cause.confidence {
@@ -273,10 +245,14 @@ impl Conclusion {
 }
 
 impl Told {
+    fn is_error(&self) -> bool {
+        self.failing.is_some()
+    }
+
     /// Whether another comparison has only found this cause again.
     fn is_same(&self, new: &Self) -> bool {
         let (known, other) = (&self.cause, &new.cause);
-        if self.is_error == new.is_error && known.host.is_none() && self.residents.contains(&new.seen_in) {
+        if self.is_error() == new.is_error() && known.host.is_none() && self.residents.contains(&new.seen_in) {
             // A zone stands for its hosts and instances.
             return true;
         }
@@ -286,11 +262,16 @@ impl Told {
         if self.seen_in != known.service && self.seen_in == new.seen_in {
             return true;
         }
+        // The same errors have one cause, even if a comparison that dilutes them blames the other end of the call.
+        if self.is_error() && self.failing == new.failing && known.service != other.service && other.instance.is_none()
+        {
+            return true;
+        }
         let is_as_slow =
             self.ms.zip(new.ms).is_none_or(|(a, b)| !Slowdown::of_ms([a.min(b), a.max(b)]).reaches(MEDIUM_SLOWDOWN));
         let is_one_change = known.instance.is_none() && known.operation == other.operation && is_as_slow;
         known.service == other.service
-            && (self.is_error, self.ms.is_some()) == (new.is_error, new.ms.is_some())
+            && (self.is_error(), self.ms.is_some()) == (new.is_error(), new.ms.is_some())
             && (other.instance.is_none() || known.instance == other.instance || is_one_change)
     }
 }
@@ -381,7 +362,9 @@ fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, contrast: Contras
     let (now, normal) = (contrast.now.traces, contrast.normal.traces);
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
     let burst = Some(length).filter(|_| baseline == Baseline::Period && since > length);
-    let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief)?;
+    // A short test may show a regression in less than a second, but then in calls that follow each other.
+    let stall = course.lasted_ns.filter(|ns| course.is_stall && *ns < MIN_INCIDENT_NS);
+    let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief).or(stall)?;
     let is_mild = !shift.harm().reaches(MEDIUM_SLOWDOWN) || ns < MIN_INCIDENT_NS;
     is_mild.then(|| format!("a brief slowdown, over after {}: {}", show_duration(ns), cause.reason))
 }

@@ -67,7 +67,7 @@ impl<'a> Contrast<'a> {
     }
 
     /// An operation in normal traffic. Addresses change with each restart, so it may have had another one that is no longer called: of
-    /// the same service, or its only one, on the same host.
+    /// the same service, or its only one on that host.
     pub(super) fn counterpart(&self, of: &Operation<String>) -> Option<(&'a Operation<String>, &'a Failing<String>)> {
         let Self { normal, now, .. } = *self;
         if let Some(same) = normal.failures.get_key_value(of) {
@@ -78,11 +78,13 @@ impl<'a> Contrast<'a> {
         let callee = now.failures.get(of).and_then(|calls| calls.worker(None));
         match callee.filter(|callee| now.records(callee) && self.is_over_time() && !self.is_cluster(callee)) {
             Some(callee) => gone.find(|(_, calls)| calls.worker(None) == Some(callee)),
-            None => gone.next().filter(|(former, _)| {
-                let addresses = former.peer.rsplit_once(':').zip(of.peer.rsplit_once(':'));
-                addresses.is_some_and(|((old_host, _), (host, _))| old_host == host)
-                    && normal.namesakes(of).nth(1).is_none()
-            }),
+            None => {
+                let (host, _) = of.peer.rsplit_once(':')?;
+                let is_there = |(former, _): &(&Operation<String>, _)| {
+                    former.peer.rsplit_once(':').is_some_and(|(old_host, _)| old_host == host)
+                };
+                gone.find(is_there).filter(|_| normal.namesakes(of).filter(is_there).count() == 1)
+            }
         }
     }
 

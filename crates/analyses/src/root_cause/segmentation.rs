@@ -42,7 +42,7 @@ pub(super) struct Segmenter {
 }
 
 fn total(series: &[(u32, Moments)]) -> Moments {
-    series.iter().fold(Moments::default(), |all, (_, sums)| all.plus(*sums))
+    series.iter().map(|(_, sums)| sums).sum()
 }
 
 impl Segmenter {
@@ -83,7 +83,7 @@ impl Segmenter {
     /// pause of the garbage collector or a stampede on a cache. Then neighboring bursts differ by more than single requests suggest
     /// (the variance of Allan, 1966), while an incident that lasts only adds a difference at each of its ends.
     fn design_effect(&self, blocks: &[Moments], all: Moments) -> f64 {
-        let sum = |burst: &[Moments]| burst.iter().fold(Moments::default(), |sum, block| sum.plus(*block));
+        let sum = |burst: &[Moments]| burst.iter().sum::<Moments>();
         let bursts: Vec<Moments> = blocks.chunks(self.burst_length).map(sum).filter(|sums| sums.count > 0.0).collect();
         let squared =
             |two: &[Moments]| (two[0].mean() - two[1].mean()).powi(2) / (1.0 / two[0].count + 1.0 / two[1].count);
@@ -105,8 +105,7 @@ impl Segmenter {
             log_odds = blocks.iter().map(|sums| slope * sums.sum - offset * sums.count).collect();
             is_high = self.most_likely(&log_odds);
             let high = blocks.iter().zip(&is_high).filter(|(_, is_high)| **is_high);
-            levels =
-                Levels::new(high.fold(Moments::default(), |high, (sums, _)| high.plus(*sums)), all, levels.is_share)?;
+            levels = Levels::new(high.map(|(sums, _)| sums).sum(), all, levels.is_share)?;
         }
         let changes = is_high.windows(2).filter(|pair| pair[0] != pair[1]).count();
         let cost = if threshold.is_independent || levels.are_far_apart() {

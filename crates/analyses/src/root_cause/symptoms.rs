@@ -182,7 +182,9 @@ impl<'a> Scene<'a, '_> {
         let holds_workers = |other: &&&Clue<'a>| match &other.change {
             Change::Failures(of, _) => of.service == worker && self.fails_late(other),
             Change::Timing(Place::Gap { caller, service, is_message: false, .. }, shift) => {
-                let is_callee = caller == worker && service == other.service && !self.stalls(worker, service);
+                // A worker that has stopped answering has made too few calls to show it, so those of others count too.
+                let is_met = caller == worker || !clue.is_timing();
+                let is_callee = is_met && service == other.service && !self.stalls(worker, service);
                 let is_its_time = !self.contrast.now.records(service) || !clue.is_timing();
                 is_callee && is_its_time && shift.harm().reaches(HIGH_SLOWDOWN)
             }

@@ -64,7 +64,7 @@ pub(crate) struct Series {
 impl Series {
     /// Whether it could have two levels.
     pub(crate) fn is_testable(&self) -> bool {
-        let all = self.blocks.iter().fold(Moments::default(), |all, (_, sums)| all.plus(*sums));
+        let all: Moments = self.blocks.iter().map(|(_, sums)| sums).sum();
         all.count >= 2.0 * MIN_REQUESTS as f64 && all.deviations() > 0.0
     }
 }

@@ -10,6 +10,12 @@ pub(crate) struct Moments {
     squares: f64,
 }
 
+impl<'a> std::iter::Sum<&'a Self> for Moments {
+    fn sum<I: Iterator<Item = &'a Self>>(all: I) -> Self {
+        all.fold(Self::default(), |sum, next| sum.plus(*next))
+    }
+}
+
 impl Moments {
     pub(crate) fn of(value: f64) -> Self {
         Self { count: 1.0, sum: value, squares: value * value }

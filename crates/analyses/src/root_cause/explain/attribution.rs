@@ -1,9 +1,10 @@
 //! Changes that show in one service, although the spans say that they are somebody else's doing.
 
 use super::course::Course;
+use super::holders::{self, Holder, Scarce, Wait};
 use super::quotes::{prevailing, quoted};
 use super::sightings::Sightings;
-use crate::change::{CRITICAL_SLOWDOWN, Slowdown, severity_of_failures};
+use crate::change::severity_of_failures;
 use crate::outcome::Severity;
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
@@ -15,8 +16,6 @@ use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::suspect::Suspect;
 use crate::statistics::grouped;
 use crate::store::{SpanKind, StoredSpan};
-use crate::units::show_duration;
-use causet_checkers::order::Sort;
 
 /// If more calls get 404, data is missing.
 const MAX_UNKNOWN_SHARE: f64 = 0.25;
@@ -49,7 +48,7 @@ impl<'a> Inquiry<'a, '_> {
                 .or_else(|| self.held_pool()),
             Change::EarlyEnd(..) => self.wrong_requests(),
             Change::Timing(Place::Own { .. }, _) => self.held_pool(),
-            Change::Timing(Place::Gap { is_message: false, .. }, _) => self.delay_in_between(),
+            Change::Timing(Place::Gap { .. }, _) => self.held_workers().or_else(|| self.delay_in_between()),
             _ => None,
         }
     }
@@ -187,56 +186,40 @@ impl<'a> Inquiry<'a, '_> {
         paths::is_other_host(address, suspect).then(|| Attribution::Other { service: address.to_owned(), reason })
     }
 
-    /// Requests wait for connections while statements that are usually quick hold them. The pool lets only a few of these through, so
-    /// they are too rare to be a cause by themselves.
+    /// Requests wait for connections that blocked statements hold.
     fn held_pool(&self) -> Option<Attribution> {
         let calls = self.calls;
-        let waits = self.sightings.bad.iter().filter_map(|bad| {
-            let mut parts = calls.with_inner_spans(*bad).into_iter();
-            parts.find(|part| part.duration() > calls.own_time(*bad) / 2 && calls.databases.gets_connection(*part))
-        });
-        let waits: Vec<_> = waits.collect();
-        let first = *waits.first().filter(|_| 2 * waits.len() > self.sightings.bad.len())?;
+        self.held(Scarce::Connections, |bad| {
+            let mut parts = calls.with_inner_spans(bad).into_iter();
+            let span = parts
+                .find(|part| part.duration() > calls.own_time(bad) / 2 && calls.databases.gets_connection(*part))?;
+            Some(Wait { span, ns: span.duration(), end: span.end() })
+        })
+    }
 
-        let statements = calls
-            .store
-            .iter()
-            .filter(|span| span.service() == first.service() && calls.databases.runs_statement(*span));
-        let statements =
-            statements.filter(|span| calls.databases.named_system(*span) == calls.databases.named_system(first));
-        let mut blocked = Vec::new();
-        for (operation, spans) in grouped(statements.map(|span| (calls.operation(span), span))) {
-            let Some(runs) = self.contrast.usual_durations(&operation.map(|sym| calls.names.text(sym).to_owned()))
-            else {
-                continue;
-            };
-            let usual_ns = runs.quantile(0.5);
-            let slow = spans
-                .into_iter()
-                .filter(|span| Slowdown::of_ns([usual_ns, span.duration()]).reaches(CRITICAL_SLOWDOWN));
-            blocked.extend(slow.map(|span| (span, usual_ns)));
+    /// Calls or messages queue in front of a service whose workers are in blocked calls. A peer does not block one replica alone.
+    fn held_workers(&self) -> Option<Attribution> {
+        let calls = self.calls;
+        if self.clue.scope != Scope::All {
+            return None;
         }
-        blocked.order_by_number(|(span, _)| std::cmp::Reverse(span.duration()));
 
-        let holders = waits.iter().map(|wait| {
-            let mut long = blocked.iter().take_while(|(span, _)| span.duration() > wait.duration() / 2);
-            long.find(|(span, _)| {
-                let overlap = span.end().min(wait.end()).saturating_sub(span.start().max(wait.start()));
-                span.resource_id() == wait.resource_id() && overlap > wait.duration() / 2
-            })
-        });
-        let holders: Vec<_> = holders.collect();
-        let database = prevailing(
-            holders.iter().map(|holder| (holder.map(|(span, _)| calls.names.text(calls.names.peer(*span).name)), 1)),
-        )?;
-        let (longest, usual_ns) = holders.into_iter().flatten().max_by_key(|(span, _)| span.duration())?;
+        self.held(Scarce::Workers, |bad| {
+            let (span, ns) = match calls.messages.handled_by(bad) {
+                Some(message) => (bad, message.wait),
+                None => (calls.callee(bad)?, calls.own_time(bad)),
+            };
+            (span.service_text() == self.clue.service).then(|| Wait { span, ns, end: span.start() })
+        })
+    }
 
-        let statement = quoted(calls.names.text(calls.names.work(*longest)));
-        let [now, usual] = [longest.duration(), *usual_ns].map(show_duration);
-        let reason = format!(
-            "`{statement}` takes up to {now}, normally {usual}, and holds the connections of {}",
-            first.service_text()
-        );
-        Some(Attribution::Other { service: database.to_owned(), reason })
+    fn held(&self, scarce: Scarce, wait_of: impl Fn(StoredSpan<'a>) -> Option<Wait<'a>>) -> Option<Attribution> {
+        let waits: Vec<Wait<'a>> = self.sightings.bad.iter().copied().filter_map(wait_of).collect();
+        if 2 * waits.len() <= self.sightings.bad.len() {
+            return None;
+        }
+
+        let Holder { peer, reason } = holders::find(self.calls, self.contrast, scarce, &waits)?;
+        Some(Attribution::Other { service: peer, reason })
     }
 }

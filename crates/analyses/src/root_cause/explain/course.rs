@@ -4,7 +4,7 @@ use super::sightings::{Sighting, Sightings};
 use crate::root_cause::calls::request::Seen;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::MIN_REQUESTS;
-use crate::statistics::quantiles;
+use crate::statistics::{quantiles, sorted};
 
 /// A change is over if so many spans would show it no longer only with this chance.
 const CHANCE: f64 = 0.001;
@@ -28,6 +28,8 @@ pub(crate) struct Course {
     pub warm_up_ns: Option<u64>,
     /// Whether the spans get slower and slower, so that the change has no beginning.
     pub grows: bool,
+    /// Whether its spans were held up together. Then they are one observation, however many they are.
+    pub is_stall: bool,
 }
 
 impl Course {
@@ -45,7 +47,9 @@ impl Course {
         };
         let is_calm =
             is_usual(since, during.some as f64 / 10.0) || after.len() >= 2 * inside.len() && is_usual(late, 0.0);
-        let is_over = is_calm && during.test(since).p_value <= CHANCE;
+        // A recording may end in one of the pauses of a fault that recurs.
+        let longest_pause = inside.split(|of| of.shows).map(<[_]>::len).max().unwrap_or(0);
+        let is_over = is_calm && after.len() > 2 * longest_pause && during.test(since).p_value <= CHANCE;
         let median = |part: &[Sighting<'_>]| {
             quantiles(&mut part.iter().map(|of| of.span.duration()).collect::<Vec<_>>(), [0.5])[0] as f64
         };
@@ -66,6 +70,7 @@ impl Course {
 
         Some(Self {
             grows: grows_steadily(&fifths),
+            is_stall: most_in_a_row(inside) < MIN_REQUESTS,
             warm_up_ns: (is_of_new_instance && has_settled).then_some(lasted_ns),
             start_ns: first.start(),
             lasted_ns: is_over.then_some(lasted_ns),
@@ -78,9 +83,27 @@ impl Course {
 /// Whether each median is above the one before it, and no single step is most of the rise, as a sudden one amid noise is. That may
 /// also fall into the middle of a part, and look like two.
 fn grows_steadily(medians: &[f64]) -> bool {
-    let [first, _, _, _, .., last] = medians else { return false };
+    let [first, second, _, _, .., last] = medians else { return false };
+    // Whether it grows by a constant time or by a constant factor, no later factor is far above the first. After an onset, one is.
+    if medians.windows(2).any(|pair| pair[1] / pair[0] > (second / first).powi(2)) {
+        return false;
+    }
+
     let is_steady = |pair: &[f64]| pair[1] >= GROWING * pair[0] && pair[1] - pair[0] <= (last - first) / 2.0;
     medians.windows(2).all(is_steady) && medians.windows(3).all(|three| three[2] - three[0] <= 0.8 * (last - first))
+}
+
+/// The greatest number of spans with the change that ran one after the other.
+fn most_in_a_row(seen: &[Sighting<'_>]) -> usize {
+    let by_end = sorted(seen.iter().filter(|of| of.shows).map(|of| (of.span.end(), of.span.start())));
+    let (mut count, mut busy_until) = (0, 0);
+    for (end, start) in by_end {
+        if start >= busy_until {
+            count += 1;
+            busy_until = end;
+        }
+    }
+    count
 }
 
 fn share(seen: &[Sighting<'_>]) -> Share {
@@ -122,5 +145,6 @@ mod tests {
         assert!(!grows_steadily(&[370.0, 450.0, 2900.0, 3300.0, 4200.0]));
         assert!(!grows_steadily(&[11.0, 13.0, 105.0, 184.0, 223.0]));
         assert!(!grows_steadily(&[1.0, 2.0, 3.0, 4.0]));
+        assert!(!grows_steadily(&[50.0, 60.0, 1000.0, 2200.0, 3300.0]), "a queue that begins half-way");
     }
 }

@@ -9,7 +9,7 @@ use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::scope::Separator;
-use crate::statistics::sorted;
+use crate::statistics::{quantile, sorted};
 use crate::units::show_duration;
 
 /// Shorter times between two attempts are not worth a mention.
@@ -34,7 +34,15 @@ pub(crate) fn quote<'a>(
     match clue.change {
         Change::Failures(operation, _) => {
             cause.reason.extend(quotes::error(calls, bad));
-            let retry = contrast.now.failures.get(operation).and_then(|failing| failing.retry_ns());
+
+            let failing = contrast.now.failures.get(operation);
+            if failing.is_some_and(|failing| failing.overlong_ns().is_some()) {
+                let waited = sorted(bad.iter().filter_map(|span| Some(calls.account.timed_out(*span)?.duration())));
+                let timeout = quantile(&waited, 0.5).map(show_duration);
+                cause.reason.extend(timeout.map(|time| format!("; the timeout comes after {time}")));
+            }
+
+            let retry = failing.and_then(|failing| failing.retry_ns());
             let retry = retry.filter(|ns| *ns >= NOTABLE_RETRY_NS).map(show_duration);
             cause.reason.extend(retry.map(|time| format!("; each retry delays the caller by {time}")));
         }

@@ -3,6 +3,7 @@
 pub(super) mod attribution;
 pub(super) mod course;
 pub(super) mod details;
+mod holders;
 pub(super) mod impact;
 pub(super) mod load;
 mod quotes;
