@@ -253,8 +253,10 @@ fn beside_a_reference_a_stall_is_no_cause_but_a_regression_in_a_short_test_is() 
         assert_eq!(services(&report.analysis.root_causes), [""; 0], "{held}");
         assert!(brief(&report).contains("in cart, a brief slowdown"), "{}", brief(&report));
 
-        let regression = recorded(&|number| if hit.contains(&number) { 40 } else { 0 });
-        assert_eq!(services(&analyzed(&regression, Some(&normal)).analysis.root_causes), ["cart"], "{held}");
+        for ms in [40, 120, 400] {
+            let regression = recorded(&|number| if hit.contains(&number) { ms } else { 0 });
+            assert_eq!(services(&analyzed(&regression, Some(&normal)).analysis.root_causes), ["cart"], "{held} {ms}");
+        }
     }
 }
 
@@ -296,4 +298,22 @@ fn a_command_that_only_follows_the_failure_of_a_peer_is_not_the_callers_fault() 
     for full_from in [60, 100, 150] {
         assert_eq!(services(&analyzed(&recorded(full_from), Some(&normal)).analysis.root_causes), ["redis"]);
     }
+}
+
+#[test]
+fn statements_that_were_always_slow_do_not_explain_a_queue() {
+    // One of these statements runs at any time.
+    let recorded = |queue_from: u64| {
+        record(300, |request| {
+            let queued = if request.number >= queue_from { 300 } else { 2 };
+            let end = queued + if request.number.is_multiple_of(10) { 6000 } else { 10 + request.noise(3) };
+            request.root(end + 4);
+            request.call(1, "cart", [1, end + 3])[1].times[0] += queued;
+            let statement = request.span(3, "cart", "SELECT", CLIENT, [3 + queued, end]);
+            statement.with("db.system", "postgresql").with("db.query.text", "SELECT * FROM carts");
+        })
+    };
+
+    let causes = analyzed(&recorded(150), Some(&recorded(300))).analysis.root_causes;
+    assert_eq!(services(&causes).first(), Some(&"cart"), "{causes:?}");
 }

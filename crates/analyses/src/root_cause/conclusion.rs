@@ -259,12 +259,15 @@ impl Told {
         if !self.residents.is_empty() || !new.residents.is_empty() {
             return (&known.host, &known.instance) == (&other.host, &other.instance);
         }
-        if self.seen_in != known.service && self.seen_in == new.seen_in {
+        // What explains a queue says nothing about the errors of its service.
+        if self.seen_in != known.service && self.seen_in == new.seen_in && (self.is_error() || !new.is_error()) {
             return true;
         }
-        // The same errors have one cause, even if a comparison that dilutes them blames the other end of the call.
-        if self.is_error() && self.failing == new.failing && known.service != other.service && other.instance.is_none()
-        {
+        // The whole input dilutes the errors of an incident, and successes have no past. Both may blame the other end of a call.
+        let (part, whole) = (self.comparison.suspect, new.comparison.suspect);
+        let is_diluted = !new.comparison.searched && whole.start_ns <= part.start_ns && part.end_ns <= whole.end_ns;
+        let are_same_errors = self.is_error() && self.failing == new.failing && other.instance.is_none();
+        if (is_diluted || new.is_chronic) && are_same_errors && known.service != other.service {
             return true;
         }
         let is_as_slow =
@@ -362,7 +365,7 @@ fn passing(cause: &RootCause, clue: &Clue<'_>, course: Course, contrast: Contras
     let (now, normal) = (contrast.now.traces, contrast.normal.traces);
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
     let burst = Some(length).filter(|_| baseline == Baseline::Period && since > length);
-    // A short test may show a regression in less than a second, but then in calls that follow each other.
+    // A short test may show a regression in less than a second, so only a stall is excused there too.
     let stall = course.lasted_ns.filter(|ns| course.is_stall && *ns < MIN_INCIDENT_NS);
     let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief).or(stall)?;
     let is_mild = !shift.harm().reaches(MEDIUM_SLOWDOWN) || ns < MIN_INCIDENT_NS;

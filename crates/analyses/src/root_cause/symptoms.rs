@@ -183,7 +183,7 @@ impl<'a> Scene<'a, '_> {
             Change::Failures(of, _) => of.service == worker && self.fails_late(other),
             Change::Timing(Place::Gap { caller, service, is_message: false, .. }, shift) => {
                 // A worker that has stopped answering has made too few calls to show it, so those of others count too.
-                let is_met = caller == worker || !clue.is_timing();
+                let is_met = caller == worker || !clue.is_timing() && shift.is_of_most_calls();
                 let is_callee = is_met && service == other.service && !self.stalls(worker, service);
                 let is_its_time = !self.contrast.now.records(service) || !clue.is_timing();
                 is_callee && is_its_time && shift.harm().reaches(HIGH_SLOWDOWN)

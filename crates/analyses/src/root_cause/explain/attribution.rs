@@ -214,12 +214,13 @@ impl<'a> Inquiry<'a, '_> {
     }
 
     fn held(&self, scarce: Scarce, wait_of: impl Fn(StoredSpan<'a>) -> Option<Wait<'a>>) -> Option<Attribution> {
-        let waits: Vec<Wait<'a>> = self.sightings.bad.iter().copied().filter_map(wait_of).collect();
-        if 2 * waits.len() <= self.sightings.bad.len() {
+        let Sightings { bad, good, .. } = self.sightings;
+        let [long, usual] = [bad, good].map(|spans| spans.iter().copied().filter_map(&wait_of).collect::<Vec<_>>());
+        if 2 * long.len() <= bad.len() {
             return None;
         }
 
-        let Holder { peer, reason } = holders::find(self.calls, self.contrast, scarce, &waits)?;
+        let Holder { peer, reason } = holders::find(self.calls, self.contrast, scarce, [&long, &usual])?;
         Some(Attribution::Other { service: peer, reason })
     }
 }

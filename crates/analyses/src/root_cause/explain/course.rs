@@ -4,7 +4,8 @@ use super::sightings::{Sighting, Sightings};
 use crate::root_cause::calls::request::Seen;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::MIN_REQUESTS;
-use crate::statistics::{quantiles, sorted};
+use crate::statistics::quantiles;
+use crate::store::StoredSpan;
 
 /// A change is over if so many spans would show it no longer only with this chance.
 const CHANCE: f64 = 0.001;
@@ -28,7 +29,7 @@ pub(crate) struct Course {
     pub warm_up_ns: Option<u64>,
     /// Whether the spans get slower and slower, so that the change has no beginning.
     pub grows: bool,
-    /// Whether its spans were held up together. Then they are one observation, however many they are.
+    /// Whether its spans were held up until the same moment. Then they are one observation, however many they are.
     pub is_stall: bool,
 }
 
@@ -70,7 +71,7 @@ impl Course {
 
         Some(Self {
             grows: grows_steadily(&fifths),
-            is_stall: most_in_a_row(inside) < MIN_REQUESTS,
+            is_stall: end_together(inside),
             warm_up_ns: (is_of_new_instance && has_settled).then_some(lasted_ns),
             start_ns: first.start(),
             lasted_ns: is_over.then_some(lasted_ns),
@@ -93,17 +94,15 @@ fn grows_steadily(medians: &[f64]) -> bool {
     medians.windows(2).all(is_steady) && medians.windows(3).all(|three| three[2] - three[0] <= 0.8 * (last - first))
 }
 
-/// The greatest number of spans with the change that ran one after the other.
-fn most_in_a_row(seen: &[Sighting<'_>]) -> usize {
-    let by_end = sorted(seen.iter().filter(|of| of.shows).map(|of| (of.span.end(), of.span.start())));
-    let (mut count, mut busy_until) = (0, 0);
-    for (end, start) in by_end {
-        if start >= busy_until {
-            count += 1;
-            busy_until = end;
-        }
-    }
-    count
+/// Whether the spans with the change end much closer to each other than they began. Those of slower code end as they began, however
+/// much they overlap.
+fn end_together(seen: &[Sighting<'_>]) -> bool {
+    let [starts, ends] = [StoredSpan::start, StoredSpan::end].map(|time| {
+        let mut times: Vec<u64> = seen.iter().filter(|of| of.shows).map(|of| time(of.span)).collect();
+        let [early, late] = quantiles(&mut times, [0.25, 0.75]);
+        late - early
+    });
+    ends < starts / 2
 }
 
 fn share(seen: &[Sighting<'_>]) -> Share {

@@ -52,29 +52,27 @@ pub(super) struct Holder {
     pub reason: String,
 }
 
-/// The peer whose blocked calls fill most of the time of most waits. All waits are for one service.
-pub(super) fn find(calls: &Calls<'_>, contrast: Contrast<'_>, scarce: Scarce, waits: &[Wait<'_>]) -> Option<Holder> {
-    let first = waits.first()?.span;
+/// The peer whose blocked calls fill most of the `long` waits, and not most of the `usual` ones too, as calls do that hold up
+/// nobody. All waits are for one service.
+pub(super) fn find(
+    calls: &Calls<'_>,
+    contrast: Contrast<'_>,
+    scarce: Scarce,
+    [long, usual]: [&[Wait<'_>]; 2],
+) -> Option<Holder> {
+    let first = long.first()?.span;
     let blocked = blocked_calls(calls, contrast, scarce, first);
     let by_peer = grouped(blocked.iter().map(|call| (calls.names.text(calls.names.peer(call.span).name), call)));
 
-    // To a process that is stalled itself, every call seems blocked. Then its own work takes as long.
-    let shortest_ns = waits.iter().map(|wait| wait.ns).min()?;
-    let is_visit = |span: StoredSpan<'_>| matches!(span.kind(), SpanKind::Server | SpanKind::Consumer);
-    let visits = calls.classes.select(calls.store, |span| span.service() == first.service() && is_visit(span));
-    let long: Vec<StoredSpan<'_>> = visits.filter(|visit| calls.own_time(*visit) > shortest_ns / 2).collect();
-    let is_stalled = |wait: &Wait<'_>| {
-        let as_long = long.iter().copied().filter(|visit| calls.own_time(*visit) > wait.ns / 2);
-        matches!(scarce, Scarce::Workers) && wait.is_filled_by(as_long)
-    };
-
     let holder_of = |wait: &Wait<'_>| {
         let mut peers = by_peer.iter();
-        let (peer, _) = peers.find(|(_, blocked)| wait.is_filled_by(blocked.iter().map(|call| call.span)))?;
-        (!is_stalled(wait)).then_some(*peer)
+        peers.find(|(_, blocked)| wait.is_filled_by(blocked.iter().map(|call| call.span))).map(|(peer, _)| *peer)
     };
-    let sample = waits.iter().step_by(waits.len().div_ceil(MAX_WAITS));
-    let peer = prevailing(sample.map(|wait| (holder_of(wait), 1)))?;
+    let [peer, bystander] = [long, usual].map(|waits| prevailing(sample(waits).map(|wait| (holder_of(wait), 1))));
+    let peer = peer.filter(|peer| bystander != Some(peer))?;
+    if matches!(scarce, Scarce::Workers) && is_stalled(calls, long) {
+        return None;
+    }
 
     let (_, blocked) = by_peer.iter().find(|(name, _)| *name == peer)?;
     let longest = blocked.iter().max_by_key(|call| call.span.duration())?;
@@ -87,6 +85,23 @@ pub(super) fn find(calls: &Calls<'_>, contrast: Contrast<'_>, scarce: Scarce, wa
     let reason =
         format!("`{call}` takes up to {now}, normally {usual}, and holds the {held} of {}", first.service_text());
     Some(Holder { peer: peer.to_owned(), reason })
+}
+
+fn sample<'a, 'b>(waits: &'b [Wait<'a>]) -> impl Iterator<Item = &'b Wait<'a>> {
+    waits.iter().step_by(waits.len().div_ceil(MAX_WAITS).max(1))
+}
+
+/// Whether the own work of a service fills most waits too. To a process that is stalled itself, every call seems blocked.
+fn is_stalled(calls: &Calls<'_>, waits: &[Wait<'_>]) -> bool {
+    let Some(shortest) = waits.iter().min_by_key(|wait| wait.ns) else { return false };
+    let visits = calls.classes.select(calls.store, |span| {
+        span.service() == shortest.span.service() && matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
+    });
+    let slow: Vec<StoredSpan<'_>> = visits.filter(|visit| calls.own_time(*visit) > shortest.ns / 2).collect();
+
+    let is_own =
+        |wait: &&Wait<'_>| wait.is_filled_by(slow.iter().copied().filter(|visit| calls.own_time(*visit) > wait.ns / 2));
+    2 * sample(waits).filter(is_own).count() > sample(waits).count()
 }
 
 /// Those that can hold what the service of a span waits for.
