@@ -143,7 +143,7 @@ pub(super) struct Filters {
     #[arg(long = "where", value_name = "CONDITION")]
     pub conditions: Vec<String>,
     /// Only this trace, which `analyze` shows span by span, with attributes if -v is given; the beginning of its id, or a `traceparent`
-    #[arg(long, value_name = "ID")]
+    #[arg(long, alias = "trace", value_name = "ID")]
     trace_id: Option<TracePrefix>,
     /// Only traces with a span of this service, and results about it; repeatable
     #[arg(long, value_name = "NAME")]

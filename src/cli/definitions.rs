@@ -2,7 +2,7 @@
 
 use super::topics::{self, Topic};
 
-/// A row whose first cell has the ids that it defines, in backticks.
+/// A row whose first cell has the ids that it defines, in backticks, or a term.
 pub(super) struct Definition {
     pub topic: &'static str,
     header: &'static str,
@@ -18,7 +18,8 @@ fn cells(row: &'static str) -> impl Iterator<Item = &'static str> {
 
 impl Definition {
     pub(super) fn ids(&self) -> impl Iterator<Item = &'static str> + use<> {
-        cells(self.row).take(1).flat_map(|cell| cell.split('`').skip(1).step_by(2))
+        let cell = cells(self.row).next().unwrap_or_default();
+        cell.split('`').skip(1).step_by(2).chain((!cell.contains('`')).then_some(cell))
     }
 
     /// The row as a section of Markdown.
@@ -48,7 +49,9 @@ pub(super) fn all() -> Vec<Definition> {
             match table_header {
                 _ if !row.starts_with('|') => table_header = None,
                 None => table_header = Some(row),
-                Some(header) if row.starts_with("| `") => definitions.push(Definition { topic: topic.id, header, row }),
+                Some(header) if row.starts_with("| `") || header.starts_with("| term |") && row.starts_with("| ") => {
+                    definitions.push(Definition { topic: topic.id, header, row })
+                }
                 Some(_) => {}
             }
         }
@@ -71,5 +74,10 @@ pub(super) fn of(id: &str) -> Vec<Definition> {
 }
 
 fn exactly(id: &str) -> Vec<Definition> {
-    all().into_iter().filter(|definition| definition.ids().any(|known| known.eq_ignore_ascii_case(id))).collect()
+    all()
+        .into_iter()
+        .filter(|definition| {
+            definition.ids().any(|known| known.replace(' ', "-").eq_ignore_ascii_case(&id.replace(' ', "-")))
+        })
+        .collect()
 }

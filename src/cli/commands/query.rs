@@ -31,8 +31,8 @@ pub(in crate::cli) struct Arguments {
     /// List the traces with a matching span, instead of groups
     #[arg(long)]
     traces: bool,
-    /// Which traces come first [default: slowest]
-    #[arg(long, value_enum, value_name = "ORDER", requires = "traces")]
+    /// Which traces come first; implies --traces [default: slowest]
+    #[arg(long, value_enum, value_name = "ORDER")]
     sort: Option<TraceOrder>,
     /// Group by service, operation, kind, status, or attributes of spans and resources; repeatable [default: one group]
     #[arg(long, alias = "group-by", value_name = "FIELD,…")]
@@ -58,7 +58,7 @@ struct Filters {
     #[arg(long = "where", value_name = "CONDITION")]
     conditions: Vec<String>,
     /// Only spans of this trace: the beginning of its id, or a `traceparent`
-    #[arg(long, value_name = "ID")]
+    #[arg(long, alias = "trace", value_name = "ID")]
     trace_id: Option<TracePrefix>,
     /// Only spans of this service; repeatable
     #[arg(long, value_name = "NAME")]
@@ -72,10 +72,15 @@ struct Filters {
 
 /// Whether an input is a condition that lacks its flag. The numbers of all spans would look like its answer.
 fn is_condition(input: &str) -> bool {
-    let node = syntax::parse(&input.replace(" = ", " == "));
     // The name of a file may be a name of the grammar too, but it has no operator.
-    node.is_ok_and(|node| !matches!(node.kind, NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..)))
-        && !std::path::Path::new(input).exists()
+    let has_operator = |text: &str| {
+        syntax::parse(text)
+            .is_ok_and(|node| !matches!(node.kind, NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..)))
+    };
+    // A mistake may follow the first comparison.
+    let text = input.replace(" = ", " == ");
+    let beginning = text.split(' ').take(3).collect::<Vec<_>>().join(" ");
+    (has_operator(&text) || has_operator(&beginning)) && !std::path::Path::new(input).exists()
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
@@ -86,15 +91,16 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
         args.filters.clone();
     let fields = |lists: &[String]| lists.iter().flat_map(|list| split_fields(list)).collect::<Vec<_>>();
-    let is_selection = !(conditions.is_empty() && service.is_empty() && operation.is_empty());
+    let is_selection = !(conditions.is_empty() && service.is_empty() && operation.is_empty() && trace_id.is_none());
+    let lists_traces = args.traces || args.sort.is_some();
     let mut options = QueryOptions {
         conditions,
         by: fields(&args.by),
         sums: fields(&args.sum),
         percentiles: fields(&args.percentiles),
         filter: Filter { trace: trace_id, services: service, operations: operation, since, until, reference: None },
-        limit: args.reporting.limit.or(args.traces.then_some(LISTED_TRACES)).filter(|limit| *limit > 0),
-        traces: args.traces.then(|| args.sort.unwrap_or_default()),
+        limit: args.reporting.limit.or(lists_traces.then_some(LISTED_TRACES)).filter(|limit| *limit > 0),
+        traces: lists_traces.then(|| args.sort.unwrap_or_default()),
         with_example: is_selection,
         conceals_groups: false,
     };
@@ -110,7 +116,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             let command = format!("causet analyze {read} --trace-id {} -v", first.trace_id);
             report.next.push(command);
         }
-        report.traces.take_if(|_| !args.traces);
+        report.traces.take_if(|_| !lists_traces);
         Ok(report)
     })
 }

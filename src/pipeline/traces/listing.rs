@@ -1,5 +1,6 @@
 //! The first traces of a search in some order. Its memory depends on the limit, and not on the input.
 
+use crate::calls::Family;
 use crate::outcome::MatchingTrace;
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
@@ -12,6 +13,7 @@ use std::collections::BTreeMap;
 pub enum TraceOrder {
     /// Those that took longest
     #[default]
+    #[value(alias = "duration")]
     Slowest,
     /// Those that started last
     Latest,
@@ -88,24 +90,20 @@ impl TraceList {
         self.traces.keys().map(|rank| rank.trace_id)
     }
 
-    /// Names the listed traces that are in a store after their root spans.
+    /// Names the listed traces that are in a store after their root spans, or after the handlers to which these forward them.
     pub(crate) fn name_roots(&mut self, store: &SpanStore) {
         let mut listed: HashMap<u128, &mut MatchingTrace> =
             self.traces.iter_mut().map(|(rank, trace)| (rank.trace_id, trace)).collect();
         let is_listed: Vec<bool> = store.traces().iter().map(|id| listed.contains_key(id)).collect();
+        let store = &store.select(&store.iter().map(|span| is_listed[span.trace()]).collect::<Vec<_>>());
+        let family = Family::new(store);
 
-        let mut roots = BTreeMap::new();
-        for span in store.iter().filter(|span| is_listed[span.trace()]) {
-            let root = roots.entry(span.trace()).or_insert(span);
-            if precedence(span) > precedence(*root) {
-                *root = span;
-            }
-        }
-
-        for root in roots.into_values() {
-            if let Some(trace) = listed.get_mut(&root.trace_id()) {
-                root.service_text().clone_into(&mut trace.service);
-                root.name_text().clone_into(&mut trace.operation);
+        for spans in family.by_trace().iter() {
+            let root = spans.iter().map(|span| store.span(*span as usize)).max_by_key(|span| precedence(*span));
+            let Some(handler) = root.map(|root| family.kinds(store).handler(&family, root)) else { continue };
+            if let Some(trace) = listed.get_mut(&handler.trace_id()) {
+                handler.service_text().clone_into(&mut trace.service);
+                handler.name_text().clone_into(&mut trace.operation);
             }
         }
     }

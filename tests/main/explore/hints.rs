@@ -213,6 +213,11 @@ fn guesses_at_the_command_line_work_or_lead_to_a_result() {
     expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--where", "--traces")), 4, &["0 of 12 spans"]);
     expect(&desk, "query spans.jsonl --where status>=500", 2, &["write `failed`", "http.response.status_code"]);
 
+    expect(&desk, "query spans.jsonl --sort duration --limit 1", 0, &["--trace-id"]);
+    let first = format!("{:032x}", 1);
+    expect(&desk, &format!("query spans.jsonl --trace {first}"), 0, &[&format!("--trace-id {first} -v")]);
+
+    expect(&desk, "explain critical-path", 0, &["What the root span waited for", "explain trace-terms"]);
     expect(&desk, "explain where", 0, &["causet query --help"]);
     expect(&desk, "explain ‹12›", 0, &["--show-values"]);
 }
@@ -220,7 +225,14 @@ fn guesses_at_the_command_line_work_or_lead_to_a_result() {
 #[test]
 fn a_condition_without_its_flag_gives_no_numbers() {
     let desk = recorded("no-flag", &requests(6));
-    for condition in ["duration > 1s", "duration>1s", "service = 'web'", "operation ~ 'GET*'", "not failed"] {
+    for condition in [
+        "duration > 1s",
+        "duration>1s",
+        "service = 'web'",
+        "operation ~ 'GET*'",
+        "not failed",
+        "duration > 1s && failed",
+    ] {
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
         let output = command.args(["query", "spans.jsonl", condition]).current_dir(&desk.0).output().unwrap();
 
@@ -255,4 +267,15 @@ fn a_slow_trace_names_its_longest_part() {
     let task = |id, name, start, end| Sketch::new(id, name, start * MS, end * MS).below(&root).of("worker", CONSUMER);
     let desk = recorded("longest-part", &[task(2, "print", 20, 2000), task(3, "notify", 2500, 2505), root.clone()]);
     expect(&desk, "analyze spans.jsonl", 0, &["100 % worker print"]);
+}
+
+#[test]
+fn a_listed_trace_has_the_name_of_its_handler_behind_a_proxy() {
+    let root = Sketch::new(1, "GET", 0, 10 * MS).of("proxy", SERVER).with("url.path", "/orders/7");
+    let handler = Sketch::new(2, "GET /orders/{id}", MS, 9 * MS).below(&root).of("web", SERVER);
+    let desk = recorded("proxied", &[root, handler.with("url.path", "/orders/7").with("http.route", "/orders/{id}")]);
+
+    for input in ["spans.jsonl", "spans.parquet"] {
+        expect(&desk, &format!("query {input} --traces"), 0, &["web", "GET /orders/{id}"]);
+    }
 }

@@ -41,9 +41,10 @@ impl QueryRow {
 pub struct MatchingTrace {
     /// The trace id: 32 hexadecimal digits.
     pub trace_id: String,
-    /// The service of the root span. Among several roots, or without any, that is the longest span.
+    /// The service of the root span, or of the handler behind it if that is a proxy's. Among several roots, or without any, the
+    /// longest span is the root.
     pub service: String,
-    /// The name of the root span.
+    /// The name of that span.
     pub operation: String,
     /// The earliest recorded start, in nanoseconds since the Unix epoch; 0 if there is none.
     pub start_ns: u64,
