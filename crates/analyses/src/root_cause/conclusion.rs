@@ -266,7 +266,10 @@ impl Told {
         // The whole input dilutes the errors of an incident, and successes have no past. Both may blame the other end of a call.
         let (part, whole) = (self.comparison.suspect, new.comparison.suspect);
         let is_diluted = !new.comparison.searched && whole.start_ns <= part.start_ns && part.end_ns <= whole.end_ns;
-        let are_same_errors = self.is_error() && self.failing == new.failing && other.instance.is_none();
+        let is_same_link = self.failing.as_ref().zip(new.failing.as_ref()).is_some_and(|(one, next)| {
+            one == next || !one.peer.is_empty() && (&one.service, &one.peer) == (&next.service, &next.peer)
+        });
+        let are_same_errors = is_same_link && other.instance.is_none();
         if (is_diluted || new.is_chronic) && are_same_errors && known.service != other.service {
             return true;
         }
