@@ -50,7 +50,7 @@ pub(super) fn all() -> Vec<Definition> {
                 _ if !row.starts_with('|') => table_header = None,
                 None => table_header = Some(row),
                 Some(header) if row.starts_with("| `") || header.starts_with("| term |") && row.starts_with("| ") => {
-                    definitions.push(Definition { topic: topic.id, header, row })
+                    definitions.push(Definition { topic: topic.id, header, row });
                 }
                 Some(_) => {}
             }
