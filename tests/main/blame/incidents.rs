@@ -84,6 +84,28 @@ fn the_wait_for_a_pool_is_not_the_time_of_the_database() {
 }
 
 #[test]
+fn blocked_statements_that_hold_a_pool_are_the_cause_of_the_wait_for_it() {
+    // The last request comes just before the lock is released, so that it is hardly slower than usual.
+    for (connections, last_wait) in [(2, 30), (4, 30), (4, 400), (8, 60)] {
+        let locked = 100..130;
+        let data = record(240, |request| {
+            let is_hit = locked.contains(&request.number);
+            let held_up = if is_hit { (locked.end - 1 - request.number) * 500 + last_wait } else { 0 };
+            let connected = 2 + if request.number < locked.start + connections { 0 } else { held_up };
+            let answered = held_up + 4 + request.noise(2);
+
+            request.root(answered + 12 + request.noise(3));
+            request.span(1, "web", "connect", CLIENT, [1, connected]).with("db.system", "postgresql");
+            let query = request.span(1, "web", "SELECT", CLIENT, [connected, answered]);
+            query.with("db.system", "postgresql").with("db.statement", "SELECT * FROM books");
+        });
+
+        let found = causes(&data);
+        assert_eq!(found[0].service, "postgresql", "{connections}, {last_wait}: {found:?}");
+    }
+}
+
+#[test]
 fn calls_queue_in_front_of_a_service_whose_cache_hangs() {
     let data = record(200, |request| {
         let (is_hit, noise) = (request.number >= 100, request.noise(3));

@@ -189,7 +189,8 @@ impl<'a> Inquiry<'a, '_> {
     /// Requests wait for connections that blocked statements hold.
     fn held_pool(&self) -> Option<Attribution> {
         let calls = self.calls;
-        self.held(Scarce::Connections, |bad| {
+        // A statement always holds a connection, so the requests that did not wait can't excuse it.
+        self.held(Scarce::Connections, &[], |bad| {
             let mut parts = calls.with_inner_spans(bad).into_iter();
             let span = parts
                 .find(|part| part.duration() > calls.own_time(bad) / 2 && calls.databases.gets_connection(*part))?;
@@ -204,7 +205,7 @@ impl<'a> Inquiry<'a, '_> {
             return None;
         }
 
-        self.held(Scarce::Workers, |bad| {
+        self.held(Scarce::Workers, &self.sightings.good, |bad| {
             let (span, ns) = match calls.messages.handled_by(bad) {
                 Some(message) => (bad, message.wait),
                 None => (calls.callee(bad)?, calls.own_time(bad)),
@@ -213,8 +214,13 @@ impl<'a> Inquiry<'a, '_> {
         })
     }
 
-    fn held(&self, scarce: Scarce, wait_of: impl Fn(StoredSpan<'a>) -> Option<Wait<'a>>) -> Option<Attribution> {
-        let Sightings { bad, good, .. } = self.sightings;
+    fn held(
+        &self,
+        scarce: Scarce,
+        good: &[StoredSpan<'a>],
+        wait_of: impl Fn(StoredSpan<'a>) -> Option<Wait<'a>>,
+    ) -> Option<Attribution> {
+        let bad = self.sightings.bad.as_slice();
         let [long, usual] = [bad, good].map(|spans| spans.iter().copied().filter_map(&wait_of).collect::<Vec<_>>());
         if 2 * long.len() <= bad.len() {
             return None;
