@@ -24,6 +24,7 @@ pub(crate) const IN_COMMON: &str = "What slow and failed traces have in common";
 pub(crate) fn distinction(each: &Distinction) -> [String; 2] {
     let service = each.service.as_ref().map_or_else(String::new, |service| format!("{service} "));
     let [with, of, others_with, others] = [each.with, each.of, each.others_with, each.others].map(count);
-    let facts = format!("{with} of {of} {} traces, {others_with} of {others} others", each.group.id());
+    // These are not all slow or failed traces: kinds of requests that lack the attribute are left out.
+    let facts = format!("{with} of {of} comparable {} traces, {others_with} of {others} others", each.group.id());
     [format!("{service}{}={}", each.attribute, each.value), facts]
 }
