@@ -1,6 +1,6 @@
 //! One incident is one finding, however much healthy traffic surrounds it.
 
-use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, brief, record, services};
+use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, brief, causes, record, services};
 use causet::outcome::{Confidence, Finding, Report};
 use causet::pipeline::Data;
 use causet::report::{Look, by_id};
