@@ -41,7 +41,7 @@ pub(super) struct Segmenter {
     pub burst_length: usize,
 }
 
-fn total(series: &[(u32, Moments)]) -> Moments {
+pub(super) fn total(series: &[(u32, Moments)]) -> Moments {
     series.iter().map(|(_, sums)| sums).sum()
 }
 

@@ -4,6 +4,7 @@
 //! are slow. They are too rare to be a cause by themselves, so only their times show that the queue is their doing.
 
 use super::quotes::{prevailing, quoted};
+use super::sightings::evenly_spaced;
 use crate::change::{CRITICAL_SLOWDOWN, Slowdown};
 use crate::root_cause::calls::Calls;
 use crate::root_cause::contrast::Contrast;
@@ -68,7 +69,8 @@ pub(super) fn find(
         let mut peers = by_peer.iter();
         peers.find(|(_, blocked)| wait.is_filled_by(blocked.iter().map(|call| call.span))).map(|(peer, _)| *peer)
     };
-    let [peer, bystander] = [long, usual].map(|waits| prevailing(sample(waits).map(|wait| (holder_of(wait), 1))));
+    let [peer, bystander] =
+        [long, usual].map(|waits| prevailing(evenly_spaced(waits.iter(), MAX_WAITS).map(|wait| (holder_of(wait), 1))));
     let peer = peer.filter(|peer| bystander != Some(peer))?;
     if matches!(scarce, Scarce::Workers) && is_stalled(calls, long) {
         return None;
@@ -87,10 +89,6 @@ pub(super) fn find(
     Some(Holder { peer: peer.to_owned(), reason })
 }
 
-fn sample<'a, 'b>(waits: &'b [Wait<'a>]) -> impl Iterator<Item = &'b Wait<'a>> {
-    waits.iter().step_by(waits.len().div_ceil(MAX_WAITS).max(1))
-}
-
 /// Whether the own work of a service fills most waits too. To a process that is stalled itself, every call seems blocked.
 fn is_stalled(calls: &Calls<'_>, waits: &[Wait<'_>]) -> bool {
     let Some(shortest) = waits.iter().min_by_key(|wait| wait.ns) else { return false };
@@ -101,7 +99,8 @@ fn is_stalled(calls: &Calls<'_>, waits: &[Wait<'_>]) -> bool {
 
     let is_own =
         |wait: &&Wait<'_>| wait.is_filled_by(slow.iter().copied().filter(|visit| calls.own_time(*visit) > wait.ns / 2));
-    2 * sample(waits).filter(is_own).count() > sample(waits).count()
+    let sample = || evenly_spaced(waits.iter(), MAX_WAITS);
+    2 * sample().filter(is_own).count() > sample().count()
 }
 
 /// Those that can hold what the service of a span waits for.

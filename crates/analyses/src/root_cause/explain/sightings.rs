@@ -45,7 +45,7 @@ pub(crate) struct Sightings<'a> {
     pub good: Vec<StoredSpan<'a>>,
 }
 
-fn evenly_spaced<T>(all: impl Iterator<Item = T> + Clone, most: usize) -> impl Iterator<Item = T> {
+pub(super) fn evenly_spaced<T>(all: impl Iterator<Item = T> + Clone, most: usize) -> impl Iterator<Item = T> {
     all.clone().step_by(all.count().div_ceil(most).max(1))
 }
 
