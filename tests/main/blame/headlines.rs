@@ -251,6 +251,120 @@ fn the_spans_confirm_each_number_of_both_sides() {
     }
 }
 
+/// Whether a duration of a headline, such as `1.25 s`, is a counted one to its last digit.
+fn is_shown_as(counted_ms: f64, said: &str) -> bool {
+    let (number, unit) = said.split_once(' ').unwrap();
+    let unit_ms = if unit == "s" { 1000.0 } else { 1.0 };
+    let last_digit = 0.1f64.powi(number.split_once('.').map_or(0, |(_, decimals)| decimals.len() as i32));
+    ["s", "ms"].contains(&unit) && (number.parse::<f64>().unwrap() - counted_ms / unit_ms).abs() <= 0.501 * last_digit
+}
+
+fn durations(store: &SpanStore, name: &str) -> Vec<u64> {
+    store.iter().filter(|span| span.name_text() == name).map(StoredSpan::duration).collect()
+}
+
+#[test]
+fn a_headline_tells_slow_and_normal_stretches_in_their_order() {
+    let sentence = r"(?<verb>rose from|fell from|alternated between) (?<first>\S+ m?s) (to|and) (?<then>\S+ m?s)";
+    let shapes: [(&str, &[u64]); 5] = [
+        ("rose from", &[150]),
+        ("rose from", &[70, 140, 210]),
+        ("fell from", &[0, 150]),
+        ("alternated between", &[0, 70, 180]),
+        ("alternated between", &[0, 50, 110, 170, 230]),
+    ];
+    for ((verb, changes), seed) in shapes.repeat(3).into_iter().zip(0..) {
+        let data = record(300, |request| {
+            let number = request.number + mixed(seed) % 12;
+            let is_slow = changes.iter().filter(|change| **change <= number).count() % 2 == 1;
+            cart(request, if is_slow { "own time" } else { "" }, seed);
+            request.spans.iter_mut().for_each(|span| span.error = None);
+            request.spans.truncate(3);
+        });
+        let reason = analyzed(&data, None).analysis.root_causes.remove(0).reason;
+        let said = Regex::new(sentence).unwrap().captures(&reason).expect(&reason);
+        assert_eq!(&said["verb"], verb, "{changes:?}: {reason}");
+
+        let visits = durations(&data.spans, "list");
+        let is_slow = |ns: u64| ns > 100_000_000;
+        let (first, then): (Vec<u64>, Vec<u64>) = visits.iter().partition(|ns| is_slow(**ns) == is_slow(visits[0]));
+        assert!(is_shown_as(median_ms(first.into_iter()), &said["first"]), "{changes:?}: {reason}");
+        assert!(is_shown_as(median_ms(then.into_iter()), &said["then"]), "{changes:?}: {reason}");
+    }
+}
+
+#[test]
+fn the_spans_confirm_a_timeout_and_the_work_that_outlasts_it() {
+    let sentence = r"^`handle` takes (?<work>.+?) on average, so that callers time out, in (?<some>\d+) of (?<all>\d+) calls .*; the timeout comes after (?<timeout>\S+ m?s)";
+    let write = |request: &mut Request, timeout_ms: u64, percent: u64| {
+        let is_late = mixed(request.number ^ timeout_ms << 20) % 100 < percent;
+        let end = if is_late { 2 * timeout_ms + request.noise(timeout_ms) } else { 20 + request.noise(9) };
+        let (waited, error) = if is_late { (timeout_ms + request.noise(4), Some("timed out")) } else { (end, None) };
+
+        request.root(waited + 2).error = error;
+        let [client, _] = request.call(1, "cart", [1, end + 1]);
+        (client.times[1], client.error) = (waited + 1, error);
+    };
+
+    for (timeout_ms, percent) in [(250, 40), (800, 90), (1500, 25), (5000, 60)] {
+        let data = record(150, |request| write(request, timeout_ms, percent));
+        let reason = analyzed(&data, None).analysis.root_causes.remove(0).reason;
+        let said = Regex::new(sentence).unwrap().captures(&reason).expect(&reason);
+
+        let failed = data.spans.iter().filter(|span| span.name_text() == "GET" && span.status() == StatusCode::Error);
+        let failed: Vec<_> = failed.collect();
+        let below = |call: &StoredSpan<'_>| {
+            data.spans.iter().find(|span| span.trace() == call.trace() && span.parent() == call.id()).unwrap()
+        };
+        let work_ms = failed.iter().map(|call| below(call).duration() as f64 / 1e6).sum::<f64>() / failed.len() as f64;
+
+        let counts = ["some", "all"].map(|name| said[name].parse::<usize>().unwrap());
+        assert_eq!(counts, [failed.len(), durations(&data.spans, "handle").len()], "{reason}");
+        assert!(is_shown_as(work_ms, &said["work"]), "{work_ms}: {reason}");
+        assert!(is_shown_as(median_ms(failed.iter().map(|call| call.duration())), &said["timeout"]), "{reason}");
+    }
+}
+
+/// A lock blocks the statements of two requests in each cycle. The next ones wait for a connection or a worker of `cart`.
+fn locked_cart(request: &mut Request, scarce: &str, held: u64) {
+    let at = request.number % 50;
+    let left_ms = if request.number >= 200 { 500 * held.saturating_sub(at) } else { 0 };
+    let (waited, end) = (if at < 2 { 0 } else { left_ms }, 10 + request.noise(7) + left_ms);
+
+    request.root(end + 4);
+    let [_, server] = request.call(1, "cart", [1, end + 3]);
+    if scarce == "workers" {
+        server.times[0] += waited;
+    }
+    let statement = request.span(3, "cart", "SELECT", CLIENT, [4 + waited, end]);
+    statement.with("db.system", "postgresql").with("db.query.text", "SELECT * FROM carts");
+    if scarce == "connections" {
+        request.span(3, "cart", "connect", CLIENT, [3, 4 + waited]).with("db.system", "postgresql");
+    }
+}
+
+#[test]
+fn the_spans_confirm_the_calls_that_hold_workers_or_connections() {
+    for scarce in ["workers", "connections"] {
+        let sentence = format!(
+            r"^`SELECT \* FROM carts` takes up to (?<longest>.+?), normally (?<usual>.+?), and holds the {scarce} of cart"
+        );
+        let normal = record(400, |request| locked_cart(request, scarce, 0));
+
+        for held in [22, 30, 41] {
+            let data = record(400, |request| locked_cart(request, scarce, held));
+            let cause = analyzed(&data, Some(&normal)).analysis.root_causes.remove(0);
+            let said = Regex::new(&sentence).unwrap().captures(&cause.reason).expect(&cause.reason);
+
+            let longest_ms = durations(&data.spans, "SELECT").into_iter().max().unwrap() as f64 / 1e6;
+            let usual_ms = median_ms(durations(&normal.spans, "SELECT").into_iter());
+            assert_eq!(cause.service, "postgresql");
+            assert!(is_shown_as(longest_ms, &said["longest"]), "{longest_ms}: {}", cause.reason);
+            assert!(is_shown_as(usual_ms, &said["usual"]), "{usual_ms}: {}", cause.reason);
+        }
+    }
+}
+
 #[test]
 fn the_spans_confirm_who_brought_new_load() {
     let sentence =

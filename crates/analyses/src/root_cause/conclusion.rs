@@ -130,7 +130,11 @@ impl Conclusion {
             let has_fallen = course.is_some_and(|course| tell(&mut reported, &clue, course, contrast));
             if let Some((reason, other)) = also {
                 let mut second = RootCause { reason, ..RootCause::default() };
-                explain::details::quote(&mut second, &other, calls, contrast, &Sightings::new(calls, &other, &is_now));
+                let sightings = Sightings::new(calls, &other, &is_now);
+                explain::details::quote(&mut second, &other, calls, contrast, &sightings);
+                if let Some(course) = Course::new(&sightings, other.change.usual()) {
+                    correct_order(&mut second, &other, course, contrast);
+                }
                 reported.reason += &format!("; also, {}", second.reason);
             }
             explain::impact::complete(&mut reported, &clue, calls, &bad, &sightings);
@@ -337,6 +341,7 @@ fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contra
         } else if contrast.is_over_time() {
             cause.onset_ns = Some(course.start_ns);
         }
+        correct_order(cause, clue, course, contrast);
         return false;
     };
     let at_start = clue.change.shift().filter(|_| course.is_from_the_start && contrast.is_over_time());
@@ -351,6 +356,16 @@ fn tell(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contra
     let name = RootCause::LASTED.to_owned();
     cause.evidence.push(Evidence { name, value: ns as f64 / 1e9, baseline: None, unit: "s".to_owned() });
     at_start.is_some()
+}
+
+/// Nothing rose that was slow from the start, and before the first of the normal traces.
+fn correct_order(cause: &mut RootCause, clue: &Clue<'_>, course: Course, contrast: Contrast<'_>) {
+    let (now, normal) = (contrast.now.traces, contrast.normal.traces);
+    let comes_first = contrast.baseline == Baseline::Period && course.start_ns < normal.start_ns;
+    let Some(shift) = clue.change.shift().filter(|_| comes_first && course.is_from_the_start) else { return };
+
+    let reword = if now.end_ns <= normal.start_ns { explain::fallen } else { explain::recurring };
+    cause.reason = reword(&cause.reason, shift, contrast.baseline);
 }
 
 /// The title for a slowdown that is no incident; nothing for other causes.

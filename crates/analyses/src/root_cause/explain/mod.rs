@@ -123,6 +123,13 @@ pub(super) fn fallen(reason: &str, shift: &Shift, baseline: Baseline) -> String 
     reason.replacen(&change(shift, baseline), &format!("fell from {first} to {usual} ({name})"), 1)
 }
 
+/// The same, if it came back later.
+pub(super) fn recurring(reason: &str, shift: &Shift, baseline: Baseline) -> String {
+    let (name, durations) = shift.calls.telling;
+    let [usual, first] = durations.map(milliseconds);
+    reason.replacen(&change(shift, baseline), &format!("alternated between {first} and {usual} ({name})"), 1)
+}
+
 fn milliseconds(ms: f64) -> String {
     show_duration((ms * 1e6).round() as u64)
 }
