@@ -294,6 +294,18 @@ fn a_headline_tells_slow_and_normal_stretches_in_their_order() {
 }
 
 #[test]
+fn a_rise_from_no_time_at_all_has_no_factor() {
+    let data = record(200, |request| {
+        let queued = if request.number >= 100 { 300 } else { 0 };
+        let end = queued + 20 + request.noise(9);
+        request.root(end + 1);
+        request.call(1, "cart", [1, end])[1].times = [1 + queued, end];
+    });
+    let reason = analyzed(&data, None).analysis.root_causes.remove(0).reason;
+    assert!(reason.contains("rose from 0 ns to 300 ms (median)"), "{reason}");
+}
+
+#[test]
 fn the_spans_confirm_a_timeout_and_the_work_that_outlasts_it() {
     let sentence = r"^`handle` takes (?<work>.+?) on average, so that callers time out, in (?<some>\d+) of (?<all>\d+) calls .*; the timeout comes after (?<timeout>\S+ m?s)";
     let write = |request: &mut Request, timeout_ms: u64, percent: u64| {

@@ -107,8 +107,8 @@ pub(super) fn as_more_work(
             (operation, format!("the time of its `{operation}` calls to {service}"))
         }
     };
-    let factor = now / before.max(1.0);
-    let amount = format!("`{attribute}` is {now:.0} on average instead of {before:.0} (×{factor:.1})");
+    let mut amount = format!("`{attribute}` is {now:.0} on average instead of {before:.0}");
+    amount.extend((before >= 1.0).then(|| format!(" (×{:.1})", now / before)));
     cause.reason = format!("{amount}, which explains why {time} {}", change(shift, baseline));
     cause.operation = Some(operation.clone());
     cause.fault = Some(RootCause::MORE_WORK.to_owned());
@@ -327,8 +327,11 @@ fn sentence(subject: &str, change: &str) -> String {
 
 fn change(shift: &Shift, baseline: Baseline) -> String {
     let (name, [before, now]) = shift.calls.telling;
-    let factor = now / before.max(0.001);
-    let size = format!("({name}, ×{factor:.0$})", usize::from(factor < 10.0));
+    // Clocks that count milliseconds may leave no time between a client and its server.
+    let size = match now / before {
+        factor if factor.is_finite() => format!("({name}, ×{factor:.0$})", usize::from(factor < 10.0)),
+        _ => format!("({name})"),
+    };
     let [before, now] = [before, now].map(milliseconds);
     match baseline {
         Baseline::Peers => format!("is {now}, on other instances {before} {size}"),
