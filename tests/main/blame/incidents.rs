@@ -304,6 +304,29 @@ fn a_service_that_stalls_itself_does_not_pass_its_queue_to_the_database() {
 }
 
 #[test]
+fn a_service_that_stalls_is_not_excused_by_the_callee_that_its_bursts_slow_down() {
+    for (stall_ms, burst_ms) in [(700, 60), (700, 150), (2000, 100)] {
+        // `shop` is slow to accept requests and to read the answers of both its callees, of which `cart` gets slower too.
+        let write = |request: &mut Request, is_hit: bool| {
+            let [queued, unread, burst] = if is_hit { [stall_ms, stall_ms / 3, burst_ms] } else { [0; 3] };
+            let (callee, work) = if request.number.is_multiple_of(3) { ("stock", 20) } else { ("cart", 20 + burst) };
+            let answered = queued + 5 + work + request.noise(5) + unread;
+
+            request.root(answered + 4);
+            request.call(1, "shop", [1, answered + 3])[1].times[0] += queued;
+            request.call(3, callee, [queued + 3, answered])[1].times[1] -= unread;
+        };
+        let normal = record(200, |request| write(request, false));
+        let data = record(200, |request| write(request, request.number >= 100));
+
+        for reference in [None, Some(&normal)] {
+            let causes = analyzed(&data, reference).analysis.root_causes;
+            assert_eq!(causes[0].service, "shop", "{stall_ms}, {burst_ms}: {causes:?}");
+        }
+    }
+}
+
+#[test]
 fn a_command_that_only_follows_the_failure_of_a_peer_is_not_the_callers_fault() {
     // Once its broker refuses a message, the client only tries to connect again.
     let recorded = |full_from: u64| {

@@ -160,7 +160,10 @@ impl<'a> Scene<'a, '_> {
                 Change::Timing(Place::Gap { caller: of, service, is_message: false, .. }, _) => {
                     (of == caller || is_message) && !self.contrast.now.records(service) && !self.stalls(caller, service)
                 }
-                Change::Timing(Place::Own { service, .. }, _) => service == other.service,
+                // After a stall, the caller sends its calls all at once. That slows down the callee, which then explains only these.
+                Change::Timing(Place::Own { service, .. }, _) => {
+                    service == other.service && (clue.touches(service) || !self.stalls(caller, service))
+                }
                 change => matches!(change, Change::MoreCalls(..) | Change::Sequential(..)),
             };
             let is_clear =
