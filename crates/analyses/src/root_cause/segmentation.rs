@@ -41,10 +41,6 @@ pub(super) struct Segmenter {
     pub burst_length: usize,
 }
 
-pub(super) fn total(series: &[(u32, Moments)]) -> Moments {
-    series.iter().map(|(_, sums)| sums).sum()
-}
-
 impl Segmenter {
     /// Nothing if the logarithm of the likelihood ratio of two levels to one, less the cost of the changes, is below
     /// the threshold. The series must be [testable](super::census::Series::is_testable). O(blocks).
@@ -57,9 +53,9 @@ impl Segmenter {
         let min_evidence = threshold.min_evidence;
         let mut blocks = vec![Moments::default(); self.blocks];
         series.iter().for_each(|(block, sums)| blocks[*block as usize] = blocks[*block as usize].plus(*sums));
-        let weight = 1.0 / self.design_effect(&blocks, total(series));
+        let weight = 1.0 / self.design_effect(&blocks, Moments::total(series));
         blocks.iter_mut().for_each(|sums| *sums = sums.scaled(weight));
-        let all = total(series).scaled(weight);
+        let all = Moments::total(series).scaled(weight);
         let seeds =
             self.scan(&blocks, all, is_share).filter(|levels| levels.log_likelihood_ratio() >= min_evidence / 2.0);
         let best = seeds
@@ -70,7 +66,7 @@ impl Segmenter {
 
     /// The levels of a series that may have two, from blocks that are so wide that each has a few of its values. O(values).
     pub(super) fn screen(&self, series: &[(u32, Moments)], is_share: bool, threshold: Threshold) -> Option<[f64; 2]> {
-        let width = (self.blocks / (total(series).count as usize / 3).max(MIN_COARSE_BLOCKS)).max(1);
+        let width = (self.blocks / (Moments::total(series).count as usize / 3).max(MIN_COARSE_BLOCKS)).max(1);
         let [blocks, min_length, burst_length] =
             [self.blocks, self.min_length, self.burst_length].map(|length| length.div_ceil(width));
         let coarse: Vec<_> = series.iter().map(|(block, sums)| (block / width as u32, *sums)).collect();

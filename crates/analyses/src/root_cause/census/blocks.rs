@@ -8,7 +8,6 @@ use crate::root_cause::add_all;
 use crate::root_cause::draw::Thinning;
 use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::timing::{Gauge, Place};
-use crate::root_cause::segmentation;
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::steps::{Actor, Note, Slots};
 use crate::store::Sym;
@@ -65,7 +64,7 @@ pub(crate) struct Series {
 impl Series {
     /// Whether it could have two levels.
     pub(crate) fn is_testable(&self) -> bool {
-        let all = segmentation::total(&self.blocks);
+        let all = Moments::total(&self.blocks);
         all.count >= 2.0 * MIN_REQUESTS as f64 && all.deviations() > 0.0
     }
 }

@@ -21,6 +21,11 @@ impl Moments {
         Self { count: 1.0, sum: value, squares: value * value }
     }
 
+    /// The sum over the blocks of a series.
+    pub(crate) fn total(series: &[(u32, Self)]) -> Self {
+        series.iter().map(|(_, sums)| sums).sum()
+    }
+
     pub(crate) fn plus(self, other: Self) -> Self {
         Self { count: self.count + other.count, sum: self.sum + other.sum, squares: self.squares + other.squares }
     }
