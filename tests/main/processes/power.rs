@@ -110,6 +110,15 @@ fn a_vote_before_its_sync_is_a_violation_although_no_client_sees_it() {
     }
 }
 
+#[test]
+#[cfg(feature = "serve")]
+fn a_power_loss_counts_although_most_proposals_store_nothing() {
+    if has_fuse("power-proposals") {
+        let run = finish(&mut causet("run", &folder("power-proposals"), &format!("paxos --clients 2 {POWER_LOSS}")), 0);
+        assert_eq!(effects(&run), [("power-loss", true)]);
+    }
+}
+
 /// Replays six rounds of a write, a power loss and a read on a node of `crash_safety.py`.
 fn replay_losses(arguments: &[&str], has_seeds: bool, code: i32) -> Value {
     let system = [&["--bin=python3", "--", "testdata/nodes/crash_safety.py"], arguments].concat();

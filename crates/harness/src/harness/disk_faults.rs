@@ -97,8 +97,11 @@ impl Stage<'_> {
 
     /// By function, since some functions store nothing: the times from call to response.
     fn latest_writes(&self) -> BTreeMap<String, Vec<Range<Instant>>> {
+        let operations = lock(&self.operations);
+        let latest = operations.iter().rev().filter(|of| of.has_written() && !of.is_lost_proposal());
+
         let mut writes: BTreeMap<String, Vec<_>> = BTreeMap::new();
-        for write in lock(&self.operations).iter().rev().filter(|of| of.has_written()).take(SAMPLED_WRITES) {
+        for write in latest.take(SAMPLED_WRITES) {
             let Performed { operation, call_ns, return_ns, .. } = &write.performed;
             let period = return_ns.map(|return_ns| self.clock.instant(*call_ns)..self.clock.instant(return_ns));
             writes.entry(operation.function.to_string()).or_default().extend(period);

@@ -33,6 +33,12 @@ impl Recorded {
     pub(super) fn may_have_written(&self) -> bool {
         !self.is_read && !matches!(self.performed.outcome, Response::Fail | Response::Ok(Value::Bool(false)))
     }
+
+    /// Whether it is a proposal that was answered with another value. A server that knows the decision stores nothing for it.
+    pub(super) fn is_lost_proposal(&self) -> bool {
+        let Performed { operation, outcome, .. } = &self.performed;
+        operation.function == "propose" && matches!(outcome, Response::Ok(decided) if *decided != operation.input)
+    }
 }
 
 /// Why these operations prove nothing, if one kind of them never succeeded, or none wrote.
