@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [docs, semver, scripts, slow, exhaustive, fuzz, features, fuzzer, platforms, wine, clients, page, databases, clusters, power, backends, application, orms, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
+        part: [docs, semver, scripts, slow, exhaustive, speed, fuzz, features, fuzzer, platforms, wine, clients, page, mcp, databases, clusters, power, backends, application, orms, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
     runs-on: ubuntu-24.04
     container:
       image: rust:1.95-bookworm
