@@ -14,12 +14,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [docs, semver, scripts, slow, exhaustive, speed, fuzz, features, fuzzer, platforms, wine, clients, page, mcp, databases, clusters, power, backends, application, orms, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
+        part: [docs, semver, scripts, slow, exhaustive, speed, fuzz, features, fuzzer, platforms, wine, clients, page, mcp, databases, clusters, findings, power, backends, application, orms, races, crates, packaged, release, git_cargo, git_pip, workflows, spark]
     runs-on: ubuntu-24.04
     container:
       image: rust:1.95-bookworm
       # These parts need namespaces and /dev/fuse. The runner is a virtual machine of its own.
-      options: --init ${{ contains(fromJSON('["clusters", "power", "backends"]'), matrix.part) && '--privileged' || '' }}
+      options: --init ${{ contains(fromJSON('["clusters", "findings", "power", "backends"]'), matrix.part) && '--privileged' || '' }}
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
@@ -29,8 +29,7 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: apt-get update -qq && apt-get install --yes -qq --no-install-recommends iproute2 postgresql procps python3-venv redis-server
-      - if: contains(fromJSON('["platforms", "wine", "backends", "workflows"]'), matrix.part)
-        uses: mamba-org/setup-micromamba@v3
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
