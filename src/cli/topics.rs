@@ -30,6 +30,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("hard-histories"),
     topic!("html-limits"),
     topic!("jepsen"),
+    topic!("json-ids"),
     topic!("live-analysis"),
     topic!("logs"),
     topic!("maelstrom-details"),

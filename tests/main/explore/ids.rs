@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Ids that are in no list: where they are written, and a pattern for them. The recorded sessions show what is really printed.
-const WRITTEN: [(&str, &str); 11] = [
+const WRITTEN: [(&str, &str); 18] = [
     ("src/lab/judge.rs", r#"plain\("([a-z-]+)""#),
     ("src/pipeline/check", r#"pub\(crate\) const \w+: &str = "([a-z-]+)";"#),
     ("src", r#"Unknown::new\(\s*"([a-z-]+)""#),
@@ -21,6 +21,15 @@ const WRITTEN: [(&str, &str); 11] = [
     ("crates/traces/src/causal/diagnose.rs", r#"\[\s*"([a-z-]+)",\s*""#),
     ("src/pipeline/inputs/repair.rs", r#"\(\s*"([a-z-]+)",\s*""#),
     ("testdata/cli", r"(?m)(?:• |why: |^ +|(?:low|medium|high|critical) +)(G\d\w*|[A-Za-z]\w*(?:-[a-z]+)+): "),
+    // The kinds of steps in `because`.
+    ("checkers/src", r#"(?:Because \{\s*kind: |\b(?:blame|and|step|finding|premised)\(\s*)"([a-z-]+)""#),
+    ("checkers/src/properties", r#"(?m)(?:=> |^ +)\("([a-z-]+)", (?:\w+, )?(?:Some\(|None, |format!)"#),
+    ("checkers/src/properties/linearizability/etcd/diagnosis.rs", r#""([a-z]+(?:-[a-z]+)+)""#),
+    ("crates/races/src/example.rs", r#"Relation::\w+ => \("([a-z-]+)""#),
+    ("src/pipeline", r#"Reason \{\s*kind: "([a-z-]+)""#),
+    // The names in `evidence`.
+    ("crates/analyses/src", r#"\b(?:evidence|counts|timing)\(\s*"([a-z0-9-]+)""#),
+    ("crates/analyses/src", r#"const \w+: &str = "([a-z]+(?:-[a-z]+)+)";"#),
 ];
 
 fn collect(path: &Path, pattern: &Regex, ids: &mut Vec<String>) {
@@ -51,7 +60,7 @@ fn every_id_is_explained() {
     let desk = Desk::new("explore-ids");
     let mut unexplained = BTreeSet::from_iter(ids);
     unexplained.retain(|id| desk.run(&format!("explain {id}")).code != 0);
-    assert_eq!(unexplained, BTreeSet::new(), "add a row to docs/reference/report-ids.md");
+    assert_eq!(unexplained, BTreeSet::new(), "add a row to docs/reference/report-ids.md or json-ids.md");
 }
 
 #[test]
