@@ -7,7 +7,7 @@ use crate::syntax::{parquet_rows, table};
 use crate::text::embedded;
 use crate::text::names::{field, fields};
 use crate::traces::records::nested;
-use crate::traces::records::propose::proposed;
+use crate::traces::records::propose::{names_its_trace, proposed};
 use crate::{HEAD, Source};
 use causet_checkers::history::Value;
 use std::io;
@@ -64,7 +64,7 @@ pub(super) fn first_records(path: &Path) -> io::Result<Vec<Value>> {
     let head = crate::input::first_text(&mut source, 16 * HEAD)?;
     let is_record = |record: &Value| {
         is_operation(record)
-            || (fields(record).count() > 2 || ["id", "trace_id"].iter().any(|id| field(record, id).is_some()))
+            || (fields(record).count() > 2 || field(record, "id").is_some() || names_its_trace(record))
                 && field(record, "data").is_none()
     };
     let found = records::leading(&head, Notation::Json, 10 * SAMPLE, &is_record);

@@ -14,6 +14,7 @@ use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 
 const MAX_SAMPLES: usize = 8;
+const TRACE_WORDS: &str = "trace traceid correlation tid request req";
 
 /// The first records, and their fields that have no meaning yet.
 struct Columns<'r> {
@@ -56,6 +57,13 @@ impl<'r> Columns<'r> {
     }
 }
 
+/// Whether a plain field of this record would be proposed as the id of its trace.
+pub(crate) fn names_its_trace(record: &Value) -> bool {
+    let plain = fields(record).filter(|(_, value)| !matches!(value, Value::List(_) | Value::Map(_)));
+    let free = plain.map(|(name, _)| name.to_owned()).collect();
+    Columns { records: std::slice::from_ref(record), free }.named(Role::TraceId, TRACE_WORDS).is_some()
+}
+
 /// The section for these records; `None` if they have no ids of traces and spans.
 pub(crate) fn proposed(records: &[Value]) -> Option<String> {
     if records.first().is_some_and(vendors::is_record) {
@@ -67,7 +75,7 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
             columns.free.push(path);
         }
     }
-    let trace = columns.named(Role::TraceId, "trace traceid correlation tid request req")?;
+    let trace = columns.named(Role::TraceId, TRACE_WORDS)?;
     if columns.values(&trace).iter().any(|id| matches!(id, Value::Float(_))) {
         return None;
     }

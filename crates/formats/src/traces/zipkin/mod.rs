@@ -80,13 +80,16 @@ const FIELDS: [&str; 15] = [
     "_q",
 ];
 
-/// Whether the first rows have other fields, or times since 1970 in seconds or milliseconds.
+/// Whether the first rows have other fields, or times since 1970 in seconds or milliseconds, or are traces that list their spans.
 fn is_lookalike(head: &[u8]) -> bool {
     let is_foreign = |row: &_| {
         let time = field(row, "timestamp").and_then(magnitude);
         fields(row).any(|(name, _)| !FIELDS.contains(&name)) || time.is_some_and(|time| (1e9..1e13).contains(&time))
     };
-    leading(head, Notation::Json, SAMPLE, &is_span).iter().filter(|row| is_span(row)).any(is_foreign)
+    let is_trace = |row: &_| field(row, "traceId").is_some() && field(row, "id").is_none() && is_foreign(row);
+
+    let rows = leading(head, Notation::Json, SAMPLE, &is_span);
+    rows.iter().filter(|row| is_span(row)).any(is_foreign) || !rows.is_empty() && rows.iter().all(is_trace)
 }
 
 /// The fields of a span, of which it collects those that Zipkin does not have.
