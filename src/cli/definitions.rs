@@ -4,13 +4,13 @@ use super::topics::{self, Topic};
 
 /// A row whose first cell has the ids that it defines, in backticks, or a term.
 pub(super) struct Definition {
-    pub topic: &'static str,
+    topic: &'static str,
     header: &'static str,
     row: &'static str,
 }
 
-/// The topic with the ids that no other page has.
-pub(super) const GLOSSARY: &str = "report-ids";
+/// The topics with the ids that no other page has.
+const GLOSSARIES: [&str; 2] = ["report-ids", "json-ids"];
 
 fn cells(row: &'static str) -> impl Iterator<Item = &'static str> {
     row.trim_matches('|').split(" |").map(str::trim)
@@ -20,6 +20,10 @@ impl Definition {
     pub(super) fn ids(&self) -> impl Iterator<Item = &'static str> + use<> {
         let cell = cells(self.row).next().unwrap_or_default();
         cell.split('`').skip(1).step_by(2).chain((!cell.contains('`')).then_some(cell))
+    }
+
+    pub(super) fn is_in_glossary(&self) -> bool {
+        GLOSSARIES.contains(&self.topic)
     }
 
     /// The row as a section of Markdown.
@@ -38,12 +42,13 @@ impl Definition {
     }
 }
 
-/// The rows of all tables, those of the glossary first.
+/// The rows of all tables, those of the glossaries first.
 pub(super) fn all() -> Vec<Definition> {
-    let (glossary, others): (Vec<&Topic>, Vec<&Topic>) = topics::ALL.iter().partition(|topic| topic.id == GLOSSARY);
+    let mut topics: Vec<&Topic> = topics::ALL.iter().collect();
+    topics.sort_by_key(|topic| GLOSSARIES.iter().position(|id| *id == topic.id).unwrap_or(GLOSSARIES.len()));
     let mut definitions = Vec::new();
 
-    for topic in glossary.into_iter().chain(others) {
+    for topic in topics {
         let mut table_header = None;
         for row in topic.text.lines() {
             match table_header {
@@ -67,7 +72,7 @@ pub(super) fn of(id: &str) -> Vec<Definition> {
     {
         let (stem, suffix) = (exactly(&id[..at]), exactly(&id[at..]));
         if !stem.is_empty() && !suffix.is_empty() {
-            return stem.into_iter().chain(suffix).filter(|definition| definition.topic == GLOSSARY).collect();
+            return stem.into_iter().chain(suffix).filter(Definition::is_in_glossary).collect();
         }
     }
     whole

@@ -1,7 +1,7 @@
 //! `causet explain ID`: the documentation of any registry entry, and the meaning of any id in a report.
 
 use super::Cli;
-use crate::cli::definitions::{self, Definition, GLOSSARY};
+use crate::cli::definitions::{self, Definition};
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
@@ -34,12 +34,15 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     let found: Vec<&(String, Page)> =
         entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
     let Some(((_, page), others)) = found.split_first() else {
+        let rows = definitions.iter().map(Definition::text).collect::<Vec<_>>().join("\n");
+        let command = format!("`{0}` is a command: see `causet {0} --help`", args.id);
         return match Cli::command().find_subcommand(&args.id) {
-            Some(_) => Err(format!("`{0}` is a command: see `causet {0} --help`", args.id)),
+            Some(_) if definitions.iter().any(Definition::is_in_glossary) => Ok(print(&format!("{command}\n\n{rows}"))),
+            Some(_) => Err(command),
             None if definitions.is_empty() => {
                 invariant(&args.id).map(|text| print(&text)).ok_or_else(|| unknown(&args.id, &entries))
             }
-            None => Ok(print(&definitions.iter().map(Definition::text).collect::<Vec<_>>().join("\n"))),
+            None => Ok(print(&rows)),
         };
     };
     // Further pages would push the first off the screen.
@@ -50,7 +53,7 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
             put!(text, "- `causet explain {path}`: {}", other.summary);
         }
     }
-    for definition in definitions.iter().filter(|definition| definition.topic == GLOSSARY) {
+    for definition in definitions.iter().filter(|definition| definition.is_in_glossary()) {
         text += &format!("\n#{}", definition.text());
     }
     Ok(print(&text))
@@ -68,7 +71,7 @@ fn invariant(id: &str) -> Option<String> {
 }
 
 fn unknown(id: &str, entries: &[(String, Page)]) -> String {
-    let glossary = definitions::all().into_iter().filter(|definition| definition.topic == GLOSSARY);
+    let glossary = definitions::all().into_iter().filter(Definition::is_in_glossary);
     let known: Vec<&str> = entries.iter().map(|(_, page)| page.id).chain(glossary.flat_map(|row| row.ids())).collect();
     format!("{} (see `causet list --help`)", no_such("entry", id, known.iter().copied()))
 }

@@ -76,3 +76,11 @@ fn an_anomaly_is_explained_in_the_words_of_its_report() {
     expect(&desk, "explain lock", 0, &["returns: `True`"]);
     expect(&desk, "explain write-skev", 2, &["`write-skew`"]);
 }
+
+#[test]
+fn an_id_is_explained_although_a_page_or_a_command_has_its_name() {
+    let desk = Desk::new("explore-shared-ids");
+    expect(&desk, "explain clocks", 0, &["how far the violation depends on the clocks"]);
+    expect(&desk, "explain order", 0, &["causet order --help", "the order of two statements"]);
+    expect(&desk, "explain returned-befor", 2, &["`returned-before`"]);
+}
