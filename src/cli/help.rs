@@ -17,6 +17,8 @@ Examples:
   causet demo                               see it find a bug, on built-in data
   causet analyze traces.jsonl               errors, slow operations and their causes in a trace file
   causet check history.edn                  is this history linearizable, and if not, why?
+  causet query traces.jsonl --traces        search traces, and find the slowest
+  causet analyze traces/ --trace-id ID      show one trace
   causet simulate raft --faults partition   run Raft in a simulated network that fails
   causet gate                               run the checks in causet.toml; for CI
 ";
@@ -49,7 +51,8 @@ pub(super) fn command() -> Command {
     command.help_template(format!("{template}\n{heading}Options:{heading:#}\n{{options}}{{after-help}}"))
 }
 
-/// Adds examples to the error for an unknown verb or option. They lead further than the usage does.
+/// Adds examples to the error for an unknown verb or option. They lead further than the usage does, and
+/// those that have the unknown word come first.
 pub(super) fn with_examples(mut error: Error, words: &[OsString]) -> Error {
     const MAX_EXAMPLES: usize = 3;
 
@@ -61,10 +64,27 @@ pub(super) fn with_examples(mut error: Error, words: &[OsString]) -> Error {
         _ => return error,
     };
 
-    let examples = help.lines().filter(|line| line.starts_with("  causet ")).take(MAX_EXAMPLES);
-    let tips: Vec<StyledStr> = examples.map(|example| example.trim().to_owned().into()).collect();
+    let name_in = |kind| Some(error.get(kind)?.to_string().trim_start_matches('-').to_owned());
+    let typed = name_in(ContextKind::InvalidArg).or(name_in(ContextKind::InvalidSubcommand)).unwrap_or_default();
+    let is_far_fetched = name_in(ContextKind::SuggestedArg).is_some_and(|option| !is_similar(&typed, &option));
+    if let Some(mut verb) = verb.filter(|_| is_far_fetched).cloned() {
+        // clap has put its suggestion into the usage too.
+        verb.set_bin_name(format!("causet {}", verb.get_name()));
+        error.remove(ContextKind::SuggestedArg);
+        error.insert(ContextKind::Usage, ContextValue::StyledStr(verb.render_usage()));
+    }
+
+    let mut examples: Vec<&str> = help.lines().filter(|line| line.starts_with("  causet ")).collect();
+    examples.sort_by_key(|example| !example.split([' ', '-', ',']).any(|word| word == typed));
+    let tips: Vec<StyledStr> =
+        examples.iter().take(MAX_EXAMPLES).map(|example| example.trim().to_owned().into()).collect();
     if !tips.is_empty() {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }
     error
+}
+
+/// Whether one name is a typo or a part of the other. clap asks for less: it takes `--slowest` for `--allow-empty`.
+fn is_similar(typed: &str, option: &str) -> bool {
+    strsim::osa_distance(typed, option) <= 2 || option.contains(typed) || typed.contains(option)
 }

@@ -29,6 +29,7 @@ mod output_file;
 mod races;
 mod released;
 mod shell;
+mod shorthand;
 mod spill;
 pub(crate) mod systems;
 mod trace_conditions;

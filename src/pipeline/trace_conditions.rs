@@ -1,6 +1,7 @@
 //! `--where` for the verbs that work on whole traces.
 
 use super::filter::{Filter, Selection};
+use super::shorthand::spelled_out;
 use crate::conditions::syntax::{self, Node, SyntaxError};
 use crate::conditions::{keys_in, other_names, predicate};
 use crate::outcome::{Extent, FilterFlag};
@@ -112,5 +113,6 @@ impl SelectedTraces {
 /// The message for a mistake in a condition, with its column.
 pub(super) fn located(condition: &str, (at, message): SyntaxError) -> String {
     let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
-    format!("--where `{condition}`, column {column}: {message}")
+    let correction = spelled_out(condition).map(|whole| format!("; in full: '{whole}'")).unwrap_or_default();
+    format!("--where `{condition}`, column {column}: {message}{correction}")
 }

@@ -20,6 +20,7 @@ Reports: text, json, ndjson, csv.
 Examples:
   causet query traces/ --where failed --traces
   causet query traces.jsonl --by service,operation
+  causet query traces/ --sort slowest --limit 5
   causet query traces/ --where 'kind == \"server\" and duration > 500ms' --by http.route
   causet query traces/ --where 'attribute(\"db.system\") and ancestor(\"checkout\")' --by operation
   causet query traces/ --by gen_ai.request.model --sum gen_ai.usage.input_tokens

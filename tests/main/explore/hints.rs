@@ -75,6 +75,18 @@ fn spans_inside_their_trace_and_inside_each_other() {
 }
 
 #[test]
+fn a_trace_with_nothing_but_its_id_and_its_spans() {
+    for name in ["trace", "traceId", "trace_id", "request_id", "correlation"] {
+        let steps = json!([step("agent", "ok"), step("tool", "error")]);
+        let desk = desk_with("bare-trace", &lines(["one", "two"].map(|id| json!({name: id, "steps": steps}))));
+
+        expect(&desk, "analyze input", 2, &["causet init --from"]);
+        expect(&desk, "init --from input", 0, &["list = \"steps\""]);
+        expect(&desk, "query input --where failed", 0, &["2 of 4 spans in 2 of 2 traces"]);
+    }
+}
+
+#[test]
 fn transactions_without_a_name() {
     let transactions = (1..=2).map(|n| json!({"process": n, "call": 1, "return": 2, "input": [["r", "x", null], ["w", "x", n]], "output": [["r", "x", null], ["w", "x", n]]}));
     let desk = desk_with("nameless", &lines(transactions));
@@ -220,6 +232,35 @@ fn guesses_at_the_command_line_work_or_lead_to_a_result() {
     expect(&desk, "explain critical-path", 0, &["What the root span waited for", "explain trace-terms"]);
     expect(&desk, "explain where", 0, &["causet query --help"]);
     expect(&desk, "explain ‹12›", 0, &["--show-values"]);
+}
+
+#[test]
+fn an_unknown_word_gets_the_example_that_has_it() {
+    let desk = recorded("unknown-word", &requests(6));
+    let hint = expect(&desk, "query spans.jsonl --slowest 5", 2, &["Usage: causet query [OPTIONS]"]);
+    assert!(!hint.contains("similar argument"), "{hint}");
+    expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--sort", "5")), 0, &["16.0 ms"]);
+    expect(&desk, "query spans.jsonl --serivce web", 2, &["similar argument exists: '--service'"]);
+
+    let hint = expect(&desk, "show spans.jsonl 1", 2, &[]);
+    let option = advised(&hint, "--trace", " ID").replace("ID", &format!("{:032x}", 1));
+    expect(&desk, &format!("analyze spans.jsonl {option}"), 0, &["GET /login"]);
+}
+
+#[test]
+fn a_condition_in_shorthand_is_corrected_whole() {
+    let desk = recorded("shorthand", &requests(6));
+    for (shorthand, matches) in
+        [("tenant=1", 2), ("db.system=postgresql", 6), ("db.system==post*", 6), ("service=web", 12)]
+    {
+        let [query, others @ ..] = ["query spans.jsonl", "analyze spans.jsonl", "diff spans.jsonl spans.parquet"]
+            .map(|verb| expect(&desk, &format!("{verb} --where {shorthand}"), 2, &[]));
+        let whole = advised(&query, "'", "'");
+        assert!(others.iter().all(|hint| hint.contains(&whole)), "{others:?}");
+
+        let command = format!("query spans.jsonl --where {}", whole.replace(['\'', ' '], ""));
+        expect(&desk, &command, 0, &[&format!("{matches} of 12 spans").replace("12 of ", "")]);
+    }
 }
 
 #[test]
