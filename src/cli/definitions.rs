@@ -70,9 +70,10 @@ pub(super) fn of(id: &str) -> Vec<Definition> {
     if whole.is_empty()
         && let Some(at) = id.rfind('-')
     {
-        let (stem, suffix) = (exactly(&id[..at]), exactly(&id[at..]));
-        if !stem.is_empty() && !suffix.is_empty() {
-            return stem.into_iter().chain(suffix).filter(Definition::is_in_glossary).collect();
+        let [mut stem, suffix] = [&id[..at], &id[at..]].map(exactly);
+        stem.retain(|row| suffix.iter().any(|suffix| suffix.topic == row.topic));
+        if !stem.is_empty() {
+            return stem.into_iter().chain(suffix).collect();
         }
     }
     whole

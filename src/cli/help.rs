@@ -75,7 +75,8 @@ pub(super) fn with_examples(mut error: Error, words: &[OsString]) -> Error {
     }
 
     let mut examples: Vec<&str> = help.lines().filter(|line| line.starts_with("  causet ")).collect();
-    examples.sort_by_key(|example| !example.split([' ', '-', ',']).any(|word| word == typed));
+    let is_typed = |word: &str| !word.is_empty() && typed.split('-').any(|own| own == word);
+    examples.sort_by_key(|example| !example.split([' ', '-', ',']).any(is_typed));
     let tips: Vec<StyledStr> =
         examples.iter().take(MAX_EXAMPLES).map(|example| example.trim().to_owned().into()).collect();
     if !tips.is_empty() {
@@ -86,5 +87,6 @@ pub(super) fn with_examples(mut error: Error, words: &[OsString]) -> Error {
 
 /// Whether one name is a typo or a part of the other. clap asks for less: it takes `--slowest` for `--allow-empty`.
 fn is_similar(typed: &str, option: &str) -> bool {
-    strsim::osa_distance(typed, option) <= 2 || option.contains(typed) || typed.contains(option)
+    let few_edits = (typed.len() / 3).max(2);
+    strsim::osa_distance(typed, option) <= few_edits || option.contains(typed) || typed.contains(option)
 }

@@ -6,23 +6,19 @@
 use crate::conditions::syntax::{self, NodeKind};
 use crate::query::SpanField;
 
-/// How each operator may be written, and what it is. Longer ones come before their prefixes.
-const OPERATORS: [(&str, &str); 8] =
-    [("==", "=="), ("!=", "!="), ("<=", "<="), (">=", ">="), ("=", "=="), ("<", "<"), (">", ">"), ("~", "~")];
-
 /// The condition with its comparisons spelled out; `None` if it has no shorthand, or other mistakes.
 pub(super) fn spelled_out(condition: &str) -> Option<String> {
     let words: Vec<&str> = condition.split(' ').collect();
     let mut connectives = words.iter().filter_map(|word| connective(word));
-    let mut has_shorthand = words.iter().any(|word| matches!(*word, "&&" | "||"));
+    let mut has_shorthand = words.iter().any(|word| connective(word).is_some_and(|ours| ours != *word));
 
     let mut spelled = Vec::new();
     for part in words.split(|word| connective(word).is_some()) {
         let part = part.join(" ");
-        match comparison(&part) {
-            Some(comparison) => {
+        match equation(&part) {
+            Some(equation) => {
                 has_shorthand = true;
-                spelled.push(comparison);
+                spelled.push(equation);
             }
             None => spelled.push(syntax::parse(&part).is_ok().then_some(part)?),
         }
@@ -35,43 +31,45 @@ pub(super) fn spelled_out(condition: &str) -> Option<String> {
 }
 
 fn connective(word: &str) -> Option<&'static str> {
-    match word {
+    match &*word.to_lowercase() {
         "and" | "&&" => Some("and"),
         "or" | "||" => Some("or"),
         _ => None,
     }
 }
 
-/// One comparison, if it has `=` or a text without quotes. A key alone has a better message, which knows the keys in the data.
-fn comparison(text: &str) -> Option<String> {
-    let (field, rest) = text.split_at(text.find(['=', '!', '<', '>', '~'])?);
-    let (written, mut operator) = OPERATORS.into_iter().find(|(written, _)| rest.starts_with(written))?;
-    let (field, value) = (spelled_field(field.trim())?, rest[written.len()..].trim());
+/// One comparison for equality, if it has `=` or a text without quotes. A key alone has a better message, which knows the data.
+///
+/// A wrong guess at a text matches no span, and the report says so. With `!=` it would match all, as for `route != nil`.
+fn equation(text: &str) -> Option<String> {
+    let (field, rest) = text.split_once('=')?;
+    let has_one_sign = !rest.starts_with('=');
+    let (field, value) = (spelled_field(field.trim())?, rest.strip_prefix('=').unwrap_or(rest).trim());
 
-    let value = match syntax::parse(value).map(|node| node.kind) {
-        Ok(NodeKind::Text(_)) if written != "=" => return None,
-        Ok(NodeKind::Text(text)) => text,
-        Ok(NodeKind::Number(_, unit)) if unit.is_empty() || field == "duration" => {
-            return (written == "=").then(|| format!("{field} == {value}"));
+    let text = match syntax::parse(value).map(|node| node.kind) {
+        Ok(NodeKind::Text(text)) => has_one_sign.then_some(text)?,
+        Ok(NodeKind::Number(_, unit)) if unit.is_empty() && field.starts_with("attribute") => {
+            return has_one_sign.then(|| format!("{field} == {value}"));
         }
+        Ok(NodeKind::Number(..)) => return None,
         _ if value.is_empty() || value.contains(['=', '~', '<', '>', '\'', '(', ')']) => return None,
         _ => value.to_owned(),
     };
-    if field == "duration" || operator.starts_with(['<', '>']) || value.contains('"') {
-        return None;
-    }
 
-    if operator == "==" && value.contains('*') {
-        operator = "~";
-    }
-    Some(format!("{field} {operator} \"{value}\""))
+    let operator = if text.contains('*') { "~" } else { "==" };
+    (!text.contains('"')).then(|| format!("{field} {operator} \"{text}\""))
 }
 
 /// As in `--by`, a name that is no field of a span is the key of an attribute.
 fn spelled_field(name: &str) -> Option<String> {
-    let NodeKind::Call(_, arguments) = syntax::parse(name).ok()?.kind else { return None };
-    let is_field = name == "duration" || SpanField::BUILT_IN.iter().any(|(field, _)| *field == name);
-    Some(if is_field || !arguments.is_empty() { name.to_owned() } else { format!("attribute(\"{name}\")") })
+    let NodeKind::Call(called, arguments) = syntax::parse(name).ok()?.kind else { return None };
+    match &*called {
+        "duration" | "failed" => None,
+        _ if !arguments.is_empty() || SpanField::BUILT_IN.iter().any(|(field, _)| *field == name) => {
+            Some(name.to_owned())
+        }
+        _ => Some(format!("attribute(\"{name}\")")),
+    }
 }
 
 #[cfg(test)]
@@ -86,7 +84,7 @@ mod tests {
             ("http.route = /api/*", r#"attribute("http.route") ~ "/api/*""#),
             ("operation=GET /a", r#"operation == "GET /a""#),
             ("service='db'", r#"service == "db""#),
-            ("version!=1.2.3", r#"attribute("version") != "1.2.3""#),
+            ("version=1.2.3 AND failed", r#"attribute("version") == "1.2.3" and failed"#),
             ("code=500 || failed", r#"attribute("code") == 500 or failed"#),
             ("duration>1s && kind=server", r#"duration>1s and kind == "server""#),
         ] {
@@ -97,8 +95,9 @@ mod tests {
 
     #[test]
     fn other_mistakes_get_no_guess() {
-        for mistake in ["", "a=", "=b", "a=~b", "a>b", "status>=500", r#"servce == "web""#, "a=b and", "a=it's", "a=b)"]
-        {
+        let malformed = ["", "a=", "=b", "a=~b", "a=b and", "a=it's", "a=b)"];
+        let ambiguous = ["a>b", "a != nil", "a!=b*", "a=5xx", "status=500", "failed=true", r#"servce == "web""#];
+        for mistake in malformed.into_iter().chain(ambiguous) {
             assert_eq!(spelled_out(mistake), None, "{mistake}");
         }
     }

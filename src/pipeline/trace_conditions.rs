@@ -113,6 +113,6 @@ impl SelectedTraces {
 /// The message for a mistake in a condition, with its column.
 pub(super) fn located(condition: &str, (at, message): SyntaxError) -> String {
     let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
-    let correction = spelled_out(condition).map(|whole| format!("; in full: '{whole}'")).unwrap_or_default();
+    let correction = spelled_out(condition).map(|whole| format!("; perhaps '{whole}'")).unwrap_or_default();
     format!("--where `{condition}`, column {column}: {message}{correction}")
 }

@@ -52,6 +52,12 @@ fn proposed_for_list(traces: &[Value]) -> Option<String> {
     })
 }
 
+/// Whether a record has the id of a trace for the spans that it lists. A response may have such an id too, but its spans have their own.
+fn is_trace(record: &Value) -> bool {
+    let mut items = fields(record).filter_map(|(_, value)| value.as_list()?.first());
+    names_its_trace(record) && !items.any(names_its_trace) && proposed_for_list(std::slice::from_ref(record)).is_some()
+}
+
 pub(super) fn first_records(path: &Path) -> io::Result<Vec<Value>> {
     let mut source = Source::open(path)?;
     if source.peek(4)? == b"PAR1" {
@@ -64,7 +70,8 @@ pub(super) fn first_records(path: &Path) -> io::Result<Vec<Value>> {
     let head = crate::input::first_text(&mut source, 16 * HEAD)?;
     let is_record = |record: &Value| {
         is_operation(record)
-            || (fields(record).count() > 2 || field(record, "id").is_some() || names_its_trace(record))
+            || is_trace(record)
+            || (fields(record).count() > 2 || ["id", "trace_id"].iter().any(|id| field(record, id).is_some()))
                 && field(record, "data").is_none()
     };
     let found = records::leading(&head, Notation::Json, 10 * SAMPLE, &is_record);

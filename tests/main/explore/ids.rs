@@ -83,4 +83,5 @@ fn an_id_is_explained_although_a_page_or_a_command_has_its_name() {
     expect(&desk, "explain clocks", 0, &["how far the violation depends on the clocks"]);
     expect(&desk, "explain order", 0, &["causet order --help", "the order of two statements"]);
     expect(&desk, "explain returned-befor", 2, &["`returned-before`"]);
+    expect(&desk, "explain warning-process", 2, &["no entry"]);
 }
