@@ -87,6 +87,18 @@ fn a_trace_with_nothing_but_its_id_and_its_spans() {
 }
 
 #[test]
+fn the_id_of_a_response_is_not_that_of_a_trace() {
+    let spans =
+        ["a", "b"].map(|id| json!({"tid": id, "sid": id, "op": "x", "began": 1_760_000_000_000_u64, "took_ms": 5}));
+    let desk = desk_with("response", &json!({"request_id": "abc", "results": spans}).to_string());
+    expect(&desk, "init --from input", 0, &["trace-id = \"tid\""]);
+
+    let events = [0, 10].map(|time| json!({"who": 1, "verb": "write", "arg": 1, "t0": time, "t1": time + 5}));
+    let desk = desk_with("response", &json!({"request_id": "abc", "events": events}).to_string());
+    expect(&desk, "init --from input", 0, &["[history]", "call = \"t0\""]);
+}
+
+#[test]
 fn transactions_without_a_name() {
     let transactions = (1..=2).map(|n| json!({"process": n, "call": 1, "return": 2, "input": [["r", "x", null], ["w", "x", n]], "output": [["r", "x", null], ["w", "x", n]]}));
     let desk = desk_with("nameless", &lines(transactions));
@@ -240,7 +252,9 @@ fn an_unknown_word_gets_the_example_that_has_it() {
     let hint = expect(&desk, "query spans.jsonl --slowest 5", 2, &["Usage: causet query [OPTIONS]"]);
     assert!(!hint.contains("similar argument"), "{hint}");
     expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--sort", "5")), 0, &["16.0 ms"]);
+    expect(&desk, "query spans.jsonl --min-duration 1s", 2, &["duration > 500ms"]);
     expect(&desk, "query spans.jsonl --serivce web", 2, &["similar argument exists: '--service'"]);
+    expect(&desk, "check spans.jsonl --properties x", 2, &["similar argument exists: '--property'"]);
 
     let hint = expect(&desk, "show spans.jsonl 1", 2, &[]);
     let option = advised(&hint, "--trace", " ID").replace("ID", &format!("{:032x}", 1));
@@ -251,7 +265,7 @@ fn an_unknown_word_gets_the_example_that_has_it() {
 fn a_condition_in_shorthand_is_corrected_whole() {
     let desk = recorded("shorthand", &requests(6));
     for (shorthand, matches) in
-        [("tenant=1", 2), ("db.system=postgresql", 6), ("db.system==post*", 6), ("service=web", 12)]
+        [("tenant=1", 2), ("db.system=postgresql", 6), ("db.system==post*", 6), ("kind=server", 6)]
     {
         let [query, others @ ..] = ["query spans.jsonl", "analyze spans.jsonl", "diff spans.jsonl spans.parquet"]
             .map(|verb| expect(&desk, &format!("{verb} --where {shorthand}"), 2, &[]));
@@ -259,7 +273,7 @@ fn a_condition_in_shorthand_is_corrected_whole() {
         assert!(others.iter().all(|hint| hint.contains(&whole)), "{others:?}");
 
         let command = format!("query spans.jsonl --where {}", whole.replace(['\'', ' '], ""));
-        expect(&desk, &command, 0, &[&format!("{matches} of 12 spans").replace("12 of ", "")]);
+        expect(&desk, &command, 0, &[&format!(": {matches} of 12 spans")]);
     }
 }
 
@@ -318,5 +332,16 @@ fn a_listed_trace_has_the_name_of_its_handler_behind_a_proxy() {
 
     for input in ["spans.jsonl", "spans.parquet"] {
         expect(&desk, &format!("query {input} --traces"), 0, &["web", "GET /orders/{id}"]);
+    }
+}
+
+#[test]
+fn a_selection_of_spans_says_that_no_cause_was_searched_for() {
+    let desk = recorded("not-searched", &requests(30));
+    expect(&desk, "analyze spans.jsonl --service web", 0, &["no search for a cause with --service"]);
+
+    for options in ["", "--service web --reference spans.parquet"] {
+        let text = expect(&desk, &format!("analyze spans.jsonl {options}"), 0, &[]);
+        assert!(!text.contains("no search"), "{text}");
     }
 }

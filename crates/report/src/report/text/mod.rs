@@ -107,7 +107,7 @@ fn analysis(out: &mut String, report: &FullReport, summary: &Summary, look: &Loo
         let style = if worst >= Severity::High { BAD } else { ODD };
         put!(out, "{style}{}{style:#}", headline::findings(report).unwrap_or_default());
     }
-    root_causes::too_few(out, report, look);
+    root_causes::not_searched(out, report, look);
     repairs(out, report, look);
     match &report.analysis.trace {
         Some(trace) => {

@@ -82,18 +82,26 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     put!(out);
 }
 
-/// A line that the traces were too few to search; it is no result, so that it follows the findings.
-pub(super) fn too_few(out: &mut String, report: &Report, look: &Look) {
+/// A line that says why no cause was searched for; it is no result, so that it follows the findings.
+pub(super) fn not_searched(out: &mut String, report: &Report, look: &Look) {
     let (analysis, least) = (&report.analysis, Comparison::MIN_SEARCHED_TRACES);
-    // A selection of spans is never searched.
-    let mut filters = report.filtered.iter().flat_map(|filtered| &filtered.asked);
-    let is_selection = analysis.trace.is_some() || filters.any(|of| ["service", "operation"].contains(&&*of.flag));
+    if analysis.compared.is_some() || analysis.trace.is_some() || report.command != "analyze" {
+        return;
+    }
+
     let traces = analysis.summary.map_or(0, |summary| summary.traces);
-    if analysis.compared.is_none() && !is_selection && (2..least).contains(&traces) && report.command == "analyze" {
-        let line = format!("too few traces to search for a cause: {traces} of at least {least}; {HINT}");
-        for line in wrapped(&line, width(look)) {
-            put!(out, "{DIM}{line}{DIM:#}");
+    let mut flags = report.filtered.iter().flat_map(|filtered| &filtered.asked).map(|filter| &*filter.flag);
+    let line = match flags.find(|flag| ["service", "operation"].contains(flag)) {
+        Some(flag) if traces >= least && analysis.changes.is_none() => {
+            format!("no search for a cause with --{flag}; omit it, or {HINT}")
         }
+        None if (2..least).contains(&traces) => {
+            format!("too few traces to search for a cause: {traces} of at least {least}; {HINT}")
+        }
+        _ => return,
+    };
+    for line in wrapped(&line, width(look)) {
+        put!(out, "{DIM}{line}{DIM:#}");
     }
 }
 
