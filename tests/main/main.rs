@@ -1,5 +1,6 @@
 //! The integration tests, in a single binary.
 
+mod acknowledgments;
 mod blame;
 mod bounded_reads;
 mod calls;

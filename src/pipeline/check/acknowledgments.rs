@@ -84,8 +84,18 @@ fn sent_while_writing<'e, 'a>(server: &'e [Event<'a>], is_ack: &dyn Fn(&Event<'_
     })
 }
 
+/// Whether an acknowledgment promises that the values of a received message are durable.
+///
+/// An earlier message of the same sender may be about something else, such as a transaction that waits for a lock.
+fn covers(system: &dyn System, ack: &Event<'_>, receive: &Event<'_>) -> bool {
+    let is_answer = receive.seq == ack.cause_seq;
+    let is_included = receive.seq < ack.cause_seq && system.acknowledged_later().contains(&receive.message);
+    (receive.incarnation, receive.other) == (ack.incarnation, ack.other) && (is_answer || is_included)
+}
+
 /// An acknowledgment that waited for a write, after which the server began the first write of the values that it was for.
 fn sent_before_writing<'e, 'a>(
+    system: &dyn System,
     server: &'e [Event<'a>],
     is_ack: &dyn Fn(&Event<'_>) -> bool,
     sent_values: &BTreeMap<i64, &str>,
@@ -100,11 +110,9 @@ fn sent_before_writing<'e, 'a>(
             } else if event.kind == "persist" {
                 let receives: Vec<_> = integers(event.values).map(|value| unwritten.remove(&value)).collect();
                 written.extend(integers(event.values));
-                let is_for = |ack: &Event<'_>, receive: &Event<'_>| {
-                    (receive.incarnation, receive.other) == (ack.incarnation, ack.other) && receive.seq <= ack.cause_seq
-                };
                 let is_early = |ack: &&Event<'_>| {
-                    is_ack(ack) && receives.iter().all(|receive| receive.is_some_and(|receive| is_for(ack, receive)))
+                    is_ack(ack)
+                        && receives.iter().all(|receive| receive.is_some_and(|receive| covers(system, ack, receive)))
                 };
                 let early = step[..at].iter().find(is_early);
                 if early.is_some() && step[0].kind == "durable" && !receives.is_empty() {
@@ -126,7 +134,7 @@ pub fn early_acknowledgment(system: &dyn System, spans: &SpanStore) -> Option<St
     let (ack, mistake) = events.chunk_by(|one, next| one.node == next.node).find_map(|server| {
         let unsynced =
             sent_while_writing(server, &is_ack).map(|ack| (ack, "without waiting for the sync of its write"));
-        let unwritten = || sent_before_writing(server, &is_ack, &sent_values);
+        let unwritten = || sent_before_writing(system, server, &is_ack, &sent_values);
         unsynced.or_else(|| unwritten().map(|ack| (ack, "and only then began to write what it had been sent")))
     })?;
     let (Event { node, message, other, .. }, span) = (ack, spans.span(ack.span));

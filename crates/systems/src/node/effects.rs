@@ -17,6 +17,10 @@ pub trait Process: Send + 'static {
     /// `causet run --faults power-loss` checks the traces of real servers for `synced-before-ack`.
     const ACKNOWLEDGMENTS: &'static [&'static str] = &[];
 
+    /// The names of the messages whose values an acknowledgment covers although it answers a later message of their
+    /// sender, as that of NEWLEADER covers the history in Zab. Otherwise, it covers only the message that it answers.
+    const ACKNOWLEDGED_LATER: &'static [&'static str] = &[];
+
     /// Processes one input.
     fn step(
         &mut self,

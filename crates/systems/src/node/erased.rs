@@ -65,6 +65,10 @@ pub trait System: Send + Sync {
     fn acknowledgments(&self) -> &'static [&'static str] {
         &[]
     }
+    /// See [`Process::ACKNOWLEDGED_LATER`].
+    fn acknowledged_later(&self) -> &'static [&'static str] {
+        &[]
+    }
 }
 
 impl<S: Process, C: Process<Message = S::Message>, W: Watch<S>> System for Algorithm<S, C, W> {
@@ -86,6 +90,10 @@ impl<S: Process, C: Process<Message = S::Message>, W: Watch<S>> System for Algor
 
     fn acknowledgments(&self) -> &'static [&'static str] {
         S::ACKNOWLEDGMENTS
+    }
+
+    fn acknowledged_later(&self) -> &'static [&'static str] {
+        S::ACKNOWLEDGED_LATER
     }
 }
 

@@ -82,7 +82,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     put!(out);
 }
 
-/// A line that says why no cause was searched for; it is no result, so that it follows the findings.
+/// A line that says why no cause was searched for.
 pub(super) fn not_searched(out: &mut String, report: &Report, look: &Look) {
     let (analysis, least) = (&report.analysis, Comparison::MIN_SEARCHED_TRACES);
     if analysis.compared.is_some() || analysis.trace.is_some() || report.command != "analyze" {

@@ -329,6 +329,7 @@ impl<S: StateMachine> Process for Server<S> {
     type Record = Record<S>;
 
     const ACKNOWLEDGMENTS: &'static [&'static str] = &["ack-epoch", "ack-new-leader", "ack"];
+    const ACKNOWLEDGED_LATER: &'static [&'static str] = &["history", "snap"];
 
     fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
         self.step = Step::default();
