@@ -259,13 +259,13 @@ fn features(arguments: &str) -> Vec<String> {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn the_tests_reuse_the_dependencies_of_the_binary() {
-    let of_binary = features("--edges normal");
-    assert!(of_binary.len() > 100);
+fn no_dependency_is_compiled_twice() {
+    let mut crates = [features("--edges normal"), features("--workspace --edges normal,build,dev")].concat();
+    crates.sort();
+    crates.dedup();
+    assert!(crates.len() > 100);
 
-    let name = |line: &str| line.split(' ').take(2).collect::<Vec<_>>().join(" ");
-    let chosen: std::collections::BTreeMap<String, &String> = of_binary.iter().map(|line| (name(line), line)).collect();
-    let mut others = features("--workspace --edges normal,build,dev");
-    others.retain(|line| chosen.get(&name(line)).is_some_and(|of_binary| *of_binary != line));
-    assert_eq!(others, Vec::<String>::new(), "these are compiled with two sets of features; see Cargo.toml");
+    let versions = crates.chunk_by(|one, other| one.split(' ').take(2).eq(other.split(' ').take(2)));
+    let twice: Vec<_> = versions.filter(|builds| builds.len() > 1).collect();
+    assert!(twice.is_empty(), "these are compiled with two sets of features; see Cargo.toml: {twice:?}");
 }
