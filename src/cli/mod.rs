@@ -17,6 +17,7 @@ mod help;
 mod ids;
 mod limits;
 mod logging;
+mod misplaced;
 mod model;
 mod notes;
 mod output;
@@ -27,6 +28,7 @@ mod rows;
 #[cfg(any(feature = "collect", feature = "mcp"))]
 mod serving;
 mod shortcut;
+mod tips;
 mod topics;
 
 use clap::FromArgMatches;
@@ -48,7 +50,7 @@ pub fn main() -> ExitCode {
             error.to_string().trim_end().lines().for_each(notes::note);
             return ExitCode::from(exit::USAGE);
         }
-        Err(error) => help::with_examples(error, &words).exit(),
+        Err(error) => tips::with_tips(error, &words).exit(),
     };
     #[cfg(target_os = "linux")]
     if let Command::Run(args) = &cli.command {

@@ -10,6 +10,7 @@ use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
 use crate::units::duration;
 use causet_checkers::order::Sort;
+use causet_formats::traces::recorded_trace_id;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::str::FromStr;
@@ -42,8 +43,13 @@ impl FromStr for TracePrefix {
         if let Ok(header) = TraceParent::parse(text) {
             return Ok(Self(format!("{:032x}", header.trace_id)));
         }
-        let fits = (1..=32).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-        if fits { Ok(Self(text.to_lowercase())) } else { Err("expected at most 32 hexadecimal digits".to_owned()) }
+        if (1..=32).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return Ok(Self(text.to_lowercase()));
+        }
+
+        // Any other text may be a typo, which should not look like a trace that is missing.
+        let recorded = recorded_trace_id(text).map(|id| format!("; if an input has exactly this id, use {id:032x}"));
+        Err(format!("expected at most 32 hexadecimal digits{}", recorded.unwrap_or_default()))
     }
 }
 

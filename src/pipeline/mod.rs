@@ -66,6 +66,7 @@ pub(crate) use races::races_in;
 pub use races::{RaceOptions, races};
 pub use released::{check, check_each, gate};
 pub(crate) use shell::quoted;
+pub(crate) use shorthand::spelled_out;
 pub(crate) use systems::demo::demonstrate_in_full;
 pub use systems::demo::{Demonstration, demonstrate};
 pub use systems::sealed::explain_sealed;
@@ -77,6 +78,7 @@ pub use systems::trial::{ClusterTest, Guarantee};
 pub(crate) use traces::analyze::full_analysis;
 pub use traces::analyze::{AnalyzeOptions, analyze};
 pub use traces::convert::convert;
+pub(crate) use traces::convert::writable_format;
 pub use traces::diff::diff;
 #[doc(hidden)]
 pub use traces::diff::{DiffOptions, full_diff};

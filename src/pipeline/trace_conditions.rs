@@ -1,9 +1,10 @@
 //! `--where` for the verbs that work on whole traces.
 
 use super::filter::{Filter, Selection};
+use super::shell::quoted;
 use super::shorthand::spelled_out;
 use crate::conditions::syntax::{self, Node, SyntaxError};
-use crate::conditions::{keys_in, other_names, predicate};
+use crate::conditions::{attribute_keys, keys_in, other_names, predicate};
 use crate::outcome::{Extent, FilterFlag};
 use crate::store::SpanStore;
 use foldhash::HashSet;
@@ -54,7 +55,9 @@ impl TraceConditions {
         }
 
         let keys: Vec<&str> = self.conditions.iter().flat_map(|condition| keys_in(&condition.syntax)).collect();
-        let warnings = other_names(&keys, store);
+        let mut warnings = other_names(&keys, store);
+        let absent = keys.iter().filter(|key| store.key(key).is_none());
+        warnings.extend(absent.filter_map(|key| missing_namespace(key, &attribute_keys(store))));
         if !warnings.is_empty() && self.warned.set(()).is_ok() {
             warnings.iter().for_each(|warning| warn(&format!("--where: {warning}")));
         }
@@ -110,9 +113,17 @@ impl SelectedTraces {
     }
 }
 
+/// The warning for a key that spans have only in a namespace, such as `route` for `http.route`.
+pub(super) fn missing_namespace(key: &str, known: &[&str]) -> Option<String> {
+    let ending = format!(".{key}");
+    let whole: Vec<&str> = known.iter().copied().filter(|known| known.ends_with(&ending)).take(3).collect();
+    let is_missing = !whole.is_empty() && !known.contains(&key);
+    is_missing.then(|| format!("no span has the attribute `{key}`; did you mean `{}`?", whole.join("` or `")))
+}
+
 /// The message for a mistake in a condition, with its column.
 pub(super) fn located(condition: &str, (at, message): SyntaxError) -> String {
     let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
-    let correction = spelled_out(condition).map(|whole| format!("; perhaps '{whole}'")).unwrap_or_default();
+    let correction = spelled_out(condition).map(|whole| format!("; perhaps {}", quoted(&whole))).unwrap_or_default();
     format!("--where `{condition}`, column {column}: {message}{correction}")
 }

@@ -2,7 +2,7 @@
 
 use crate::cli::args::{self, Global, severity};
 use crate::cli::ids::Ids;
-use crate::cli::{limits, rows};
+use crate::cli::{limits, misplaced, rows};
 use crate::formats::KeyMode;
 use crate::outcome::{FullReport, Severity};
 pub(super) use crate::pipeline::quoted;
@@ -69,6 +69,7 @@ impl Arguments {
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let options = args.options()?;
     limits::report("analyze", &args.reporting, global, |context, known| {
+        misplaced::refuse_filters(&args.inputs.inputs)?;
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let mut context = args.context(context)?;
         context.listed_traces = args.listed_traces();

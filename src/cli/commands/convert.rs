@@ -8,10 +8,9 @@ use crate::cli::output::{complain, outputs};
 use crate::cli::{exit, limits};
 use crate::config::KeyOption;
 use crate::formats::input::{self, InputPlace};
-use crate::formats::{self, Format, Writes};
+use crate::formats::{Format, Writes};
 use crate::outcome::{Skip, UnreadField, UnreadKind};
 use crate::pipeline::{self, Context, Data, Filter, Inputs, OutputFile};
-use crate::registry::no_such;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
@@ -48,21 +47,10 @@ pub(in crate::cli) struct Arguments {
 /// An output: its format, and its path (`None`: standard output).
 type Target = (&'static Format, Option<PathBuf>);
 
-/// The format with this id, if it can be written.
-fn writer(id: &str) -> Result<&'static Format, String> {
-    let writers = || formats::ALL.iter().filter(|format| format.is_written()).map(|format| format.entry.id);
-    match formats::by_id(id) {
-        Some(format) if format.is_written() => Ok(format),
-        Some(_) => Err(format!(
-            "format `{id}` can only be read; these can be written: {}",
-            writers().collect::<Vec<_>>().join(", ")
-        )),
-        None => Err(no_such("output format", id, writers())),
-    }
-}
-
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let targets = outputs(&args.to, ("format", "--to parquet=FILE"), |id, _| writer(id))?;
+    let targets = outputs(&args.to, ("format", "--to parquet=FILE"), |id, _| {
+        pipeline::writable_format(id).map_err(|message| format!("--to FORMAT[=PATH]: {message}"))
+    })?;
     let inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
     limits::within(global, limits::stopped, |context| {
         let mut filter = args.filters.filter(None);

@@ -1,8 +1,7 @@
 //! `causet query`: counts, errors and percentiles of groups of spans, or the traces that have them.
 
 use crate::cli::args::{self, Global};
-use crate::cli::limits;
-use crate::conditions::syntax::{self, NodeKind};
+use crate::cli::{limits, misplaced};
 use crate::formats::KeyMode;
 use crate::pipeline::{self, Filter, QueryOptions, Scale, TraceOrder, TracePrefix};
 use crate::query::split_fields;
@@ -71,23 +70,8 @@ struct Filters {
     period: args::Period,
 }
 
-/// Whether an input is a condition that lacks its flag. The numbers of all spans would look like its answer.
-fn is_condition(input: &str) -> bool {
-    // The name of a file may be a name of the grammar too, but it has no operator.
-    let has_operator = |text: &str| {
-        syntax::parse(text)
-            .is_ok_and(|node| !matches!(node.kind, NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..)))
-    };
-    // A mistake may follow the first comparison.
-    let text = input.replace(" = ", " == ");
-    let beginning = text.split(' ').take(3).collect::<Vec<_>>().join(" ");
-    (has_operator(&text) || has_operator(&beginning)) && !std::path::Path::new(input).exists()
-}
-
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    if let Some(condition) = args.inputs.inputs.iter().find(|input| is_condition(input)) {
-        return Err(format!("`{condition}` is no file; a condition follows --where"));
-    }
+    misplaced::refuse_filters(&args.inputs.inputs)?;
 
     let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
         args.filters.clone();

@@ -10,7 +10,6 @@ use crate::outcome::{
 #[cfg(feature = "backends")]
 use crate::pipeline::backend::load as load_backend;
 use crate::pipeline::context::{Context, Done, Limits};
-use crate::registry::no_such;
 use crate::store::{Outlet, SpanStore, StoreBuilder};
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
@@ -384,10 +383,12 @@ pub(crate) fn unreadable(input: &InputAccount, strict: bool) -> Option<InputErro
 /// The input format with this id.
 ///
 /// # Errors
-/// The ids of all input formats, if there is none with this id.
+/// If there is none with this id.
 pub fn readable_format(id: &str) -> Result<&'static Format, String> {
-    let readable = || formats::ALL.iter().filter(|format| format.is_read());
-    readable()
-        .find(|format| format.entry.id == id)
-        .ok_or_else(|| no_such("input format", id, readable().map(|format| format.entry.id)))
+    // The most similar name may be that of a wrong format, and the content tells the right one.
+    formats::by_id(id).filter(|format| format.is_read()).ok_or_else(|| {
+        format!(
+            "no input format `{id}`; omit --input-format to have the format recognized, or see `causet list formats`"
+        )
+    })
 }

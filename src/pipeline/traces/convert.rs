@@ -3,7 +3,7 @@
 use crate::calls::Family;
 use crate::causal::{CausalGraph, Diagnosis, ExactOrder, SpanOrder};
 use crate::extract;
-use crate::formats::{Format, Writes, json_value};
+use crate::formats::{self, Format, Writes, json_value};
 use crate::latency::CriticalPaths;
 use crate::pipeline::check::spans;
 use crate::pipeline::{Context, Data};
@@ -28,7 +28,7 @@ pub fn convert<W: Write + Send>(
     let is_history = matches!(format.writes, Writes::History(_));
     let history = match &data.histories[..] {
         _ if !is_history && spans.is_empty() => {
-            return Err(format!("`{id}` holds traces, but the input is a history"));
+            return Err(format!("`{id}` holds traces, but the input is a history; use {}", history_formats()));
         }
         _ if !is_history => Cow::default(),
         [_, _, ..] => return Err("several histories can't become one; convert them one by one".to_owned()),
@@ -45,7 +45,8 @@ pub fn convert<W: Write + Send>(
         }
     };
     if is_history && history.is_empty() {
-        return Err(format!("`{id}` holds a history, but no span carries an operation (causet.op.f)"));
+        let reason = "no span carries an operation (causet.op.f)";
+        return Err(format!("`{id}` holds a history, but {reason}; for traces, use {}", trace_formats()));
     }
     context.begin(&format!("writing {id}"));
     let written = open().and_then(|to| {
@@ -59,6 +60,30 @@ pub fn convert<W: Write + Send>(
     }
     note_losses(data, format, context);
     Ok(refused)
+}
+
+/// The format with this id, if it can be written. The error lists the formats by what they hold, since the most similar name may
+/// not fit the input: for `json`, that is `jsonl`, which holds no traces.
+pub(crate) fn writable_format(id: &str) -> Result<&'static Format, String> {
+    let problem = match formats::by_id(id) {
+        Some(format) if format.is_written() => return Ok(format),
+        Some(_) => format!("format `{id}` can only be read"),
+        None => format!("no output format `{id}`"),
+    };
+    Err(format!("{problem}; for traces, use {}; for a history, use {}", trace_formats(), history_formats()))
+}
+
+fn history_formats() -> String {
+    formats_writing(|writes| matches!(writes, Writes::History(_)))
+}
+
+fn trace_formats() -> String {
+    formats_writing(|writes| !matches!(writes, Writes::History(_) | Writes::Nothing))
+}
+
+fn formats_writing(fits: fn(&Writes) -> bool) -> String {
+    let fitting = formats::ALL.iter().filter(|format| fits(&format.writes));
+    fitting.map(|format| format.entry.id).collect::<Vec<_>>().join(", ")
 }
 
 /// Says what of the data a format can't hold.

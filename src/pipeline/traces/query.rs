@@ -8,7 +8,7 @@ use crate::conditions::{
 };
 use crate::formats::traces::parquet::OutlineNeeds;
 use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, MatchingTrace, QueryRow, RemarkKind, Repair, Unknown};
-use crate::pipeline::trace_conditions::located;
+use crate::pipeline::trace_conditions::{located, missing_namespace};
 use crate::pipeline::{Context, Data, Filter};
 use crate::query::{AttributeMeasure, Groups, SpanField};
 use crate::registry::suggest;
@@ -344,5 +344,5 @@ fn absent(store: &SpanStore, mut keys: Vec<&str>) -> Vec<String> {
         };
         format!("no span has the attribute `{key}`{hint}")
     };
-    keys.into_iter().map(warning).collect()
+    keys.into_iter().map(|key| missing_namespace(key, &known).unwrap_or_else(|| warning(key))).collect()
 }

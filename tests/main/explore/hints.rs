@@ -1,6 +1,6 @@
 //! Each test begins with a file that gives no result, and does what the message says. The histories have a violation, which must survive.
 
-use super::{expect, recorded, requests};
+use super::{advised, expect, recorded, requests};
 use crate::sketch::{CONSUMER, Desk, MS, SERVER, Sketch};
 use serde_json::{Value, json};
 
@@ -12,13 +12,6 @@ fn desk_with(name: &str, text: &str) -> Desk {
 
 fn lines(records: impl IntoIterator<Item = Value>) -> String {
     records.into_iter().map(|record| format!("{record}\n")).collect()
-}
-
-/// The part of a message from `start` to `end`, with both.
-#[track_caller]
-fn advised(message: &str, start: &str, end: &str) -> String {
-    let rest = message.split_once(start).unwrap_or_else(|| panic!("no `{start}` in {message}")).1;
-    format!("{start}{}{end}", rest.split_once(end).unwrap().0)
 }
 
 /// Two changes, and then an operation that returns `result`.
@@ -84,6 +77,40 @@ fn a_trace_with_nothing_but_its_id_and_its_spans() {
         expect(&desk, "init --from input", 0, &["list = \"steps\""]);
         expect(&desk, "query input --where failed", 0, &["2 of 4 spans in 2 of 2 traces"]);
     }
+}
+
+#[test]
+fn a_trace_is_found_by_the_id_that_its_file_has() {
+    let ids = ["t1", "request/2026/0017", "6ba7b810-9dad-11d1-80b4-00c04fd430c8", "0x5b8a"];
+    let traces = ids.iter().enumerate().map(|(n, id)| json!({"id": id, "spans": [step(&format!("step{n}"), "ok")]}));
+    let desk = desk_with("own-ids", &lines(traces));
+
+    for (n, id) in ids.iter().enumerate() {
+        let hint = expect(&desk, &format!("query input --trace-id {id}"), 2, &[]);
+        let option = advised(&hint, "id, use", "\n").replace("id, use", "--trace-id");
+        expect(&desk, &format!("query input --by operation {option}"), 0, &["1 of 4 traces", &format!("step{n}")]);
+    }
+}
+
+#[test]
+fn every_format_that_a_hint_names_can_be_written() {
+    let desk = recorded("formats", &requests(3));
+    desk.write("history", &lines(history("write", "read", 1)));
+
+    for (input, guess, before) in [
+        ("spans.jsonl", "json", "for traces, use "),
+        ("spans.jsonl", "jsonl", "for traces, use "),
+        ("history", "jepsen-edn", "for a history, use "),
+        ("history", "parquet", "is a history; use "),
+    ] {
+        let hint = expect(&desk, &format!("convert {input} --to {guess}"), 2, &[before]);
+        let list = hint.split_once(before).unwrap().1.split([';', '\n']).next().unwrap();
+        for format in list.split(", ") {
+            expect(&desk, &format!("convert {input} --to {format}={format}"), 0, &[]);
+        }
+    }
+    expect(&desk, "analyze otlp-json", 0, &["6 spans"]);
+    expect(&desk, "check jsonl", 1, &["3 operations"]);
 }
 
 #[test]
@@ -223,77 +250,6 @@ fn nested_spans_with_a_mapped_id_have_their_parent() {
 #[test]
 fn the_number_of_any_finding_is_explained() {
     expect(&Desk::new("hints-number"), "explain F-47", 0, &["the number of a finding"]);
-}
-
-#[test]
-fn guesses_at_the_command_line_work_or_lead_to_a_result() {
-    let desk = recorded("guesses", &requests(6));
-    expect(&desk, "query spans.jsonl --group-by service", 0, &["web"]);
-    expect(&desk, "compare spans.jsonl spans.parquet", 0, &["compared 6 traces"]);
-
-    let hint = expect(&desk, "spans.jsonl", 2, &[]);
-    expect(&desk, &advised(&hint, "analyze ", ".jsonl").replace("traces", "spans"), 0, &["12 spans"]);
-    let hint = expect(&desk, "query spans.jsonl --errors", 2, &[]);
-    expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--where", "--traces")), 4, &["0 of 12 spans"]);
-    expect(&desk, "query spans.jsonl --where status>=500", 2, &["write `failed`", "http.response.status_code"]);
-
-    expect(&desk, "query spans.jsonl --sort duration --limit 1", 0, &["--trace-id"]);
-    let first = format!("{:032x}", 1);
-    expect(&desk, &format!("query spans.jsonl --trace {first}"), 0, &[&format!("--trace-id {first} -v")]);
-
-    expect(&desk, "explain critical-path", 0, &["What the root span waited for", "explain trace-terms"]);
-    expect(&desk, "explain where", 0, &["causet query --help"]);
-    expect(&desk, "explain ‹12›", 0, &["--show-values"]);
-}
-
-#[test]
-fn an_unknown_word_gets_the_example_that_has_it() {
-    let desk = recorded("unknown-word", &requests(6));
-    let hint = expect(&desk, "query spans.jsonl --slowest 5", 2, &["Usage: causet query [OPTIONS]"]);
-    assert!(!hint.contains("similar argument"), "{hint}");
-    expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--sort", "5")), 0, &["16.0 ms"]);
-    expect(&desk, "query spans.jsonl --min-duration 1s", 2, &["duration > 500ms"]);
-    expect(&desk, "query spans.jsonl --serivce web", 2, &["similar argument exists: '--service'"]);
-    expect(&desk, "check spans.jsonl --properties x", 2, &["similar argument exists: '--property'"]);
-
-    let hint = expect(&desk, "show spans.jsonl 1", 2, &[]);
-    let option = advised(&hint, "--trace", " ID").replace("ID", &format!("{:032x}", 1));
-    expect(&desk, &format!("analyze spans.jsonl {option}"), 0, &["GET /login"]);
-}
-
-#[test]
-fn a_condition_in_shorthand_is_corrected_whole() {
-    let desk = recorded("shorthand", &requests(6));
-    for (shorthand, matches) in
-        [("tenant=1", 2), ("db.system=postgresql", 6), ("db.system==post*", 6), ("kind=server", 6)]
-    {
-        let [query, others @ ..] = ["query spans.jsonl", "analyze spans.jsonl", "diff spans.jsonl spans.parquet"]
-            .map(|verb| expect(&desk, &format!("{verb} --where {shorthand}"), 2, &[]));
-        let whole = advised(&query, "'", "'");
-        assert!(others.iter().all(|hint| hint.contains(&whole)), "{others:?}");
-
-        let command = format!("query spans.jsonl --where {}", whole.replace(['\'', ' '], ""));
-        expect(&desk, &command, 0, &[&format!(": {matches} of 12 spans")]);
-    }
-}
-
-#[test]
-fn a_condition_without_its_flag_gives_no_numbers() {
-    let desk = recorded("no-flag", &requests(6));
-    for condition in [
-        "duration > 1s",
-        "duration>1s",
-        "service = 'web'",
-        "operation ~ 'GET*'",
-        "not failed",
-        "duration > 1s && failed",
-    ] {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["query", "spans.jsonl", condition]).current_dir(&desk.0).output().unwrap();
-
-        assert_eq!((output.status.code(), &*output.stdout), (Some(2), &[][..]), "{condition}");
-        assert!(String::from_utf8_lossy(&output.stderr).contains("follows --where"), "{condition}");
-    }
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 #[cfg(feature = "mcp")]
 mod agents;
+mod guesses;
 mod hints;
 mod ids;
 mod search;
@@ -43,4 +44,11 @@ fn expect(desk: &Desk, command: &str, code: i32, parts: &[&str]) -> String {
         assert!(ran.text.contains(part), "{command}: no `{part}` in\n{}", ran.text);
     }
     ran.text
+}
+
+/// The part of a message from `start` to `end`, with both.
+#[track_caller]
+fn advised(message: &str, start: &str, end: &str) -> String {
+    let rest = message.split_once(start).unwrap_or_else(|| panic!("no `{start}` in {message}")).1;
+    format!("{start}{}{end}", rest.split_once(end).unwrap().0)
 }

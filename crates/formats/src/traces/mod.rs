@@ -11,3 +11,6 @@ pub(super) mod records;
 mod shared_spans;
 pub(super) mod shiviz;
 pub(super) mod zipkin;
+
+#[doc(hidden)]
+pub use records::recorded_trace_id;

@@ -31,6 +31,7 @@ use std::io;
 pub(crate) use crate::stream::source::PageShape;
 pub(crate) use collector_debug::FORMAT as COLLECTOR_DEBUG;
 pub(crate) use dotnet::FORMAT as DOTNET;
+pub use values::recorded_trace_id;
 
 pub(crate) const JSON: Format = Format {
     layout: Layout::PrintedRecords,

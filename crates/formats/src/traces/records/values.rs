@@ -87,6 +87,11 @@ pub(super) fn any_id(value: &Value, digits: usize) -> Value {
     }
 }
 
+/// The id that a trace gets if its records call it by this text.
+pub fn recorded_trace_id(text: &str) -> Option<u128> {
+    u128::from_str_radix(any_id(&Value::str(text), 32).as_str()?, 16).ok()
+}
+
 /// The id of the trace in a span, a context or a reference. Thrift has it in two halves.
 pub(super) fn trace_id(holder: &Value) -> Option<Text<'static>> {
     let half = |name: &str| field(holder, name).map(|half| id(half, 16).as_str().into_owned());

@@ -1,0 +1,54 @@
+//! Recognizes a filter among the inputs, as in `causet query traces/ 'duration > 1s'`. As a missing file, it would be followed by
+//! the numbers of all spans, which look like its answer.
+
+use crate::conditions::syntax::{self, NodeKind};
+use crate::formats::input::{self, IgnoreRules, InputPlace};
+use crate::pipeline::{TracePrefix, quoted, spelled_out};
+
+/// The digits of a 64-bit id. Fewer could be a date, or a word such as `feed`.
+const MIN_ID_DIGITS: usize = 16;
+
+/// Fails if an input is a condition or a trace id that lacks its option.
+pub(super) fn refuse_filters(inputs: &[String]) -> Result<(), String> {
+    for input in inputs {
+        if let Some(advice) = advice(input).filter(|_| !names_data(input)) {
+            return Err(format!("`{input}` is no file; {advice}"));
+        }
+    }
+    Ok(())
+}
+
+fn advice(input: &str) -> Option<String> {
+    if input.len() >= MIN_ID_DIGITS && input.parse::<TracePrefix>().is_ok() {
+        return Some("the id of a trace follows --trace-id".to_owned());
+    }
+
+    // `day=1/spans.parquet` and `C:\traces` have the form of a tag.
+    let is_path = input.contains(['/', '\\']) && !input.contains(' ');
+    match spelled_out(input).filter(|_| !is_path) {
+        Some(condition) => Some(format!("a condition follows --where; perhaps {}", quoted(&condition))),
+        None => is_condition(input).then(|| "a condition follows --where".to_owned()),
+    }
+}
+
+fn is_condition(input: &str) -> bool {
+    // The name of a file may be a name of the grammar too, but it has no operator.
+    let has_operator = |text: &str| {
+        syntax::parse(text)
+            .is_ok_and(|node| !matches!(node.kind, NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..)))
+    };
+
+    // A mistake may follow the first comparison.
+    let text = input.replace(" = ", " == ");
+    let beginning = text.split(' ').take(3).collect::<Vec<_>>().join(" ");
+    has_operator(&text) || has_operator(&beginning)
+}
+
+/// Whether an input exists, or is a glob with matches, such as `day=*`.
+fn names_data(input: &str) -> bool {
+    if input::is_backend(input) || std::path::Path::new(input).exists() {
+        return true;
+    }
+    let (places, _) = input::expand(&[input.to_owned()], &IgnoreRules::default(), &|| true);
+    places.iter().any(|place| !matches!(place, InputPlace::File { path, .. } if !path.exists()))
+}

@@ -1,0 +1,117 @@
+//! Tips for an unknown verb or option: the option that takes its value, and the examples that have its name.
+
+use super::commands::Cli;
+use super::help::HEAD;
+use crate::pipeline::quoted;
+use clap::builder::StyledStr;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Arg, Command, CommandFactory, Error};
+use std::ffi::OsString;
+
+const MAX_EXAMPLES: usize = 3;
+
+/// Adds tips to an error of clap. They lead further than the usage does.
+pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
+    let command = Cli::command();
+    let verb = words.iter().skip(1).find_map(|word| command.find_subcommand(word));
+    let tips = match (error.kind(), verb) {
+        (ErrorKind::InvalidSubcommand, None) => for_verb(&mut error, &command),
+        (ErrorKind::UnknownArgument, Some(verb)) => for_option(&mut error, verb, words),
+        _ => Vec::new(),
+    };
+
+    if !tips.is_empty() {
+        let tips = tips.into_iter().map(StyledStr::from).collect();
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
+    }
+    error
+}
+
+fn for_verb(error: &mut Error, command: &Command) -> Vec<String> {
+    let typed = name_in(error, ContextKind::InvalidSubcommand).unwrap_or_default();
+    if let Some(ContextValue::Strings(verbs)) = error.get(ContextKind::SuggestedSubcommand)
+        && !verbs.iter().any(|verb| is_typo(&typed, verb) || is_part(&typed, verb))
+    {
+        error.remove(ContextKind::SuggestedSubcommand);
+    }
+
+    let of_verbs: Vec<String> = command.get_subcommands().map(after_help).collect();
+    examples(&format!("{HEAD}{}", of_verbs.join("\n")), &typed)
+}
+
+fn for_option(error: &mut Error, verb: &Command, words: &[OsString]) -> Vec<String> {
+    let typed = name_in(error, ContextKind::InvalidArg).unwrap_or_default();
+    let suggested = name_in(error, ContextKind::SuggestedArg);
+    let examples = examples(&after_help(verb), &typed);
+    if suggested.as_ref().is_some_and(|option| is_typo(&typed, option)) {
+        return examples;
+    }
+
+    // The value says more than a part of the name: `--format json` is `--report`, not `--input-format`.
+    let by_value = value_of(&typed, words).and_then(|value| for_value(verb, value));
+    if suggested.is_some_and(|option| by_value.is_some() || !is_part(&typed, &option)) {
+        // clap has put its suggestion into the usage too.
+        let usage = verb.clone().bin_name(format!("causet {}", verb.get_name())).render_usage();
+        error.remove(ContextKind::SuggestedArg);
+        error.insert(ContextKind::Usage, ContextValue::StyledStr(usage));
+    }
+    by_value.into_iter().chain(examples).collect()
+}
+
+/// Names the options of a verb that take this value, the required ones first.
+fn for_value(verb: &Command, value: &str) -> Option<String> {
+    let mut options: Vec<_> = verb.get_arguments().filter(|option| option.get_action().takes_values()).collect();
+    options.sort_by_key(|option| !option.is_required_set());
+
+    let uses: Vec<_> = options.iter().filter_map(|option| with_value(option, value)).collect();
+    (!uses.is_empty()).then(|| format!("this value fits `{}`", uses.join("` or `")))
+}
+
+/// The option with a value that it knows, or with a file whose extension is one of its formats.
+fn with_value(option: &Arg, value: &str) -> Option<String> {
+    let knows = |word| option.get_possible_values().iter().any(|known| known.matches(word, false));
+    let name = option.get_long()?;
+    if knows(value) {
+        return Some(format!("--{name} {value}"));
+    }
+
+    let (_, extension) = value.rsplit_once('.')?;
+    let takes_path = option.get_value_names()?.iter().any(|form| form.ends_with("[=PATH]"));
+    // The file may have been meant as an input, which the tip would overwrite.
+    let is_new = !std::path::Path::new(value).exists();
+    (takes_path && is_new && knows(extension)).then(|| format!("--{name} {extension}={}", quoted(value)))
+}
+
+/// The examples in a help text; those that have the typed word, or its singular, come first.
+fn examples(help: &str, typed: &str) -> Vec<String> {
+    let is_typed =
+        |word: &str| !word.is_empty() && typed.split('-').any(|own| own == word || own.strip_suffix('s') == Some(word));
+
+    let mut examples: Vec<&str> = help.lines().filter(|line| line.starts_with("  causet ")).collect();
+    examples.sort_by_key(|example| !example.split([' ', '-', ',']).any(is_typed));
+    examples.iter().take(MAX_EXAMPLES).map(|example| example.trim().to_owned()).collect()
+}
+
+fn after_help(verb: &Command) -> String {
+    verb.get_after_help().map(ToString::to_string).unwrap_or_default()
+}
+
+fn name_in(error: &Error, kind: ContextKind) -> Option<String> {
+    Some(error.get(kind)?.to_string().trim_start_matches('-').to_owned())
+}
+
+/// The word after an option, or after its `=`.
+fn value_of<'a>(option: &str, words: &'a [OsString]) -> Option<&'a str> {
+    let parts = words.iter().filter_map(|word| word.to_str()).flat_map(|word| word.splitn(2, '='));
+    parts.skip_while(|part| !part.starts_with('-') || part.trim_start_matches('-') != option).nth(1)
+}
+
+/// clap asks for less: it takes `--slowest` for `--allow-empty`, and `report` for `order`.
+fn is_typo(typed: &str, known: &str) -> bool {
+    let few_edits = (typed.len() / 3).max(2);
+    strsim::osa_distance(typed, known) <= few_edits
+}
+
+fn is_part(typed: &str, known: &str) -> bool {
+    known.contains(typed) || typed.contains(known)
+}

@@ -1,0 +1,145 @@
+//! Each test guesses at the command line, and does what the message says.
+
+use super::{advised, expect, recorded, requests};
+
+#[test]
+fn guesses_at_the_command_line_work_or_lead_to_a_result() {
+    let desk = recorded("guesses", &requests(6));
+    expect(&desk, "query spans.jsonl --group-by service", 0, &["web"]);
+    expect(&desk, "compare spans.jsonl spans.parquet", 0, &["compared 6 traces"]);
+
+    let hint = expect(&desk, "spans.jsonl", 2, &[]);
+    expect(&desk, &advised(&hint, "analyze ", ".jsonl").replace("traces", "spans"), 0, &["12 spans"]);
+    let hint = expect(&desk, "query spans.jsonl --errors", 2, &[]);
+    expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--where", "--traces")), 4, &["0 of 12 spans"]);
+    expect(&desk, "query spans.jsonl --where status>=500", 2, &["write `failed`", "http.response.status_code"]);
+
+    expect(&desk, "query spans.jsonl --sort duration --limit 1", 0, &["--trace-id"]);
+    let first = format!("{:032x}", 1);
+    expect(&desk, &format!("query spans.jsonl --trace {first}"), 0, &[&format!("--trace-id {first} -v")]);
+
+    expect(&desk, "explain critical-path", 0, &["What the root span waited for", "explain trace-terms"]);
+    expect(&desk, "explain where", 0, &["causet query --help"]);
+    expect(&desk, "explain ‹12›", 0, &["--show-values"]);
+}
+
+#[test]
+fn an_unknown_word_gets_the_example_that_has_it() {
+    let desk = recorded("unknown-word", &requests(6));
+    let hint = expect(&desk, "query spans.jsonl --slowest 5", 2, &["Usage: causet query [OPTIONS]"]);
+    assert!(!hint.contains("similar argument"), "{hint}");
+    expect(&desk, &format!("query spans.jsonl {}", advised(&hint, "--sort", "5")), 0, &["16.0 ms"]);
+    expect(&desk, "query spans.jsonl --min-duration 1s", 2, &["duration > 500ms"]);
+    expect(&desk, "query spans.jsonl --serivce latest", 2, &["similar argument exists: '--service'"]);
+    expect(&desk, "check spans.jsonl --properties x", 2, &["similar argument exists: '--property'"]);
+
+    let hint = expect(&desk, "show spans.jsonl 1", 2, &[]);
+    let option = advised(&hint, "--trace", " ID").replace("ID", &format!("{:032x}", 1));
+    expect(&desk, &format!("analyze spans.jsonl {option}"), 0, &["GET /login"]);
+}
+
+#[test]
+fn a_condition_in_shorthand_is_corrected_whole() {
+    let desk = recorded("shorthand", &requests(6));
+    for (shorthand, matches) in [
+        ("tenant=1", 2),
+        ("db.system=postgresql", 6),
+        ("db.system==post*", 6),
+        ("kind=server", 6),
+        ("service:web", 12),
+        ("{span.tenant>0}", 4),
+        ("tenant!=null", 6),
+    ] {
+        let [query, others @ ..] = ["query spans.jsonl", "analyze spans.jsonl", "diff spans.jsonl spans.parquet"]
+            .map(|verb| expect(&desk, &format!("{verb} --where {shorthand}"), 2, &[]));
+        let whole = advised(&query, "'", "'");
+        assert!(others.iter().all(|hint| hint.contains(&whole)), "{others:?}");
+
+        let command = format!("query spans.jsonl --where {}", whole.replace(['\'', ' '], ""));
+        expect(&desk, &command, 0, &[&format!(": {matches} of 12 spans")]);
+    }
+}
+
+#[test]
+fn a_condition_without_its_flag_gives_no_numbers() {
+    let desk = recorded("no-flag", &requests(6));
+    for condition in [
+        "duration > 1s",
+        "duration>1s",
+        "service = 'web'",
+        "operation ~ 'GET*'",
+        "not failed",
+        "service:web",
+        "{ resource.service.name = \"web\" && status = error }",
+        "duration > 1s && failed",
+    ] {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
+        let output = command.args(["query", "spans.jsonl", condition]).current_dir(&desk.0).output().unwrap();
+
+        assert_eq!((output.status.code(), &*output.stdout), (Some(2), &[][..]), "{condition}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains("follows --where"), "{condition}");
+    }
+}
+
+#[test]
+fn an_unknown_option_is_recognized_by_its_value() {
+    let desk = recorded("by-value", &requests(6));
+    for (verb, guess, result) in [
+        ("analyze", "--format json", "schema_version"),
+        ("query", "--output=csv", "count,errors"),
+        ("query", "-o json", "schema_version"),
+        ("query", "--order latest", "root span"),
+        ("convert", "--format otlp-json", "resourceSpans"),
+    ] {
+        let hint = expect(&desk, &format!("{verb} spans.jsonl {guess}"), 2, &[]);
+        assert!(!hint.contains("similar argument"), "{hint}");
+
+        let option = advised(&hint, "fits `", "`").replace("fits", "").replace('`', "");
+        expect(&desk, &format!("{verb} spans.jsonl {option}"), 0, &[result]);
+    }
+}
+
+#[test]
+fn a_key_without_its_namespace_gets_the_whole_key() {
+    let desk = recorded("namespace", &requests(6));
+    for verb in ["query spans.jsonl", "query spans.parquet", "analyze spans.jsonl"] {
+        expect(&desk, &format!("{verb} --where attribute('system')"), 4, &["did you mean `db.system`?"]);
+        expect(&desk, &format!("{verb} --where attribute('db.system')"), 0, &[]);
+    }
+}
+
+#[test]
+fn a_file_to_write_gets_the_option_for_its_format() {
+    let desk = recorded("by-extension", &requests(6));
+    let hint = expect(&desk, "analyze spans.jsonl -o page.html", 2, &[]);
+    expect(&desk, &format!("analyze spans.jsonl {}", advised(&hint, "--report", ".html")), 0, &[]);
+    assert!(desk.0.join("page.html").exists());
+
+    let hint = expect(&desk, "convert spans.jsonl --input spans.parquet", 2, &[]);
+    assert!(!hint.contains("=spans.parquet"), "{hint}");
+}
+
+#[test]
+fn an_unknown_verb_gets_the_examples_of_all_verbs() {
+    let desk = recorded("unknown-verb", &requests(6));
+    for (verb, example) in [("services", "--by service"), ("report", "--report"), ("search", "--traces")] {
+        let hint = expect(&desk, &format!("{verb} spans.jsonl"), 2, &[example]);
+        assert!(!hint.contains("similar"), "{hint}");
+    }
+    expect(&desk, "chekc spans.jsonl", 2, &["similar", "'check'"]);
+}
+
+#[test]
+fn an_input_is_a_filter_only_if_it_names_no_file() {
+    let desk = recorded("misplaced", &requests(6));
+    let id = format!("{:032x}", 1);
+    for verb in ["query", "analyze"] {
+        let hint = expect(&desk, &format!("{verb} spans.jsonl {id}"), 2, &["follows --trace-id"]);
+        assert!(!hint.contains("p50"), "{hint}");
+    }
+
+    for (file, input) in [(&*id, &*id), ("day=1", "day=1"), ("day=1", "day=*")] {
+        std::fs::copy(desk.0.join("spans.jsonl"), desk.0.join(file)).unwrap();
+        expect(&desk, &format!("analyze {input}"), 0, &["12 spans"]);
+    }
+}
