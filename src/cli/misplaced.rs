@@ -23,8 +23,9 @@ fn advice(input: &str) -> Option<String> {
         return Some("the id of a trace follows --trace-id".to_owned());
     }
 
-    // `day=1/spans.parquet` and `C:\traces` have the form of a tag.
-    let is_path = input.contains(['/', '\\']) && !input.contains(' ');
+    // `day=1/spans`, `day=*`, `env=prod.json` and `C:\traces` have the form of a tag.
+    let has_extension = input.rsplit_once('.').is_some_and(|(_, end)| end.chars().all(char::is_alphabetic));
+    let is_path = !input.contains(' ') && (has_extension || input.contains(['/', '\\', '*']));
     match spelled_out(input).filter(|_| !is_path) {
         Some(condition) => Some(format!("a condition follows --where; perhaps {}", quoted(&condition))),
         None => is_condition(input).then(|| "a condition follows --where".to_owned()),
@@ -44,7 +45,7 @@ fn is_condition(input: &str) -> bool {
     has_operator(&text) || has_operator(&beginning)
 }
 
-/// Whether an input exists, or is a glob with matches, such as `day=*`.
+/// Whether an input exists, or is a glob with matches.
 fn names_data(input: &str) -> bool {
     if input::is_backend(input) || std::path::Path::new(input).exists() {
         return true;

@@ -2,7 +2,7 @@
 
 use super::commands::Cli;
 use super::help::HEAD;
-use crate::pipeline::quoted;
+use crate::pipeline::{quoted, spelled_out};
 use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command, CommandFactory, Error};
@@ -67,12 +67,16 @@ fn for_value(verb: &Command, value: &str) -> Option<String> {
     (!uses.is_empty()).then(|| format!("this value fits `{}`", uses.join("` or `")))
 }
 
-/// The option with a value that it knows, or with a file whose extension is one of its formats.
+/// The option with a value that it knows, with a condition, or with a file whose extension is one of its formats.
 fn with_value(option: &Arg, value: &str) -> Option<String> {
     let knows = |word| option.get_possible_values().iter().any(|known| known.matches(word, false));
     let name = option.get_long()?;
     if knows(value) {
         return Some(format!("--{name} {value}"));
+    }
+    // With a colon, it may be a header or a login, which no message repeats.
+    if name == "where" && !value.contains(':') {
+        return Some(format!("--where {}", quoted(&spelled_out(value)?)));
     }
 
     let (_, extension) = value.rsplit_once('.')?;
@@ -102,8 +106,10 @@ fn name_in(error: &Error, kind: ContextKind) -> Option<String> {
 
 /// The word after an option, or after its `=`.
 fn value_of<'a>(option: &str, words: &'a [OsString]) -> Option<&'a str> {
-    let parts = words.iter().filter_map(|word| word.to_str()).flat_map(|word| word.splitn(2, '='));
-    parts.skip_while(|part| !part.starts_with('-') || part.trim_start_matches('-') != option).nth(1)
+    let mut words = words.iter().filter_map(|word| word.to_str());
+    let typed =
+        words.find(|word| word.starts_with('-') && word.trim_start_matches('-').split('=').next() == Some(option))?;
+    typed.split_once('=').map(|(_, value)| value).or(words.next())
 }
 
 /// clap asks for less: it takes `--slowest` for `--allow-empty`, and `report` for `order`.

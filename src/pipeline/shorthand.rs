@@ -33,8 +33,10 @@ pub(crate) fn spelled_out(condition: &str) -> Option<String> {
         spelled.extend(connectives.next().map(str::to_owned));
     }
 
+    // Messages hide a password as it was typed. They would miss it after `==`, or with its quotes escaped for a shell.
     let spelled = spelled.join(" ");
-    (has_shorthand && syntax::parse(&spelled).is_ok()).then_some(spelled)
+    let may_reveal = spelled.contains("password") || spelled.contains('\'');
+    (has_shorthand && !may_reveal && syntax::parse(&spelled).is_ok()).then_some(spelled)
 }
 
 /// Splits a text at the spaces that are not in quotes.

@@ -71,8 +71,6 @@ struct Filters {
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    misplaced::refuse_filters(&args.inputs.inputs)?;
-
     let Filters { conditions, trace_id, service, operation, period: args::Period { since, until } } =
         args.filters.clone();
     let fields = |lists: &[String]| lists.iter().flat_map(|list| split_fields(list)).collect::<Vec<_>>();
@@ -90,6 +88,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         conceals_groups: false,
     };
     limits::report("query", &args.reporting, global, |context, known| {
+        misplaced::refuse_filters(&args.inputs.inputs)?;
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &args.inputs.inputs);
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
         let mut report =

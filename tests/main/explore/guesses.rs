@@ -1,6 +1,6 @@
 //! Each test guesses at the command line, and does what the message says.
 
-use super::{advised, expect, recorded, requests};
+use super::{SECRET, advised, expect, recorded, requests};
 
 #[test]
 fn guesses_at_the_command_line_work_or_lead_to_a_result() {
@@ -53,6 +53,9 @@ fn a_condition_in_shorthand_is_corrected_whole() {
         let [query, others @ ..] = ["query spans.jsonl", "analyze spans.jsonl", "diff spans.jsonl spans.parquet"]
             .map(|verb| expect(&desk, &format!("{verb} --where {shorthand}"), 2, &[]));
         let whole = advised(&query, "'", "'");
+        if !shorthand.contains(':') {
+            expect(&desk, &format!("query spans.jsonl --tag {shorthand}"), 2, &[&format!("--where {whole}")]);
+        }
         assert!(others.iter().all(|hint| hint.contains(&whole)), "{others:?}");
 
         let command = format!("query spans.jsonl --where {}", whole.replace(['\'', ' '], ""));
@@ -138,8 +141,24 @@ fn an_input_is_a_filter_only_if_it_names_no_file() {
         assert!(!hint.contains("p50"), "{hint}");
     }
 
-    for (file, input) in [(&*id, &*id), ("day=1", "day=1"), ("day=1", "day=*")] {
+    for missing in ["day=*", "env=prod.json", "day=1/spans"] {
+        expect(&desk, &format!("analyze spans.jsonl {missing}"), 2, &["12 spans"]);
+    }
+    expect(&desk, "query spans.jsonl day=1 --json", 2, &["schema_version", "follows --where"]);
+
+    for (file, input) in [(&*id, &*id), ("day=1", "day=1"), ("day=1", "day=?")] {
         std::fs::copy(desk.0.join("spans.jsonl"), desk.0.join(file)).unwrap();
         expect(&desk, &format!("analyze {input}"), 0, &["12 spans"]);
+    }
+}
+
+#[test]
+fn a_correction_repeats_no_password() {
+    let desk = recorded("password", &requests(6));
+    for condition in [format!("password={SECRET}"), format!("url=\"redis://ann:it's{SECRET}@localhost\"")] {
+        for option in ["", "--where", "--tag"] {
+            let hint = expect(&desk, &format!("query spans.jsonl {option} {condition}"), 2, &[]);
+            assert!(!hint.contains(SECRET), "{hint}");
+        }
     }
 }
