@@ -34,6 +34,17 @@ fn the_corpus_is_read() {
     corpus.par_iter().for_each(|(parser, inputs)| inputs.iter().for_each(|input| examine::examine(parser, input)));
 }
 
+/// Thrift has the sign of a number in its lowest bit, so each count and size in the file is negative once.
+#[test]
+fn negative_numbers_in_parquet_are_damage() {
+    let whole = fs::read("fuzz/corpus/parquet/duckdb.parquet").unwrap();
+    for at in 0..whole.len() {
+        let mut damaged = whole.clone();
+        damaged[at] ^= 1;
+        examine::examine("parquet", &damaged);
+    }
+}
+
 /// Numbers by chance, the same in every run.
 struct Random(u64);
 

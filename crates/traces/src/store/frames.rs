@@ -221,12 +221,26 @@ pub fn decode_column(
     for chunk in group.columns_under_root_iter(&field.name).into_iter().flatten() {
         let Range { start, end } = chunk.byte_range();
         let stored = file.get(start as usize..end as usize).ok_or("a column lies outside of the file")?;
-        let reader = PageReader::new(Cursor::new(stored.to_vec().into()), chunk, Vec::new(), MOST_REPEATED);
-        pages.push(BasicDecompressor::new(reader, Vec::new()));
+        let reader = |stored| PageReader::new(stored, chunk, Vec::new(), MOST_REPEATED);
+        let stored = Cursor::new(stored.to_vec().into());
+        if has_impossible_count(reader(Cursor::clone(&stored)), chunk) {
+            return Err(format!("a page of column `{}` has an impossible number of values", field.name));
+        }
+
+        pages.push(BasicDecompressor::new(reader(stored), Vec::new()));
         types.push(&chunk.descriptor().descriptor.primitive_type);
     }
     let decoded = column_iter_to_arrays(pages, types, field.clone(), Some(Filter::Range(rows)));
     decoded.map(|(arrays, _)| arrays).map_err(|error| error.to_string())
+}
+
+/// Whether a page claims a negative number of values, or more than its column has. The decoder would reserve memory for them, and
+/// unlike a panic, a failed allocation can't be caught. It reports other damage itself.
+fn has_impossible_count(pages: PageReader, column: &ColumnChunkMetadata) -> bool {
+    pages.map_while(Result::ok).any(|page| match page {
+        CompressedPage::Data(page) => !(0..=column.num_values()).contains(&(page.num_values() as i64)),
+        CompressedPage::Dict(_) => false,
+    })
 }
 
 /// The number of threads that are decoding.
@@ -454,6 +468,21 @@ mod tests {
         let mut pieces = [piece(1), piece(2)].into_iter();
         read_parquet(&bytes, &piece(0), 2, |_, table| assert_eq!(Some(table.unwrap()), pieces.next())).unwrap();
         assert_eq!(pieces.next(), None);
+    }
+
+    #[test]
+    fn a_page_with_a_negative_count_is_an_error() {
+        let piece = || vec![("text", Column::Text(vec![None, Some("a".into()), None]))];
+        let mut bytes = Vec::new();
+        write_parquet([piece()].into_iter(), &mut bytes).unwrap();
+
+        // In Thrift: the header of a data page, its first field, and 3 with the sign in the lowest bit.
+        let header = bytes.windows(3).position(|bytes| bytes == [0x2c, 0x15, 6]).unwrap();
+        bytes[header + 2] ^= 1;
+
+        let mut errors = Vec::new();
+        read_parquet(&bytes, &piece(), 3, |_, table| errors.extend(table.err())).unwrap();
+        assert_eq!(errors, ["rows 0 to 3: a page of column `text` has an impossible number of values"]);
     }
 
     #[test]
