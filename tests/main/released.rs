@@ -18,8 +18,10 @@ const LATER_RELEASE: &str = "testdata/released/94338fa";
 const RELEASE_0_1_1: &str = "testdata/released/c1bfe2f";
 /// Its Parquet files have an index.
 const RELEASE_0_1_2: &str = "testdata/released/ec46694";
+/// Its `commands.json` says what its files must give.
+const RELEASE_0_1_3: &str = "testdata/released/a02a9a4";
 
-/// Names every public path, field, variant and signature of the release. The test is that this compiles.
+/// Names every public path, field, variant and signature of all releases. The test is that this compiles.
 #[allow(
     unused,
     deprecated,
@@ -37,33 +39,28 @@ mod rust_items {
         };
     }
 
-    include!("../../testdata/released/ad4881a/promised/api.rs");
-    include!("../../testdata/released/94338fa/promised/api.rs");
-    include!("../../testdata/released/c1bfe2f/promised/api.rs");
-    include!("../../testdata/released/ec46694/promised/api.rs");
-    include!("../../testdata/released/f940198/renamed.rs");
+    include!("../../testdata/released/promised/api.rs");
 }
 
-/// A file of each release.
-fn promised(name: &str) -> [String; 4] {
-    [RELEASE, LATER_RELEASE, RELEASE_0_1_1, RELEASE_0_1_2]
-        .map(|release| fs::read_to_string(Path::new(release).join("promised").join(name)).unwrap())
+/// A file with the union of what all releases promise.
+fn promised(name: &str) -> String {
+    fs::read_to_string(Path::new("testdata/released/promised").join(name)).unwrap()
 }
 
-/// The distinct lines of these files, sorted.
+/// The distinct lines of such a file, sorted.
 fn promised_lines(name: &str) -> Vec<String> {
-    promised(name).iter().flat_map(|text| text.lines().map(String::from)).collect::<BTreeSet<_>>().into_iter().collect()
+    promised(name).lines().map(String::from).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Servers and Spark's workers recognize another release by its version.
 #[test]
 fn the_version_is_that_of_no_earlier_release() {
-    let released = fs::read_to_string(Path::new(RELEASE_0_1_2).join("promised/version.txt")).unwrap();
+    let released = promised("version.txt");
     let numbers = |version: &str| version.trim().split('.').map(|part| part.parse().unwrap()).collect::<Vec<u32>>();
     assert!(numbers(env!("CARGO_PKG_VERSION")) > numbers(&released));
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output().ok().filter(|_| Path::new(".git").exists());
     let commit = head.map_or("unknown commit".into(), |head| String::from_utf8_lossy(&head.stdout[..10]).into_owned());
-    let commit = option_env!("CAUSET_COMMIT").unwrap_or(&commit);
+    let commit = option_env!("CAUSET_COMMIT").unwrap_or(if cfg!(debug_assertions) { "debug build" } else { &commit });
     assert_eq!(stdout(".", "--version", 0), format!("causet {} ({commit})\n", env!("CARGO_PKG_VERSION")));
 }
 
@@ -157,6 +154,7 @@ fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
     assert_store_is_whole(collect_on(&stored_by(&[RELEASE, LATER_RELEASE], "later-collector")), ['0', 'f']);
     assert_spans_and_logs_are_whole(collect_on(&stored_by(&[RELEASE_0_1_1], "latest-collector")), "store");
     assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_2], "indexed-collector")));
+    assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_3], "merged-collector")));
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -191,6 +189,38 @@ fn assert_indexed_store_is_whole(folder: &Path) {
 
     let one = stdout(folder, "analyze store --trace-id 00000000000000000000000000abc004 --report json", 0);
     assert_eq!(parse(&one)["summary"]["spans"], 1);
+}
+
+#[test]
+fn the_files_of_0_1_3_give_what_they_gave() {
+    let folder = stored_by(&[RELEASE_0_1_3], "commands");
+    let commands = parse(&fs::read_to_string(folder.join("commands.json")).unwrap());
+    assert_eq!(elements(&commands).count(), 27);
+
+    for command in elements(&commands) {
+        let arguments: Vec<&str> = elements(&command["args"]).filter_map(Value::as_str).collect();
+        // Only Linux runs a cluster file.
+        if arguments[0] == "run" && !cfg!(target_os = "linux") {
+            continue;
+        }
+
+        let output = causet(&folder, &arguments.join(" ")).output().unwrap();
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert_eq!(json!(output.status.code()), command["exit"], "{arguments:?}\n{printed}");
+        for text in elements(&command["contains"]).filter_map(Value::as_str) {
+            assert!(printed.contains(text), "{arguments:?} lacks {text:?}\n{printed}");
+        }
+    }
+}
+
+#[test]
+fn the_report_of_races_deserializes_and_its_fields_are_written() {
+    let folder = stored_by(&[RELEASE_0_1_3], "races");
+    let text = fs::read_to_string(folder.join("races/report.json")).unwrap();
+    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+
+    let written = parse(&stdout(&folder, "races races/causet-gate/traces --no-config --json", 1));
+    assert_none_lost(fields(&parse(&text), "").difference(&fields(&written, "")));
 }
 
 #[test]
@@ -407,8 +437,7 @@ impl<'a> SchemaFacts<'a> {
 }
 
 fn assert_schema_is_kept(file: &str, verb: &str, is_output: bool, samples: &[&str]) {
-    let facts = |schema: &String| SchemaFacts::of(&parse(schema), is_output);
-    let released: BTreeSet<String> = promised(file).iter().flat_map(facts).collect();
+    let released = SchemaFacts::of(&parse(&promised(file)), is_output);
     assert!(samples.iter().all(|sample| released.contains(*sample)), "{released:#?}");
     assert_none_lost(released.difference(&SchemaFacts::of(&parse(&stdout(".", verb, 0)), is_output)));
 }

@@ -2,6 +2,7 @@
 //! so each difference needs its reason in `testdata/released/corrections.toml`.
 //!
 //! To pin a release, change `PINNED`, and run this test with `CAUSET_UNDER_TEST` naming the release's binary. It writes the file.
+//! The corrections up to that release are then part of it; the changelog keeps their reasons.
 
 use causet::outcome::{Report, Severity};
 use rayon::prelude::*;
@@ -11,7 +12,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-const PINNED: &str = "testdata/released/ec46694/verdicts.txt";
+const PINNED: &str = "testdata/released/a02a9a4/verdicts.txt";
 /// Each folder of recordings, with one of normal operation.
 const FOLDERS: [(&str, &str); 4] = [
     ("bookshop", "bookshop/reference.otlp.zst"),
