@@ -45,12 +45,16 @@ fn main() {
     // Each crate has copies of its own of the same generic functions.
     let fold = "-Wl,--icf=all";
     let is = |name: &str, value: &str| std::env::var(name).is_ok_and(|own| own == value);
-    if is("PROFILE", "release") && is("CARGO_CFG_TARGET_OS", "linux") && links_with(fold) == Some(true) {
+    let is_release = is("PROFILE", "release");
+    if is_release && is("CARGO_CFG_TARGET_OS", "linux") && links_with(fold) == Some(true) {
         println!("cargo::rustc-link-arg-bins={fold}");
     }
+
     println!("cargo::rerun-if-env-changed=CAUSET_COMMIT");
     let stated = std::env::var("CAUSET_COMMIT").ok().filter(|commit| !commit.is_empty());
-    let commit = stated.or_else(packaged).or_else(checked_out);
-    let commit = commit.map_or("unknown commit".to_owned(), |commit| commit.chars().take(10).collect());
-    println!("cargo::rustc-env=CAUSET_BUILT_FROM={commit}");
+    // A debug build does not watch the checkout: each commit would compile the largest crate again.
+    let commit = stated.or_else(packaged).or_else(|| is_release.then(checked_out).flatten());
+    let otherwise = if is_release { "unknown commit" } else { "debug build" };
+    let built_from = commit.map_or(otherwise.to_owned(), |commit| commit.chars().take(10).collect());
+    println!("cargo::rustc-env=CAUSET_BUILT_FROM={built_from}");
 }

@@ -57,6 +57,20 @@ pub mod causal {
     }
 }
 
+/// `causet.toml`: the checks of a project, in the working folder or the nearest folder above it.
+pub mod config {
+    pub use causet_gate::config::*;
+
+    aliases! {
+        Detector = config::DetectorConfig;
+        Key = config::KeyOption;
+        Kind = config::SpanKindName;
+        Level = outcome::Severity;
+        Rule = config::RuleConfig;
+        Shrink = config::ShrinkOption;
+    }
+}
+
 /// Detectors: what is wrong in a group of traces, alone or compared with a reference.
 pub mod detect {
     pub use causet_analyses::detect::{
@@ -91,6 +105,58 @@ pub mod formats {
             Place = formats::input::InputPlace;
             Stream = formats::input::RotatedStream;
         }
+    }
+}
+
+/// The gate: judges traces and histories by the checks and expectations of `causet.toml`.
+pub mod gate {
+    pub use causet_gate::judge::judge;
+    pub use causet_gate::{DOCUMENTATION, Expression, complete, contradictions, parse, rules, suppress};
+    pub(crate) use causet_gate::{Evidence, Results};
+
+    aliases! {
+        Expectation = gate::Expression;
+    }
+
+    /// The baseline: known problems, which do not fail the gate.
+    pub mod baseline {
+        pub use causet_gate::baseline::*;
+
+        aliases! {
+            Baseline = gate::baseline::KnownIssues;
+            Entry = outcome::Issue;
+        }
+    }
+
+    /// Evaluates an expectation.
+    pub mod judge {
+        pub use causet_gate::judge::*;
+
+        aliases! {
+            Expectation = gate::judge::Expression;
+            Wrong = gate::judge::SyntaxError;
+        }
+    }
+
+    /// The grammar of expectations.
+    pub mod syntax {
+        pub use causet_gate::syntax::*;
+
+        aliases! {
+            Kind = gate::syntax::NodeKind;
+            Wrong = gate::syntax::SyntaxError;
+        }
+    }
+}
+
+/// The laboratory: runs algorithms in the simulator, checks the results and writes them to files.
+pub mod lab {
+    pub use causet_lab::*;
+
+    aliases! {
+        Failure = lab::FailedSeed;
+        Found = lab::SearchResult;
+        Kind = lab::JudgedBy;
     }
 }
 

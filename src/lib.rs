@@ -68,12 +68,8 @@ macro_rules! aliases {
 pub mod cli;
 #[cfg(feature = "collect")]
 pub mod collect;
-pub mod config;
 mod facade;
-pub mod gate;
-pub mod lab;
 pub mod pipeline;
-pub mod why;
 
 #[doc(inline)]
 pub use causet_analyses::{compare, overview, root_cause};
@@ -103,16 +99,20 @@ pub use causet_harness::probe;
 #[doc(inline)]
 pub use causet_harness::served;
 #[doc(inline)]
-pub use causet_harness::{external, harness, maelstrom};
+pub use causet_harness::{external, maelstrom, runner as harness};
 #[doc(inline)]
-pub use causet_report::{registry, report, statistics, units};
+pub use causet_render as report;
+#[doc(inline)]
+pub use causet_report::{registry, statistics, units};
 #[cfg(feature = "serve")]
 #[doc(inline)]
 pub use causet_systems::runtime;
 use causet_traces::conditions;
 #[doc(inline)]
 pub use causet_traces::{calls, extract, latency};
-pub use facade::{algorithms, causal, detect, formats, node, outcome, sim, store, trace_context};
+#[doc(inline)]
+pub use causet_why as why;
+pub use facade::{algorithms, causal, config, detect, formats, gate, lab, node, outcome, sim, store, trace_context};
 
 /// The version of petgraph whose graphs this crate returns.
 pub use petgraph;

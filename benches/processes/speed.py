@@ -27,7 +27,7 @@ STAGES = {
     "detectors": r"::detect::",
     "comparisons": r"::compare::",
     "root causes": r"::root_cause::",
-    "private values, report": r"::private::|causet_report::report",
+    "private values, report": r"::private::|causet_render::",
 }
 COUNTED_SPANS = 100_000
 # For each span of the input, about a fifth above what was measured in a release build.

@@ -10,6 +10,9 @@
 //!
 //! [`CheckRequest`] and [`Plan::run`] return a [`FullReport`](crate::outcome::FullReport), which also has assumptions and
 //! warnings.
+//!
+//! `spill` repeats a verb in partitions if the measured memory asks for it; `any_size` has such verbs, and `fold_traces` for
+//! new ones.
 
 mod any_size;
 mod attempt;

@@ -22,7 +22,7 @@ cmp -s package-lock.json "$cache/package-lock.json" || {
 # Modules are looked up beside the scripts.
 rm -rf "$cache/assets" "$cache"/*.mjs && mkdir "$cache/assets"
 cp ./*.mjs tsconfig.json eslint.config.js "$cache"
-cp ../../crates/report/src/report/assets/*.js "$cache/assets"
+cp ../../crates/render/src/assets/*.js "$cache/assets"
 cd "$cache"
 
 case ${1:-} in

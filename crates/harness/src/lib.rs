@@ -12,7 +12,6 @@ mod addresses;
 #[doc(hidden)]
 pub mod disk;
 pub mod external;
-pub mod harness;
 #[doc(hidden)]
 pub mod job;
 pub mod maelstrom;
@@ -21,6 +20,7 @@ pub mod maelstrom;
 pub mod namespaced;
 #[cfg(feature = "probe")]
 pub mod probe;
+pub mod runner;
 #[cfg(feature = "serve")]
 pub mod served;
 

@@ -1,6 +1,6 @@
-//! The report of Causet as data, its renderers, and the units, statistics and registries that all other crates share.
+//! The report of Causet as data, and the units, statistics and registries that all other crates share.
 //!
-//! Invariant: it knows no span store, no file and no system. A renderer sees the report and nothing else.
+//! Invariant: it knows no span store, no file and no system.
 //!
 //! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
 
@@ -50,6 +50,5 @@ macro_rules! words {
 
 pub mod outcome;
 pub mod registry;
-pub mod report;
 pub mod statistics;
 pub mod units;

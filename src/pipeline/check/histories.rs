@@ -290,7 +290,7 @@ impl CheckOptions {
             }
         }
         let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));
-        let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
+        let how = filled!(CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order });
         let checked = Checked { history, carrier: source.spans, how, first_result };
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
         self.explain(session, (&checked, prepared.as_ref()), source, context, report);

@@ -1,4 +1,7 @@
 //! Checks histories and the operations in spans, and explains their violations.
+//!
+//! For a Jepsen or Maelstrom run, `workload` chooses the model, the initial state and the properties. `acknowledgments` checks
+//! the traces of real servers for answers before a sync.
 
 pub(super) mod acknowledgments;
 pub(super) mod clocks;

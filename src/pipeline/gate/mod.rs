@@ -1,4 +1,6 @@
 //! Runs everything in a configuration: reads its inputs, checks the histories, and passes on the traces.
+//!
+//! A `survey` has what groups of whole traces show. Surveys merge, so that one evaluation serves memory and partitions.
 
 pub(super) mod baseline;
 mod earlier_names;

@@ -1,4 +1,7 @@
 //! Reads inputs, as far as a filter needs them, and prepares their spans for every verb.
+//!
+//! `merged` follows a file that the collector has merged away. `pushdown` reads only the traces of a filter, by the index of a
+//! Parquet file.
 
 pub(super) mod logs;
 pub(super) mod merged;

@@ -10,11 +10,11 @@ use std::path::Path;
 
 /// Ids that are in no list: where they are written, and a pattern for them. The recorded sessions show what is really printed.
 const WRITTEN: [(&str, &str); 18] = [
-    ("src/lab/judge.rs", r#"plain\("([a-z-]+)""#),
+    ("crates/lab/src/judge.rs", r#"plain\("([a-z-]+)""#),
     ("src/pipeline/check", r#"pub\(crate\) const \w+: &str = "([a-z-]+)";"#),
     ("src", r#"Unknown::new\(\s*"([a-z-]+)""#),
     ("crates", r#"Unknown::new\(\s*"([a-z-]+)""#),
-    ("crates/harness/src/harness/disruption.rs", r#"Self::\w+ => "([a-z-]+)""#),
+    ("crates/harness/src/runner/disruption.rs", r#"Self::\w+ => "([a-z-]+)""#),
     ("checkers/src/verdict.rs", r#"Self::\w+ => "([a-z-]+)""#),
     ("checkers/src/isolation/table.rs", r#""(predicate-[a-z-]+)""#),
     ("checkers/src/properties/invariants/kafka.rs", r#""([a-z]+-[a-z]+)""#),

@@ -10,6 +10,9 @@
 //!
 //! `symptoms` then says which changes explain others, `score` whose fault they are, `confidence` how sure that is, and
 //! `conclusion` which of them are incidents. Since only changes count, no knowledge about the system is needed.
+//!
+//! `change_point` and `segmentation` find the periods of incidents. The `ladder` pools rare names, `scope` finds the value that
+//! separates bad calls from good ones, and `attribution` passes on the blame where the spans show who is responsible.
 
 mod calls;
 mod causes;

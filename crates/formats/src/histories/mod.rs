@@ -1,4 +1,7 @@
 //! The formats of histories.
+//!
+//! `mapper` turns records into operations, with `[history]` and what `infer` proposes; `roles` and `operation` read conditions
+//! and outcomes. `inventory` lists the fields that remain, which can stand in the way of a verdict.
 
 mod advice;
 mod assemble;

@@ -7,7 +7,7 @@
 
 use super::ModelProgram;
 use super::protocol::{Needs, Reply};
-use crate::harness::ChildProcess;
+use crate::runner::ChildProcess;
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;

@@ -6,6 +6,8 @@
 //!
 //! A model is code. A [`ModelProgram`] comes from the command line or from the configuration of `gate`, and never from
 //! the name of a model in a file of data.
+//!
+//! Steps are cached, and the `lookahead` fills the cache. `runner.py` is the program for models in Python.
 
 mod connection;
 mod lookahead;

@@ -9,7 +9,7 @@ use super::program::NodeProgram;
 use super::requests::{self, RawResponse};
 use super::tracing::Sent;
 use crate::disk::Disk;
-use crate::harness::{
+use crate::runner::{
     CallError, ChildProcess, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, OperationCall,
     Surroundings, links_across, lock,
 };

@@ -2,7 +2,7 @@
 
 use super::message::{Message, excerpt};
 use super::network::MessageRouter;
-use crate::harness::{ClusterFailure, Surroundings, last_words, lock};
+use crate::runner::{ClusterFailure, Surroundings, last_words, lock};
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{ChildStdin, ChildStdout};

@@ -1,7 +1,7 @@
 //! The program of the nodes, and the network that they get.
 
 use super::{LatencyDistribution, Topology, services};
-use crate::harness::workloads::StandardWorkload;
+use crate::runner::workloads::StandardWorkload;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;

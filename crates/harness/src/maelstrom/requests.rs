@@ -2,8 +2,8 @@
 
 use super::message::{Message, excerpt};
 use crate::formats::{json_text, json_value};
-use crate::harness::CallError;
 use crate::node::ClientOperation;
+use crate::runner::CallError;
 use causet_checkers::history::Value;
 use serde_json::{Value as Json, json};
 

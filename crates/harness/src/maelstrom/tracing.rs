@@ -8,9 +8,9 @@
 
 use super::message::{Message, excerpt};
 use crate::formats::bodies;
-use crate::harness::{LiveEvent, LiveSpan, RunClock, SpanValue, TraceFile};
 use crate::node::record::SpanRole;
 use crate::node::record::attributes::ExactPlace;
+use crate::runner::{LiveEvent, LiveSpan, RunClock, SpanValue, TraceFile};
 use crate::trace_context::TraceParent;
 use causet_traces::carried;
 use std::collections::BTreeMap;

@@ -3,9 +3,9 @@
 use super::file::ClusterFile;
 use super::program::ClientProgram;
 use super::workload::{ChosenWorkload, WorkloadRequest};
-use crate::harness::ClientConnection;
 #[cfg(feature = "probe")]
 use crate::probe::nodes::NodeDatabase;
+use crate::runner::ClientConnection;
 use std::path::PathBuf;
 use std::time::Duration;
 

@@ -3,8 +3,8 @@
 use super::network::node_name;
 use super::roles::{Commands, DeclaredRole, RoleTable, assign_nodes};
 use crate::addresses;
-use crate::harness::FailoverPlan;
 use crate::registry::no_such;
+use crate::runner::FailoverPlan;
 use crate::units::duration;
 use globset::{Glob, GlobMatcher};
 use serde::Deserialize;

@@ -2,9 +2,9 @@
 
 use super::program::{ClientProcess, message};
 use crate::formats::json_value;
-use crate::harness::OperationSource;
-use crate::harness::workloads::only_reads;
 use crate::node::{ClientOperation, Random};
+use crate::runner::OperationSource;
+use crate::runner::workloads::only_reads;
 use causet_checkers::history::Value;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};

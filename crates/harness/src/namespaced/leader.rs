@@ -1,6 +1,6 @@
 //! The command `leader` of a cluster file: its answers, and how it has failed.
 
-use crate::harness::{ChildProcess, LeaderTrouble};
+use crate::runner::{ChildProcess, LeaderTrouble};
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_millis(5);

@@ -10,7 +10,7 @@ use super::node::{NodePlan, NodeProcesses, SHARED_MEMORY};
 use super::switch::Switch;
 use crate::addresses::{HARNESS_ADDRESS, address};
 use crate::disk::{DamageKind, Disk};
-use crate::harness::{ChildProcess, ClusterFailure, Disruption, LeaderTrouble, Surroundings, last_words, lock};
+use crate::runner::{ChildProcess, ClusterFailure, Disruption, LeaderTrouble, Surroundings, last_words, lock};
 use causet_checkers::budget::Stop;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sys::signal::Signal;

@@ -8,6 +8,9 @@
 //! ```
 //!
 //! A cluster file is code. It is read only if the command line of `causet run`, or a schedule that it replays, names it.
+//!
+//! The process enters its `namespaces` before it has threads, and is also the init of each `node`. The `switch` carries, drops
+//! and delays the packets. Clients are a `program`, or those of `probe`; `workload` chooses what they do.
 
 #![expect(clippy::disallowed_methods, reason = "real processes need a real clock and threads")]
 
@@ -32,7 +35,7 @@ pub use node::act_as_init;
 pub use workload::{ChosenWorkload, WorkloadRequest};
 
 use crate::disk::{DamageKind, Disk};
-use crate::harness::{
+use crate::runner::{
     ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, FailoverPlan, LeaderTrouble, Role, Surroundings,
     links_across, lock,
 };

@@ -1,6 +1,6 @@
 //! The tables `[role.NAME]` of a cluster file: groups of nodes that run the same server.
 
-use crate::harness::Role;
+use crate::runner::Role;
 use causet_checkers::order::Sort;
 use serde::Deserialize;
 use std::collections::BTreeMap;

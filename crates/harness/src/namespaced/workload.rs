@@ -3,11 +3,11 @@
 use super::generated::{GeneratedWorkload, GeneratorSettings};
 use super::program::{ClientProgram, Declaration, PartialWorkload};
 use crate::external::ModelProgram;
-use crate::harness::OperationSource;
-use crate::harness::client_workloads::{self, ClientWorkload};
-use crate::harness::workloads::{self, StandardWorkload};
 use crate::node::Random;
 use crate::registry::no_such;
+use crate::runner::OperationSource;
+use crate::runner::client_workloads::{self, ClientWorkload};
+use crate::runner::workloads::{self, StandardWorkload};
 use causet_checkers::{models, properties};
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;

@@ -9,7 +9,7 @@ use super::session::{
     COUNTER_KEY, Deadline, ListStep, Request, Session, SessionSettings, elements, message, number, timed_out,
 };
 use super::transport::{self, Driver};
-use crate::harness::CallError;
+use crate::runner::CallError;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use causet_checkers::history::Value;

@@ -7,8 +7,8 @@ use super::address::Product;
 use super::database::{follow, is_of_standby, session, workload};
 use super::session::{Deadline, Request, Session, SessionSettings, message};
 use super::{DatabaseUrl, IsolationSetting, promises};
-use crate::harness::workloads::StandardWorkload;
-use crate::harness::{CallError, ClientConnection, OperationCall};
+use crate::runner::workloads::StandardWorkload;
+use crate::runner::{CallError, ClientConnection, OperationCall};
 use causet_checkers::history::Value;
 use std::time::Duration;
 

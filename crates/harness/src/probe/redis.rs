@@ -4,7 +4,7 @@
 use super::address::DatabaseUrl;
 use super::redis_link::{RedisLink, UNKNOWN_COMMAND, classify};
 use super::session::{COUNTER_KEY, Deadline, ListStep, Referral, Request, Session, SessionSettings, message, number};
-use crate::harness::CallError;
+use crate::runner::CallError;
 use causet_checkers::history::Value;
 use redis::{Cmd, Value as Reply, cmd};
 use std::collections::{BTreeMap, BTreeSet};

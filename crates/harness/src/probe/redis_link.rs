@@ -3,7 +3,7 @@
 use super::address::DatabaseUrl;
 use super::session::{Deadline, message, timed_out};
 use super::transport;
-use crate::harness::CallError;
+use crate::runner::CallError;
 use redis::{Cmd, Parser, RedisError, Value as Reply, cmd};
 use std::io::{self, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs};

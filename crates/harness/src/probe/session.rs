@@ -1,8 +1,8 @@
 //! What all kinds of servers are asked to do.
 
 use super::{DatabaseUrl, IsolationSetting};
-use crate::harness::CallError;
 use crate::node::ClientOperation;
+use crate::runner::CallError;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};

@@ -2,7 +2,7 @@
 
 use super::IsolationSetting;
 use super::session::{COUNTER_KEY, Deadline, Request, Session, SessionSettings, elements, number, timed_out};
-use crate::harness::CallError;
+use crate::runner::CallError;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! A client of a run: it calls operations at one server, in RESP.
 
 use crate::formats::{json_text, json_value};
-use crate::harness::{CallError, ClientConnection, OperationCall};
+use crate::runner::{CallError, ClientConnection, OperationCall};
 use crate::runtime::resp::Frame;
 use causet_checkers::history::Value;
 use std::io::{self, BufRead, BufReader, Read, Write};

@@ -9,11 +9,11 @@ mod connection;
 mod proxy;
 
 use crate::disk::Disk;
-use crate::harness::{
+use crate::node::{Mutant, SystemInfo};
+use crate::runner::{
     ChildProcess, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, Surroundings, last_words,
     links_across, lock,
 };
-use crate::node::{Mutant, SystemInfo};
 use causet_checkers::budget::Stop;
 use connection::Connection;
 use proxy::{Conditions, Network};

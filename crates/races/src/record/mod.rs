@@ -1,4 +1,7 @@
 //! Turns spans into requests with their accesses.
+//!
+//! These outlive the store, and hold only hashes of values. `layers` merges the spans of an ORM and its driver, and
+//! `transactions` finds the fate of each write.
 
 mod accesses;
 mod attributes;

@@ -1,4 +1,7 @@
 //! The kinds of cycles. Each module looks for its own, and knows the correct code that resembles it.
+//!
+//! They ask `rows.rs` which accesses meet and `conflicts.rs` for their order, and collect what is not recorded as `Doubts`. A
+//! cycle without any doubt is observed.
 
 mod derived;
 mod inserts;

@@ -109,7 +109,8 @@ impl CallChange {
     }
 
     /// The operation, with its work if that was named.
-    pub(crate) fn title(&self) -> &str {
+    #[doc(hidden)]
+    pub fn title(&self) -> &str {
         let has_work = self.example.operation.strip_prefix(&self.operation).is_some_and(|rest| rest.starts_with(" ["));
         if has_work { &self.example.operation } else { &self.operation }
     }

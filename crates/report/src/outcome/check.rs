@@ -127,7 +127,8 @@ pub struct Violation {
 
 impl Violation {
     /// The steps of the argument, each with the number of cases that it is nested in.
-    pub(crate) fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {
+    #[doc(hidden)]
+    pub fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {
         self.because.iter().zip(verdict::case_depths(self.because.iter().map(|step| &*step.kind)))
     }
 }
@@ -168,7 +169,8 @@ pub struct ViolatingOperation {
 
 impl ViolatingOperation {
     /// The operation as text, if its model has better words than its function and values.
-    pub(crate) fn own_words(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn own_words(&self) -> Option<String> {
         let status = match self.status {
             OperationStatus::Ok => Status::Ok,
             OperationStatus::Info => Status::Info,

@@ -249,7 +249,8 @@ impl FullReport {
     }
 
     /// The lines for `[history]` that would settle a result which is unknown because of its fields.
-    pub(crate) fn choices(&self, result: &CheckResult) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn choices(&self, result: &CheckResult) -> Vec<String> {
         let fields: Vec<&UnreadField> = self.unread_of(result).collect();
         if result.answer != Answer::Unknown || fields.iter().all(|field| field.settings.is_empty()) {
             return Vec::new();

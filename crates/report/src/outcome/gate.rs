@@ -65,7 +65,8 @@ impl Expectation {
     pub const LINE_SEPARATOR: &str = " | ";
 
     /// The detail without its timeline, line by line.
-    pub(crate) fn detail_lines(&self) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn detail_lines(&self) -> Vec<String> {
         match self.expression == Self::STRUCTURE {
             true => self.detail.split(Self::LINE_SEPARATOR).map(str::to_owned).collect(),
             false => vec![self.summary()],
@@ -89,17 +90,20 @@ impl Expectation {
     }
 
     /// The detail without the timeline.
-    pub(crate) fn summary(&self) -> String {
+    #[doc(hidden)]
+    pub fn summary(&self) -> String {
         self.detail.split(Self::ROW_MARK).filter(|part| !part.starts_with("  ")).collect()
     }
 
     /// The rows of the timeline, which are indented.
-    pub(crate) fn timeline(&self) -> impl Iterator<Item = &str> {
+    #[doc(hidden)]
+    pub fn timeline(&self) -> impl Iterator<Item = &str> {
         self.detail.split(Self::ROW_MARK).filter(|part| part.starts_with("  "))
     }
 
     /// The condition that the detail ends with.
-    pub(crate) fn condition(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn condition(&self) -> Option<&str> {
         let before = format!("; {} ", self.answer.id());
         Some(&self.detail[self.detail.rfind(&format!("{before}if `"))? + before.len()..])
     }

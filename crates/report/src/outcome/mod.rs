@@ -165,7 +165,8 @@ impl Report {
     }
 
     /// The number of spans that a query matched; `None` for other commands, and for a query that did not get that far.
-    pub(crate) fn queried_spans(&self) -> Option<u64> {
+    #[doc(hidden)]
+    pub fn queried_spans(&self) -> Option<u64> {
         self.filtered.as_ref().filter(|_| self.command == "query").map(|filtered| filtered.matching.spans)
     }
 

@@ -30,7 +30,8 @@ impl QueryRow {
     pub const TABLE: &str = "groups";
 
     /// The values of these fields.
-    pub(crate) fn values<'a>(&'a self, names: &'a [String]) -> impl Iterator<Item = &'a Value> {
+    #[doc(hidden)]
+    pub fn values<'a>(&'a self, names: &'a [String]) -> impl Iterator<Item = &'a Value> {
         names.iter().map(|name| self.fields.get(name).unwrap_or(&Value::Null))
     }
 }

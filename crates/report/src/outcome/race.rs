@@ -91,7 +91,8 @@ impl RaceKind {
         }
     }
 
-    pub(crate) fn summary(self) -> &'static str {
+    #[doc(hidden)]
+    pub fn summary(self) -> &'static str {
         match self {
             Self::LostUpdate => "a request overwrote a change that it had not seen",
             Self::CheckThenUpdate => "the update is atomic, but the value had changed since the request read it",
@@ -179,7 +180,8 @@ words!(MissingFact: Commit = "commit", RowCount = "row-count", Row = "row", Key 
 
 impl MissingFact {
     /// What is unknown, and how to record or settle it.
-    pub(crate) fn advice(self) -> &'static str {
+    #[doc(hidden)]
+    pub fn advice(self) -> &'static str {
         match self {
             Self::Commit => {
                 "whether and when the writes were committed; add the line in `causet explain recording-races`"
@@ -291,7 +293,8 @@ pub struct UnexaminedStatement {
 
 impl Race {
     /// `lost update on accounts.balance: POST /deposit with itself, 12 times`.
-    pub(crate) fn title(&self) -> String {
+    #[doc(hidden)]
+    pub fn title(&self) -> String {
         let columns = match &self.columns[..] {
             [] => String::new(),
             [column] => format!(".{column}"),
@@ -314,7 +317,8 @@ impl Race {
     }
 
     /// What happened, in one sentence.
-    pub(crate) fn summary(&self) -> String {
+    #[doc(hidden)]
+    pub fn summary(&self) -> String {
         match self.certainty {
             Certainty::Predicted => {
                 "the request reads and then writes, and nothing visible keeps a second one out".to_owned()
@@ -325,7 +329,8 @@ impl Race {
     }
 
     /// Its effect on the verdict; a prediction has none.
-    pub(crate) fn answer(&self) -> Option<Answer> {
+    #[doc(hidden)]
+    pub fn answer(&self) -> Option<Answer> {
         match self.certainty {
             Certainty::Observed => Some(Answer::Violated),
             Certainty::Possible => Some(Answer::Unknown),

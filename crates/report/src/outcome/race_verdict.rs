@@ -36,7 +36,8 @@ impl Expectation {
 }
 
 impl RaceCoverage {
-    pub(crate) fn sentence(&self) -> String {
+    #[doc(hidden)]
+    pub fn sentence(&self) -> String {
         format!(
             "examined {} of {} on {}; {} of the requests overlapped",
             counted(self.statements, "statement"),

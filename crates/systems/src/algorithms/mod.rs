@@ -1,4 +1,6 @@
 //! The included systems, one folder each.
+//!
+//! Each has its invariants and known bugs. Its `rebuild.rs` restores a lost disk from the other servers.
 
 mod cache;
 mod chain;

@@ -1,0 +1,69 @@
+//! `causet-baseline.json`: known violations and findings. They are still shown but do not fail the gate, unless their
+//! severity rises.
+
+use crate::outcome::{Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// Name of the file, which is beside the configuration.
+pub const FILE_NAME: &str = "causet-baseline.json";
+const VERSION: &str = "1";
+
+/// The content of the file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct KnownIssues {
+    schema_version: String,
+    /// The known violations and findings.
+    pub entries: Vec<Issue>,
+}
+
+/// Parses the file.
+pub fn parse(path: &str, text: &str) -> Result<KnownIssues, InputError> {
+    let fail = |position, message| InputError { path: path.to_owned(), position, message };
+    let baseline: KnownIssues = serde_json::from_str(text).map_err(|error| {
+        let position = format!("line {}, column {}", error.line(), error.column());
+        let message = error.to_string();
+        fail(Some(position), message.split(" at line").next().unwrap_or_default().to_owned())
+    })?;
+    if baseline.schema_version != VERSION {
+        let message = format!("schema_version is {:?}, this causet reads {VERSION:?}", baseline.schema_version);
+        return Err(fail(None, message));
+    }
+    Ok(baseline)
+}
+
+impl KnownIssues {
+    /// A baseline with these issues.
+    pub fn new(entries: Vec<Issue>) -> Self {
+        Self { schema_version: VERSION.to_owned(), entries: distinct(entries) }
+    }
+
+    /// The text of the file.
+    pub fn text(&self) -> String {
+        serde_json::to_string_pretty(self).expect("texts alone") + "\n"
+    }
+
+    /// Excuses known problems in a report. Returns the entries that match nothing in it.
+    pub fn excuse(&self, report: &mut Report) -> Vec<Issue> {
+        let now = report.issues();
+        let difference = Difference::between(&self.entries, &now);
+        let worse: BTreeSet<&str> = difference.worse().map(|issue| issue.fingerprint.as_str()).collect();
+        if let Some(gate) = &mut report.gate {
+            for known in now.iter().filter(|issue| !worse.contains(issue.fingerprint.as_str())) {
+                let (key, reason) = (known.fingerprint.clone(), "known problem".to_owned());
+                gate.accept(Excuse { key, kind: ExcuseKind::Baseline, reason });
+            }
+        }
+        difference.gone.into_iter().cloned().collect()
+    }
+}
+
+/// Warnings about entries that match nothing.
+pub fn stale_warnings(path: &str, stale: &[Issue]) -> Vec<Warning> {
+    let warning = |entry: &Issue| Warning {
+        place: path.to_owned(),
+        message: format!("{} no longer occurs; `causet baseline prune` removes the entry", entry.show()),
+    };
+    stale.iter().filter(|entry| !entry.is_race()).map(warning).collect()
+}

@@ -1,0 +1,45 @@
+//! `[private]`: what reports hide besides the values that are private by default.
+
+use super::lists;
+use globset::{Glob, GlobSet};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize};
+
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[serde(deny_unknown_fields, default)]
+#[doc(hidden)]
+pub struct PrivateSection {
+    pub attributes: AttributeGlobs,
+}
+
+/// Globs for the names of attributes.
+#[derive(Clone, Debug, Default, Serialize)]
+#[serde(transparent)]
+#[doc(hidden)]
+pub struct AttributeGlobs {
+    texts: Vec<String>,
+    #[serde(skip)]
+    pub set: GlobSet,
+}
+
+impl<'de> Deserialize<'de> for AttributeGlobs {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let texts: Vec<String> = lists::list(from)?;
+        let mut set = GlobSet::builder();
+        for text in &texts {
+            set.add(Glob::new(text).map_err(D::Error::custom)?);
+        }
+        Ok(Self { texts, set: set.build().map_err(D::Error::custom)? })
+    }
+}
+
+impl PrivateSection {
+    /// The section as it is written in the file; empty if it hides nothing.
+    #[doc(hidden)]
+    pub fn to_toml(&self) -> String {
+        if self.attributes.texts.is_empty() {
+            return String::new();
+        }
+        format!("[private]\n{}", toml::to_string(self).expect("it is a list of texts"))
+    }
+}

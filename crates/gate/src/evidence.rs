@@ -1,0 +1,155 @@
+//! What a group of whole traces shows about an expectation. Evidence of several groups merges, so that traces need not be in
+//! memory together.
+
+use super::claims::{self, Claim};
+use super::keyed::{KeyedRule, Sightings};
+use super::measure::{self, Seen, limit_of};
+use super::subject::{Observed, arguments};
+use super::tally::Count;
+use crate::calls::Sampling;
+use crate::calls::undecided::Undecided;
+use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
+use crate::conditions::{Names, concerns_outcome, concerns_relatives, condition};
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Evidence {
+    pub(super) facts: Facts,
+    /// By the position of a metric or a claim in the expression.
+    pub(super) leaves: BTreeMap<usize, Leaf>,
+}
+
+/// What does not depend on the expectation.
+#[derive(Default)]
+pub(super) struct Facts {
+    pub spans: usize,
+    pub has_open_spans: bool,
+    pub has_undecided: bool,
+    /// Whether a trace serves a call or a message. Then the others may be background work.
+    pub has_requests: bool,
+    pub max_weight: f64,
+}
+
+/// About one metric or claim.
+pub(super) struct Leaf {
+    pub shown: Shown,
+    /// The number of missing spans; `None` if incomplete traces are accepted as they are.
+    pub missing: Option<usize>,
+    /// The spans that matter and whose outcome is undecided.
+    pub unsure: (Undecided, Count),
+    /// The spans for which a condition on relatives has no answer.
+    pub unrelated: Count,
+    /// If incomplete traces are accepted although that may fake an answer: the same without accepting them.
+    pub strict: Option<Box<Leaf>>,
+}
+
+pub(super) enum Shown {
+    Metric(Seen),
+    Claim(Claim),
+    Keyed(Box<Sightings>),
+}
+
+impl Evidence {
+    pub(super) fn of(expression: &Node, subject: &Observed<'_>) -> Result<Self, SyntaxError> {
+        let store = subject.store;
+        let facts = Facts {
+            spans: store.len(),
+            has_open_spans: store.iter().any(|span| !span.is_timed()),
+            has_undecided: !store.undecided_spans().is_clear(),
+            has_requests: subject.family.serving_traces(store).contains(&true),
+            max_weight: Sampling::new(store).max_weight(),
+        };
+        let mut evidence = Self { facts, leaves: BTreeMap::new() };
+        evidence.gather(expression, subject, &Names::new(store))?;
+        Ok(evidence)
+    }
+
+    fn gather(&mut self, node: &Node, subject: &Observed<'_>, names: &Names<'_>) -> Result<(), SyntaxError> {
+        let call = match &node.kind {
+            NodeKind::And(parts) | NodeKind::Or(parts) => {
+                return parts.iter().try_for_each(|part| self.gather(part, subject, names));
+            }
+            NodeKind::Not(inner) => return self.gather(inner, subject, names),
+            NodeKind::Compare(_, left, _) => left,
+            _ => node,
+        };
+        let mut leaf = Leaf::of(node, call, subject, names)?;
+        // A rule by key never takes an undecided condition for false.
+        if subject.missing.is_none()
+            && !matches!(leaf.shown, Shown::Keyed(_))
+            && (arguments(call).iter().any(concerns_relatives) || concerns_outcome(call))
+        {
+            leaf.strict = Some(Box::new(Leaf::of(node, call, &Observed { missing: Some(&[]), ..*subject }, names)?));
+        }
+        self.leaves.insert(call.at, leaf);
+        Ok(())
+    }
+
+    /// Adds the evidence of other traces for the same expectation.
+    #[doc(hidden)]
+    pub fn merge(&mut self, other: Self) {
+        let (ours, theirs) = (&mut self.facts, other.facts);
+        ours.spans += theirs.spans;
+        ours.has_open_spans |= theirs.has_open_spans;
+        ours.has_undecided |= theirs.has_undecided;
+        ours.has_requests |= theirs.has_requests;
+        ours.max_weight = ours.max_weight.max(theirs.max_weight);
+        for (at, leaf) in other.leaves {
+            match self.leaves.get_mut(&at) {
+                Some(known) => known.merge(leaf),
+                None => _ = self.leaves.insert(at, leaf),
+            }
+        }
+    }
+}
+
+impl Leaf {
+    /// `node` is `call`, or its comparison with a limit.
+    fn of(node: &Node, call: &Node, subject: &Observed<'_>, names: &Names<'_>) -> Result<Self, SyntaxError> {
+        let (store, mut unsure) = (subject.store, Vec::new());
+        let shown = match limit_of(node)? {
+            Some(limit) => Shown::Metric(measure::gather(call, &limit, (subject, names), &mut unsure)?),
+            None => match KeyedRule::parse(call)? {
+                Some(rule) => Shown::Keyed(Box::new(Sightings::gather(&rule, subject.family, names)?)),
+                None => Shown::Claim(claims::gather(call, subject, names)?),
+            },
+        };
+        let undecided = store.undecided_spans();
+        for node in arguments(call).iter().filter(|node| concerns_outcome(node) && !undecided.is_clear()) {
+            let (condition, is_related) = (condition(node, names)?, concerns_relatives(node));
+            unsure.extend(
+                undecided.ones().filter(|span| is_related || condition.answer(store, store.span(*span)).is_none()),
+            );
+        }
+        unsure.sort_unstable();
+        unsure.dedup();
+        let related = arguments(call).iter().filter(|node| concerns_relatives(node));
+        let related = related.map(|node| condition(node, names)).collect::<Result<Vec<_>, _>>()?;
+        let has_no_answer = |span: &usize| related.iter().any(|each| each.answer(store, store.span(*span)).is_none());
+        let unrelated: Vec<usize> = (0..store.len()).filter(has_no_answer).collect();
+        Ok(Self {
+            shown,
+            missing: subject.missing.map(<[usize]>::len),
+            unsure: (Undecided::among(store, unsure.iter().copied()), Count::of(store, &unsure, 0, 0)),
+            unrelated: Count::of(store, &unrelated, 0, 0),
+            strict: None,
+        })
+    }
+
+    fn merge(&mut self, other: Self) {
+        match (&mut self.shown, other.shown) {
+            (Shown::Metric(ours), Shown::Metric(theirs)) => ours.merge(theirs),
+            (Shown::Claim(ours), Shown::Claim(theirs)) => ours.merge(theirs),
+            (Shown::Keyed(ours), Shown::Keyed(theirs)) => ours.merge(*theirs),
+            _ => unreachable!("the expression decides what is gathered"),
+        }
+        self.missing = self.missing.zip(other.missing).map(|(ours, theirs)| ours + theirs);
+        self.unsure.0.merge(other.unsure.0);
+        self.unsure.1.merge(other.unsure.1);
+        self.unrelated.merge(other.unrelated);
+        if let Some((ours, theirs)) = self.strict.as_mut().zip(other.strict) {
+            ours.merge(*theirs);
+        }
+    }
+}

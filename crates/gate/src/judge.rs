@@ -1,0 +1,306 @@
+//! Evaluates an expectation: it holds, is violated, is unknown, or had no data, with an explanation and example spans. It is
+//! unknown if it holds only as long as missing spans and spans that have not ended do not matter. With a condition on
+//! relatives, a missing span can also fake a violation, so both answers must be certain. The same holds for spans whose outcome
+//! is undecided.
+
+use super::claims::CLAIMS;
+use super::evidence::{Evidence, Leaf, Shown};
+use super::keyed::{self, KeyedRule, Recording};
+use super::limit::{Limit, Unit};
+use super::measure::{self, limit_of, unknown};
+use super::metrics::{self, Measured, Results};
+#[doc(hidden)]
+pub use super::subject::Observed;
+pub use super::subject::{Judged, Subject};
+use super::subject::{arguments, name_of};
+use super::tally::EXEMPLARS;
+use crate::conditions::syntax::{self, Node, NodeKind, Operator};
+use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, keys_in, other_names};
+use crate::outcome::{Answer, SpanRef};
+use crate::store::SpanStore;
+use crate::units::counted;
+
+pub use crate::conditions::syntax::SyntaxError;
+
+/// A valid expression.
+#[derive(Clone, Debug)]
+pub struct Expression(Node);
+
+impl Expression {
+    /// The attributes that its conditions name, and that no span has.
+    #[doc(hidden)]
+    pub fn absent_attributes(&self, store: &SpanStore) -> Vec<&str> {
+        absent_attributes(&self.0, store)
+    }
+
+    /// A sentence for each attribute that its conditions name, and that spans also have under another name.
+    #[doc(hidden)]
+    pub fn other_names(&self, store: &SpanStore) -> Vec<String> {
+        other_names(&keys_in(&self.0), store)
+    }
+
+    #[doc(hidden)]
+    pub fn concerns_spans(&self) -> bool {
+        !concerns_checks(&self.0)
+    }
+
+    /// What the spans of a subject show about it.
+    #[doc(hidden)]
+    pub fn evidence(&self, subject: &Observed<'_>) -> Result<Evidence, SyntaxError> {
+        match subject.store.has_empty_inputs() && self.concerns_spans() {
+            true => Ok(Evidence::default()),
+            false => Evidence::of(&self.0, subject),
+        }
+    }
+
+    /// Judges it by the evidence of all traces.
+    #[doc(hidden)]
+    pub fn judged(&self, evidence: &Evidence, results: Results<'_>) -> Result<Judged, SyntaxError> {
+        if evidence.facts.spans == 0 && self.concerns_spans() {
+            return Ok(empty("there are no spans"));
+        }
+        Judge { evidence, results }.node(&self.0, Answer::Holds)
+    }
+}
+
+/// Parses an expression and checks everything that does not depend on the data: names of metrics, and types.
+pub fn parse(text: &str) -> Result<Expression, SyntaxError> {
+    let node = syntax::parse(text)?;
+    check(&node)?;
+    Ok(Expression(node))
+}
+
+fn check(node: &Node) -> Result<(), SyntaxError> {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().try_for_each(check),
+        NodeKind::Not(inner) => check(inner),
+        NodeKind::Compare(..) => limit_of(node).map(|_| ()),
+        NodeKind::Call(name, _) if CLAIMS.contains(&&**name) => KeyedRule::parse(node).map(drop),
+        NodeKind::Call(name, _) if measure::unit(name).is_some() => {
+            Err((node.at, format!("`{name}` is a number; compare it with one, as in {name} < 1")))
+        }
+        NodeKind::Call(name, _) if concerns_relatives(node) => Err((
+            node.at,
+            format!("`{name}` is a condition on a span; use it in a claim, as in none(\"query\" and {name}(…))"),
+        )),
+        NodeKind::Call(name, _) => Err(unknown(node, name)),
+        _ => Err((
+            node.at,
+            format!("expected a claim ({}) or a comparison such as requests.error_rate < 0.01", CLAIMS.join(", ")),
+        )),
+    }
+}
+
+/// Judges an expectation.
+pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
+    let results = Results {
+        findings: subject.findings,
+        violations: subject.violations,
+        stand_in: &|_| "…".to_owned(),
+        is_private: &|_| false,
+    };
+    let Subject { store, graph, missing, .. } = *subject;
+    let traces = Observed { store, family: graph.family(), graph: &graph, missing };
+    expectation.judged(&expectation.evidence(&traces)?, results)
+}
+
+/// Whether an expression uses only check results, and therefore needs no spans.
+fn concerns_checks(node: &Node) -> bool {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().all(concerns_checks),
+        NodeKind::Not(inner) => concerns_checks(inner),
+        NodeKind::Compare(_, left, _) => matches!(&left.kind, NodeKind::Call(name, _) if name == "violations"),
+        _ => false,
+    }
+}
+
+fn empty(detail: impl Into<String>) -> Judged {
+    Judged { answer: Answer::Empty, detail: detail.into(), exemplars: Vec::new() }
+}
+
+struct Judge<'a> {
+    evidence: &'a Evidence,
+    results: Results<'a>,
+}
+
+impl Judge<'_> {
+    /// `pass` is the answer with which the whole expectation holds: `Violated` inside `not`.
+    fn node(&self, node: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
+        let each = |parts: &[Node]| parts.iter().map(|part| self.node(part, pass)).collect::<Result<Vec<_>, _>>();
+        match &node.kind {
+            // Every part is judged, so that an unknown name is reported even if an earlier part fails.
+            NodeKind::And(parts) => {
+                Ok(together(each(parts)?, &[Answer::Violated, Answer::Unknown, Answer::Empty, Answer::Holds]))
+            }
+            NodeKind::Or(parts) => {
+                Ok(together(each(parts)?, &[Answer::Holds, Answer::Unknown, Answer::Empty, Answer::Violated]))
+            }
+            NodeKind::Not(inner) => {
+                let inner = self.node(inner, if pass == Answer::Holds { Answer::Violated } else { Answer::Holds })?;
+                let answer = match inner.answer {
+                    Answer::Holds => Answer::Violated,
+                    Answer::Violated => Answer::Holds,
+                    other => other,
+                };
+                Ok(Judged { answer, detail: inner.detail, exemplars: Vec::new() })
+            }
+            NodeKind::Compare(_, left, _) => self.unless_faked(node, left, pass),
+            _ => self.unless_faked(node, node, pass),
+        }
+    }
+
+    /// Accepting incomplete traces lets an undecided condition on relatives pass, but never fail: a failure of `node`, whose
+    /// metric or claim is `call`, is judged again with these spans undecided. It accepts no undecided outcome at all.
+    fn unless_faked(&self, node: &Node, call: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
+        let leaf = &self.evidence.leaves[&call.at];
+        let judged = self.leaf((node, call), leaf, pass)?;
+        let may_be_faked = arguments(call).iter().any(concerns_relatives) && judged.answer != pass
+            || concerns_outcome(call) && self.evidence.facts.has_undecided;
+        leaf.strict.as_ref().filter(|_| may_be_faked).map_or(Ok(judged), |strict| self.leaf((node, call), strict, pass))
+    }
+
+    /// A failure that further traces could mend is unknown if traces were sampled away.
+    fn unless_sampled(&self, judged: Judged, needs_more_traces: bool, pass: Answer) -> Judged {
+        if !needs_more_traces || judged.answer == pass || self.evidence.facts.max_weight <= 1.0 {
+            return judged;
+        }
+        Judged { answer: Answer::Unknown, detail: format!("{}; but the traces are sampled", judged.detail), ..judged }
+    }
+
+    fn leaf(&self, (node, call): (&Node, &Node), leaf: &Leaf, pass: Answer) -> Result<Judged, SyntaxError> {
+        let (facts, has_missing) = (&self.evidence.facts, leaf.missing > Some(0));
+        match (&leaf.shown, limit_of(node)?) {
+            (Shown::Metric(seen), Some(limit)) => {
+                let lacks_spans = has_missing || leaf.missing.is_some() && facts.has_open_spans;
+                let measured = metrics::measured((&limit.metric, call), seen, (facts, lacks_spans), self.results)?;
+                let is_too_low = limit.metric.ends_with(".count")
+                    && measured.value.is_some_and(|count| limit.may_change_above(count));
+                Ok(self.unless_sampled(threshold(measured, &limit, pass, (call, leaf)), is_too_low, pass))
+            }
+            (Shown::Claim(claim), _) => {
+                let judged = unless_uncertain(claim.judged(call, has_missing), pass, (call, leaf));
+                let is_absent = matches!(name_of(call), "service" | "operation") && judged.answer == Answer::Violated;
+                Ok(self.unless_sampled(judged, is_absent, pass))
+            }
+            (Shown::Keyed(seen), _) => {
+                let rule = KeyedRule::parse(call)?.expect("sightings are gathered for a rule by key");
+                let recording = Recording {
+                    is_sampled: facts.max_weight > 1.0,
+                    missing: leaf.missing,
+                    stand_in: self.results.stand_in,
+                    is_private: self.results.is_private,
+                };
+                keyed::judged(&rule, seen, recording, pass)
+            }
+            (Shown::Metric(_), None) => unreachable!("a metric is gathered for its limit"),
+        }
+    }
+}
+
+/// What would pass, but could be otherwise with the spans that are missing or open, is unknown. If one of the arguments is
+/// a condition on relatives, so is every other answer that could be otherwise; also if the metric or an argument depends on
+/// spans whose outcome is undecided.
+fn unless_uncertain((judged, is_certain): (Judged, bool), pass: Answer, (call, leaf): (&Node, &Leaf)) -> Judged {
+    if (!is_certain || judged.answer == Answer::Empty)
+        && let Some(reason) = leaf.unsure.0.describe()
+    {
+        let detail = format!("{}; {reason}", judged.detail);
+        return Judged { answer: Answer::Unknown, detail, exemplars: leaf.unsure.1.examples.spans() };
+    }
+    let is_unknown = match judged.answer {
+        Answer::Empty => leaf.unrelated.found > 0 && leaf.missing.is_some(),
+        answer => !is_certain && (answer == pass || arguments(call).iter().any(concerns_relatives)),
+    };
+    let reason = match (leaf.unrelated.found, leaf.missing.unwrap_or(0)) {
+        (spans @ 1.., _) => {
+            let spans = counted(spans as u64, "span");
+            format!("can't tell for {spans}, because spans of the same trace are missing or incomplete")
+        }
+        _ if !is_unknown => return judged,
+        (_, 0) => "spans that have not ended or lack attributes could change this".to_owned(),
+        (_, 1) => "1 span is missing, which could change this".to_owned(),
+        (_, number) => format!("{number} spans are missing, which could change this"),
+    };
+    let detail = format!("{}; {reason}", judged.detail);
+    match is_unknown {
+        true => Judged { answer: Answer::Unknown, detail, exemplars: leaf.unrelated.examples.spans() },
+        false => Judged { detail, ..judged },
+    }
+}
+
+fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Leaf)) -> Judged {
+    let Measured { value, range: (low, high), exemplars, of, if_mistaken } = measured;
+    let Limit { metric: ref name, unit, operator, number } = *limit;
+    let Some(value) = value else { return unless_uncertain((empty(format!("{name}: {of}")), true), pass, about) };
+    let over = if of.is_empty() { of } else { format!(" over {of}") };
+    let detail = format!("{name} is {}{over}, expected {}", unit.show(value), limit.show());
+    let judged = match operator.holds(value, number) {
+        true => Judged { answer: Answer::Holds, detail, exemplars: Vec::new() },
+        false => Judged { answer: Answer::Violated, detail, exemplars },
+    };
+    let is_certain = |(low, high): (f64, f64)| match operator {
+        Operator::Equal | Operator::NotEqual => low == high || number < low || number > high,
+        _ => operator.holds(low, number) == operator.holds(high, number),
+    };
+    // One missing span may be all that a trace lacks, so a failure must be certain too.
+    let doubted = if name.starts_with("per_trace.") { judged.answer } else { pass };
+    let judged = unless_uncertain((judged, is_certain((low, high))), doubted, about);
+    let Some(other) = if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) else {
+        return judged;
+    };
+    let advice = "select the requests, as by the condition kind == \"server\"";
+    let doubt = match unit {
+        Unit::Nanos => "with the polls that did more than wait, which may be jobs",
+        _ => "without the traces that serve no call or message, which may be polls",
+    };
+    let detail = format!("{}; {} {doubt}; {advice}", judged.detail, unit.show(other));
+    Judged { answer: Answer::Unknown, detail, ..judged }
+}
+
+/// Combines results: returns the first answer in `order` that occurs among them, with the details of the results that
+/// have it.
+fn together(parts: Vec<Judged>, order: &[Answer]) -> Judged {
+    let answer = order.iter().copied().find(|answer| parts.iter().any(|part| part.answer == *answer));
+    let answer = answer.unwrap_or(Answer::Empty);
+    let telling: Vec<Judged> = parts.into_iter().filter(|part| part.answer == answer).collect();
+    let detail = telling.iter().map(|part| part.detail.as_str()).collect::<Vec<_>>().join("; ");
+    let mut exemplars: Vec<SpanRef> = telling.into_iter().flat_map(|part| part.exemplars).collect();
+    exemplars.truncate(EXEMPLARS);
+    Judged { answer, detail, exemplars }
+}
+
+/// Pairs of expectations that contradict each other because no value satisfies both limits, with a message. A pair of
+/// equal positions means that the expectation contradicts itself.
+pub fn contradictions(expectations: &[Expression]) -> Vec<(usize, usize, String)> {
+    let mut found = Vec::new();
+    let limits: Vec<Vec<Limit>> = expectations.iter().map(|each| limits_of(&each.0)).collect();
+    for (second, later) in limits.iter().enumerate() {
+        for (first, earlier) in limits[..=second].iter().enumerate() {
+            let clash = later.iter().find_map(|limit| {
+                let other = earlier.iter().find(|other| other.metric == limit.metric && !other.agrees_with(limit))?;
+                Some(format!("{} can't be {} and {}", limit.metric, other.show(), limit.show()))
+            });
+            found.extend(clash.map(|clash| (first, second, clash)));
+        }
+    }
+    found
+}
+
+fn limits_of(node: &Node) -> Vec<Limit> {
+    match &node.kind {
+        NodeKind::And(parts) => parts.iter().flat_map(limits_of).collect(),
+        NodeKind::Compare(_, left, _) => {
+            let quoted = |argument: &Node| match &argument.kind {
+                NodeKind::Text(text) => Some(format!("{text:?}")),
+                _ => None,
+            };
+            let texts: Option<Vec<String>> = arguments(left).iter().map(quoted).collect();
+            let Some((texts, mut limit)) = texts.zip(limit_of(node).ok().flatten()) else { return Vec::new() };
+            if !texts.is_empty() {
+                limit.metric += &format!("({})", texts.join(", "));
+            }
+            vec![limit]
+        }
+        _ => Vec::new(),
+    }
+}

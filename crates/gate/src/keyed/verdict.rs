@@ -1,0 +1,155 @@
+//! The verdict on all keys of a rule. Spans that are not recorded, or have no key, may mend a lack or break a pass.
+
+use super::decide::{Breach, KeySpans, Trouble, is_worse};
+use super::rule::{Demand, KeyedRule};
+use super::sightings::{Side, Sightings};
+use super::timeline::KeyTimeline;
+use crate::conditions::syntax::SyntaxError;
+use crate::outcome::{Answer, Expectation};
+use crate::subject::Judged;
+use crate::units::{counted, show_limit};
+use std::collections::BTreeMap;
+
+/// What is known about the traces as a whole.
+#[derive(Clone, Copy)]
+pub(crate) struct Recording<'a> {
+    pub is_sampled: bool,
+    /// The number of missing spans; `None` if incomplete traces are accepted as they are.
+    pub missing: Option<usize>,
+    /// What a report shows for a private value.
+    pub stand_in: &'a dyn Fn(&str) -> String,
+    /// Whether the values of an attribute are private.
+    pub is_private: &'a dyn Fn(&str) -> bool,
+}
+
+struct Example<'a> {
+    key: &'a [String],
+    spans: KeySpans<'a>,
+    breach: Breach<'a>,
+}
+
+/// `pass` is the answer with which the whole expectation holds.
+pub(crate) fn judged(
+    rule: &KeyedRule<'_>,
+    seen: &Sightings,
+    recording: Recording<'_>,
+    pass: Answer,
+) -> Result<Judged, SyntaxError> {
+    // Under `not`, a misspelled name would pass.
+    if let Some(error) = seen.absent_name.clone().filter(|_| pass == Answer::Violated) {
+        return Err(error);
+    }
+
+    let clocks = seen.clocks.order(rule.clock_uncertainty);
+    let lead_in_end_ns = seen.lead_in_end_ns();
+    let mut counts: BTreeMap<Trouble, usize> = BTreeMap::new();
+    let mut worst: Option<Example<'_>> = None;
+    for (key, subjects) in &seen.subjects.by_key {
+        let partners = seen.partners.by_key.get(key).map_or(&[][..], Vec::as_slice);
+        let spans = KeySpans { subjects, partners, clocks: &clocks, last: seen.last, lead_in_end_ns };
+        let Some(breach) = spans.decide(rule.demand) else { continue };
+        *counts.entry(breach.trouble).or_default() += 1;
+        if worst.as_ref().is_none_or(|known| is_worse(&breach, &known.breach)) {
+            worst = Some(Example { key, spans, breach });
+        }
+    }
+    let Some(example) = worst else { return Ok(without_breach(rule, seen, recording)) };
+
+    let keys = counted(seen.subjects.by_key.len() as u64, "key");
+    let troubles =
+        counts.iter().rev().map(|(trouble, count)| format!("for {count} of {keys}, {}", describe(rule, *trouble)));
+    let mut parts: Vec<String> = troubles.collect();
+    parts.extend(seen.absent_name.iter().map(|(_, message)| message.clone()));
+
+    let trouble = example.breach.trouble;
+    let excuse = unplaced(rule, &seen.partners)
+        .or_else(|| recording.gap(counts[&trouble]))
+        .filter(|_| trouble != Trouble::Conflict);
+    let answer = if trouble >= Trouble::Lacking && excuse.is_none() { Answer::Violated } else { Answer::Unknown };
+    parts.extend(excuse.map(|excuse| format!("but {excuse}")));
+
+    let timeline = KeyTimeline::new(&example.spans, example.breach);
+    let uses_times = !matches!(rule.demand, Demand::Unique);
+    if answer == Answer::Violated && uses_times && timeline.has_several_clocks() && rule.clock_uncertainty.is_none() {
+        parts.push("if the clocks of these processes may differ, set `clock_uncertainty`".to_owned());
+    }
+
+    let number = if let Demand::Increasing { field } = rule.demand { Some(field) } else { None };
+    let mut names = rule.by.iter().chain(&number).flat_map(|names| names.split('|')).map(str::trim);
+    let is_private = seen.has_columns || names.any(recording.is_private);
+    let show: &dyn Fn(&str) -> String = if is_private { recording.stand_in } else { &str::to_owned };
+    let key: Vec<String> =
+        rule.by.iter().zip(example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
+    parts.push(format!("the first is {}", key.join(", ")));
+    Ok(Judged {
+        answer,
+        detail: Expectation::detail_with_timeline(&parts.join("; "), &timeline.draw(show)),
+        exemplars: timeline.spans(),
+    })
+}
+
+fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'_>) -> Judged {
+    let (answer, detail) = match seen.subjects.by_key.len() {
+        0 => (Answer::Empty, format!("no {} has a key", rule.subject_name())),
+        keys => (Answer::Holds, format!("it holds for {keys} of {}", counted(keys as u64, "key"))),
+    };
+
+    // A further partner only matters if it can be one too many.
+    let counts_partners = matches!(rule.demand, Demand::LeadsTo { times: Some(_), .. });
+    let side = if counts_partners && seen.subjects.unplaced.found == 0 { &seen.partners } else { &seen.subjects };
+    match unplaced(rule, side).or_else(|| recording.gap(1).filter(|_| recording.missing.is_some())) {
+        Some(doubt) => Judged {
+            answer: Answer::Unknown,
+            detail: format!("{detail}; but {doubt}"),
+            exemplars: side.unplaced.examples.spans(),
+        },
+        None => Judged { answer, detail, exemplars: Vec::new() },
+    }
+}
+
+impl Recording<'_> {
+    /// Why this many spans may be absent from the traces, if they may.
+    fn gap(&self, spans: usize) -> Option<String> {
+        match self.missing {
+            _ if self.is_sampled => Some("the traces are sampled".to_owned()),
+            Some(missing) if missing >= spans => Some(format!("the traces lack {}", counted(missing as u64, "span"))),
+            _ => None,
+        }
+    }
+}
+
+fn unplaced(rule: &KeyedRule<'_>, side: &Side) -> Option<String> {
+    let spans = counted(Some(side.unplaced.found).filter(|spans| *spans > 0)? as u64, "span");
+    let number =
+        if let Demand::Increasing { field } = rule.demand { format!(", a number in `{field}`") } else { String::new() };
+    Some(format!(
+        "the key `{}`{number} or other data is missing in {spans}; narrow the condition, or record it (for a column: the parameters of statements)",
+        rule.by.join("`, `")
+    ))
+}
+
+fn describe(rule: &KeyedRule<'_>, trouble: Trouble) -> String {
+    let subject = rule.subject_name();
+    let partner = rule.partner_name();
+    match (trouble, rule.demand) {
+        (Trouble::Unordered, _) => "the clocks can't tell the order".to_owned(),
+        (Trouble::Early, _) => format!("a {subject} has no {partner}, which may have run before the recording began"),
+        (Trouble::Pending, Demand::LeadsTo { within_ns: None, .. }) => {
+            format!("a {partner} may still follow; set a deadline with `within`")
+        }
+        (Trouble::Pending, _) => "the recording ends before the deadline".to_owned(),
+        (_, Demand::LeadsTo { within_ns, times }) => {
+            let amount = match times {
+                Some(times) if trouble == Trouble::Conflict => format!("more than {times}"),
+                Some(times @ 2..) => format!("fewer than {times}"),
+                _ => "no".to_owned(),
+            };
+            let deadline = within_ns.map(|nanos| format!(" within {}", show_limit(nanos))).unwrap_or_default();
+            format!("a {subject} leads to {amount} {partner}{deadline}")
+        }
+        (_, Demand::Before) => format!("a {subject} has no {partner} before it"),
+        (_, Demand::Unique) => format!("there is more than one {subject}"),
+        (_, Demand::Exclusive) => format!("a {subject} overlaps another"),
+        (_, Demand::Increasing { field }) => format!("`{field}` decreases"),
+    }
+}

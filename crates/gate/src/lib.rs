@@ -1,0 +1,45 @@
+//! The gate: judges traces and histories by the checks and expectations of `causet.toml`.
+//!
+//! An expectation is parsed ([`syntax`]), the traces give evidence for it (`evidence.rs`), which merges across
+//! partitions, and it is evaluated ([`judge()`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
+//! configured extraction rules into those of [`causet_traces::extract`]. Only [`config`] reads a file, and nothing reads a clock.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#[macro_use]
+extern crate causet_report;
+
+mod attributes;
+pub mod baseline;
+mod claims;
+pub mod complete;
+pub mod config;
+mod evidence;
+pub mod judge;
+mod keyed;
+mod limit;
+mod measure;
+mod metrics;
+mod per_trace;
+mod precedence;
+mod requests;
+pub mod rules;
+mod subject;
+pub mod suppress;
+mod tally;
+
+pub use causet_traces::conditions::syntax;
+#[doc(hidden)]
+pub use evidence::Evidence;
+pub use judge::{Expression, contradictions, judge, parse};
+#[doc(hidden)]
+pub use metrics::Results;
+
+use causet_analyses::detect;
+use causet_formats as formats;
+use causet_harness::external;
+use causet_report::{outcome, registry, statistics, units};
+use causet_traces::{calls, causal, conditions, extract, store};
+
+/// The documentation of the expression language and the file, for `causet explain gate`.
+pub const DOCUMENTATION: &str = include_str!("documentation.md");

@@ -1,0 +1,195 @@
+//! The value of a metric, from what all traces have shown.
+//!
+//! Spans that are missing or have not ended could change a metric: its range has every value that it could then have.
+
+use super::evidence::Facts;
+use super::measure::{Seen, statistic};
+use super::subject::arguments;
+use super::tally::{Count, EXEMPLARS, Numbers, Rate};
+use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
+use crate::outcome::{Finding, Severity, SpanRef};
+use crate::registry::suggest;
+use crate::units::counted;
+use causet_checkers::order::Sort;
+
+#[derive(Default)]
+pub(super) struct Measured {
+    /// `None` if there was no data.
+    pub value: Option<f64>,
+    /// The lowest and the highest value with missing spans present and open spans ended.
+    pub range: (f64, f64),
+    /// Example spans, the worst first.
+    pub exemplars: Vec<SpanRef>,
+    /// The number of measured calls or traces, such as `3 calls`.
+    pub of: String,
+    /// The highest value if polls were taken for requests, or requests for polls.
+    pub if_mistaken: Option<f64>,
+}
+
+/// What is known beside the spans.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Results<'a> {
+    /// Without known and suppressed ones.
+    pub findings: &'a [Finding],
+    /// `None` if there is no check.
+    pub violations: Option<u64>,
+    /// What a report shows for a private value.
+    pub stand_in: &'a dyn Fn(&str) -> String,
+    /// Whether the values of an attribute are private.
+    pub is_private: &'a dyn Fn(&str) -> bool,
+}
+
+fn no_data(of: String) -> Measured {
+    Measured { of, ..Measured::default() }
+}
+
+/// `lacks_spans`: whether spans are missing or have not ended, and that matters.
+pub(super) fn measured(
+    (name, call): (&str, &Node),
+    seen: &Seen,
+    (facts, lacks_spans): (&Facts, bool),
+    results: Results<'_>,
+) -> Result<Measured, SyntaxError> {
+    let is_of_all = arguments(call).is_empty();
+    Ok(match seen {
+        Seen::Nothing if name == "findings" => findings(arguments(call), results.findings, lacks_spans)?,
+        Seen::Nothing => {
+            let none = || (call.at, "`violations` counts the results of [[check]], and there is none".to_owned());
+            let number = results.violations.ok_or_else(none)? as f64;
+            Measured { value: Some(number), range: (number, number), ..Measured::default() }
+        }
+        Seen::PerTrace(counts) => Measured {
+            value: (counts.traces > 0).then_some(counts.certain as f64),
+            range: (counts.certain as f64, counts.possible as f64),
+            exemplars: counts.examples.spans(),
+            of: counted(counts.traces as u64, "trace"),
+            if_mistaken: None,
+        },
+        Seen::Count(count) => share_or_count(name, count),
+        Seen::Rate(rates) if name == "errors.rate" => {
+            rate(&rates[0], "call", facts, is_of_all).unwrap_or_else(|| no_data(counted(0, "call")))
+        }
+        Seen::Rate(rates) => {
+            // A selection of nothing but polls is meant for them.
+            let chosen = &rates[usize::from(!rates[0].has_any && !is_of_all)];
+            rate(chosen, "request", facts, is_of_all).unwrap_or_else(|| no_data("no root span matches".to_owned()))
+        }
+        Seen::Numbers(numbers) => match arguments(call).first().map(|first| &first.kind) {
+            Some(NodeKind::Text(key)) if name.starts_with("attribute.") => attribute(name, key, numbers, facts),
+            _ => latency(name, numbers, facts, is_of_all),
+        },
+    })
+}
+
+fn share_or_count(name: &str, &Count { all, found, unseen, ref examples }: &Count) -> Measured {
+    let number = found as f64;
+    let (value, range) = match (name.ends_with(".rate"), all) {
+        (true, 0) => (None, (0.0, 1.0)),
+        (true, _) => {
+            let most = (all + unseen) as f64;
+            (Some(number / all as f64), (number / most, (number + unseen as f64) / most))
+        }
+        (false, _) => (Some(number), (number, number + unseen as f64)),
+    };
+    let what = if matches!(name, "calls.count" | "errors.count") { "call" } else { "span" };
+    Measured { value, range, exemplars: examples.spans(), of: counted(all as u64, what), if_mistaken: None }
+}
+
+/// `None` without any call.
+fn rate(rate: &Rate, what: &str, facts: &Facts, is_of_all: bool) -> Option<Measured> {
+    let unseen = rate.count.unseen as f64 * facts.max_weight;
+    let (known, may_fail, may_succeed) =
+        (rate.failed + rate.succeeded, rate.may_fail + unseen, rate.may_succeed + unseen);
+    let highest = |known: f64| (rate.failed + may_fail) / (known + may_fail);
+    let in_background = if facts.has_requests { rate.unserved } else { 0.0 };
+    (rate.count.all > 0).then(|| Measured {
+        value: Some(rate.failed / rate.all),
+        range: (rate.failed / (known + may_succeed), highest(known)),
+        exemplars: rate.count.examples.spans(),
+        of: counted(rate.count.all as u64, what),
+        if_mistaken: is_of_all.then(|| highest(known - in_background)),
+    })
+}
+
+/// The statistic if all unseen spans had the lowest number, and the highest.
+fn range(name: &str, numbers: &Numbers, [lowest, highest]: [f64; 2], facts: &Facts) -> (f64, f64) {
+    let weight = (numbers.count.unseen > 0).then_some(numbers.count.unseen as f64 * facts.max_weight);
+    let [low, high] = [lowest, highest].map(|number| Vec::from_iter(weight.map(|weight| (number, weight))));
+    let all = &numbers.ascending[..];
+    (statistic(name, &[&low[..], all].concat()), statistic(name, &[all, &high[..]].concat()))
+}
+
+fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Measured {
+    let (what, durations) = (if is_of_all { "trace" } else { "call" }, &numbers.ascending);
+    if durations.is_empty() {
+        return no_data(format!("no {what} has a known duration"));
+    }
+    // For a mean, the slowest span is always an example.
+    let mut exemplars: Vec<SpanRef> =
+        numbers.slowest.spans().into_iter().take(1).chain(numbers.count.examples.spans()).collect();
+    exemplars.dedup();
+    exemplars.truncate(EXEMPLARS);
+    Measured {
+        value: Some(statistic(name, durations)),
+        range: range(name, numbers, [0.0, u64::MAX as f64], facts),
+        exemplars,
+        of: counted(numbers.count.all as u64, what),
+        if_mistaken: is_of_all.then(|| highest_with(name, durations, numbers.polls.clone())),
+    }
+}
+
+/// The highest statistic of sorted numbers together with any of some others. Only those above it can raise it.
+fn highest_with(name: &str, ascending: &[(f64, f64)], mut others: Vec<(f64, f64)>) -> f64 {
+    let mut highest = statistic(name, ascending);
+    loop {
+        others.retain(|(number, _)| *number > highest);
+        let mut all = [ascending, &others].concat();
+        all.order_by_number(|(number, _)| *number as u64);
+        match statistic(name, &all) {
+            raised if raised > highest => highest = raised,
+            _ => return highest,
+        }
+    }
+}
+
+fn attribute(name: &str, key: &str, numbers: &Numbers, facts: &Facts) -> Measured {
+    let Count { all, found: unreadable, unseen, .. } = numbers.count;
+    let any = [f64::NEG_INFINITY, f64::INFINITY];
+    let (value, range) = match name {
+        _ if all == 0 => return no_data(format!("no selected span has a number in `{key}`")),
+        "attribute.sum" => (numbers.sum, if unseen == 0 { (numbers.sum, numbers.sum) } else { any.into() }),
+        _ => (statistic(name, &numbers.ascending), range(name, numbers, any, facts)),
+    };
+    let mut of = counted(all as u64, "span");
+    if unreadable > 0 {
+        of += &format!(" (without {unreadable} whose value is not a number)");
+    }
+    Measured { value: Some(value), range, exemplars: numbers.count.examples.spans(), of, if_mistaken: None }
+}
+
+fn findings(arguments: &[Node], all: &[Finding], lacks_spans: bool) -> Result<Measured, SyntaxError> {
+    let rules: Vec<&str> = crate::detect::ALL.iter().map(|detector| detector.entry.id).collect();
+    let counts: Box<dyn Fn(&Finding) -> bool> = match arguments {
+        [] => Box::new(|_| true),
+        [Node { kind: NodeKind::Text(text), at }] => {
+            let severity = Severity::ALL.into_iter().find(|severity| severity.id() == text);
+            match severity {
+                Some(severity) => Box::new(move |finding| finding.severity >= severity),
+                None if rules.contains(&&**text) => Box::new(move |finding| finding.rule == **text),
+                None => {
+                    let known = Severity::ALL.iter().map(|severity| severity.id()).chain(rules.iter().copied());
+                    return Err((*at, format!("no severity or detector `{text}`{}", suggest(text, known))));
+                }
+            }
+        }
+        [other, ..] => return Err((other.at, "expected a severity or a detector, in quotes".to_owned())),
+    };
+    let found: Vec<&Finding> = all.iter().filter(|finding| counts(finding)).collect();
+    let exemplars = found.iter().take(EXEMPLARS).map(|finding| finding.span.clone());
+    let exemplars = exemplars.filter(|span| !span.service.is_empty() || !span.operation.is_empty()).collect();
+    let number = found.len() as f64;
+    // With more spans, there may be further findings, and others may concern too small a share of the calls.
+    let range = if lacks_spans { (0.0, f64::MAX) } else { (number, number) };
+    Ok(Measured { value: Some(number), range, exemplars, ..Measured::default() })
+}

@@ -1,0 +1,85 @@
+//! What an expectation is evaluated on, and its result.
+
+use crate::calls::Family;
+use crate::causal::CausalGraph;
+use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
+use crate::conditions::{Condition, Name, Names, condition};
+use crate::outcome::{Answer, Finding, SpanRef};
+use crate::store::{SpanStore, StoredSpan};
+use std::ops::Deref;
+
+/// The data that expectations are evaluated on.
+#[derive(Clone, Copy)]
+pub struct Subject<'a> {
+    /// The spans.
+    pub store: &'a SpanStore,
+    /// The causal order of the spans.
+    pub graph: &'a CausalGraph,
+    /// The findings, without known and suppressed ones.
+    pub findings: &'a [Finding],
+    /// Number of violated check results; `None` if there is no check.
+    pub violations: Option<u64>,
+    /// The trace of each span that is known to be missing; `None` if incomplete traces are accepted as they are.
+    pub missing: Option<&'a [usize]>,
+}
+
+/// The spans of a [`Subject`].
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Observed<'a> {
+    pub store: &'a SpanStore,
+    pub family: &'a Family,
+    /// Only claims about order ask for it. To build it takes longer than all else that a gate does.
+    pub graph: &'a dyn Deref<Target = CausalGraph>,
+    pub missing: Option<&'a [usize]>,
+}
+
+impl Observed<'_> {
+    /// How many spans may meet a condition although they are not counted: missing ones, and those that lack the data.
+    pub(super) fn unseen(&self, condition: &Condition) -> usize {
+        let lacking = self.store.iter().filter(|span| condition.answer(self.store, *span).is_none());
+        self.missing.map_or(0, |missing| missing.len() + lacking.count())
+    }
+
+    /// How many spans have not ended, if that matters.
+    pub(super) fn count_open<'s>(&self, open: impl Iterator<Item = StoredSpan<'s>>) -> usize {
+        if self.missing.is_some() { open.count() } else { 0 }
+    }
+}
+
+/// The result of an expectation.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Judged {
+    /// The verdict.
+    pub answer: Answer,
+    /// The measured value, and what was expected.
+    pub detail: String,
+    /// Example spans of a violation.
+    pub exemplars: Vec<SpanRef>,
+}
+
+pub(super) fn name_of(call: &Node) -> &str {
+    if let NodeKind::Call(name, _) = &call.kind { name } else { "" }
+}
+
+/// The arguments of a metric or a claim.
+pub(super) fn arguments(call: &Node) -> &[Node] {
+    if let NodeKind::Call(_, arguments) = &call.kind { arguments } else { &[] }
+}
+
+/// The spans that the arguments of a metric select.
+pub(super) fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> Result<Condition, SyntaxError> {
+    Ok(match arguments {
+        [] => Condition::All(Vec::new()),
+        [Node { kind: NodeKind::Text(text), at }] => Condition::Named(names.either(text, *at)?),
+        [
+            Node { kind: NodeKind::Text(service), at: service_at },
+            Node { kind: NodeKind::Text(operation), at: operation_at },
+        ] => Condition::All(vec![
+            Condition::Named(Name::Service(names.service(service, *service_at)?)),
+            Condition::Named(Name::Operation(names.operation(operation, *operation_at)?)),
+        ]),
+        [one] => condition(one, names)?,
+        _ => return Err((node.at, "expected a service, an operation, both, or a condition".to_owned())),
+    })
+}

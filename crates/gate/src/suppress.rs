@@ -1,0 +1,156 @@
+//! `[[suppress]]`: accepted problems, each with a reason and optionally an expiry date. A suppression that has expired or
+//! matches nothing causes a warning.
+
+use crate::config::{Loaded, Suppress};
+use crate::outcome::{Answer, Excuse, ExcuseKind, Expectation, Finding, InputError, RaceKind, Report, Warning};
+use crate::registry::suggest;
+use globset::{GlobBuilder, GlobMatcher};
+use jiff::civil::Date;
+use toml::Value;
+
+/// A valid suppression.
+pub struct Suppression {
+    rule: String,
+    service: Option<GlobMatcher>,
+    operation: Option<GlobMatcher>,
+    input: Option<GlobMatcher>,
+    object: Option<GlobMatcher>,
+    reason: String,
+    until: Option<Date>,
+    /// `line 3, column 1`.
+    position: String,
+}
+
+/// Validates the suppressions of a configuration. `rules` are the ids of all detectors and properties, and the names of
+/// all expectations.
+pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>, Vec<InputError>> {
+    let (mut good, mut errors) = (Vec::new(), Vec::new());
+    for (at, each) in loaded.config.suppressions.iter().enumerate() {
+        match suppression(loaded, each, loaded.suppressed_objects.get(at).unwrap_or(&None), rules) {
+            Ok(suppression) => good.push(suppression),
+            Err(error) => errors.push(error),
+        }
+    }
+    if errors.is_empty() { Ok(good) } else { Err(errors) }
+}
+
+fn suppression(
+    loaded: &Loaded,
+    each: &Suppress,
+    object: &Option<String>,
+    rules: &[&str],
+) -> Result<Suppression, InputError> {
+    let span = each.rule.span();
+    if !rules.contains(&each.rule.as_ref().as_str()) {
+        let known = suggest(each.rule.as_ref(), rules.iter().copied());
+        let message = format!("no detector, property or expectation `{}`{known}", each.rule.as_ref());
+        return Err(loaded.error(&span, message));
+    }
+    if object.is_some() && !is_race(each.rule.as_ref()) {
+        return Err(loaded.error(&span, "only a race has an `object`; use `service`, `operation` or `input`"));
+    }
+    if each.reason.as_ref().trim().is_empty() {
+        return Err(loaded.error(&each.reason.span(), "a suppression needs a reason"));
+    }
+    let until = match &each.until {
+        None => None,
+        Some(until) => {
+            let wrong = || loaded.error(&until.span(), "expected a date, such as 2030-03-31");
+            let text = match until.as_ref() {
+                Value::Datetime(moment) => moment.to_string(),
+                Value::String(text) => text.clone(),
+                _ => return Err(wrong()),
+            };
+            // The library would accept a date with a time and ignore the time.
+            let day = (text.len() == 10).then(|| text.parse::<Date>().ok()).flatten();
+            Some(day.ok_or_else(wrong)?)
+        }
+    };
+    let glob = |text: &Option<String>| match text {
+        None => Ok(None),
+        Some(text) => match GlobBuilder::new(text).literal_separator(true).build() {
+            Ok(glob) => Ok(Some(glob.compile_matcher())),
+            Err(error) => Err(loaded.error(&span, error.to_string())),
+        },
+    };
+    Ok(Suppression {
+        rule: each.rule.as_ref().clone(),
+        service: glob(&each.service)?,
+        operation: glob(&each.operation)?,
+        input: glob(&each.input)?,
+        object: glob(object)?,
+        reason: each.reason.as_ref().clone(),
+        until,
+        position: loaded.position(&span),
+    })
+}
+
+fn is_race(rule: &str) -> bool {
+    RaceKind::ALL.iter().any(|kind| kind.id() == rule)
+}
+
+fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
+    glob.as_ref().is_none_or(|glob| glob.is_match(text))
+}
+
+impl Suppression {
+    #[doc(hidden)]
+    pub fn covers(&self, finding: &Finding) -> bool {
+        finding.rule == self.rule
+            && fits(&self.service, &finding.span.service)
+            && fits(&self.operation, &finding.span.operation)
+            && self.input.is_none()
+    }
+
+    /// A race stands for all occurrences on its object, so a further route must not be accepted with a known one.
+    fn covers_race(&self, race: &Expectation) -> bool {
+        let mut requests = race.exemplars.iter();
+        fits(&self.object, &race.expression)
+            && requests
+                .all(|request| fits(&self.service, &request.service) && fits(&self.operation, &request.operation))
+    }
+
+    /// The fingerprints of the problems in a report that it matches.
+    fn matches(&self, report: &Report) -> Vec<String> {
+        let findings = report.analysis.findings.iter().filter(|finding| self.covers(finding));
+        let of_traces = self.service.is_none() && self.operation.is_none();
+        let results = report.results.iter().filter(|result| {
+            result.property == self.rule
+                && result.answer == Answer::Violated
+                && fits(&self.input, &result.input)
+                && of_traces
+        });
+        let expectations = report.gate.iter().flat_map(|gate| &gate.expectations).filter(|expectation| {
+            let is_selected = if expectation.is_race() { self.covers_race(expectation) } else { of_traces };
+            expectation.name == self.rule && expectation.is_excusable() && is_selected && self.input.is_none()
+        });
+        let findings = findings.map(|finding| finding.fingerprint.clone());
+        let results = results.flat_map(crate::outcome::CheckResult::fingerprints).map(str::to_owned);
+        findings.chain(results).chain(expectations.map(|expectation| expectation.fingerprint.clone())).collect()
+    }
+}
+
+/// Suppresses problems in a report, and warns of suppressions without effect.
+pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut Report) {
+    for suppression in suppressions {
+        let matches = suppression.matches(report);
+        let Some(gate) = &mut report.gate else { return };
+        let expired = suppression.until.filter(|until| *until < today);
+        // A race does not strike in every run, and `causet races` checks nothing else.
+        let is_useless = matches.is_empty() && !is_race(&suppression.rule) && report.command != "races";
+        let message = match (expired, is_useless) {
+            (Some(until), _) => {
+                Some(format!("the suppression of `{}` expired on {until} and has no effect", suppression.rule))
+            }
+            (None, true) => Some(format!("the suppression of `{}` matches nothing; remove it", suppression.rule)),
+            (None, false) => None,
+        };
+        if let Some(message) = message {
+            gate.warnings.push(Warning { place: format!("{path}, {}", suppression.position), message });
+            continue;
+        }
+        for key in matches {
+            gate.accept(Excuse { key, kind: ExcuseKind::Suppressed, reason: suppression.reason.clone() });
+        }
+    }
+}

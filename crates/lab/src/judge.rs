@@ -1,0 +1,332 @@
+//! Checks a run: its history against the system's promise, its invariants, its liveness and its logical clocks.
+
+use crate::node::host::Observed;
+use crate::node::{Broken, Performed, Promise, Response, System};
+use crate::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
+use causet_checkers::budget::Budget;
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
+use causet_checkers::models::{self, Call};
+use causet_checkers::{Query, Shrink, properties};
+
+/// The kind of check that found a violation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum JudgedBy {
+    /// The history violates the promised property.
+    History,
+    /// An invariant is violated.
+    Invariant,
+    /// The cluster makes no progress after the faults have healed.
+    Liveness,
+}
+
+words!(JudgedBy: History = "history", Invariant = "invariant", Liveness = "liveness");
+
+/// The results of all checks of a run.
+#[derive(Clone, Debug)]
+pub struct Judgement {
+    /// One result for each promise of the system, one for the invariants, one for liveness.
+    pub results: Vec<CheckResult>,
+    /// The violations: the kind of check, the violated property and a description.
+    pub wrong: Vec<(JudgedBy, &'static str, String)>,
+    /// Why the history was not checked against the promise of the system, if it was not.
+    pub unjudged: Option<String>,
+}
+
+impl Judgement {
+    /// The worst verdict of all checks.
+    pub fn answer(&self) -> Answer {
+        if !self.wrong.is_empty() {
+            Answer::Violated
+        } else if self.results.iter().any(|result| result.answer == Answer::Unknown) {
+            Answer::Unknown
+        } else {
+            Answer::Holds
+        }
+    }
+
+    /// Whether this kind of check found a violation.
+    pub fn found(&self, kind: JudgedBy) -> bool {
+        self.wrong.iter().any(|(found, _, _)| *found == kind)
+    }
+}
+
+/// The history of a run.
+///
+/// # Errors
+/// The operations are not a valid history; this does not occur for the operations of a run.
+pub fn history(performed: &[Performed]) -> Result<History, String> {
+    build(performed.iter().map(|of| (of, Counts::Whole)), false)
+}
+
+/// How an operation counts in the history of a promise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Counts {
+    /// With its response.
+    Whole,
+    /// As if its outcome were unknown: it may take effect at any time after its call, or never.
+    Effect,
+    /// Not at all.
+    Nothing,
+}
+
+/// The position of a level among the promises. An operation without a level has the strongest one.
+fn rank(level: Option<&str>, promises: &[Promise]) -> usize {
+    promises.iter().position(|promise| promise.level.is_some() && promise.level == level).unwrap_or(0)
+}
+
+/// Whether a client asked for the level of a promise. Otherwise there is nothing to keep.
+fn is_asked(promise: &Promise, promises: &[Promise], performed: &[Performed]) -> bool {
+    let own = |of: &Performed| rank(of.operation.level.as_deref(), promises);
+    promise.level.is_none() || performed.iter().any(|of| own(of) == rank(promise.level, promises))
+}
+
+/// How an operation counts in the history of a promise, if clients choose a level for each operation. The promises are
+/// ordered from the strongest level to the weakest.
+///
+/// - Operations of the promise's level count with their responses: they must have the property.
+/// - *Reads of other levels* change nothing, so no operation needs them as an explanation. What they returned is judged
+///   by the promises of their own level: a weak read may be stale, which is no fault of the strong reads.
+/// - *Writes of stronger levels* count with their responses: a client may rely on them at any weaker level.
+/// - *Writes of weaker levels* must be there, since a read may return their values. But the system has not promised when
+///   they become visible, or that a concurrent write doesn't replace them unseen; so their outcome counts as unknown.
+///
+/// Operations that only the model of another promise has are about other objects, and don't count.
+fn part(of: &Performed, promise: &Promise, promises: &[Promise]) -> Counts {
+    let has = |promise: &Promise| {
+        models::find(promise.model)
+            .is_some_and(|model| model.functions.iter().any(|function| function.name == of.operation.function))
+    };
+    if !has(promise) && promises.iter().any(has) {
+        return Counts::Nothing;
+    }
+    if promise.level.is_none() {
+        return Counts::Whole;
+    }
+    let (own, rank) = (rank(of.operation.level.as_deref(), promises), rank(promise.level, promises));
+    let output = if let Response::Ok(output) = &of.outcome { Some(output) } else { None };
+    let call = Call { function: &of.operation.function, input: &of.operation.input, output, process: 0 };
+    if own == rank {
+        Counts::Whole
+    } else if models::find(promise.model).is_some_and(|model| model.only_reads(&call)) {
+        Counts::Nothing
+    } else if own < rank {
+        Counts::Whole
+    } else {
+        Counts::Effect
+    }
+}
+
+/// The model option for a workload, whose promise does not cover results that its model has no rule for, such as the length
+/// that an `append` returns.
+#[doc(hidden)]
+pub fn unchecked_results() -> (String, Value) {
+    ("results".to_owned(), "unchecked".into())
+}
+
+/// With `whole_clients`, a client remains one process after operations of unknown outcome, which then stand alone. This is
+/// for `eventual`, which compares the last read of each process: that of a process that has ended says nothing.
+fn build<'a>(
+    operations: impl Iterator<Item = (&'a Performed, Counts)>,
+    whole_clients: bool,
+) -> Result<History, String> {
+    let mut builder = HistoryBuilder::new();
+    for (at, (of, part)) in operations.enumerate() {
+        if part == Counts::Nothing || part == Counts::Effect && of.outcome == Response::Fail {
+            continue;
+        }
+        // A process ends with an operation of unknown outcome, but this client continues.
+        let alone = format!("{} (operation {})", of.process, at + 1);
+        let whole = part == Counts::Whole && (of.return_ns.is_some() || !whole_clients);
+        let client = of.process.split('/').next().filter(|_| whole_clients);
+        let complete = Complete {
+            process: if whole { client.unwrap_or(&of.process) } else { &alone },
+            function: &of.operation.function,
+            key: of.operation.key.clone().unwrap_or_default(),
+            input: of.operation.input.clone(),
+            call: of.call_ns as i64,
+            ret: of.return_ns.filter(|_| whole).map(|time| time as i64),
+            completion: match &of.outcome {
+                _ if !whole => Completion::Info,
+                Response::Ok(output) => Completion::Ok(output.clone()),
+                Response::Fail => Completion::Fail,
+                Response::Unknown => Completion::Info,
+            },
+        };
+        builder.operation(complete).map_err(|malformed| malformed.to_string())?;
+    }
+    Ok(builder.finish())
+}
+
+/// The budget for checking the history of one key; if it is exceeded, the result is unknown. Among thousands of seeds,
+/// a few histories have too many concurrent operations to decide.
+const MOST_STEPS: u64 = 30_000_000;
+const MOST_BYTES: u64 = 1 << 30;
+
+/// Runs all checks on what was observed of a system: its history against the system's promises, its invariants, its
+/// liveness and its logical clocks.
+pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgement {
+    let Observed { options, performed, liveness, .. } = observed;
+    let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
+    let promises = system.about().promises(options);
+    for promise in promises.iter().filter(|promise| is_asked(promise, promises, performed)) {
+        if properties::find(promise.property).is_some() {
+            judge_history(promise, promises, performed, shrink, &mut judgement);
+        } else {
+            let Promise { model, property, .. } = promise;
+            judgement.unjudged = Some(format!("the system promises {property} {model}, which causet can't check yet"));
+        }
+    }
+    // A random workload may have no operation of some promise.
+    if judgement.results.iter().any(|result| result.answer != Answer::Empty) {
+        judgement.results.retain(|result| result.answer != Answer::Empty);
+    }
+    let mut broken: Vec<Broken> = observed.broken.iter().map(|(broken, ..)| broken.clone()).collect();
+    if broken.is_empty() {
+        broken.extend(wrong_clock(observed));
+    }
+    judgement.results.push(plain("invariants", !broken.is_empty()));
+    judgement.wrong.extend(broken.into_iter().map(|of| (JudgedBy::Invariant, of.invariant, of.detail)));
+    if let Some(progress) = liveness {
+        judgement.results.push(plain("liveness", progress.is_err()));
+        judgement.wrong.extend(progress.clone().err().map(|detail| (JudgedBy::Liveness, "liveness", detail)));
+    }
+    judgement
+}
+
+/// The history that a violated result of [`judge`] is about: the indexes in its counterexamples refer to it.
+pub fn judged_history(system: &dyn System, observed: &Observed, result: &CheckResult) -> Option<History> {
+    let operations = &result.counterexamples.first()?.operations;
+    let promises = system.about().promises(&observed.options);
+    let is_same = |history: &History| {
+        let is_there = |of: &ViolatingOperation| {
+            let index = of.index as usize;
+            index < history.len() + history.failed() && history.operation(index as u32).call == of.call
+        };
+        (history.len() as u64, history.pending() as u64) == (result.operations, result.pending)
+            && operations.iter().all(is_there)
+    };
+    let alike = promises.iter().filter(|promise| promise.property == result.property && promise.model == result.model);
+    alike.filter_map(|promise| history_of(promise, promises, &observed.performed).ok()).find(is_same)
+}
+
+fn history_of(promise: &Promise, promises: &[Promise], performed: &[Performed]) -> Result<History, String> {
+    build(performed.iter().map(|of| (of, part(of, promise, promises))), promise.property == "eventual")
+}
+
+fn judge_history(
+    promise: &Promise,
+    promises: &[Promise],
+    performed: &[Performed],
+    shrink: Shrink,
+    judgement: &mut Judgement,
+) {
+    let about = Circumstances { property: promise.property, model: promise.model, ..Circumstances::default() };
+    let result = history_of(promise, promises, performed).and_then(|history| {
+        if history.is_empty() {
+            return Ok(CheckResult::unchecked(&history, Answer::Empty, None, &about));
+        }
+        let budget = Budget { steps: Some(MOST_STEPS), bytes: Some(MOST_BYTES), ..Budget::default() };
+        let query = Query {
+            model: Some(promise.model),
+            options: &[unchecked_results()],
+            property: promise.property,
+            shrink,
+            budget,
+            start_is_known: true,
+            ..Query::default()
+        };
+        let outcome = causet_checkers::check(&history, &query).map_err(|error| error.to_string())?;
+        let about =
+            Circumstances { partitions: outcome.partitions as u64, undecided: &outcome.unknown, ..about.clone() };
+        if !outcome.violated.is_empty() || matches!(outcome.verdict, causet_checkers::verdict::Verdict::Violated(_)) {
+            let keys: Vec<String> = outcome.violated.iter().map(Value::to_string).collect();
+            let detail = match &keys[..] {
+                [] => "the history violates it".to_owned(),
+                [key] => format!("the history of key {key} violates it"),
+                keys => format!("the histories of keys {} violate it", keys.join(", ")),
+            };
+            let detail = match promise.level {
+                Some(level) => format!("{detail} (operations of level {level})"),
+                None => detail,
+            };
+            judgement.wrong.push((JudgedBy::History, promise.property, detail));
+        }
+        Ok(CheckResult::new(&history, &outcome.verdict, &about))
+    });
+    match result {
+        Ok(result) => judgement.results.push(result),
+        Err(message) => judgement.wrong.push((JudgedBy::History, promise.property, message)),
+    }
+}
+
+/// The first event at which a node's own logical clocks differ from the true ones. Both count the same events, so
+/// correct clocks are equal.
+fn wrong_clock(observed: &Observed) -> Option<Broken> {
+    let record = observed.record.as_ref()?;
+    record.events().iter().enumerate().find_map(|(at, event)| {
+        let truth = record.vector(event);
+        let own = |lane: usize| {
+            let vector = &event.own.vector;
+            vector.binary_search_by_key(&(lane as u32), |(lane, _)| *lane).map_or(0, |found| vector[found].1)
+        };
+        let vectors = (0..truth.len()).all(|lane| own(lane) == u64::from(truth[lane]))
+            && event
+                .own
+                .vector
+                .iter()
+                .all(|(lane, count)| truth.get(*lane as usize).is_some_and(|known| u64::from(*known) == *count));
+        let wrong = if !vectors {
+            "vector"
+        } else if event.own.lamport != u64::from(event.lamport) {
+            "Lamport"
+        } else {
+            return None;
+        };
+        let node = record.cluster().name(event.node);
+        let detail = format!("the {wrong} clock of {node} is incorrect at event {} ({})", at + 1, event.kind.id());
+        Some(Broken { invariant: "clocks", detail })
+    })
+}
+
+fn plain(property: &'static str, violated: bool) -> CheckResult {
+    let about = Circumstances { property, ..Circumstances::default() };
+    let answer = if violated { Answer::Violated } else { Answer::Holds };
+    CheckResult::unchecked(&History::default(), answer, None, &about)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::{ClientOperation, Cluster, NodeId, Operations};
+
+    /// A weak read may be stale, and a weak write may become visible later, but strong reads see strong writes.
+    #[test]
+    fn each_level_is_judged_by_its_own_property() {
+        static PROMISES: &[Promise] = &[
+            Promise::at("strong", "kv", "linearizable"),
+            Promise::at("weak", "kv", "eventual"),
+            Promise::at("weak", "kv", "read-your-writes"),
+        ];
+        let judged = |calls: &[(u16, &'static str, &'static str, i64)]| {
+            let mut operations = Operations::new(Cluster::new(1, 2));
+            for (at, (client, function, level, value)) in calls.iter().enumerate() {
+                let value = if *value == 0 { Value::Nil } else { Value::Int(*value) };
+                let (input, output) = if *function == "put" { (value, Value::Nil) } else { (Value::Nil, value) };
+                let operation = ClientOperation::new(*function, Value::str("k"), input).at(*level);
+                operations.begin(NodeId(*client), &operation, 10 * at as u64);
+                operations.complete(NodeId(*client), Response::Ok(output), 10 * at as u64 + 5);
+            }
+            let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
+            for promise in PROMISES {
+                judge_history(promise, PROMISES, operations.performed(), Shrink::Off, &mut judgement);
+            }
+            judgement.wrong.iter().map(|(_, property, _)| *property).collect::<Vec<_>>()
+        };
+        let none: [&str; 0] = [];
+        let writes = [(1, "put", "weak", 1), (2, "put", "strong", 2)];
+        let with = |more: &[(u16, &'static str, &'static str, i64)]| judged(&[&writes[..], more].concat());
+        assert_eq!(with(&[(1, "get", "strong", 2), (2, "get", "strong", 1), (1, "get", "weak", 2)]), none);
+        assert_eq!(with(&[(1, "get", "strong", 0)]), ["linearizable"]);
+        assert_eq!(with(&[(1, "get", "weak", 0), (2, "get", "strong", 2)]), ["read-your-writes"]);
+    }
+}

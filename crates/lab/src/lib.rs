@@ -1,0 +1,73 @@
+//! The laboratory: runs algorithms in the simulator, checks the results and writes them to files.
+//!
+//! An [`Experiment`] defines a run. [`perform`] runs one experiment, [`search`] runs a range of seeds on all cores, and
+//! [`kill`] searches for seeds that reveal a known bug. [`files`] reads and writes the files of a run.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#[macro_use]
+extern crate causet_report;
+
+mod causes;
+pub mod diagnosis;
+mod experiment;
+mod explore;
+pub mod files;
+mod hard;
+pub mod incidents;
+mod judge;
+#[doc(hidden)]
+pub mod known_bug;
+mod labels;
+pub mod locate;
+mod mutants;
+mod script;
+mod search;
+mod shrink;
+mod sweep;
+pub mod truth;
+mod witness;
+
+pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
+pub use explore::{Exploration, Explored, explore};
+#[doc(hidden)]
+pub use judge::unchecked_results;
+pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
+pub use mutants::{Row, kill};
+pub use script::{Played, Script, play};
+pub use search::{FailedSeed, SearchResult, search};
+#[doc(hidden)]
+pub use shrink::reduce;
+pub use shrink::shrink;
+pub use sweep::{Performance, measure};
+pub use witness::witness;
+
+use crate::node::ClockRules;
+use crate::sim::{Recording, Run, simulate};
+use causet_analyses::root_cause;
+use causet_formats as formats;
+use causet_report::{outcome, registry, statistics, units};
+use causet_systems::{algorithms, node, sim};
+use causet_traces::{calls, store};
+use causet_why as why;
+
+/// Runs an experiment and checks the result.
+pub fn perform(experiment: &Experiment, recording: Recording, shrink: causet_checkers::Shrink) -> (Run, Judgement) {
+    let run = simulate(experiment.system, &experiment.config(recording));
+    let mut judgement = judge(experiment.system, &run.observed, shrink);
+    let windows = files::windows(experiment.cluster(), &run);
+    for example in judgement.results.iter_mut().flat_map(|result| &mut result.counterexamples) {
+        example.note_faults(&windows, |operation| Some((operation.call_ns?, operation.return_ns)));
+    }
+    (run, judgement)
+}
+
+/// Runs an experiment and checks the result. Records and explains only what the checks need.
+fn attempt(experiment: &Experiment) -> (Run, Judgement) {
+    // Incorrect logical clocks can be detected only if the clocks are recorded.
+    let clocks = (experiment.system.about().clock_rules)(experiment.mutant) != ClockRules::default();
+    let recording = if clocks { Recording::Full } else { Recording::History };
+    let run = simulate(experiment.system, &experiment.config(recording));
+    let judgement = judge(experiment.system, &run.observed, causet_checkers::Shrink::Off);
+    (run, judgement)
+}

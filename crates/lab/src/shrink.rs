@@ -1,0 +1,144 @@
+//! Shrinks a failing run: finds the same failure with fewer faults, operations, clients and servers.
+//!
+//! The operations first get the fixed call times of the failing run, so that removing one does not change when the
+//! others are called. Delta debugging then removes faults and operations (Zeller and Hildebrandt, "Simplifying and
+//! Isolating Failure-Inducing Input", 2002).
+
+use super::{Experiment, FaultChoice, JudgedBy, attempt};
+use crate::node::{Cluster, NodeId};
+use crate::sim::{PlannedOperation, Schedule, When, WindowId};
+
+/// The maximum number of runs; the result is the smallest failing run found until then.
+const MOST_RUNS: u32 = 1500;
+
+/// The violated property, without details.
+pub(super) fn fingerprint(experiment: &Experiment) -> Vec<(JudgedBy, &'static str)> {
+    attempt(experiment).1.wrong.into_iter().map(|(kind, property, _)| (kind, property)).collect()
+}
+
+/// Searches for a smaller run that has the same first violation. Returns a run without a violation unchanged.
+pub fn shrink(experiment: &Experiment) -> Experiment {
+    let (run, judgement) = attempt(experiment);
+    let Some((kind, property, _)) = judgement.wrong.first() else { return experiment.clone() };
+    let first = (*kind, *property);
+    let mut runs = 0;
+    let mut fails = |candidate: &Experiment| {
+        runs += 1;
+        runs <= MOST_RUNS && fingerprint(candidate).contains(&first)
+    };
+    let cluster = experiment.cluster();
+    let faults = FaultChoice::Windows(experiment.schedule(), cluster.servers > cluster.members);
+    let mut best = Experiment { faults, ..experiment.clone() };
+    // Every run adds the last reads of its clients.
+    let drawn = run.observed.performed.iter().filter(|of| run.ending_ns.is_none_or(|ending| of.call_ns < ending));
+    let planned =
+        drawn.map(|of| PlannedOperation { client: of.client, at_ns: of.call_ns, operation: of.operation.clone() });
+    let fixed = Experiment { planned: planned.collect(), ..best.clone() };
+    if fails(&fixed) {
+        best = fixed;
+    }
+    loop {
+        let before = (best.schedule().windows.len(), best.planned.len());
+        best = fewer_windows(best, &mut fails);
+        let planned = reduce(best.planned.clone(), |planned| {
+            !planned.is_empty() && fails(&Experiment { planned: planned.to_vec(), ..best.clone() })
+        });
+        best.planned = planned;
+        if (best.schedule().windows.len(), best.planned.len()) == before {
+            break;
+        }
+    }
+    fewer_nodes(best, &mut fails)
+}
+
+fn fewer_windows(best: Experiment, fails: &mut impl FnMut(&Experiment) -> bool) -> Experiment {
+    let FaultChoice::Windows(schedule, spare) = &best.faults else { return best };
+    let with = |kept: &[WindowId]| {
+        let left_out = (0..schedule.windows.len()).rev().filter(|window| !kept.contains(window));
+        let fewer = left_out.fold(schedule.clone(), |schedule, window| schedule.without(window));
+        Experiment { faults: FaultChoice::Windows(fewer, *spare), ..best.clone() }
+    };
+    let kept = reduce((0..schedule.windows.len()).collect(), |kept| fails(&with(kept)));
+    with(&kept)
+}
+
+/// Removes parts of a list, large ones first, as long as the rest still fails.
+#[doc(hidden)]
+pub fn reduce<T: Clone>(mut items: Vec<T>, mut fails: impl FnMut(&[T]) -> bool) -> Vec<T> {
+    let mut size = items.len().div_ceil(2);
+    while size > 0 && !items.is_empty() {
+        let mut at = 0;
+        while at < items.len() {
+            let end = (at + size).min(items.len());
+            let rest = [&items[..at], &items[end..]].concat();
+            if fails(&rest) {
+                items = rest;
+            } else {
+                at = end;
+            }
+        }
+        size = if size == 1 { 0 } else { size.div_ceil(2) };
+    }
+    items
+}
+
+/// Removes clients without operations, and servers that are not needed for the failure.
+fn fewer_nodes(mut best: Experiment, fails: &mut impl FnMut(&Experiment) -> bool) -> Experiment {
+    let mut node = NodeId(best.cluster().servers + best.clients);
+    while node.0 > 0 {
+        node.0 -= 1;
+        let idle = best.planned.iter().all(|of| of.client != node);
+        if let Some(smaller) = without_node(&best, node).filter(|_| !best.planned.is_empty() && idle)
+            && fails(&smaller)
+        {
+            best = smaller;
+        }
+    }
+    best
+}
+
+/// The same run without one server or client; the following nodes are renumbered.
+fn without_node(experiment: &Experiment, node: NodeId) -> Option<Experiment> {
+    let cluster = experiment.cluster();
+    let client = cluster.clients().any(|client| client == node);
+    let (servers, clients) = (experiment.servers - u16::from(!client), experiment.clients - u16::from(client));
+    if servers == 0 || clients == 0 || (node.0 >= cluster.members && !client) {
+        return None;
+    }
+    let moved = |of: NodeId| (of != node).then_some(NodeId(of.0 - u16::from(of > node)));
+    let FaultChoice::Windows(schedule, spare) = &experiment.faults else { return None };
+    let mut schedule: Schedule = schedule.clone();
+    for window in &mut schedule.windows {
+        let named = !window.nodes.is_empty();
+        window.nodes = window.nodes.iter().copied().filter_map(moved).collect();
+        if let When::On(cue) = &mut window.when {
+            cue.node = cue.node.and_then(moved);
+        } else if named && window.nodes.is_empty() {
+            return None;
+        }
+    }
+    let planned =
+        experiment.planned.iter().map(|of| Some(PlannedOperation { client: moved(of.client)?, ..of.clone() }));
+    let planned = planned.collect::<Option<Vec<_>>>()?;
+    let faults = FaultChoice::Windows(schedule, *spare);
+    let smaller = Experiment { servers, clients, planned, faults, ..experiment.clone() };
+    debug_assert_eq!(Cluster::len(smaller.cluster()) + 1, cluster.len());
+    Some(smaller)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_is_needed_is_left() {
+        let needed = [3, 40, 41, 99];
+        let mut runs = 0;
+        let left = reduce((0..100).collect::<Vec<u32>>(), |items| {
+            runs += 1;
+            needed.iter().all(|item| items.contains(item))
+        });
+        assert_eq!(left, needed);
+        assert!(runs < 80, "{runs} runs");
+    }
+}

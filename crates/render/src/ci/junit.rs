@@ -1,0 +1,80 @@
+//! `junit`: test cases as JUnit XML, for CI systems.
+
+use crate::cases::{Case, Weight, cases, story_length};
+use crate::headline::{coverage, headline, ignored_files, warnings};
+use crate::markup::{escape, shorten};
+use crate::outcome::{Answer, FullReport};
+use crate::{Look, Renderer, Syntax};
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+pub(crate) const RENDERER: Renderer = Renderer::new("junit", include_str!("../docs/junit.md"), Syntax::Markup, render);
+
+fn render(report: &FullReport, _: &Look) -> String {
+    let all = cases(report);
+    let most = story_length(all.len());
+    let mut suites: BTreeMap<&str, Vec<&Case<'_>>> = BTreeMap::new();
+    all.iter().for_each(|case| suites.entry(&case.group).or_default().push(case));
+    let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+    put!(out, "<testsuites name=\"causet {}\" {}>", report.command, totals(&all.iter().collect::<Vec<_>>()));
+    let ignored = ignored_files(report).map(|text| ("ignored", text));
+    let covered = coverage(report).map(|text| ("covered", text));
+    let notes = covered.into_iter().chain(ignored).chain(warnings(report).map(|text| ("warning", text)));
+    for (name, suite) in suites {
+        let skipped = suite.iter().filter(|case| outcome(case) == Some("skipped")).count();
+        put!(out, "  <testsuite name=\"{}\" {} skipped=\"{skipped}\">", escape(name), totals(&suite));
+        let filtered = report.filtered.as_ref().and_then(crate::filtered::sentence).map(|text| ("filtered", text));
+        out.push_str("    <properties>\n");
+        for (name, value) in [("summary", headline(report))].into_iter().chain(filtered).chain(notes.clone()) {
+            put!(out, "      <property name=\"{name}\" value=\"{}\"/>", escape(&value));
+        }
+        out.push_str("    </properties>\n");
+        suite.iter().for_each(|case| test_case(&mut out, case, most));
+        out.push_str("  </testsuite>\n");
+    }
+    out.push_str("</testsuites>\n");
+    out
+}
+
+/// The element for a case that does not hold.
+fn outcome(case: &Case<'_>) -> Option<&'static str> {
+    match (case.answer, case.weight) {
+        (Answer::Holds, _) => None,
+        (_, Weight::Found | Weight::Tolerated | Weight::Excused(_)) => Some("skipped"),
+        (Answer::Violated, Weight::Counts) => Some("failure"),
+        (Answer::Unknown | Answer::Empty | Answer::Error, Weight::Counts) => Some("error"),
+    }
+}
+
+fn totals(cases: &[&Case<'_>]) -> String {
+    let count = |name| cases.iter().filter(|case| outcome(case) == Some(name)).count();
+    let seconds: f64 = cases.iter().map(|case| case.seconds).sum();
+    let (failures, errors) = (count("failure"), count("error"));
+    format!("tests=\"{}\" failures=\"{failures}\" errors=\"{errors}\" time=\"{seconds:.3}\"", cases.len())
+}
+
+fn test_case(out: &mut String, case: &Case<'_>, most: usize) {
+    let (class, name) = (escape(&format!("causet.{}", case.group)), escape(&case.name));
+    let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{name}\" time=\"{:.3}\"", case.seconds);
+    let text = escape(&case.story(most));
+    let headline = shorten(&case.headline, most);
+    let _ = match outcome(case) {
+        None if case.condition.is_some() => writeln!(out, ">\n      <system-out>{text}</system-out>\n    </testcase>"),
+        None => writeln!(out, "/>"),
+        Some("skipped") => {
+            let note = Some(case.note()).filter(|note| !note.is_empty());
+            let message = escape(&note.into_iter().chain([headline]).collect::<Vec<_>>().join(": "));
+            writeln!(
+                out,
+                ">\n      <skipped message=\"{message}\"/>\n      <system-out>{text}</system-out>\n    </testcase>"
+            )
+        }
+        Some(element) => {
+            let (kind, message) = (case.answer.id(), escape(&headline));
+            writeln!(
+                out,
+                ">\n      <{element} type=\"{kind}\" message=\"{message}\">{text}</{element}>\n    </testcase>"
+            )
+        }
+    };
+}

@@ -1,0 +1,236 @@
+//! The data that the script draws: JSON, compressed, in base64. No text of the input can be mistaken for markup there.
+//!
+//! `assets/data.js` describes the same structure.
+
+use super::cards::Card;
+use super::why::{EXPLANATIONS, in_order};
+use crate::changes;
+use crate::markup::shorten;
+use crate::outcome::{
+    Aspect, CallChange, Dependency, FaultWindow, FullReport, OperationStatus, Report, ShownHistory, ShownMoment,
+    ShownOperation, ViolatingOperation, Why, nearest_to_marks,
+};
+use base64::prelude::{BASE64_STANDARD, Engine};
+use causet_checkers::order::Sort;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::io::{BufWriter, Write};
+
+/// Maximum number of calls between services, of normal durations, and of the counterexamples of a history.
+const ITEMS: usize = 1_000;
+/// Maximum length of a name in characters; `overview` cuts those of spans at the same length.
+const TEXT: usize = 2_001;
+
+/// The element with the data, of at most `room` bytes. Operations and traces are dropped until it fits.
+pub(super) fn element(report: &FullReport, cards: &[Card<'_>], room: usize) -> String {
+    let mut share = 1.0;
+    let packed = loop {
+        let packed = pack(report, cards, share).unwrap_or_default();
+        if packed.len() <= room {
+            break packed;
+        }
+        if share == 0.0 {
+            return String::new();
+        }
+        share *= 0.9 * room as f64 / packed.len() as f64;
+        share = if share < 1e-3 { 0.0 } else { share };
+    };
+    format!("<script type=\"application/gzip\" id=\"data\">{packed}</script>\n")
+}
+
+/// The data with a share of the operations and of the spans.
+fn pack(report: &FullReport, cards: &[Card<'_>], share: f64) -> std::io::Result<String> {
+    #[derive(Serialize)]
+    struct Data<'a, T, R> {
+        #[serde(flatten)]
+        overview: Value,
+        histories: Vec<Columns<'a>>,
+        traces: &'a [T],
+        resources: &'a [R],
+    }
+    let exhibits = &report.exhibits;
+    let part = |all: usize| (all as f64 * share) as usize;
+    let mut left = part(exhibits.traces.iter().map(|trace| trace.spans.len()).sum());
+    let fits = exhibits
+        .traces
+        .iter()
+        .take_while(|trace| left.checked_sub(trace.spans.len()).map(|rest| left = rest).is_some());
+    let traces = &exhibits.traces[..fits.count()];
+    let resources = traces.iter().flat_map(|trace| &trace.spans).map(|span| span.resource + 1).max().unwrap_or(0);
+    let mut histories: Vec<&ShownHistory> = exhibits.histories.iter().filter(|_| share > 0.0).collect();
+    histories.order_by_number(|history| history.indices.is_empty());
+    // Small histories stay whole.
+    let most = part(histories.iter().map(|history| history.operations.len()).max().unwrap_or(0)).max(1);
+    let data = Data {
+        overview: overview(report, cards),
+        histories: histories.into_iter().map(|history| columns(history, cards, most)).collect(),
+        traces,
+        resources: &exhibits.resources[..resources],
+    };
+    let mut packer = BufWriter::with_capacity(1 << 16, GzEncoder::new(Vec::new(), Compression::new(3)));
+    serde_json::to_writer(&mut packer, &data)?;
+    packer.flush()?;
+    Ok(BASE64_STANDARD.encode(packer.into_inner()?.finish()?))
+}
+
+fn changed(report: &Report) -> impl Iterator<Item = &CallChange> {
+    report.diff.iter().chain(&report.analysis.changes).flat_map(|changes| &changes.calls)
+}
+
+/// The calls between different services, the most frequent first. A comparison has them by operation.
+pub(super) fn calls(report: &Report) -> Vec<Dependency> {
+    let mut calls: Vec<Dependency> =
+        report.analysis.tables.iter().flat_map(|tables| &tables.dependencies).cloned().collect();
+    for call in report.diff.iter().flat_map(|diff| &diff.calls).take(ITEMS) {
+        let (Some(caller), head) = (call.caller.clone(), call.head.unwrap_or_default()) else { continue };
+        match calls.iter_mut().find(|known| known.caller == caller && known.callee == call.service) {
+            Some(known) => (known.calls, known.errors) = (known.calls + head.calls, known.errors + head.errors),
+            None => {
+                let callee = call.service.clone();
+                calls.push(Dependency { caller, callee, calls: head.calls, errors: head.errors, p50_ns: 0, p99_ns: 0 });
+            }
+        }
+    }
+    calls.retain(|call| call.caller != call.callee);
+    calls.order_by_number(|call| std::cmp::Reverse(call.calls));
+    calls
+}
+
+/// Everything but histories and traces.
+fn overview(report: &FullReport, cards: &[Card<'_>]) -> Value {
+    let call = |call: &Dependency| {
+        let is_it =
+            |change: &&CallChange| change.caller.as_ref() == Some(&call.caller) && change.service == call.callee;
+        let worse = changed(report).take_while(|change| change.severity.is_some()).find(is_it);
+        json!({
+            "caller": shorten(&call.caller, TEXT), "callee": shorten(&call.callee, TEXT), "calls": call.calls,
+            "errors": call.errors, "p50": call.p50_ns, "p99": call.p99_ns, "change": worse.map(changes::what),
+        })
+    };
+    let normal = |change: &CallChange| {
+        let base = change.base.filter(|_| change.caller.is_none())?;
+        let is_slower = change.severity.is_some() && change.changed.contains(&Aspect::Latency);
+        Some(json!({
+            "service": shorten(&change.service, TEXT), "name": shorten(change.title(), TEXT), "p50": base.p50_ns,
+            "p95": base.p95_ns, "slower": is_slower,
+        }))
+    };
+    let calls = calls(report);
+    let histories = report.results.chunk_by(|a, b| a.input == b.input && a.check == b.check);
+    json!({
+        "calls": calls.iter().take(ITEMS).map(call).collect::<Vec<_>>(),
+        "allCalls": calls.len(),
+        "normal": changed(report).filter_map(normal).take(ITEMS).collect::<Vec<_>>(),
+        "suspect": report.analysis.root_causes.first().map(|cause| shorten(&cause.service, TEXT)),
+        "suspectSeenBy": report.analysis.root_causes.first().and_then(|cause| Some(shorten(&cause.exemplars.first()?.service, TEXT))),
+        "why": in_order(report, cards).into_iter().take(EXPLANATIONS).map(diagram).collect::<Vec<_>>(),
+        "allTraces": report.exhibits.stores.iter().map(|(_, traces)| traces).sum::<usize>(),
+        "allHistories": histories.filter(|results| results[0].operations > 0).count(),
+    })
+}
+
+/// The excerpt of an explanation. Times count from its first event, because JavaScript has only 53 bits.
+fn diagram(why: &Why) -> Value {
+    let origin = why.excerpt.events.first().map_or(0, |event| event.time_ns);
+    let since = |time: i64| time.saturating_sub(origin);
+    let fault = |fault: &FaultWindow| {
+        json!({
+            "kind": fault.kind, "nodes": fault.nodes, "start": since(fault.start_ns), "end": fault.end_ns.map(since),
+            "blamed": why.fault.as_ref() == Some(fault),
+        })
+    };
+    let events = why.excerpt.events.iter();
+    let events = events.map(
+        |e| json!({"node": e.node, "time": since(e.time_ns), "label": shorten(&e.label, TEXT), "span": e.span_id, "trace": e.trace_id}),
+    );
+    json!({
+        "nodes": why.excerpt.nodes, "events": events.collect::<Vec<_>>(), "messages": why.excerpt.messages,
+        "faults": why.excerpt.faults.iter().map(fault).collect::<Vec<_>>(), "omitted": why.excerpt.omitted_events,
+        "steps": why.steps.iter().map(|step| step.event).collect::<Vec<_>>(), "culprit": why.node,
+        "timed": why.steps.iter().any(|step| step.time_ns.is_some()), "origin": origin,
+    })
+}
+
+/// A history with one list for each field of its operations, which compresses best. Calls and returns are ranks.
+#[derive(Default, Serialize)]
+struct Columns<'a> {
+    #[serde(flatten)]
+    about: Value,
+    /// The differences between the times of neighboring ranks; empty unless all are known.
+    times: Vec<i64>,
+    /// These three have the difference from the operation before.
+    index: Vec<i64>,
+    call: Vec<i64>,
+    line: Vec<i64>,
+    /// The number of ranks to the return; -1 without one.
+    length: Vec<i64>,
+    process: Vec<u32>,
+    key: Vec<u32>,
+    status: Vec<u8>,
+    label: Vec<&'a str>,
+    span: Vec<String>,
+    /// -1 and an empty state if it has no place in a linearization.
+    step: Vec<i64>,
+    state: Vec<&'a str>,
+}
+
+fn differences(numbers: impl Iterator<Item = i64>) -> Vec<i64> {
+    numbers.scan(0, |before, number| Some(number.saturating_sub(std::mem::replace(before, number)))).collect()
+}
+
+fn columns<'a>(history: &'a ShownHistory, cards: &[Card<'_>], most: usize) -> Columns<'a> {
+    let marked: Vec<bool> = history.operations.iter().map(|operation| operation.is_marked).collect();
+    let kept = history.operations.iter().zip(nearest_to_marks(&marked, most));
+    let shown: Vec<&ShownOperation> = kept.filter_map(|(operation, is_kept)| is_kept.then_some(operation)).collect();
+    let mut moments: Vec<ShownMoment> = shown.iter().flat_map(|op| [Some(op.call), op.ret]).flatten().collect();
+    moments.sort_unstable();
+    moments.dedup_by_key(|moment| moment.position);
+    let rank = |position: i64| moments.partition_point(|moment| moment.position < position) as i64;
+    let times: Vec<i64> = moments.iter().map(|moment| moment.time_ns).collect::<Option<_>>().unwrap_or_default();
+    let origin = times.first().copied().unwrap_or(0);
+    let edge = |edge: Option<(i64, f64)>| edge.map_or(-1.0, |(position, share)| rank(position) as f64 + share);
+    let faults = history.faults.iter().take(ITEMS).map(|fault| {
+        json!({"kind": fault.window.kind, "nodes": fault.window.nodes, "from": edge(fault.edges[0]), "to": edge(fault.edges[1])})
+    });
+    let is_of_it =
+        |card: &&Card<'_>| card.result.is_some_and(|of| of.input == history.input && of.check == history.check);
+    let marks = cards.iter().filter(is_of_it).take(ITEMS).filter_map(|card| {
+        let (example, result) = card.case.counterexample.zip(card.result)?;
+        let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
+        let index = |operation: &ViolatingOperation| history.indices.get(&(operation.index, operation.call));
+        let operations: Vec<&u32> = example.operations.iter().take(ITEMS).filter_map(index).collect();
+        let failed = example.operations.iter().find(|op| Some(op.index) == example.failed_at).and_then(index);
+        let title = shorten(&format!("{}{key}", result.property), 100);
+        Some(json!({"card": card.id, "title": title, "operations": operations, "failed": failed}))
+    });
+    let each = |field: fn(&ShownOperation) -> Option<i64>| shown.iter().map(move |op| field(op).unwrap_or(-1));
+    Columns {
+        about: json!({
+            "name": format!("{} {}", history.check, history.input).trim(), "total": history.total, "origin": origin,
+            "processes": history.processes, "keys": history.keys, "faults": faults.collect::<Vec<_>>(),
+            "marks": marks.collect::<Vec<_>>(),
+        }),
+        times: differences(times.iter().map(|time| time.saturating_sub(origin))),
+        index: differences(each(|op| Some(op.index.into()))),
+        call: differences(shown.iter().map(|op| rank(op.call.position))),
+        line: differences(each(|op| op.line?.try_into().ok())),
+        length: shown.iter().map(|op| op.ret.map_or(-1, |ret| rank(ret.position) - rank(op.call.position))).collect(),
+        process: shown.iter().map(|op| op.process).collect(),
+        key: shown.iter().map(|op| op.key).collect(),
+        status: shown.iter().map(|op| status(op.status)).collect(),
+        label: shown.iter().map(|op| &*op.label).collect(),
+        span: shown.iter().map(|op| op.span.map_or_else(String::new, |span| format!("{span:016x}"))).collect(),
+        step: each(|op| Some(op.step.as_ref()?.0.into())).collect(),
+        state: shown.iter().map(|op| op.step.as_ref().map_or("", |(_, state)| state)).collect(),
+    }
+}
+
+fn status(status: OperationStatus) -> u8 {
+    match status {
+        OperationStatus::Ok => 0,
+        OperationStatus::Info => 1,
+        OperationStatus::Fail => 2,
+    }
+}

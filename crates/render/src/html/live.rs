@@ -1,0 +1,117 @@
+//! The pages of the collector: the same page as that of a report, with what only a running collector knows.
+
+use super::chart::{Series, chart};
+use super::frame::{self, Home};
+use super::parts::{Links, name, table};
+use super::{Setting, main};
+use crate::numbers::{clock, count, counted, duration, moment};
+use crate::outcome::{Comparison, FullReport, TimeWindow};
+use causet_checkers::order::Sort;
+
+/// Seconds in the chart of rates.
+#[doc(hidden)]
+pub const SECONDS: usize = 120;
+/// Traces in the list that needs no script.
+const TRACES: usize = 20;
+
+/// The policy for the header of a response.
+#[doc(hidden)]
+pub fn policy() -> String {
+    frame::policy().replace("form-action 'none'", "form-action 'self'") + "; connect-src 'self'; frame-ancestors 'none'"
+}
+
+/// The content of the live page without its rates. One in `one_in` traces was analyzed, and `served`
+/// tells whether a trace is in memory.
+#[doc(hidden)]
+pub fn content(report: &FullReport, headline: &str, one_in: u64, served: &dyn Fn(&str) -> bool) -> String {
+    if report.analysis.summary.is_none() && report.results.is_empty() {
+        return waiting();
+    }
+    let links = Links { served: Some(served) };
+    main(
+        report,
+        &Setting { headline: Some(headline), lead: &window(report, one_in), traces: &latest(report, links), links },
+    )
+}
+
+/// Which traces the counts are about, and what they were compared with.
+fn window(report: &FullReport, one_in: u64) -> String {
+    let Some(summary) = report.analysis.summary else { return String::new() };
+    let period = |start, end| format!("{} to {}", clock(start), clock(end));
+    let when =
+        if summary.timed { format!(", {} UTC", period(summary.start_ns, summary.end_ns)) } else { String::new() };
+    let sample = match one_in {
+        ..2 => String::new(),
+        _ => format!(" At this rate, 1 in {} traces is analyzed.", count(one_in)),
+    };
+    let traces = |TimeWindow { traces, start_ns, end_ns }, noun| {
+        format!("{} ({})", counted(traces, noun), period(start_ns, end_ns))
+    };
+    let compared = match report.analysis.compared.clone() {
+        Some(Comparison { reference, searched: false, .. }) => {
+            format!("Compared the window with {} from before the incident.", traces(reference, "normal trace"))
+        }
+        Some(Comparison { suspect, reference, .. }) if reference.traces == 0 => {
+            format!("Looked at {}; no request like them succeeds.", traces(suspect, "failed request"))
+        }
+        Some(Comparison { suspect, reference, .. }) if suspect == reference => {
+            "Compared the instances of each service with each other.".to_owned()
+        }
+        Some(Comparison { suspect, reference, .. }) => {
+            format!("Compared {} with {}.", traces(suspect, "trace"), traces(reference, "normal one"))
+        }
+        None if report.analysis.steady => {
+            "Compared each period of the window with the rest, instances with each other, and \
+            slow or failed requests with the others: nothing stands out."
+                .to_owned()
+        }
+        None => "There are too few traces to compare periods with each other.".to_owned(),
+    };
+    format!(
+        "<p id=\"window\" class=\"dim\">These counts are a sliding window: the latest complete traces{when}.{sample} {compared}</p>\n"
+    )
+}
+
+fn waiting() -> String {
+    "<nav id=\"contents\" aria-label=\"sections\"></nav>\n<header id=\"top\">\n<h1 class=\"dim\">waiting for traces</h1>\n\
+     <p>Set <code>OTEL_EXPORTER_OTLP_ENDPOINT</code> of a service to the address that <code>causet collect</code> \
+     printed.</p>\n<p><a href=\"/search\">Search</a> finds the traces that are already in the store.</p>\n</header>\n"
+        .to_owned()
+}
+
+/// The whole live page.
+#[doc(hidden)]
+pub fn page(rates: &str, content: &str) -> String {
+    let forms = super::search::forms(&Default::default());
+    frame::document("causet collect", &[&*forms, rates, content].concat(), Home::Server { follows: true })
+}
+
+/// The spans of each of the last seconds as bars, and the numbers of all spans, log records and operations.
+#[doc(hidden)]
+pub fn rates(rates: &[u64], [spans, logs, operations]: [u64; 3]) -> String {
+    let most = rates.iter().copied().max().unwrap_or(0).max(1);
+    let before = std::iter::repeat_n(None, SECONDS.saturating_sub(rates.len()));
+    let values: Vec<Option<f64>> = before.chain(rates.iter().map(|rate| Some(*rate as f64))).collect();
+    let series = Series { name: "spans per second", values: &values, top: (most as f64, &count(most)), class: "wc" };
+    let ticks = [format!("−{SECONDS} s"), format!("−{} s", SECONDS / 2), "now".to_owned()];
+    let others = [(logs, "log record"), (operations, "operation")].into_iter().filter(|(number, _)| *number > 0);
+    let totals: Vec<String> =
+        [(spans, "span")].into_iter().chain(others).map(|(number, of)| counted(number, of)).collect();
+    let chart = chart("spans received per second", &[series], &ticks, None);
+    format!("<aside id=\"rates\">{chart}<p>Since the start: {}</p></aside>\n", totals.join(", "))
+}
+
+/// The traces that began last.
+fn latest(report: &FullReport, links: Links<'_>) -> String {
+    let mut traces: Vec<_> = report.exhibits.traces.iter().collect();
+    traces.order_by_number(|trace| std::cmp::Reverse(trace.start));
+    let rows = traces.iter().take(TRACES).filter_map(|trace| {
+        let root = trace.spans.first()?;
+        let link = links.to(&trace.id, &root.id, &name(&format!("{} {}", root.service, root.name)));
+        let start = trace.start.map_or_else(String::new, |start| moment(start.saturating_mul(1_000_000)));
+        Some(vec![link, start, duration(trace.duration), count(trace.total), count(trace.errors)])
+    });
+    let mut out = String::new();
+    table(&mut out, &["Latest traces", "start", "duration", "spans", "errors"], 2, TRACES, rows.collect());
+    out
+}

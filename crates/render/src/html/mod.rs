@@ -1,0 +1,224 @@
+//! `html`: one page without network requests, for light and dark mode and any screen width.
+//!
+//! The text, the tables and the small pictures are markup, so that the page can be read without scripts. The script in
+//! `assets/` adds the views of histories, transactions, explanations and traces; `data` embeds what they need.
+//!
+//! The histories and traces that only the page shows are collected only if a page is asked for (`pipeline/exhibit.rs` of
+//! `causet`).
+
+mod argument;
+mod cards;
+pub(super) mod chart;
+mod comparison;
+mod data;
+mod diff;
+mod frame;
+mod levels;
+#[doc(hidden)]
+pub mod live;
+mod live_run;
+mod parts;
+mod plot;
+mod race;
+#[doc(hidden)]
+pub mod search;
+pub(super) mod svg;
+mod tables;
+mod waterfall;
+mod why;
+
+pub(super) use parts::{Links, name, table};
+
+use super::cases::{Case, Level, Weight, cases};
+use super::headline::{coverage, headline};
+use super::markup::{escape, shorten};
+use super::numbers::{count, share};
+use super::text::root_causes;
+use super::{Look, Renderer, Syntax, filtered, lattice};
+use crate::outcome::{Answer, Confidence, FullReport, Report, Severity, Summary};
+use cards::Card;
+use parts::{Fold, NAME, Page};
+
+pub(super) const RENDERER: Renderer = Renderer::new("html", include_str!("../docs/html.md"), Syntax::Markup, render);
+
+/// Maximum size of the page in bytes, less some room for breaking up workflow commands; and of its markup.
+const LIMIT: usize = 4_900_000;
+const MARKUP: usize = 1_500_000;
+
+/// Maximum number of items of each kind.
+#[derive(Clone, Copy)]
+struct Most {
+    cases: usize,
+    rows: usize,
+    text: usize,
+}
+
+/// What a page has besides its report.
+#[derive(Default)]
+struct Setting<'a> {
+    /// Replaces the headline of the report.
+    headline: Option<&'a str>,
+    /// Markup that follows the counts, and markup that stands for the traces without scripts.
+    lead: &'a str,
+    traces: &'a str,
+    links: Links<'a>,
+}
+
+fn render(report: &FullReport, _: &Look) -> String {
+    let main = main(report, &Setting::default());
+    frame::document(
+        &format!("causet {}: {}", report.command, cause(report).unwrap_or_else(|| headline(report))),
+        &main,
+        frame::Home::File,
+    )
+}
+
+/// The content of the page, with its data.
+fn main(report: &FullReport, setting: &Setting<'_>) -> String {
+    let all = cases(report);
+    let cards = cards::of(report, &all);
+    let mut most = Most { cases: 100, rows: 200, text: 10_000 };
+    let markup = loop {
+        let markup = markup(report, (&all, &cards), setting, most);
+        if markup.len() < MARKUP || most.cases == 0 {
+            break markup;
+        }
+        most = Most { cases: most.cases / 2, rows: most.rows / 2, text: most.text / 2 };
+    };
+    let data = data::element(report, &cards, LIMIT.saturating_sub(markup.len() + frame::SIZE));
+    markup + &data
+}
+
+fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
+    let (mut page, links) = (Page::default(), setting.links);
+    page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
+    page.part("races", "Races", Fold::Never, |out| cards::of_races(out, cards, links, most));
+    let is_headline = cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
+    page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
+    let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
+    page.part("findings", title, Fold::Never, |out| cards::open(out, report, cards, links, most));
+    page.part("levels", "Consistency levels", Fold::Never, |out| {
+        levels::page(out, report);
+        cards::of_levels(out, cards, links, most);
+    });
+    page.part("warnings", "Warnings", Fold::Open, |out| tables::warnings(out, report, most.rows));
+    if let Some(run) = &report.run {
+        page.part("servers", "Files and logs", Fold::Open, |out| live_run::servers(out, run));
+        page.part("run", "Latency and rate", Fold::Open, |out| live_run::section(out, run));
+    }
+    page.view("history", "History", !report.exhibits.histories.is_empty(), |_| {});
+    let traces = |page: &mut Page| {
+        page.view("traces", "Traces", !report.exhibits.traces.is_empty(), |out| match &report.analysis.trace {
+            Some(trace) => waterfall::waterfall(out, report, trace, most.rows),
+            None if setting.traces.is_empty() => tables::slowest(out, &report.analysis),
+            None => out.push_str(setting.traces),
+        });
+    };
+    // A trace that was asked for comes before the overview.
+    if report.analysis.trace.is_some() {
+        traces(&mut page);
+    }
+    let calls = data::calls(report);
+    page.view("services", "Services", !calls.is_empty(), |out| tables::calls(out, &calls, most.rows));
+    if let Some(diff) = report.diff.as_ref().or(report.analysis.changes.as_ref()) {
+        page.part("changes", "Against the reference", Fold::Open, |out| diff::page(out, diff, most.rows));
+    }
+    page.part("time", "Over time", Fold::Open, |out| plot::page(out, report));
+    if report.analysis.trace.is_none() {
+        traces(&mut page);
+    }
+    tables::all(&mut page, report, all, most.rows);
+    page.finish(&top(report, (all, cards), setting))
+}
+
+/// The headline and the most important numbers.
+fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
+    let mut out = String::new();
+    let class = match (report.answer(), all.iter().map(Case::level).max()) {
+        (Some(Answer::Holds), _) if lattice::is_only_partial(report) => "unknown",
+        (Some(answer), _) => answer.id(),
+        (None, Some(Level::Error)) => "error",
+        (None, Some(Level::Warning)) => "unknown",
+        (None, _) => "dim",
+    };
+    let config = report
+        .gate
+        .as_ref()
+        .filter(|gate| !gate.config.is_empty())
+        .map_or_else(String::new, |gate| format!("{} · ", gate.config));
+    let command = escape(&format!("{config}causet {}", report.command));
+    put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
+    let summary = setting.headline.map_or_else(|| headline(report), str::to_owned);
+    match what_is_wrong(report, cards, setting) {
+        Some(wrong) => {
+            put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary));
+        }
+        None => put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&summary)),
+    }
+    counts(&mut out, report);
+    if let Some(text) = coverage(report) {
+        put!(out, "<p>Covered: {}</p>", escape(&shorten(&text, NAME * 4)));
+    }
+    if let Some(text) = report.filtered.as_ref().and_then(filtered::sentence) {
+        put!(out, "<p class=\"dim\">{}</p>", escape(&shorten(&text, NAME * 2)));
+    }
+    out + setting.lead
+}
+
+fn cause(report: &Report) -> Option<String> {
+    let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low)?;
+    Some(format!("{} {}", root_causes::name(cause), root_causes::verdict(report, cause)))
+}
+
+/// The first violation of a property or an expectation, or else the cause.
+fn what_is_wrong(report: &Report, cards: &[Card<'_>], setting: &Setting<'_>) -> Option<String> {
+    // The live page counts its violations instead.
+    if setting.headline.is_some() && report.results.iter().any(|of| of.answer == Answer::Violated) {
+        return None;
+    }
+
+    let violated = || {
+        cards
+            .iter()
+            .map(|card| card.case)
+            .filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts)
+    };
+    let title = |case: &Case<'_>| {
+        case.headline
+            .strip_suffix(&format!(": {}", case.why))
+            .filter(|_| case.counterexample.is_some())
+            .unwrap_or(&case.headline)
+            .to_owned()
+    };
+    let violation = violated().find(|case| !["findings", "changes"].contains(&&*case.group)).map(title);
+    violation.or(cause(report)).or_else(|| violated().next().map(title))
+}
+
+/// The worst first.
+fn counts(out: &mut String, report: &Report) {
+    // `*` marks the place of a plural s.
+    let mut tiles: Vec<(u64, String, &str)> = Vec::new();
+    for severity in Severity::ALL.into_iter().rev() {
+        let findings = report.analysis.findings.iter().filter(|finding| finding.severity == severity);
+        let number = findings.filter(|finding| report.excuse(&finding.fingerprint).is_none()).count();
+        tiles.push((number as u64, format!("{severity} finding*"), severity.id()));
+    }
+    if let Some(Summary { spans, traces, services, errors, .. }) = report.analysis.summary {
+        tiles.push((errors, format!("failed span* ({})", share(errors, spans)), "error"));
+        tiles.extend(
+            [(spans, "span*"), (traces, "trace*"), (services, "service*")].map(|(n, of)| (n, of.to_owned(), "")),
+        );
+    }
+    // A history counts once, however many of its properties were checked.
+    let histories = report.results.chunk_by(|a, b| a.input == b.input && a.check == b.check);
+    let operations = histories.filter_map(|results| results.iter().map(|result| result.operations).max()).sum();
+    tiles.push((operations, "operation* checked".to_owned(), ""));
+    let tile = |(number, noun, class): (u64, String, &str)| {
+        let noun = noun.replace('*', if number == 1 { "" } else { "s" });
+        format!("<li><b class=\"{class}\">{}</b> {noun}</li>", count(number))
+    };
+    let tiles: String = tiles.into_iter().filter(|(number, ..)| *number > 0).map(tile).collect();
+    if !tiles.is_empty() {
+        put!(out, "<ul class=\"counts\">{tiles}</ul>");
+    }
+}

@@ -1,0 +1,324 @@
+//! `svg`: the timelines of counterexamples. The `html` report uses the same drawing.
+//!
+//! As in the text report, every distinct time gets one step: operations overlap in the picture if and only if they
+//! overlap in the history. Each process has a lane. A pending operation is open to the right. A fault is a band across
+//! the lanes, which begins and ends between the neighboring calls and returns.
+
+use crate::cases::{FAULTS, fault_text};
+use crate::markup::{escape, shorten};
+use crate::outcome::{FaultDuring, FullReport, ViolatingOperation, Violation};
+use crate::timeline::label;
+use crate::{Look, Renderer, Syntax, filtered};
+use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+pub(crate) const RENDERER: Renderer = Renderer::new("svg", include_str!("../docs/svg.md"), Syntax::Markup, render);
+
+/// Maximum number of pictures in one file, and of operations in one picture: larger files are slow in browsers.
+pub(crate) const PICTURES: usize = 20;
+const OPERATIONS: usize = 200;
+
+const LANE: usize = 44;
+const BAR: usize = 22;
+const HEAD: usize = 26;
+const FAULT: usize = 20;
+
+fn render(report: &FullReport, _: &Look) -> String {
+    let mut parts = Vec::new();
+    for result in &report.results {
+        for example in &result.counterexamples {
+            let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
+            parts.push((format!("{}: {}{key}", crate::lattice::question(result), result.input), example));
+        }
+    }
+    let all = parts.len();
+    parts.truncate(PICTURES);
+    let pictures: Vec<Picture> = parts.iter().map(|(title, example)| draw(title, example)).collect();
+    let note = match all {
+        0 => Some("no counterexample".to_owned()),
+        all => (all > PICTURES).then(|| format!("showing {PICTURES} of {all} counterexamples")),
+    };
+    let account = report.filtered.as_ref().and_then(filtered::sentence);
+    let notes: Vec<String> = note.into_iter().chain(account).map(|note| shorten(&note, 300)).collect();
+    let widths = notes.iter().map(|note| note.chars().count() * 8 + 16);
+    let width = pictures.iter().map(|picture| picture.width).chain(widths).max().unwrap_or(0).max(320);
+    let height = pictures.iter().map(|picture| picture.height).sum::<usize>() + notes.len().max(1) * HEAD;
+    let mut out = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" \
+         height=\"{height}\" role=\"img\">\n<style>{STYLE}</style>\n"
+    );
+    let mut top = 0;
+    for picture in &pictures {
+        let Picture { height, body, .. } = picture;
+        put!(out, "<svg x=\"8\" y=\"{top}\" width=\"{}\" height=\"{height}\">{body}</svg>", width - 16);
+        top += picture.height;
+    }
+    for note in notes {
+        put!(out, "<text class=\"t\" x=\"8\" y=\"{}\">{}</text>", top + 18, escape(&note));
+        top += HEAD;
+    }
+    out.push_str("</svg>\n");
+    out
+}
+
+/// A drawing without its frame. Horizontal positions are percentages, so that it fits any width.
+pub(crate) struct Picture {
+    /// The width at which every label fits.
+    pub width: usize,
+    pub height: usize,
+    pub body: String,
+}
+
+/// The style sheet, for light and dark mode.
+pub(crate) const STYLE: &str = "\
+.t{font:13px system-ui,sans-serif;fill:#222}.h{font-weight:600}.b{fill:#d6e4f5;stroke:#4a7ab5;stroke-width:2}\
+.o{fill:#f3ead2;stroke:#a8842c;stroke-width:2;stroke-dasharray:4 3}.x{fill:#f9d5d2;stroke:#c0392b;stroke-width:4}\
+.l{stroke:#8884}.p{font-size:12px;fill:#666}.f{fill:#8a63d21c}.e{fill:#8a63d2}.n{font-size:12px;fill:#6b46b8}\
+@media(prefers-color-scheme:dark){.t{fill:#ddd}.p{fill:#9a9a9a}.b{fill:#23364d;stroke:#6b9bd6}.o{fill:#40371f;stroke:#c9a44a}\
+.x{fill:#5a2320;stroke:#ef6b5e}.n{fill:#bda2f0}}";
+
+/// The horizontal axis: one step from each call or return to the next.
+struct Axis {
+    moments: Vec<i64>,
+    /// Steps before the first one, for faults that began earlier.
+    lead: f64,
+    steps: f64,
+}
+
+impl Axis {
+    fn new(shown: &[&ViolatingOperation], faults: &[FaultDuring]) -> Self {
+        let mut moments: Vec<i64> = shown.iter().flat_map(|op| [Some(op.call), op.ret]).flatten().collect();
+        moments.sort_unstable();
+        moments.dedup();
+        // Pending operations and unfinished faults continue after the last step.
+        let last = moments.last().copied();
+        let goes_on = shown.iter().any(|op| op.ret.is_none()) || faults.iter().any(|fault| fault.ended_after == last);
+        let lead = if faults.is_empty() { 0.0 } else { 0.5 };
+        let steps = (moments.len() + usize::from(goes_on)).saturating_sub(1).max(1) as f64 + lead;
+        Self { moments, lead, steps }
+    }
+
+    /// The number of steps before a time.
+    fn at(&self, moment: i64) -> f64 {
+        self.moments.partition_point(|other| *other < moment) as f64 + self.lead
+    }
+
+    /// Half a step after the last call or return before it.
+    fn between(&self, after: Option<i64>) -> f64 {
+        let passed = after.map_or(0, |after| self.moments.partition_point(|moment| *moment <= after));
+        (passed as f64 - 0.5 + self.lead).clamp(0.0, self.steps)
+    }
+
+    /// Start and end of an operation.
+    fn span(&self, operation: &ViolatingOperation) -> (f64, f64) {
+        (self.at(operation.call), operation.ret.map_or(self.steps, |ret| self.at(ret)))
+    }
+
+    /// Position and length as percentages of the width; the length is never 0.
+    fn share(&self, (from, to): (f64, f64)) -> (f64, f64) {
+        let share = |steps: f64| (steps / self.steps * 1e4).round() / 100.0;
+        (share(from).min(99.5), share(to - from).max(0.5))
+    }
+}
+
+/// Draws the operations of a counterexample.
+pub(crate) fn draw(title: &str, example: &Violation) -> Picture {
+    let shown = chosen(example);
+    let axis = Axis::new(&shown, &example.faults);
+    let needed = |op: &&ViolatingOperation| {
+        let (from, to) = axis.span(op);
+        ((label(op).chars().count() + 2) * 8 + 14) as f64 / (to - from).max(1.0)
+    };
+    let step = shown.iter().map(needed).fold(12.0, f64::max).min(160.0);
+    let width = (step * axis.steps).max(title.chars().count().min(90) as f64 * 8.0) as usize + 16;
+    let (mut body, mut top) = (String::new(), 4);
+    if !title.is_empty() {
+        let _ = write!(body, "<text class=\"t h\" x=\"0\" y=\"18\">{}</text>", escape(&shorten(title, 90)));
+        top = HEAD;
+    }
+    let rows = rows(&shown);
+    let bottom = top + example.faults.len().min(FAULTS) * FAULT + rows.len() * LANE;
+    for fault in example.faults.iter().take(FAULTS) {
+        band(
+            &mut body,
+            fault,
+            axis.share((axis.between(fault.began_after), axis.between(fault.ended_after))),
+            top,
+            bottom,
+        );
+        top += FAULT;
+    }
+    for (name, operations) in rows {
+        let (name, middle) = (escape(&shorten(name, 40)), top + LANE - BAR / 2 - 4);
+        let _ = write!(
+            body,
+            "<text class=\"t p\" x=\"0\" y=\"{}\">{name}</text>\
+             <line class=\"l\" x1=\"0\" x2=\"100%\" y1=\"{middle}\" y2=\"{middle}\"/>",
+            top + 11
+        );
+        // The failed operation is drawn last, so that its label is above its neighbors.
+        let failed = |op: &&&ViolatingOperation| Some(op.index) == example.failed_at;
+        for operation in operations.iter().filter(|op| !failed(op)).chain(operations.iter().filter(failed)) {
+            let place = axis.share(axis.span(operation));
+            bar(&mut body, operation, Some(operation.index) == example.failed_at, place, middle - BAR / 2);
+        }
+        top += LANE;
+    }
+    let shown_of = [(shown.len(), example.operations.len(), "operations"), (FAULTS, example.faults.len(), "faults")];
+    for (some, all, what) in shown_of.into_iter().filter(|(some, all, _)| some < all) {
+        let _ = write!(body, "<text class=\"t\" x=\"0\" y=\"{}\">showing {some} of {all} {what}</text>", top + 16);
+        top += 24;
+    }
+    Picture { width, height: top + 10, body }
+}
+
+/// Draws a fault as a band from its label down to the bottom.
+fn band(body: &mut String, fault: &FaultDuring, (x, width): (f64, f64), top: usize, bottom: usize) {
+    let name = shorten(format!("{} {}", fault.window.kind, fault.window.nodes.join(", ")).trim_end(), 60);
+    let (height, about) = (bottom - top, escape(&shorten(&fault_text(fault), 200)));
+    let (anchor, at) = if x > 60.0 { ("end", x + width) } else { ("start", x) };
+    let _ = write!(
+        body,
+        "<g><title>{about}</title><rect class=\"f\" x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{height}\"/>\
+         <rect class=\"e\" x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"3\"/>\
+         <text class=\"t n\" x=\"{at}%\" y=\"{}\" text-anchor=\"{anchor}\">{}</text></g>",
+        top + 16,
+        escape(&name)
+    );
+}
+
+/// The operations to show: all, or those that end closest to the failed one.
+fn chosen(example: &Violation) -> Vec<&ViolatingOperation> {
+    let mut all: Vec<&ViolatingOperation> = example.operations.iter().collect();
+    if all.len() > OPERATIONS {
+        let failed =
+            all.iter().find(|op| Some(op.index) == example.failed_at).and_then(|op| op.ret).unwrap_or(i64::MAX);
+        all.order_by_number(|op| (Some(op.index) != example.failed_at, failed.abs_diff(op.call)));
+        all.truncate(OPERATIONS);
+        all.order_by_number(|op| op.call);
+    }
+    all
+}
+
+/// The lanes: concurrent operations of one process are drawn in several lanes.
+fn rows<'a>(operations: &[&'a ViolatingOperation]) -> Vec<(&'a str, Vec<&'a ViolatingOperation>)> {
+    let mut lanes: BTreeMap<&str, Vec<Vec<&ViolatingOperation>>> = BTreeMap::new();
+    for operation in operations {
+        let lane = lanes.entry(&operation.process).or_default();
+        let is_free = |row: &Vec<&ViolatingOperation>| {
+            row.last().is_none_or(|last| last.ret.is_some_and(|ret| ret <= operation.call))
+        };
+        match lane.iter_mut().find(|row| is_free(row)) {
+            Some(row) => row.push(operation),
+            None => lane.push(vec![operation]),
+        }
+    }
+    lanes.into_iter().flat_map(|(name, rows)| rows.into_iter().map(move |row| (name, row))).collect()
+}
+
+/// Draws an operation in a nested `svg`, which clips long labels; the label of the failed operation is not clipped.
+fn bar(body: &mut String, operation: &ViolatingOperation, failed: bool, (x, width): (f64, f64), top: usize) {
+    let (class, overflow, mark) = match (failed, operation.ret) {
+        (true, _) => ("x", "visible", " ✗"),
+        (false, None) => ("o", "hidden", ""),
+        (false, Some(_)) => ("b", "hidden", ""),
+    };
+    // A pending operation extends beyond the frame, so that its right edge is invisible.
+    let inner = if operation.ret.is_some() { "100%" } else { "110%" };
+    let (anchor, at) = if failed && x > 50.0 { ("end", "99%") } else { ("start", "6") };
+    let _ = write!(
+        body,
+        "<svg x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{BAR}\" overflow=\"{overflow}\"><title>{}</title>\
+         <rect class=\"{class}\" width=\"{inner}\" height=\"{BAR}\"/>\
+         <text class=\"t\" x=\"{at}\" y=\"16\" text-anchor=\"{anchor}\">{}{mark}</text></svg>",
+        escape(&about(operation)),
+        escape(&label(operation))
+    );
+}
+
+/// The tooltip.
+fn about(operation: &ViolatingOperation) -> String {
+    let ViolatingOperation { index, process, call_ns, return_ns, span_id, .. } = operation;
+    let mut text = format!("operation {index} of {process}: {}", label(operation));
+    if let Some(call) = call_ns {
+        let _ = write!(text, ", called at {call} ns");
+    }
+    if let Some(ret) = return_ns {
+        let _ = write!(text, ", returned at {ret} ns");
+    }
+    if let Some(span) = span_id {
+        let _ = write!(text, ", span {span}");
+    }
+    shorten(&text, 200)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::outcome::{FaultWindow, OperationStatus, Value};
+
+    fn operation(index: u64, process: &str, call: i64, ret: Option<i64>) -> ViolatingOperation {
+        ViolatingOperation {
+            index,
+            process: process.into(),
+            function: "read".into(),
+            output: ret.map_or(Value::Nil, Value::Int).into(),
+            call,
+            ret,
+            status: if ret.is_some() { OperationStatus::Ok } else { OperationStatus::Info },
+            ..ViolatingOperation::default()
+        }
+    }
+
+    fn example(operations: Vec<ViolatingOperation>) -> Violation {
+        Violation { operations, minimal: true, failed_at: Some(1), ..Violation::default() }
+    }
+
+    #[test]
+    fn open_operations_are_open_and_huge_counterexamples_small() {
+        let three = vec![operation(0, "<a>", 1, Some(4)), operation(1, "b", 2, Some(3)), operation(2, "b", 5, None)];
+        let picture = draw("t", &example(three));
+        assert_eq!(picture.body.matches("<rect").count(), 3);
+        assert_eq!(picture.body.matches("<rect class=\"o\" width=\"110%\"").count(), 1);
+        assert_eq!(picture.body.matches("class=\"x\"").count(), 1);
+        assert!(picture.body.contains("&lt;a&gt;") && !picture.body.contains("<a>"));
+        assert!(!picture.body.contains("class=\"f\""));
+        let many = (0..10_000).map(|at| operation(at, "c", at as i64 * 2, Some(at as i64 * 2 + 1))).collect();
+        let picture = draw("t", &example(many));
+        assert!(picture.body.contains("showing 200 of 10000 operations") && picture.body.len() < 200_000);
+        // The failed operation is drawn, however many others there were while it ran.
+        let mut many: Vec<_> = (0..1000).map(|at| operation(at, "c", at as i64 * 2, Some(at as i64 * 2 + 1))).collect();
+        many[1] = operation(1, "d", 2, Some(2000));
+        assert!(draw("t", &example(many)).body.contains("class=\"x\""));
+    }
+
+    #[test]
+    fn faults_are_bands_between_calls_and_returns() {
+        let window = |kind: &str| FaultWindow {
+            kind: kind.into(),
+            nodes: vec!["<n1>".into()],
+            start_ns: 5_000_000,
+            end_ns: None,
+        };
+        let fault =
+            |kind: &str, began_after, ended_after| FaultDuring { window: window(kind), began_after, ended_after };
+        let mut example = example(vec![operation(0, "a", 1, Some(2)), operation(1, "a", 3, Some(4))]);
+        example.faults = vec![fault("crash", Some(2), Some(3)), fault("partition", None, Some(4))];
+        let body = draw("", &example).body;
+        let share = |rest: &str| -> f64 { rest.split_once('%').unwrap().0.parse().unwrap() };
+        let bands: Vec<(f64, f64)> = (body.split("<rect class=\"f\" x=\"").skip(1))
+            .map(|rest| (share(rest), share(rest.split_once("width=\"").unwrap().1)))
+            .collect();
+        let bars: Vec<f64> = body.split("<svg x=\"").skip(1).map(share).collect();
+        // The crash begins after the first operation returned, and ends after the second was called.
+        assert!(
+            bands[0].0 > bars[0] && bands[0].0 < bars[1] && bands[0].0 + bands[0].1 > bars[1],
+            "{bands:?} {bars:?}"
+        );
+        assert!(bands[1].0 < bars[0] && bands[1].0 + bands[1].1 > bars[1], "{bands:?} {bars:?}");
+        assert!(body.contains("crash of &lt;n1&gt; from 5.00 ms on") && !body.contains("<n1>"));
+        example.faults = vec![fault("crash", None, None); 30];
+        assert!(draw("", &example).body.contains("showing 8 of 30 faults"));
+    }
+}

@@ -1,0 +1,144 @@
+//! Renderers: convert a [`Report`] to text. Each renderer is one file and one line in [`ALL`].
+//!
+//! A renderer returns one string, which may contain ANSI colors; the caller removes them if they are not wanted. It sees the
+//! report and nothing else.
+//!
+//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#[macro_use]
+extern crate causet_report;
+
+mod cases;
+mod changes;
+mod ci;
+mod course;
+mod csv;
+mod filtered;
+mod grouping;
+mod headline;
+mod html;
+mod inert;
+mod json;
+mod lattice;
+mod markdown;
+mod markup;
+mod ndjson;
+mod numbers;
+mod printable;
+mod races;
+mod servers;
+mod style;
+mod text;
+mod timeline;
+
+#[doc(hidden)]
+pub use headline::headline;
+pub use inert::{Syntax, inert};
+pub use json::{SCHEMA_VERSION, schema};
+#[doc(hidden)]
+pub use printable::tame;
+#[doc(hidden)]
+pub use {
+    headline::findings as findings_in_words,
+    html::{live, search},
+    numbers::{counted, moment},
+    text::live::{news, news_as_json},
+};
+
+use crate::outcome::{FullReport, Report};
+use crate::registry::Entry;
+use causet_report::{outcome, registry, statistics, units};
+
+/// All renderers.
+pub static ALL: &[Renderer] = &[
+    text::RENDERER,
+    json::RENDERER,
+    ndjson::RENDERER,
+    csv::RENDERER,
+    ci::junit::RENDERER,
+    ci::sarif::RENDERER,
+    ci::github::RENDERER,
+    markdown::RENDERER,
+    html::RENDERER,
+    html::svg::RENDERER,
+];
+
+/// Renders reports in one format.
+pub struct Renderer {
+    /// The renderer's registry entry.
+    pub entry: Entry,
+    render: fn(&FullReport, &Look) -> String,
+    /// How its text can express a character that must not be there as itself.
+    pub syntax: Syntax,
+    /// The summary for a CI step in Markdown, if the CI system shows it separately.
+    pub summary: Option<fn(&Report) -> String>,
+}
+
+impl Renderer {
+    const fn new(
+        id: &'static str,
+        about: &'static str,
+        syntax: Syntax,
+        render: fn(&FullReport, &Look) -> String,
+    ) -> Self {
+        Self { entry: Entry::documented(id, about), render, syntax, summary: None }
+    }
+
+    /// Renders the whole report. The text ends with a line feed.
+    pub fn render(&self, report: &Report, look: &Look) -> String {
+        self.render_full(&report.clone().into(), look)
+    }
+
+    /// The same for a report with remarks.
+    pub fn render_full(&self, report: &FullReport, look: &Look) -> String {
+        (self.render)(report, look)
+    }
+
+    /// [`Renderer::summary`], and what only a full report has.
+    #[doc(hidden)]
+    pub fn summary_full(&self, report: &FullReport) -> Option<String> {
+        self.summary.map(|_| markdown::summary(report))
+    }
+}
+
+/// Display options: how much to show, and the available space.
+#[derive(Clone, Copy, Debug)]
+pub struct Look {
+    /// Width of the terminal in columns; [`usize::MAX`] without a terminal, so that nothing is shortened.
+    pub width: usize,
+    /// Height of the terminal in lines, to which an overview is fitted; `None`: no limit.
+    pub height: Option<u16>,
+    /// Maximum number of rows in each table; `None`: all.
+    pub limit: Option<usize>,
+    /// Maximum number of spans of a trace; `None`: all.
+    pub waterfall: Option<usize>,
+    /// -1 is quiet, 0 is normal, 1 and more is verbose.
+    pub verbosity: i8,
+    /// The registries of detectors and properties, for formats that include their descriptions.
+    pub rules: fn() -> Vec<Entry>,
+}
+
+impl Default for Look {
+    fn default() -> Self {
+        Self { width: usize::MAX, height: None, limit: Some(15), waterfall: Some(60), verbosity: 0, rules: Vec::new }
+    }
+}
+
+impl Look {
+    /// Whether names are shortened to fit a line.
+    fn is_terminal(&self) -> bool {
+        self.width < usize::MAX
+    }
+}
+
+/// An explanation as in the text report, without colors.
+pub fn explanation(why: &crate::outcome::Why, look: &Look) -> String {
+    let mut out = String::new();
+    text::why::text(&mut out, &printable::printable(why), None, look);
+    anstream::adapter::strip_str(&out).to_string()
+}
+
+/// The renderer with this id.
+pub fn by_id(id: &str) -> Option<&'static Renderer> {
+    ALL.iter().find(|renderer| renderer.entry.id == id)
+}

@@ -1,0 +1,30 @@
+//! What slow or failed traces have in common, as text.
+
+use super::shortened;
+use crate::Look;
+use crate::numbers::count;
+use crate::outcome::Distinction;
+use crate::style::{DIM, HEAD};
+
+/// Attribute values that distinguish slow and failed traces.
+pub(crate) fn distinctions(out: &mut String, all: &[Distinction], look: &Look, rows: usize) {
+    if rows == 0 {
+        return;
+    }
+    put!(out, "\n{HEAD}{IN_COMMON}{HEAD:#}");
+    for [name, facts] in all.iter().take(rows).map(distinction) {
+        let room = look.width.saturating_sub(facts.chars().count() + 3).max(16);
+        put!(out, " {}  {DIM}{facts}{DIM:#}", shortened(&name, room));
+    }
+}
+
+pub(crate) const IN_COMMON: &str = "What slow and failed traces have in common";
+
+/// An attribute with its value, and the traces that have it.
+pub(crate) fn distinction(each: &Distinction) -> [String; 2] {
+    let service = each.service.as_ref().map_or_else(String::new, |service| format!("{service} "));
+    let [with, of, others_with, others] = [each.with, each.of, each.others_with, each.others].map(count);
+    // These are not all slow or failed traces: kinds of requests that lack the attribute are left out.
+    let facts = format!("{with} of {of} comparable {} traces, {others_with} of {others} others", each.group.id());
+    [format!("{service}{}={}", each.attribute, each.value), facts]
+}

@@ -1,0 +1,62 @@
+//! The findings in the text report.
+
+use super::more;
+use crate::Look;
+use crate::grouping::{Group, groups};
+use crate::markup::shorten;
+use crate::numbers::moment;
+use crate::outcome::{Analysis, Finding, Severity};
+use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
+
+/// The findings of an analysis, in rows of one or two lines.
+pub(super) struct Findings<'a> {
+    analysis: &'a Analysis,
+    groups: Vec<Group>,
+}
+
+impl<'a> Findings<'a> {
+    pub(super) fn new(analysis: &'a Analysis, look: &Look) -> Self {
+        Self { analysis, groups: groups(analysis, look.limit.is_some() && look.verbosity <= 0) }
+    }
+
+    pub(super) fn rows(&self) -> usize {
+        self.groups.iter().map(|group| 1 + group.explained.len()).sum()
+    }
+
+    /// Symptoms only get the rows that the other findings leave, and at least a third.
+    pub(super) fn print(&self, out: &mut String, look: &Look, rows: usize) {
+        put!(out, "\n{HEAD}Findings{HEAD:#}");
+        if self.groups.is_empty() {
+            put!(out, " {GOOD}✓{GOOD:#} none");
+        }
+        let tops = self.groups.len().min(rows - (self.rows() - self.groups.len()).min(rows / 3));
+        let (mut symptoms, mut shown) = (rows - tops, 0);
+        for group in &self.groups[..tops] {
+            self.line(out, look, group, " ");
+            let Finding { since_ns, span, .. } = &self.analysis.findings[group.findings[0]];
+            let since = since_ns.map_or_else(String::new, |since| format!("since {} UTC; ", moment(since)));
+            // A node that is down has no span.
+            if !span.span_id.is_empty() {
+                put!(out, "     {DIM}{since}for example span {} of trace {}{DIM:#}", span.span_id, span.trace_id);
+            }
+            shown += group.findings.len();
+            for symptom in group.explained.iter().take(symptoms) {
+                self.line(out, look, symptom, "   ↳ ");
+                shown += symptom.len();
+                symptoms -= 1;
+            }
+        }
+        more(out, (self.analysis.findings.len() - shown) as u64);
+    }
+
+    fn line(&self, out: &mut String, look: &Look, group: &Group, indent: &str) {
+        let number = group.findings[0] + 1;
+        let Finding { severity, rule, title, span, .. } = &self.analysis.findings[number - 1];
+        let style = if *severity >= Severity::High { BAD } else { ODD };
+        let others = group.others(self.analysis).map_or_else(String::new, |others| format!(" (and {others})"));
+        let text = format!("{rule}: {}: {title}", format!("{} {}", span.service, span.operation).trim());
+        let room = look.width.saturating_sub(format!("{indent}F-{number} {severity} {others}").chars().count());
+        let text = if look.height.is_some() { shorten(&text, room) } else { text };
+        put!(out, "{indent}F-{number} {style}{severity}{style:#} {text}{DIM}{others}{DIM:#}");
+    }
+}

@@ -1,0 +1,54 @@
+//! What is new while traces arrive, in lines: `causet collect` prints them.
+
+use crate::ndjson::RENDERER;
+use crate::outcome::{CheckResult, Report, SpanRef};
+use crate::{Look, tame};
+
+/// A line for each error, violation, correction, finding and suspect.
+#[doc(hidden)]
+pub fn news(report: &Report) -> String {
+    let errors = report.errors.iter().map(|error| format!("error      {}", error.message));
+    let findings = report.analysis.findings.iter().map(|finding| {
+        let SpanRef { service, operation, .. } = &finding.span;
+        let place = [service.as_str(), operation.as_str()].join(" ");
+        format!("{:<10} {}: {}", finding.severity.id(), place.trim(), finding.title)
+    });
+    let causes = report.analysis.root_causes.iter();
+    let causes = causes.map(|cause| format!("root cause {}: {}", cause.service, cause.reason));
+    lines(errors.chain(report.results.iter().map(result)).chain(findings).chain(causes))
+}
+
+/// The same as JSON objects: `error` and `root-cause`, and the others as in `ndjson`.
+#[doc(hidden)]
+pub fn news_as_json(report: &Report) -> String {
+    fn object(kind: &str, item: &impl serde::Serialize) -> String {
+        let mut object = serde_json::to_value(item).expect("a report is plain data");
+        object["type"] = kind.into();
+        object.to_string()
+    }
+    let errors = report.errors.iter().map(|error| object("error", error));
+    let others = RENDERER.render(report, &Look::default());
+    // The last line is about the whole run, which has not ended.
+    let others = others.lines().filter(|line| !line.ends_with(r#""type":"report"}"#)).map(str::to_owned);
+    let causes = report.analysis.root_causes.iter().map(|cause| object("root-cause", cause));
+    lines(errors.chain(others).chain(causes))
+}
+
+fn result(result: &CheckResult) -> String {
+    let Some(example) = result.counterexamples.first() else {
+        return format!("corrected  {}, {}: late spans explain the violation", result.property, result.input);
+    };
+    let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
+    // The contradiction says more than the details around it.
+    let contradiction = example.because.iter().find(|reason| reason.text.contains(", but "));
+    let why = contradiction.or(example.because.last()).map_or_else(String::new, |why| format!(": {}", why.text));
+    format!("violated   {}{key}{why}", result.property)
+}
+
+fn lines(lines: impl Iterator<Item = String>) -> String {
+    let line = |mut line: String| {
+        tame(&mut line);
+        line + "\n"
+    };
+    lines.map(line).collect()
+}

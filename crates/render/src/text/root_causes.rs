@@ -1,0 +1,306 @@
+//! The suspected root causes, with which a text report begins.
+
+use super::distinctions::distinction;
+use super::overview::wrapped;
+use crate::Look;
+use crate::changes::what;
+use crate::markup::shorten;
+use crate::numbers::{clock, count, counted, moment};
+use crate::outcome::{
+    Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, Severity, TimeWindow, TraceGroup,
+};
+use crate::style::{BAD, DIM, GOOD, ODD};
+use anstyle::Style;
+
+/// Minimum score of unlikely suspects that are shown, relative to the first. A possible one may be brief and still severe.
+const RIVAL: f64 = 0.25;
+/// With a greater share of spans of new operations, it means little that none of the others changed.
+const NEW: f64 = 0.5;
+/// Among fewer traces, a small change can't be told from chance.
+const FEW_TRACES: u64 = 60;
+const HINT: &str = "use --reference to compare with normal operation";
+
+/// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
+pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
+    let Some(compared) = &report.analysis.compared else { return no_cause(out, report, look) };
+    let causes = &report.analysis.root_causes;
+    let changes = report.diff.as_ref().or(report.analysis.changes.as_ref());
+    let mut changed = changes.into_iter().flat_map(|changes| &changes.calls);
+    match causes.first() {
+        Some(first) => suspect(out, report, first, look),
+        None if let Some(line) = passing(report) => headline(out, (ODD, "no incident"), &line, look),
+        None if compared.new > NEW => {
+            let known = ((1.0 - compared.new) * 100.0).floor();
+            put!(
+                out,
+                "{ODD}only {known} % of these spans can be compared{ODD:#}: the operations of the others are new"
+            );
+        }
+        None if compared.suspect.traces.min(compared.reference.traces) < Changes::MIN_TRACES => {
+            put!(out, "{ODD}too few traces to compare{ODD:#}");
+        }
+        None if let Some(call) = changed.find(|call| call.severity.is_some()) => {
+            let first = format!("{} `{}` ({})", call.service, call.title(), what(call));
+            put!(out, "{ODD}no likely cause{ODD:#}, but calls changed, first of all {first}");
+        }
+        None if report.analysis.findings.iter().any(|finding| finding.severity >= Severity::High) => {
+            put!(out, "{ODD}no significant change{ODD:#} in latency, errors or calls, but there are severe findings");
+        }
+        None => put!(out, "{GOOD}✓{GOOD:#} no significant worsening of latency, errors or calls"),
+    }
+    let is_shown = |other: &&RootCause| other.confidence > Confidence::Low || other.score >= RIVAL * causes[0].score;
+    for other in causes.iter().skip(1).filter(is_shown) {
+        let likely = match other.confidence {
+            _ if other.score >= causes[0].score => "as likely",
+            Confidence::Low => "unlikely",
+            Confidence::Medium | Confidence::High => "possible",
+        };
+        let line = format!("{}. {} ({likely}): {}", other.rank, name(other), other.reason);
+        let line = if look.height.is_some() { shorten(&line, look.width) } else { line };
+        put!(out, "{line}");
+    }
+    let (now, normal) = (compared.suspect, compared.reference);
+    if normal.traces == 0 {
+        let requests = counted(now.traces, "request");
+        let have_failed = causes.first().is_some_and(|cause| cause.impact.is_some());
+        let which = if have_failed { "that failed" } else { "with errors" };
+        return put!(out, "{DIM}no reference given: looked at {requests} {which}{DIM:#}\n");
+    }
+    if compared.searched && now == normal {
+        return put!(
+            out,
+            "{DIM}no reference given: compared the instances of each service in {}{DIM:#}\n",
+            counted(now.traces, "trace")
+        );
+    }
+    let searched = if compared.searched { "no reference given: " } else { "" };
+    let (traces, others) = (counted(now.traces, "trace"), count(normal.traces));
+    let sentence =
+        format!("{searched}compared {traces} ({}) with {others} normal ones ({})", period(now), period(normal));
+    for line in wrapped(&sentence, width(look)) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
+    put!(out);
+}
+
+/// A line that says why no cause was searched for.
+pub(super) fn not_searched(out: &mut String, report: &Report, look: &Look) {
+    let (analysis, least) = (&report.analysis, Comparison::MIN_SEARCHED_TRACES);
+    if analysis.compared.is_some() || analysis.trace.is_some() || report.command != "analyze" {
+        return;
+    }
+
+    let traces = analysis.summary.map_or(0, |summary| summary.traces);
+    let mut flags = report.filtered.iter().flat_map(|filtered| &filtered.asked).map(|filter| &*filter.flag);
+    let line = match flags.find(|flag| ["service", "operation"].contains(flag)) {
+        Some(flag) if traces >= least && analysis.changes.is_none() => {
+            format!("no search for a cause with --{flag}; omit it, or {HINT}")
+        }
+        None if (2..least).contains(&traces) => {
+            format!("too few traces to search for a cause: {traces} of at least {least}; {HINT}")
+        }
+        _ => return,
+    };
+    for line in wrapped(&line, width(look)) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
+}
+
+/// What was compared without a reference, if that named no cause.
+fn no_cause(out: &mut String, report: &Report, look: &Look) {
+    let analysis = &report.analysis;
+    let is_searched = analysis.steady && analysis.trace.is_none();
+    let Some(traces) = analysis.summary.map(|summary| summary.traces).filter(|_| is_searched) else { return };
+    match passing(report) {
+        Some(line) => headline(out, (ODD, "no incident"), &line, look),
+        None if analysis.findings.iter().any(|finding| finding.rule == Finding::PASSING) => {
+            put!(out, "{ODD}no cause found{ODD:#}: a slowdown has ended, but the findings below show other problems");
+        }
+        None if analysis.findings.iter().all(|finding| finding.severity == Severity::Low) => {
+            put!(out, "no period stands out; {DIM}{HINT}{DIM:#}");
+        }
+        None => put!(out, "no cause found, and no period stands out; {DIM}{HINT}{DIM:#}"),
+    }
+    shared(report, None).into_iter().for_each(|line| put!(out, "  {line}"));
+    let few = if traces < FEW_TRACES { "; so few show only large changes" } else { "" };
+    let compared =
+        format!("compared periods, instances, and failed and slow requests in {}{few}", counted(traces, "trace"));
+    for line in wrapped(&compared, width(look)) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
+}
+
+/// The rest of a line about a warm-up or a brief slowdown, unless something worse was found.
+fn passing(report: &Report) -> Option<String> {
+    let findings = &report.analysis.findings;
+    let least = |finding: &Finding| if finding.rule == "error-status" { Severity::Medium } else { Severity::High };
+    let is_calm = findings.iter().all(|finding| finding.severity < least(finding));
+    let finding = findings.iter().find(|finding| finding.rule == Finding::PASSING).filter(|_| is_calm)?;
+    Some(format!(" was found; in {}, {}", finding.span.service, finding.title))
+}
+
+/// The attribute that the slow or failed requests share most clearly. With a cause, only those that it is about count.
+pub(crate) fn shared(report: &Report, cause: Option<&RootCause>) -> Option<String> {
+    let analyzed = report.analysis.tables.iter().flat_map(|tables| &tables.distinctions);
+    let all = analyzed.chain(report.diff.iter().flat_map(|diff| &diff.distinctions));
+    let is_error = |cause: &RootCause| cause.evidence.iter().all(|number| number.name != "request-time");
+    let is_about = |group| cause.is_none_or(|cause| is_error(cause) == (group == TraceGroup::Failed));
+    // What other services record has nothing to do with a cause, unless they wait for it.
+    let all = all.filter(|of| {
+        cause
+            .zip(of.service.as_ref())
+            .is_none_or(|(cause, service)| *service == cause.service || cause.waiting.contains(service))
+    });
+    let [name, facts] = all.filter(|of| is_about(of.group) && 2 * of.with > of.of).map(distinction).next()?;
+    Some(format!("in common: {name} ({facts})"))
+}
+
+fn width(look: &Look) -> usize {
+    if look.height.is_some() { look.width } else { usize::MAX }
+}
+
+/// A sentence whose beginning stands out, with its further lines indented.
+fn headline(out: &mut String, (style, start): (Style, &str), rest: &str, look: &Look) {
+    for (at, line) in wrapped(&format!("{start}{rest}"), width(look).saturating_sub(2)).into_iter().enumerate() {
+        match line.strip_prefix(start) {
+            Some(rest) if at == 0 => put!(out, "{style}{start}{style:#}{rest}"),
+            _ => put!(out, "{}{line}", if at == 0 { "" } else { "  " }),
+        }
+    }
+}
+
+/// What a suspect is said to be; the subject is its name.
+pub(crate) fn verdict(report: &Report, cause: &RootCause) -> String {
+    let mut better = report.analysis.root_causes.iter().filter(|other| other.confidence > Confidence::Low);
+    if cause.confidence == Confidence::Low
+        && let Some(origin) = better.find(|other| other.waiting.contains(&cause.service))
+    {
+        return match origin.impact.as_ref().is_some_and(|impact| impact.failed) {
+            true => format!("fails because {} does", origin.service),
+            false => format!("is slow because {} is", origin.service),
+        };
+    }
+
+    let verdict = match cause.confidence {
+        _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
+        Confidence::High => "is the likely cause",
+        Confidence::Medium => "is the possible cause",
+        Confidence::Low => "changed, but is probably not the cause",
+    };
+    verdict.to_owned()
+}
+
+/// When some traces started. The end has a date only if it is on another day.
+fn period(TimeWindow { start_ns, end_ns, .. }: TimeWindow) -> String {
+    const DAY: u64 = 86_400_000_000_000;
+    let end = if start_ns / DAY == end_ns / DAY { clock(end_ns) } else { moment(end_ns) };
+    format!("{} to {end}", moment(start_ns))
+}
+
+/// The suspect, as the subject of a sentence.
+pub(crate) fn name(cause: &RootCause) -> String {
+    match (&cause.connection, &cause.instance) {
+        _ if let Some(host) = &cause.host => format!("host {host}"),
+        (_, Some(zone)) if zone.starts_with(RootCause::ZONE) => zone.clone(),
+        (Some(other), None) => format!("the connection between {} and {other}", cause.service),
+        (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
+        (None, Some(instance)) => format!("{} on {instance}", service(cause)),
+        (None, None) => service(cause).to_owned(),
+    }
+}
+
+/// Tables of spans may name no service.
+fn service(cause: &RootCause) -> &str {
+    if cause.service.is_empty() { "the service" } else { &cause.service }
+}
+
+fn suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
+    let style = if cause.confidence == Confidence::High { BAD } else { ODD };
+    let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
+    let lasted = cause.evidence.iter().find(|number| number.name == RootCause::LASTED);
+    let when = match (cause.onset_ns.filter(|_| timed), lasted) {
+        (Some(onset), Some(lasted)) => {
+            format!(" ({} to {})", clock(onset), clock(onset.saturating_add((lasted.value * 1e9) as u64)))
+        }
+        (Some(onset), None) => format!(", since {}", clock(onset)),
+        (None, _) => String::new(),
+    };
+    let rest = format!(" (confidence {}): {}{when}", cause.confidence.id(), cause.reason);
+    headline(out, (style, &format!("{} {}", name(cause), verdict(report, cause))), &rest, look);
+    for line in shared(report, Some(cause)).into_iter().chain(effects(cause)) {
+        put!(out, "  {}", if look.height.is_some() { shorten(&line, look.width - 2) } else { line });
+    }
+    if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
+        put!(out, "  {DIM}look closer:{DIM:#} {command}");
+    }
+}
+
+/// The suggested command that shows an example of the first suspect.
+pub(crate) fn closer(report: &Report) -> Option<&String> {
+    report.analysis.compared.as_ref()?;
+    let example = report.analysis.root_causes.first()?.exemplars.first()?;
+    report.next.iter().find(|command| command.ends_with(&example.trace_id))
+}
+
+/// The traces that a suspect explains, and the services that wait for it, as sentences.
+pub(crate) fn effects(cause: &RootCause) -> impl Iterator<Item = String> {
+    let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
+    [cause.impact.as_ref().map(|impact| explained(impact, cause)), waiting(&cause.waiting, slow, service(cause))]
+        .into_iter()
+        .flatten()
+}
+
+fn explained(impact: &Impact, cause: &RootCause) -> String {
+    let service = service(cause);
+    let calls = if cause.fault.as_deref() == Some("network") { " and its connections" } else { "" };
+    let Impact { operation, traces, explained, share, failed, .. } = impact;
+    let of = format!("{} of {}", count(*explained), count(*traces));
+    match failed {
+        true => format!("in {of} failed `{operation}` traces, the error started in {service}"),
+        false => {
+            format!(
+                "{of} slow `{operation}` traces spend {:.0} % of their critical path in {service}{calls}",
+                share * 100.0
+            )
+        }
+    }
+}
+
+fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
+    let (last, others) = services.split_last()?;
+    let (names, verbs) = match (others, slow) {
+        ([], true) => (last.clone(), "is slow because it waits for"),
+        ([], false) => (last.clone(), "fails because it calls"),
+        (_, true) => (format!("{} and {last}", others.join(", ")), "are slow because they wait for"),
+        (_, false) => (format!("{} and {last}", others.join(", ")), "fail because they call"),
+    };
+    Some(format!("{names} {verbs} {cause}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::outcome::{Aspect, CallChange};
+
+    #[test]
+    fn the_tick_is_only_for_good_news() {
+        let first_line = |traces: u64, severity: Option<Severity>, is_diff: bool| {
+            let window = TimeWindow { traces, ..TimeWindow::default() };
+            let call = CallChange { severity, changed: vec![Aspect::Calls], ..CallChange::default() };
+            let changes = Some(Changes { calls: vec![call], ..Changes::default() });
+            let mut report = Report::default();
+            report.analysis.compared =
+                Some(Comparison { reference: window, suspect: window, searched: false, new: 0.0 });
+            *(if is_diff { &mut report.diff } else { &mut report.analysis.changes }) = changes;
+            let mut text = String::new();
+            super::text(&mut text, &report, &Look::default());
+            anstream::adapter::strip_str(text.lines().next().unwrap()).to_string()
+        };
+        assert_eq!(first_line(50, None, false), "✓ no significant worsening of latency, errors or calls");
+        assert_eq!(first_line(4, None, false), "too few traces to compare");
+        for is_diff in [false, true] {
+            let text = first_line(50, Some(Severity::Low), is_diff);
+            assert!(text.starts_with("no likely cause, but calls changed, first of all"), "{text}");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The part of the text report that says why a violation happened.
+
+use crate::Look;
+use crate::numbers::clock;
+use crate::outcome::{FaultWindow, LiveRun, Mechanism, Why, WhyBasis};
+use crate::style::{BAD, DIM, HEAD, ODD};
+
+/// Later times are dates, not times since the start of a run.
+const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;
+
+/// An explanation, with each line indented. A step names its trace unless that is the one of the span before.
+pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Look) {
+    let style = if why.mechanism == Mechanism::Unknown { ODD } else { BAD };
+    put!(out, "    {HEAD}why:{HEAD:#} {style}{}{style:#}: {}", why.mechanism.id(), why.summary);
+    let fault = match &why.fault {
+        Some(fault) => format!("fault: {}", window(fault)),
+        None if why.undisturbed => "fault: none was needed".to_owned(),
+        None if run.is_some_and(|run| run.faults.is_empty()) => "no faults were injected".to_owned(),
+        None => "fault: unknown".to_owned(),
+    };
+    let basis = match why.basis {
+        WhyBasis::History => "the history alone",
+        WhyBasis::Spans => "spans and links",
+        WhyBasis::Messages => "the journal of messages",
+        WhyBasis::ExactEvents => "exact events",
+        other => other.id(),
+    };
+    let node = match (&why.node, &why.answered_by) {
+        (Some(culprit), _) => format!("node: {culprit}"),
+        (None, Some(server)) => format!("serving node: {server}"),
+        (None, None) => "node: unknown".to_owned(),
+    };
+    put!(out, "    {node}; {fault} {DIM}(confidence {}, from {basis}){DIM:#}", why.confidence.id());
+    let recorded = [
+        why.written_at.as_ref().map(|server| format!("the write went to {server}")),
+        why.answered_by.as_ref().map(|server| format!("served by {server}")),
+        why.fault_between.as_ref().map(|fault| format!("injected in between: {}", window(fault))),
+    ];
+    if recorded.iter().any(Option::is_some) {
+        put!(out, "    recorded: {}", recorded.into_iter().flatten().collect::<Vec<_>>().join("; "));
+    }
+    if let Some(needed) = &why.needed_faults {
+        let needed = needed.iter().map(window).collect::<Vec<_>>().join("; ");
+        put!(out, "    in replays, the violation needs {}", if needed.is_empty() { "no fault" } else { &needed });
+    }
+    if why.keys.len() > 1 {
+        put!(out, "    the same for the keys {}", why.keys.join(", "));
+    }
+    let mut last_trace = None;
+    for (number, step) in (1..).zip(&why.steps).filter(|_| look.verbosity >= 0) {
+        let time = step.time_ns.map_or_else(String::new, |time| format!("{:>9}  ", moment(time)));
+        let trace = step.trace_id.as_ref().filter(|id| last_trace.replace(*id) != Some(*id));
+        let trace = trace.map_or_else(String::new, |id| format!(" of trace {id}"));
+        let span = step.span_id.as_ref().map_or_else(String::new, |id| format!("  {DIM}span {id}{trace}{DIM:#}"));
+        put!(out, "    {number}. {DIM}{time}{DIM:#}{}{span}", step.text);
+    }
+}
+
+fn window(fault: &FaultWindow) -> String {
+    let nodes = if fault.nodes.is_empty() { String::new() } else { format!(" of {}", fault.nodes.join(", ")) };
+    match fault.end_ns.map(moment) {
+        Some(end) if end == moment(fault.start_ns) => format!("{}{nodes} at {end}", fault.kind),
+        Some(end) => format!("{}{nodes}, {} to {end}", fault.kind, moment(fault.start_ns)),
+        None => format!("{}{nodes}, from {}", fault.kind, moment(fault.start_ns)),
+    }
+}
+
+fn moment(nanos: i64) -> String {
+    match nanos {
+        A_YEAR.. => format!("{}.{:03}", clock(nanos as u64), nanos / 1_000_000 % 1000),
+        _ => format!("{:.3} s", nanos as f64 / 1e9),
+    }
+}
