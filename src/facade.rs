@@ -212,6 +212,9 @@ pub mod outcome {
         Why, WhyBasis, WhyStep, distinct, fingerprint, nearest_to_marks, path_from,
     };
     pub use causet_report::outcome::{DiskChange, LogLine, ViolationPeriod};
+    pub use causet_report::outcome::{
+        PairCoverage, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference, RowDifferenceKind,
+    };
 
     aliases! {
         Because = outcome::Reason;

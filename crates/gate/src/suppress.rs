@@ -2,7 +2,9 @@
 //! matches nothing causes a warning.
 
 use crate::config::{Loaded, Suppress};
-use crate::outcome::{Answer, Excuse, ExcuseKind, Expectation, Finding, InputError, RaceKind, Report, Warning};
+use crate::outcome::{
+    Answer, Excuse, ExcuseKind, Expectation, Finding, InputError, PairOutcome, RaceKind, Report, Warning,
+};
 use crate::registry::suggest;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;
@@ -86,7 +88,7 @@ fn suppression(
 }
 
 fn is_race(rule: &str) -> bool {
-    RaceKind::ALL.iter().any(|kind| kind.id() == rule)
+    RaceKind::ALL.map(RaceKind::id).contains(&rule) || PairOutcome::RACES.map(PairOutcome::id).contains(&rule)
 }
 
 fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
@@ -105,7 +107,9 @@ impl Suppression {
     /// A race stands for all occurrences on its object, so a further route must not be accepted with a known one.
     fn covers_race(&self, race: &Expectation) -> bool {
         let mut requests = race.exemplars.iter();
-        fits(&self.object, &race.expression)
+        let objects: Vec<&str> =
+            if race.is_provoked() { race.expression.split(", ").collect() } else { vec![&race.expression] };
+        objects.iter().all(|object| fits(&self.object, object))
             && requests
                 .all(|request| fits(&self.service, &request.service) && fits(&self.operation, &request.operation))
     }
@@ -136,8 +140,9 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
         let matches = suppression.matches(report);
         let Some(gate) = &mut report.gate else { return };
         let expired = suppression.until.filter(|until| *until < today);
-        // A race does not strike in every run, and `causet races` checks nothing else.
-        let is_useless = matches.is_empty() && !is_race(&suppression.rule) && report.command != "races";
+        // A race does not strike in every run, and the verbs for races check nothing else.
+        let checks_all = !matches!(&*report.command, "races" | "provoke");
+        let is_useless = matches.is_empty() && !is_race(&suppression.rule) && checks_all;
         let message = match (expired, is_useless) {
             (Some(until), _) => {
                 Some(format!("the suppression of `{}` expired on {until} and has no effect", suppression.rule))

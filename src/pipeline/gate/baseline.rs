@@ -37,7 +37,7 @@ pub fn update_baseline(plan: &Plan, report: &Report, accept: bool) -> io::Result
     }
     let difference = Difference::between(known, &now);
     let new = difference.worse().cloned().collect();
-    let gone: Vec<Issue> = difference.gone.into_iter().cloned().collect();
+    let gone: Vec<Issue> = difference.gone.into_iter().filter(|issue| !issue.is_provoked()).cloned().collect();
     let kept = known.iter().filter(|issue| !gone.contains(issue)).cloned().collect();
     let entries = if accept { now } else { kept };
     let update = BaselineUpdate { entries: entries.len(), new, gone };

@@ -8,7 +8,7 @@ use crate::formats::{KeyMode, json_value};
 use crate::gate::baseline::{self, KnownIssues};
 use crate::gate::suppress::{self, Suppression};
 use crate::gate::{self, Expression, rules};
-use crate::outcome::{InputError, Issue, RaceKind, Report, Severity};
+use crate::outcome::{InputError, Issue, PairOutcome, RaceKind, Report, Severity};
 use crate::pipeline::check::request::absolute;
 use crate::pipeline::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
 use crate::registry::no_such;
@@ -60,6 +60,7 @@ impl Plan {
         let names: Vec<&str> = (detect::ALL.iter().map(|detector| detector.entry.id))
             .chain(properties::all().iter().map(|property| property.id))
             .chain(RaceKind::ALL.map(RaceKind::id))
+            .chain(PairOutcome::RACES.map(PairOutcome::id))
             .chain(expectations.iter().map(|planned| planned.name.as_str()))
             .collect();
         let suppressions = valid(suppress::suppressions(&loaded, &names), &mut errors);

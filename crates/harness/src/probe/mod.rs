@@ -8,6 +8,8 @@
 #![expect(clippy::disallowed_methods, reason = "real servers need a real clock")]
 
 mod address;
+#[doc(hidden)]
+pub mod connection;
 mod conninfo;
 mod database;
 mod etcd;

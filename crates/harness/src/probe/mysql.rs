@@ -26,6 +26,12 @@ pub(super) fn connect(
     settings: SessionSettings,
     deadline: Deadline,
 ) -> Result<SqlSession<MysqlLink>, String> {
+    let driver = Driver::new()?;
+    let connection = driver.run(deadline, log_in(url)).ok_or("timeout")??;
+    Ok(SqlSession { link: MysqlLink { connection, level: None, driver }, settings })
+}
+
+pub(super) async fn log_in(url: &DatabaseUrl) -> Result<Conn, String> {
     let options = OptsBuilder::default()
         .ip_or_hostname(&url.host)
         .tcp_port(url.port)
@@ -35,9 +41,7 @@ pub(super) fn connect(
         .prefer_socket(false)
         .client_found_rows(true)
         .ssl_opts(url.tls.as_ref().map(tls_options));
-    let driver = Driver::new()?;
-    let connection = driver.run(deadline, Conn::new(options)).ok_or("timeout")?.map_err(|error| describe(&error))?;
-    Ok(SqlSession { link: MysqlLink { connection, level: None, driver }, settings })
+    Conn::new(options).await.map_err(|error| describe(&error))
 }
 
 fn tls_options(certificates: &Certificates) -> SslOpts {
@@ -49,7 +53,7 @@ fn tls_options(certificates: &Certificates) -> SslOpts {
     SslOpts::default().with_disable_built_in_roots(true).with_root_certs(roots).with_client_identity(identity)
 }
 
-fn describe(error: &Error) -> String {
+pub(super) fn describe(error: &Error) -> String {
     match error {
         Error::Server(error) => format!("{} ({})", error.message, error.code),
         _ => {

@@ -38,7 +38,7 @@ pub(super) fn connect(
 }
 
 /// Logs in with or without TLS. As in libpq, `prefer` and `allow` try the other way after any refusal by the server.
-async fn negotiate(url: &DatabaseUrl) -> Result<Client, String> {
+pub(super) async fn negotiate(url: &DatabaseUrl) -> Result<Client, String> {
     let fallback = if url.tls.is_some() { url.postgres.fallback } else { Fallback::Never };
     let mut has_tls = url.tls.is_some() && fallback != Fallback::ToTls;
     let mut stream = transport::connect(url).await?;
@@ -114,7 +114,7 @@ impl PostgresLink {
     }
 }
 
-fn describe(error: &tokio_postgres::Error) -> String {
+pub(super) fn describe(error: &tokio_postgres::Error) -> String {
     match (error.as_db_error(), error.source()) {
         (Some(error), _) => format!("{} ({})", error.message(), error.code().code()),
         (None, Some(source)) => format!("{error}: {source}"),

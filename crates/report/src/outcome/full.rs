@@ -31,6 +31,12 @@ pub struct FullReport {
     /// What that search has examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub race_coverage: Option<super::RaceCoverage>,
+    /// The pairs of requests that `provoke` has tried, the worst first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pairs: Option<Vec<super::ProvokedPair>>,
+    /// How much that search has done.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pair_coverage: Option<super::PairCoverage>,
     /// Whether an analysis has seen a reason to suggest a search for races.
     #[serde(skip)]
     #[doc(hidden)]
@@ -160,6 +166,10 @@ impl FullReport {
         if self.races.is_none() {
             self.races = other.races;
             self.race_coverage = other.race_coverage;
+        }
+        if self.pairs.is_none() {
+            self.pairs = other.pairs;
+            self.pair_coverage = other.pair_coverage;
         }
         if self.rows.is_none() {
             (self.by, self.measures, self.rows) = (other.by, other.measures, other.rows);

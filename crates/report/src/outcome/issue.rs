@@ -1,6 +1,6 @@
 //! The problems in a report as a flat list, which can be saved and compared with that of another report.
 
-use super::{Answer, ExcuseKind, Report, Severity};
+use super::{Answer, ExcuseKind, PairOutcome, Report, Severity};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -30,6 +30,12 @@ impl Issue {
     #[doc(hidden)]
     pub fn is_race(&self) -> bool {
         self.kind == "race"
+    }
+
+    /// Whether it is a race that only `provoke` can find again.
+    #[doc(hidden)]
+    pub fn is_provoked(&self) -> bool {
+        self.is_race() && PairOutcome::RACES.iter().any(|outcome| outcome.id() == self.rule)
     }
 
     /// The issue in one line.
@@ -116,7 +122,7 @@ impl Report {
             kind: if expectation.is_race() { "race" } else { "expectation" }.to_owned(),
             rule: expectation.name.clone(),
             check: String::new(),
-            place: expectation.expression.clone(),
+            place: if expectation.is_provoked() { &expectation.detail } else { &expectation.expression }.clone(),
             severity: None,
             fingerprint: expectation.fingerprint.clone(),
         });

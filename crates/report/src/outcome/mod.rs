@@ -18,6 +18,7 @@ mod issue;
 mod live_run;
 mod merge;
 mod order;
+mod provoked;
 mod query;
 mod race;
 mod race_verdict;
@@ -56,6 +57,9 @@ pub use live_run::{
     ServerCoverage, ShrunkRun, StableLatencies, ViolationPeriod,
 };
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
+pub use provoked::{
+    PairCoverage, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference, RowDifferenceKind,
+};
 pub use query::{MatchingTrace, QueryRow};
 pub use race::{
     Certainty, MissingFact, Race, RaceCoverage, RaceExample, RaceKind, RaceRequest, RaceStep, UnexaminedStatement,

@@ -3,7 +3,9 @@
 //! The verdict comes from the [`Report`](super::Report), which can get no further field. So each race that counts is also an
 //! [`Expectation`] of the gate, and the baseline, suppressions and the formats for CI treat it as one.
 
-use super::{Answer, Expectation, FullReport, Gap, Race, RaceCoverage, UnexaminedStatement, Warning, fingerprint};
+use super::{
+    Answer, Expectation, FullReport, Gap, PairOutcome, Race, RaceCoverage, UnexaminedStatement, Warning, fingerprint,
+};
 use crate::units::{counted, show_count as count};
 
 impl Race {
@@ -25,7 +27,13 @@ impl Expectation {
     /// Whether it stands for a race, or for the search. Its name is then the kind, and its expression the object.
     #[doc(hidden)]
     pub fn is_race(&self) -> bool {
-        self.line == 0 && self.fingerprint == fingerprint(&["race", &self.name, &self.expression])
+        self.is_provoked() || self.line == 0 && self.fingerprint == fingerprint(&["race", &self.name, &self.expression])
+    }
+
+    /// Whether it stands for a race that `provoke` has found. Its name is then the outcome, and its expression lists the tables.
+    #[doc(hidden)]
+    pub fn is_provoked(&self) -> bool {
+        self.line == 0 && PairOutcome::RACES.iter().any(|outcome| outcome.id() == self.name)
     }
 
     /// Whether the baseline or a suppression can accept it. A possible race can be judged by reading the code.

@@ -1,0 +1,154 @@
+//! Pairs of requests that were made to overlap, and what came of it.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Two requests, and whether their concurrent result is that of a serial order.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ProvokedPair {
+    /// The method and the path of each request, in the order of the recording.
+    pub requests: [String; 2],
+    /// Whether it is one request, sent twice.
+    pub is_twice: bool,
+    /// The verdict.
+    pub outcome: PairOutcome,
+    /// Why the pair is undecided, or what limits its verdict.
+    pub reason: Option<String>,
+    /// Identifies the result across runs. It depends on the routes, the outcome, and the tables with wrong data.
+    pub fingerprint: String,
+    /// The number of schedules in which one request was held while the other was sent.
+    pub schedules: u64,
+    /// What was not compared exactly, such as `orders.created_at: times`.
+    pub masks: Vec<String>,
+    /// The schedule that gave wrong data or an error.
+    pub race: Option<ProvokedRace>,
+}
+
+/// The verdict on a pair, the worst first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum PairOutcome {
+    /// The rows are those of no serial order.
+    WrongData,
+    /// The rows are right, but a request ended with a 5xx or hung, and does not in a serial order.
+    Error,
+    /// Each schedule matched a serial order, or one request was refused without an effect.
+    Serializable,
+    /// Runs that should agree did not.
+    Unstable,
+    /// A replay did not do what the recorded request did.
+    NotRepeatable,
+    /// The application handled nothing else while a request was held.
+    NotOverlapping,
+    /// The search did not get to it, or could not hold it.
+    #[default]
+    NotTried,
+}
+
+words!(PairOutcome: WrongData = "wrong-data", Error = "error", Serializable = "serializable", Unstable = "unstable",
+    NotRepeatable = "not-repeatable", NotOverlapping = "not-overlapping", NotTried = "not-tried");
+
+impl PairOutcome {
+    /// The outcomes that are races. Their ids are the rules in a baseline and in `[[suppress]]`.
+    #[doc(hidden)]
+    pub const RACES: [Self; 2] = [Self::WrongData, Self::Error];
+}
+
+/// A schedule that matches no serial order.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ProvokedRace {
+    /// The request that was sent first, and held.
+    pub held: ProvokedRequest,
+    /// The request that was sent meanwhile.
+    pub other: ProvokedRequest,
+    /// How many writes of the first request were complete when it was held.
+    pub writes_before_hold: u64,
+    /// Whether the other request had to wait for the release of the first.
+    pub other_waited: bool,
+    /// How often the schedule was replayed.
+    pub replays: u64,
+    /// How many of the replays had this result.
+    pub repeated: u64,
+    /// How the rows differ from those of the nearest serial order.
+    pub differences: Vec<RowDifference>,
+    /// Whether the only harm is a second entry in a table that looks like a log.
+    pub only_repeats_log: bool,
+}
+
+/// One request in a schedule.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ProvokedRequest {
+    /// The method and the path.
+    pub request: String,
+    /// What it writes when it runs alone, such as `UPDATE user`.
+    pub writes: Vec<String>,
+    /// The status of its response; null if there was none.
+    pub status: Option<u16>,
+    /// Its status in the serial order that begins with the held request.
+    pub serial_status: Option<u16>,
+}
+
+/// One way in which the rows after a race differ from those after a serial order.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RowDifference {
+    /// What differs.
+    pub kind: RowDifferenceKind,
+    /// The table.
+    pub table: String,
+    /// The column, if a value differs.
+    pub column: Option<String>,
+    /// The key of a row whose value differs, or the values of an extra or missing row, as far as they may be shown.
+    pub row: Option<String>,
+    /// The value after the race; null if it is private.
+    pub concurrent: Option<String>,
+    /// The value after the serial order; null if it is private.
+    pub serial: Option<String>,
+}
+
+/// The kinds of [`RowDifference`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum RowDifferenceKind {
+    /// A row has another value.
+    #[default]
+    Value,
+    /// A row exists only after the race.
+    ExtraRow,
+    /// A row exists only after the serial order.
+    MissingRow,
+}
+
+/// How much a search for pairs has done, and where its time went.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct PairCoverage {
+    /// The requests that passed through the proxy.
+    pub recorded_requests: u64,
+    /// Those that wrote to the database.
+    pub writing_requests: u64,
+    /// The requests that were sent again.
+    pub replayed_requests: u64,
+    /// How often the database was restored.
+    pub restores: u64,
+    /// The time from the end of the recording to the end of the search.
+    pub search_ms: f64,
+    /// The part of it in which the application worked on a request.
+    pub requests_ms: f64,
+    /// The part of it that restores took.
+    pub restores_ms: f64,
+}
+
+impl ProvokedPair {
+    /// `POST /orders/7, twice at once`, or `POST /pay with POST /cancel`.
+    #[doc(hidden)]
+    pub fn title(&self) -> String {
+        let [first, second] = &self.requests;
+        if self.is_twice { format!("{first}, twice at once") } else { format!("{first} with {second}") }
+    }
+}
