@@ -26,7 +26,7 @@ const JOBS: [(&str, &[&str]); 8] = [
     ("Find causes in traces", &["collect", "analyze", "races", "diff", "order"]),
     ("Search traces", &["query", "view", "mcp"]),
     ("Check recorded operations", &["check", "why"]),
-    ("Test your own node or database", &["run", "maelstrom", "probe"]),
+    ("Test your own application, node or database", &["provoke", "run", "maelstrom", "probe"]),
     ("Gate a CI job", &["init", "gate", "baseline", "config"]),
     ("Study the included algorithms", &["simulate", "play", "serve", "mutants", "eval"]),
     ("Convert and generate files", &["convert", "generate"]),

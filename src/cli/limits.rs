@@ -106,7 +106,7 @@ fn end_with(kind: tokio::signal::unix::SignalKind, name: &str, context: &Context
 }
 
 /// The signal that has stopped the work, if any.
-#[cfg(feature = "collect")]
+#[cfg(any(feature = "collect", feature = "provoke"))]
 pub(super) fn received_signal() -> Option<EndSignal> {
     RECEIVED.get().copied()
 }

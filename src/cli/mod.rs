@@ -15,6 +15,8 @@ mod exit;
 mod harmless;
 mod help;
 mod ids;
+#[cfg(any(feature = "collect", feature = "provoke"))]
+mod job;
 mod limits;
 mod logging;
 mod misplaced;
@@ -86,6 +88,8 @@ fn run(cli: &Cli) -> u8 {
         Command::Analyze(args) => commands::analyze::run(args, global),
         Command::Query(args) => commands::query::run(args, global),
         Command::Races(args) => commands::races::run(args, global),
+        #[cfg(feature = "provoke")]
+        Command::Provoke(args) => commands::provoke::run(args, global),
         #[cfg(feature = "collect")]
         Command::View(args) => commands::view::run(args, global),
         #[cfg(feature = "mcp")]

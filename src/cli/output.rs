@@ -127,7 +127,7 @@ fn check_fit(command: &str, report: &str) -> Result<(), String> {
     match (command, report) {
         (_, "text" | "json" | "ndjson") | ("query", "csv") => Ok(()),
         ("query", _) => Err(format!("--report {report} can't show the rows of a query; use text, json, ndjson or csv")),
-        ("races", "svg") => Err("--report svg can't draw races; use html".to_owned()),
+        ("races" | "provoke", "svg") => Err("--report svg can't draw races; use html".to_owned()),
         (_, "csv") => Err(format!("only `causet query` writes --report csv; for `causet {command}`, use json")),
         _ => Ok(()),
     }

@@ -40,6 +40,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("power-loss"),
     topic!("private-values"),
     topic!("probe-details"),
+    topic!("provoke"),
     topic!("python-models"),
     topic!("query-rules"),
     topic!("races"),

@@ -49,6 +49,8 @@ mod pipeline;
 mod private_values;
 #[cfg(unix)]
 mod processes;
+#[cfg(all(unix, feature = "provoke"))]
+mod provoke;
 mod public_data;
 mod pushdown;
 mod query;

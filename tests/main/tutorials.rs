@@ -174,6 +174,18 @@ fn from_an_app_to_a_race_and_its_fix() {
 }
 
 #[test]
+#[ignore = "slow"]
+#[cfg(feature = "provoke")]
+fn from_a_serial_test_to_a_race_and_its_harm() {
+    if std::env::var_os("CAUSET_PYPI").is_none() {
+        return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
+    }
+    if crate::processes::servers::program("postgres", "initdb").is_some() {
+        follow("provoke", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    }
+}
+
+#[test]
 fn from_a_test_of_a_store_to_a_counterexample() {
     follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
 }

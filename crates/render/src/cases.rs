@@ -4,10 +4,12 @@ use super::changes;
 use super::headline::headline;
 use super::markup::shorten;
 use super::numbers::{count, counted, duration};
+use super::pairs;
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use crate::outcome::{
     Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
-    OperationValue, Race, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation, fingerprint,
+    OperationValue, PairOutcome, ProvokedPair, Race, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation,
+    fingerprint,
 };
 use causet_checkers::order::Sort;
 
@@ -37,6 +39,7 @@ pub(super) struct Case<'a> {
     pub spans: Vec<SpanRef>,
     pub counterexample: Option<&'a Violation>,
     pub race: Option<&'a Race>,
+    pub pair: Option<&'a ProvokedPair>,
     pub fingerprint: String,
     pub seconds: f64,
 }
@@ -115,6 +118,9 @@ impl Case<'_> {
         if let Some(race) = self.race {
             return race.certainty.id();
         }
+        if let Some(pair) = self.pair {
+            return pair.outcome.id();
+        }
         let is_finding = self.group == "findings" || self.rule == Finding::STRUCTURE;
         if is_finding && self.answer != Answer::Holds { self.severity.id() } else { self.answer.id() }
     }
@@ -159,8 +165,11 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
         all[first].text.extend(report.choices(result).into_iter().map(|line| line + "\n"));
     }
     all.extend(report.races.iter().flatten().map(|race| of_race(report, race)));
+    all.extend(report.pairs.iter().flatten().map(|pair| of_pair(report, pair)));
     if let Some(gate) = &report.gate {
-        let is_listed = |each: &&Expectation| report.races.is_some() && each.is_race() && each.answer != Answer::Holds;
+        let is_listed = |each: &&Expectation| {
+            each.is_race() && (report.pairs.is_some() || report.races.is_some() && each.answer != Answer::Holds)
+        };
         all.extend(
             gate.expectations
                 .iter()
@@ -233,6 +242,7 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         spans: Vec::new(),
         counterexample: None,
         race: None,
+        pair: None,
         fingerprint: String::new(),
         seconds: 0.0,
     }
@@ -455,6 +465,29 @@ fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
         race: Some(race),
         fingerprint: race.fingerprint.clone(),
         ..plain("races", race.kind.id(), name, race.answer().unwrap_or(Answer::Unknown), race.title())
+    }
+}
+
+fn of_pair<'a>(report: &'a FullReport, pair: &'a ProvokedPair) -> Case<'a> {
+    let answer = match pair.outcome {
+        PairOutcome::WrongData | PairOutcome::Error => Answer::Violated,
+        PairOutcome::Serializable => Answer::Holds,
+        _ => Answer::Unknown,
+    };
+    let why = pair.race.as_ref().map(|race| pairs::consequences(race).join("; ")).or(pair.reason.clone());
+
+    Case {
+        weight: match report.excuse(&pair.fingerprint) {
+            Some(excuse) => Weight::Excused(excuse),
+            None if answer == Answer::Holds || pairs::counts(report, pair) => Weight::Counts,
+            None => Weight::Tolerated,
+        },
+        severity: if pair.outcome == PairOutcome::WrongData { Severity::High } else { Severity::Medium },
+        headline: pairs::headline(pair),
+        text: pairs::details(pair).iter().map(|line| format!("{line}\n")).collect(),
+        pair: Some(pair),
+        fingerprint: pair.fingerprint.clone(),
+        ..plain("races", pair.outcome.id(), pair.title(), answer, why.unwrap_or_default())
     }
 }
 

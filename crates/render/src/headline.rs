@@ -11,9 +11,10 @@ pub fn headline(report: &FullReport) -> String {
     let verdict = report.answer().map(|answer| format!("{}{}", word(answer), condition(report)));
     let mut parts = [
         findings(report),
-        results(report).filter(|_| report.command != "races"),
+        results(report).filter(|_| !matches!(&*report.command, "races" | "provoke")),
         other(report),
         super::races::totals(report),
+        super::pairs::totals(report),
     ];
     if report.judged().any(|answer| answer != Answer::Holds) {
         parts.swap(0, 1);

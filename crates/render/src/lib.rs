@@ -24,6 +24,7 @@ mod markdown;
 mod markup;
 mod ndjson;
 mod numbers;
+mod pairs;
 mod printable;
 mod races;
 mod servers;

@@ -31,6 +31,7 @@ fn render(report: &FullReport, _: &Look) -> String {
         ("repair", "/repairs"),
         ("expectation", "/gate/expectations"),
         ("race", "/races"),
+        ("pair", "/pairs"),
         ("finding", "/findings"),
         ("change", "/diff/calls"),
         ("row", "/rows"),
@@ -40,7 +41,7 @@ fn render(report: &FullReport, _: &Look) -> String {
             items.into_iter().for_each(|item| line(kind, item));
         }
     }
-    for kind in ["order", "run", "race_coverage"] {
+    for kind in ["order", "run", "race_coverage", "pair_coverage"] {
         if let Some(object) = report.get_mut(kind) {
             line(kind, object.take());
         }

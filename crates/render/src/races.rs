@@ -74,7 +74,9 @@ pub(super) fn notes(step: &RaceStep) -> impl Iterator<Item = String> {
 
 pub(super) fn advice(race: &Race) -> impl Iterator<Item = String> {
     let missing = race.missing.iter().map(|fact| format!("unknown: {}", fact.advice()));
-    missing.chain([format!("to prevent it: {}", race.remedy)])
+    let confirmation = (race.certainty != Certainty::Observed)
+        .then(|| "to confirm it: `causet provoke` makes such requests overlap, and shows the harm".to_owned());
+    missing.chain(confirmation).chain([format!("to prevent it: {}", race.remedy)])
 }
 
 /// The start or the end of a step.

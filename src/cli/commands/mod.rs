@@ -26,6 +26,8 @@ pub(super) mod mutants;
 pub(super) mod order;
 pub(super) mod play;
 pub(super) mod probe;
+#[cfg(feature = "provoke")]
+pub(super) mod provoke;
 pub(super) mod query;
 pub(super) mod races;
 pub(super) mod run;
@@ -63,6 +65,9 @@ pub(super) enum Command {
     Analyze(analyze::Arguments),
     /// Find races between requests in traces: lost updates, double inserts, stale caches
     Races(races::Arguments),
+    /// Make the requests of a test race with each other, and show the harm in the database
+    #[cfg(feature = "provoke")]
+    Provoke(provoke::Arguments),
     /// Find traces, or group spans: counts, errors and percentiles as a table, JSON or CSV
     Query(query::Arguments),
     /// Search and compare traces in a browser

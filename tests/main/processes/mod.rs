@@ -78,6 +78,6 @@ pub(crate) fn until(what: &str, mut is_done: impl FnMut() -> bool) {
     }
 }
 
-fn signal(name: &str, process: u32) {
+pub(crate) fn signal(name: &str, process: u32) {
     assert!(Command::new("kill").args(["-s", name, &process.to_string()]).status().unwrap().success());
 }

@@ -205,14 +205,14 @@ impl Redis {
     }
 }
 
-pub(super) struct Mysql {
+pub(crate) struct Mysql {
     pub server: Server,
     socket: PathBuf,
 }
 
 impl Mysql {
     /// MySQL or MariaDB, with TLS, the database `test` and the user `app`.
-    pub(super) fn start() -> Option<Self> {
+    pub(crate) fn start() -> Option<Self> {
         let mysqld = program("mysql", "mysqld")?;
         let (home, port) = (folder("mysql"), free_port());
         let socket = std::env::temp_dir().join(format!("causet-mysql-{port}"));
@@ -254,11 +254,11 @@ impl Mysql {
         Some(mysql)
     }
 
-    pub(super) fn query(&self, sql: &str) -> Option<String> {
+    pub(crate) fn query(&self, sql: &str) -> Option<String> {
         output(Command::new("mysql").args(["--no-defaults", "-uroot", "-NBe", sql, "--socket"]).arg(&self.socket))
     }
 
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         format!("mysql://app:{ENCODED_PASSWORD}@127.0.0.1:{}/test", self.server.port)
     }
 }

@@ -66,7 +66,10 @@ pub(super) fn of<'a>(report: &'a FullReport, all: &'a [Case<'a>]) -> Vec<Card<'a
 /// one, follow in a folded list.
 pub(super) fn open(out: &mut String, report: &Report, cards: &[Card<'_>], links: Links<'_>, most: Most) {
     let (analysis, mut folded) = (&report.analysis, Vec::new());
-    let open: Vec<&Card<'_>> = cards.iter().filter(|card| card.case.is_open() && card.case.race.is_none()).collect();
+    let open: Vec<&Card<'_>> = cards
+        .iter()
+        .filter(|card| card.case.is_open() && card.case.race.is_none() && card.case.pair.is_none())
+        .collect();
     // Each finding that fails a gate is shown.
     for group in if report.gate.is_none() { groups(analysis, true) } else { Vec::new() } {
         let first = &analysis.findings[group.findings[0]];

@@ -17,6 +17,7 @@ mod levels;
 #[doc(hidden)]
 pub mod live;
 mod live_run;
+mod pairs;
 mod parts;
 mod plot;
 mod race;
@@ -93,6 +94,7 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
     let (mut page, links) = (Page::default(), setting.links);
     page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
     page.part("races", "Races", Fold::Never, |out| cards::of_races(out, cards, links, most));
+    page.part("provoked", "Races", Fold::Never, |out| pairs::races(out, report, most.cases));
     let is_headline = cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
     let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
@@ -101,6 +103,7 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
         levels::page(out, report);
         cards::of_levels(out, cards, links, most);
     });
+    page.part("pairs", "All pairs", Fold::Open, |out| pairs::all(out, report, most.rows));
     page.part("warnings", "Warnings", Fold::Open, |out| tables::warnings(out, report, most.rows));
     if let Some(run) = &report.run {
         page.part("servers", "Files and logs", Fold::Open, |out| live_run::servers(out, run));

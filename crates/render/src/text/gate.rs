@@ -42,6 +42,12 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
     }
     match &*report.command {
         "races" => super::laboratory::afterwards(out, &[], &report.next, look),
+        "provoke" => {
+            crate::pairs::totals(report).into_iter().for_each(|totals| put!(out, "{totals}"));
+            for option in report.next.iter().filter(|_| look.verbosity >= 0) {
+                put!(out, "{DIM}to confirm a fix, run again with{DIM:#} {option}");
+            }
+        }
         _ => last_line(out, report, gate),
     }
 }

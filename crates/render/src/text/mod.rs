@@ -9,6 +9,7 @@ pub(super) mod live;
 pub(super) mod live_run;
 mod order;
 pub(super) mod overview;
+mod pairs;
 mod query;
 mod races;
 pub(super) mod root_causes;
@@ -45,6 +46,7 @@ fn render(report: &FullReport, look: &Look) -> String {
         }
         repairs(&mut out, report, look);
         races::text(&mut out, report, look);
+        pairs::text(&mut out, report, look);
         gate::gate(&mut out, report, gate, look);
         cause(&mut out, report);
         return out;

@@ -37,15 +37,7 @@ pub(super) fn export_to(mut receiver: SocketAddr, command: &mut Command) {
         command.env_remove(name);
     }
 
-    // Python's exporters would send even to loopback through a proxy. Programs differ in which spelling they prefer.
-    for (name, other) in [("no_proxy", "NO_PROXY"), ("NO_PROXY", "no_proxy")] {
-        let hosts = match variable(name).or_else(|| variable(other)) {
-            Some(hosts) if hosts == "*" => hosts,
-            Some(hosts) => format!("{hosts},{}", receiver.ip()),
-            None => receiver.ip().to_string(),
-        };
-        command.env(name, hosts);
-    }
+    crate::cli::job::bypass_proxy(command, &receiver.ip().to_string());
 }
 
 /// An empty variable counts as unset.

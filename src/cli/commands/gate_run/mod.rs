@@ -14,7 +14,7 @@ use crate::pipeline::{Context, Inputs, Plan};
 use crate::report::counted;
 use crate::units::duration;
 use folder::RunFolder;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use toml::Spanned;
@@ -30,7 +30,7 @@ pub(super) struct RunArguments {
     #[arg(long, conflicts_with_all = ["since", "until"])]
     pub run: bool,
     /// Receive OTLP (HTTP and gRPC) on this port, for services that were started elsewhere [default: a free port of 127.0.0.1]
-    #[arg(long, value_name = "[ADDRESS:]PORT", requires = "run", value_parser = address)]
+    #[arg(long, value_name = "[ADDRESS:]PORT", requires = "run", value_parser = crate::cli::job::listening_address)]
     listen: Option<SocketAddr>,
     /// Wait at least this long for late spans [default: 7s with --listen or if the command leaves processes, else 500ms]
     #[arg(long, value_name = "DURATION", requires = "run", value_parser = duration)]
@@ -38,13 +38,6 @@ pub(super) struct RunArguments {
     /// Keep the spans in FOLDER/traces, in place of those of the last run
     #[arg(long, value_name = "FOLDER", requires = "run", default_value = "causet-gate")]
     out: PathBuf,
-}
-
-fn address(text: &str) -> Result<SocketAddr, &'static str> {
-    let on_loopback = text.parse().map(|port: u16| (Ipv4Addr::LOCALHOST, port).into());
-    on_loopback
-        .or_else(|_| text.parse())
-        .map_err(|_| "expected a port, or an IP address with one, such as 0.0.0.0:4318")
 }
 
 /// The result of a run.

@@ -1,26 +1,24 @@
 //! Runs the command, and receives spans until the last batches have arrived.
 
 use super::{RunArguments, environment};
+use crate::cli::job::{self, POLL_PERIOD, WaitedJob};
 use crate::cli::limits;
 use crate::cli::progress::Display;
 use crate::collect::{Addresses, Arrivals, BackgroundCollector};
 use crate::pipeline::Context;
-use causet_harness::job::{EndSignal, ShellJob};
+use causet_harness::job::ShellJob;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::process::{Command, ExitStatus};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-const POLL_PERIOD: Duration = Duration::from_millis(50);
 /// Five times the batch delay that the command gets.
 const QUIET_PERIOD: Duration = Duration::from_millis(500);
 /// The default batch delay of the SDKs, 5 s, and time for the export.
 const DEFAULT_BATCH_WAIT: Duration = Duration::from_secs(7);
 /// A service with background work never becomes quiet.
 const MAX_EXTRA_WAIT: Duration = Duration::from_secs(10);
-/// How long processes have to flush and clean up before they are killed.
-const GRACE: Duration = Duration::from_secs(10);
 
 pub(super) struct CommandRecording {
     /// How the command ended, if it failed by itself.
@@ -50,14 +48,10 @@ pub(super) fn record(
 
         let mut command = Command::new(&words[0]);
         environment::export_to(collector.addresses.http, command.args(&words[1..]));
-        let mut job = ShellJob::spawn(&mut command).map_err(|error| format!("can't run `{}`: {error}", words[0]))?;
-        while job.poll().is_none() && context.stopped().is_none() {
-            sleep(POLL_PERIOD);
-        }
-        let failure = job.poll().filter(|status| !status.success());
+        let WaitedJob { mut job, failure } = job::run(&mut command, &|| context.stopped().is_some())?;
 
         wait_for_late_spans(&mut job, &collector, args, context);
-        end(job, limits::received_signal().unwrap_or(EndSignal::Terminate));
+        job::end(job);
         collector.stop()?;
         Ok(CommandRecording { failure, arrivals: collector.arrivals() })
     })
@@ -86,14 +80,5 @@ fn wait_for_late_spans(job: &mut ShellJob, collector: &BackgroundCollector, args
             }
             _ => {}
         }
-    }
-}
-
-/// Asks what is left of a job to end, and then kills it.
-fn end(mut job: ShellJob, signal: EndSignal) {
-    job.signal(signal);
-    let began = Instant::now();
-    while job.has_processes() && began.elapsed() < GRACE {
-        sleep(POLL_PERIOD);
     }
 }

@@ -1,0 +1,156 @@
+//! How the rows after a race differ from those after a serial order.
+
+use super::masks::FRESH;
+use super::shape::Shape;
+use super::times::TIME;
+use crate::rows::{Catalog, Column, ColumnId, Row, TableId, ValueKind};
+use causet_report::outcome::{RowDifference, RowDifferenceKind};
+use std::collections::BTreeSet;
+
+/// How much of a text a report shows.
+const MAX_VALUE_CHARS: usize = 200;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Difference {
+    pub kind: DifferenceKind,
+    /// The row after the race; a missing one as it is after the serial order.
+    row: Row,
+    /// The serial value of the column, if that is what differs.
+    serial: Option<String>,
+}
+
+/// A difference without its values. Replays of one race have the same ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum DifferenceKind {
+    Value(ColumnId),
+    /// The column has a new id or a random value in both runs, but shares it with other rows.
+    Reference(ColumnId),
+    ExtraRow(TableId),
+    MissingRow(TableId),
+}
+
+impl DifferenceKind {
+    pub(crate) fn table(self) -> TableId {
+        match self {
+            Self::Value(column) | Self::Reference(column) => column.table,
+            Self::ExtraRow(table) | Self::MissingRow(table) => table,
+        }
+    }
+
+    pub(crate) fn column(self) -> Option<ColumnId> {
+        match self {
+            Self::Value(column) | Self::Reference(column) => Some(column),
+            Self::ExtraRow(_) | Self::MissingRow(_) => None,
+        }
+    }
+}
+
+pub(super) fn differences(concurrent: &Shape, serial: &Shape, catalog: &Catalog) -> Vec<Difference> {
+    let surplus = concurrent.rows().minus(&serial.rows());
+    if surplus.is_empty() {
+        return references(concurrent, serial, catalog);
+    }
+
+    let mut differences = Vec::new();
+    let mut missing: Vec<&Row> = surplus.removed().collect();
+    for row in surplus.added() {
+        // New rows all have the same placeholder as their key, so the most similar one is taken.
+        let same_key = missing
+            .iter()
+            .enumerate()
+            .filter(|(_, other)| other.table == row.table && catalog.key(other) == catalog.key(row));
+        let Some((at, _)) = same_key.min_by_key(|(_, other)| row.differences(other).count()) else {
+            differences.push(Difference { kind: DifferenceKind::ExtraRow(row.table), row: row.clone(), serial: None });
+            continue;
+        };
+
+        let twin = missing.remove(at);
+        differences.extend(row.differences(twin).map(|position| Difference {
+            kind: DifferenceKind::Value(ColumnId { table: row.table, position }),
+            row: row.clone(),
+            serial: twin.values[position].clone(),
+        }));
+    }
+
+    let absent = |row: &Row| Difference { kind: DifferenceKind::MissingRow(row.table), row: row.clone(), serial: None };
+    differences.extend(missing.into_iter().map(absent));
+    differences
+}
+
+/// The columns of equal rows whose placeholders are linked differently. If a row refers to the wrong one, the id of that row has
+/// other links too, but is not at fault.
+fn references(concurrent: &Shape, serial: &Shape, catalog: &Catalog) -> Vec<Difference> {
+    let mut seen = BTreeSet::new();
+    let mut differences = Vec::new();
+
+    for masked in concurrent.0.keys().filter(|masked| concurrent.0.get(masked) != serial.0.get(masked)) {
+        let twins: Vec<_> = serial.0.keys().filter(|other| other.row == masked.row).collect();
+        for (at, link) in masked.links.iter().enumerate() {
+            let column = ColumnId { table: masked.row.table, position: link.position };
+            if !twins.iter().any(|twin| twin.links.get(at) == Some(link)) && seen.insert(column) {
+                differences.push(Difference {
+                    kind: DifferenceKind::Reference(column),
+                    row: masked.row.clone(),
+                    serial: None,
+                });
+            }
+        }
+    }
+
+    let is_key = |difference: &Difference| difference.kind.column().is_some_and(|column| catalog.column(column).is_key);
+    if !differences.iter().all(is_key) {
+        differences.retain(|difference| !is_key(difference));
+    }
+    differences
+}
+
+impl Difference {
+    /// For a report. Only the numbers and flags that differ are shown, unless `shows_values`.
+    pub(crate) fn reported(&self, catalog: &Catalog, shows_values: bool) -> RowDifference {
+        let table = &catalog.tables[self.row.table];
+        let show = |column: &Column, value: &Option<String>| {
+            let is_harmless = column.kind != ValueKind::Other || matches!(value.as_deref(), None | Some(TIME | FRESH));
+            (is_harmless || shows_values).then(|| shown(column, value.as_deref()))
+        };
+
+        // A value is found by the key of its row, and a whole row by its content.
+        let cells = table.columns.iter().zip(&self.row.values);
+        let cells = cells.filter(|(column, _)| column.is_key || self.kind.column().is_none());
+        let cells = cells.filter(|(_, value)| !matches!(value.as_deref(), None | Some(TIME | FRESH)));
+        let cells: Vec<String> =
+            cells.map(|(column, value)| format!("{} = {}", column.name, shown(column, value.as_deref()))).collect();
+
+        let mut reported = filled!(RowDifference {
+            table: table.name.clone(),
+            column: self.kind.column().map(|column| catalog.column(column).name.clone()),
+            row: (shows_values && !cells.is_empty()).then(|| cells.join(", ")),
+        });
+        match self.kind {
+            DifferenceKind::Value(id) => {
+                reported.concurrent = show(catalog.column(id), &self.row.values[id.position]);
+                reported.serial = show(catalog.column(id), &self.serial);
+            }
+            DifferenceKind::Reference(_) => {
+                reported.concurrent = Some("a new value of other rows".to_owned());
+            }
+            DifferenceKind::ExtraRow(_) => reported.kind = RowDifferenceKind::ExtraRow,
+            DifferenceKind::MissingRow(_) => reported.kind = RowDifferenceKind::MissingRow,
+        }
+        reported
+    }
+}
+
+fn shown(column: &Column, value: Option<&str>) -> String {
+    match (value, column.kind) {
+        (None, _) => "NULL".to_owned(),
+        (Some(TIME), _) => "a time".to_owned(),
+        (Some(FRESH), _) => "a new value".to_owned(),
+        (Some(flag), ValueKind::Flag) => (flag == "t").to_string(),
+        (Some(number), ValueKind::Number) => number.to_owned(),
+        (Some(text), ValueKind::Other) => {
+            let text = text.replace(TIME, "‹time›").replace(FRESH, "‹new›");
+            let ellipsis = if text.chars().count() > MAX_VALUE_CHARS { "…" } else { "" };
+            format!("\"{text:.MAX_VALUE_CHARS$}{ellipsis}\"")
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! Times that follow the clock.
+//!
+//! Two runs within one second can't show that a column follows the clock, so times are masked unless the opposite is shown: a
+//! replay has written the same times as the recording, which is more than a second older. Then a lost update of `paid_until` is found.
+
+use crate::rows::{ColumnId, Delta};
+use regex::{Captures, Regex};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// What stands for a time. Each placeholder begins with NUL, which PostgreSQL has in no text.
+pub(super) const TIME: &str = "\0time\0";
+/// A number counts as a time if it is this near to now: ten years.
+const MAX_DISTANCE_SECONDS: u64 = 10 * 365 * 86_400;
+
+/// ISO 8601; a time of day; or seconds, milliseconds, microseconds or nanoseconds since 1970.
+static PATTERN: LazyLock<Regex> = LazyLock::new(|| {
+    let time_of_day = r"\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?";
+    let pattern = format!(
+        r"(?-u)\d{{4}}-\d\d-\d\d(?:[T ]{time_of_day})?|{time_of_day}|\b(\d{{10}})(?:\d{{3}}){{0,3}}(?:\.\d+)?\b"
+    );
+    Regex::new(&pattern).expect("it is a valid pattern")
+});
+
+#[derive(Default)]
+pub(crate) struct Times {
+    /// The columns in which a replay has written the times of the recording.
+    repeated: BTreeSet<ColumnId>,
+    /// The columns in which two runs of the same requests have written different times.
+    varying: BTreeSet<ColumnId>,
+}
+
+impl Times {
+    /// Learns from a request and its replay.
+    pub(crate) fn note_replay(&mut self, recorded: &Delta, replayed: &Delta) {
+        self.note_repeat(recorded, replayed);
+        self.repeated.extend(written_times(replayed).into_keys());
+    }
+
+    /// Learns from two runs of the same requests on the same state.
+    pub(crate) fn note_repeat(&mut self, one: &Delta, other: &Delta) {
+        let (one, other) = (written_times(one), written_times(other));
+        let columns = one.keys().chain(other.keys());
+        self.varying.extend(columns.filter(|column| one.get(column) != other.get(column)));
+    }
+
+    fn is_masked(&self, column: ColumnId) -> bool {
+        !self.repeated.contains(&column) || self.varying.contains(&column)
+    }
+
+    /// Masks rows that went too, so that an update of nothing but a time cancels itself.
+    pub(crate) fn mask(&self, delta: &Delta) -> Delta {
+        delta.filter_map(|row| {
+            let mut masked = row.clone();
+            for (column, value) in row.cells().filter(|(column, _)| self.is_masked(*column)) {
+                if let Cow::Owned(value) = without_times(value) {
+                    masked.values[column.position] = Some(value);
+                }
+            }
+            Some(masked)
+        })
+    }
+
+    /// The masked columns to which a delta writes a time.
+    pub(super) fn masked_columns(&self, delta: &Delta) -> impl Iterator<Item = ColumnId> {
+        written_times(delta).into_keys().filter(|column| self.is_masked(*column))
+    }
+}
+
+/// By column: the times in the rows that came, without those that were there before.
+fn written_times(delta: &Delta) -> BTreeMap<ColumnId, BTreeSet<&str>> {
+    let mut earlier = BTreeSet::new();
+    earlier.extend(delta.removed().flat_map(|row| row.cells()));
+
+    let mut times: BTreeMap<ColumnId, BTreeSet<&str>> = BTreeMap::new();
+    for (column, value) in delta.added().flat_map(|row| row.cells()).filter(|cell| !earlier.contains(cell)) {
+        for time in PATTERN.captures_iter(value).filter(is_time) {
+            times.entry(column).or_default().insert(time.get_match().as_str());
+        }
+    }
+    times
+}
+
+fn without_times(value: &str) -> Cow<'_, str> {
+    if value.len() < "00:00:00".len() {
+        return Cow::Borrowed(value);
+    }
+    PATTERN
+        .replace_all(value, |found: &Captures<'_>| if is_time(found) { TIME.to_owned() } else { found[0].to_owned() })
+}
+
+fn is_time(found: &Captures<'_>) -> bool {
+    let Some(seconds) = found.get(1).and_then(|digits| digits.as_str().parse::<u64>().ok()) else { return true };
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    seconds.abs_diff(now.as_secs()) < MAX_DISTANCE_SECONDS
+}

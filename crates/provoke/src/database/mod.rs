@@ -1,0 +1,182 @@
+//! The scratch database: an undo log, and a gate that holds a request at one of its writes.
+//!
+//! Triggers log each row that comes or goes. The log has two parts: the *kept* entries lead from the first state to the *base*, and
+//! the *pending* ones from there to the present. So the log in the database always says how to get back, also after `kill -9`.
+//!
+//! Before and after each write, the gate draws a *tick* from a counter, and briefly takes the lock that has this number. To hold
+//! the third step of a request, we take the lock of the third next tick. Our locks end with our connection, so a run that is killed
+//! blocks nothing.
+
+mod mysql;
+mod postgres;
+
+use crate::error::{ProvokeError, Result};
+use crate::rows::{Catalog, Delta, TableId};
+use causet_harness::probe::DatabaseUrl;
+use causet_harness::probe::connection::{SqlConnection, SqlFailure, SqlProduct, TextRow};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+/// How much the command may change. The recording is in memory too.
+pub(crate) const MAX_LOG_BYTES: u64 = 256 << 20;
+
+/// For any statement. A restore of the whole log may take minutes.
+const STATEMENT_TIMEOUT: Duration = Duration::from_secs(900);
+/// How long a statement of ours is repeated while it conflicts with those of the application.
+const CONFLICT_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a request may take to commit after its response.
+const COMMIT_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// A point before or after a write, at which a request can be held.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Step {
+    pub table: TableId,
+    /// `INSERT`, `UPDATE` or `DELETE`.
+    pub verb: String,
+    pub is_after: bool,
+}
+
+/// The committed part of the pending log.
+#[derive(Default)]
+pub(crate) struct Pending {
+    pub delta: Delta,
+    /// By tick. Those of a transaction that was rolled back are missing.
+    pub steps: BTreeMap<i64, Step>,
+}
+
+/// What happens at the closed gate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum GateState {
+    Empty,
+    Holding,
+    /// Another session waits for a lock of the one that is held.
+    Blocking,
+}
+
+/// A database that this run alone may change and restore.
+pub(crate) trait Scratch: Send {
+    /// Whether the log of an earlier run is there.
+    fn has_log(&mut self) -> Result<bool>;
+
+    /// Names each missing right, and whatever else would keep a restore from working. It changes nothing.
+    fn obstacles(&mut self) -> Result<Vec<String>>;
+
+    /// Names what a restore leaves as it is.
+    fn omissions(&mut self) -> Result<Vec<String>>;
+
+    /// Starts the log. The present state is the first one, and the base.
+    fn install_log(&mut self) -> Result<Catalog>;
+
+    /// The size of the pending log.
+    fn pending_bytes(&mut self) -> Result<u64>;
+
+    /// Makes the present state the base, and returns how it differs from the previous base.
+    fn advance_base(&mut self) -> Result<Delta>;
+
+    /// The tables whose changes the log no longer covers.
+    fn changed_tables(&mut self) -> Result<Vec<String>>;
+
+    fn pending(&mut self) -> Result<Pending>;
+
+    /// Moves the base by `shift`, and restores it.
+    fn restore(&mut self, shift: &Delta) -> Result<()>;
+
+    /// Whether a transaction that has begun within this time is still at work.
+    fn has_open_transaction(&mut self, within: Duration) -> Result<bool>;
+
+    /// Gives these tables their steps.
+    fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()>;
+
+    fn draw_tick(&mut self) -> Result<i64>;
+
+    /// Holds the session that draws this tick.
+    fn close_gate(&mut self, tick: i64) -> Result<()>;
+
+    fn gate_state(&mut self) -> Result<GateState>;
+
+    /// Releases the session that is held, if there is one.
+    fn open_gate(&mut self) -> Result<()>;
+
+    /// Restores the first state of all tables but the [changed ones](Self::changed_tables), and removes the log and the gate.
+    fn remove_log(&mut self) -> Result<()>;
+}
+
+impl dyn Scratch {
+    /// Some frameworks commit after they have responded, and that is still the work of the request.
+    pub(crate) fn wait_for_commits(&mut self, request_began: Instant) -> Result<()> {
+        let responded = Instant::now();
+        while responded.elapsed() < COMMIT_TIMEOUT && self.has_open_transaction(request_began.elapsed())? {
+            std::thread::sleep(crate::POLL_PERIOD);
+        }
+        Ok(())
+    }
+}
+
+/// Connects, checks that the database has the name `scratch`, and keeps other runs out of it.
+pub(crate) fn open(url: &DatabaseUrl, scratch: &str) -> Result<Box<dyn Scratch>> {
+    let product = url.sql_product().ok_or(ProvokeError::UnsupportedDatabase)?;
+    let mut session = Session(SqlConnection::open(url)?);
+
+    let name = session.value(match product {
+        SqlProduct::Postgres => "SELECT current_database()",
+        SqlProduct::Mysql => "SELECT DATABASE()",
+    })?;
+    if name != scratch {
+        return Err(ProvokeError::NotScratch(name));
+    }
+
+    Ok(match product {
+        SqlProduct::Postgres => Box::new(postgres::Postgres::claim(session)?),
+        SqlProduct::Mysql => Box::new(mysql::Mysql::claim(session, &name)?),
+    })
+}
+
+/// A connection, with shorthands for the usual shapes of results.
+struct Session(SqlConnection);
+
+impl Session {
+    fn rows(&mut self, sql: &str) -> Result<Vec<TextRow>> {
+        Ok(self.0.rows(sql, STATEMENT_TIMEOUT)?)
+    }
+
+    fn execute(&mut self, sql: &str) -> Result<()> {
+        self.rows(sql).map(drop)
+    }
+
+    /// Rows of `N` values, in which NULL is the empty text.
+    fn records<const N: usize>(&mut self, sql: &str) -> Result<Vec<[String; N]>> {
+        let record = |row: TextRow| {
+            let mut values = row.into_iter();
+            std::array::from_fn(|_| values.next().flatten().unwrap_or_default())
+        };
+        Ok(self.rows(sql)?.into_iter().map(record).collect())
+    }
+
+    /// The first value of each row.
+    fn values(&mut self, sql: &str) -> Result<Vec<String>> {
+        Ok(self.records(sql)?.into_iter().map(|[value]| value).collect())
+    }
+
+    /// The first value of the last row.
+    fn value(&mut self, sql: &str) -> Result<String> {
+        Ok(self.values(sql)?.pop().unwrap_or_default())
+    }
+
+    fn number(&mut self, sql: &str) -> Result<i64> {
+        number(&self.value(sql)?)
+    }
+}
+
+fn number(text: &str) -> Result<i64> {
+    text.parse().map_err(|_| damaged_log())
+}
+
+fn damaged_log() -> ProvokeError {
+    SqlFailure { code: None, message: "the undo log has an entry that does not fit its table".to_owned() }.into()
+}
+
+/// Whether an attempt has failed with one of these codes, and there is still time for another.
+fn may_retry<T>(result: &Result<T>, conflicts: &[&str], began: Instant) -> bool {
+    let Err(ProvokeError::Database(SqlFailure { code: Some(code), .. })) = result else { return false };
+    conflicts.contains(&code.as_str()) && began.elapsed() < CONFLICT_TIMEOUT
+}

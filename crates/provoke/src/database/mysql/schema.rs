@@ -1,0 +1,216 @@
+//! The tables of a MySQL database, and their rows as text.
+//!
+//! The *image* of a row has each value in hexadecimal, or `-` for NULL, with commas between them. So it does not depend on the
+//! character set or the time zone of the session that has written it.
+
+use crate::database::{Session, damaged_log};
+use crate::error::Result;
+use crate::rows::{Catalog, Column, ColumnId, Row, Table, TableId, ValueKind};
+
+/// How the value of a column becomes text without loss.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Encoding {
+    /// Integers, decimals and doubles.
+    Number,
+    /// The text of a FLOAT has only six digits.
+    Float,
+    Bits,
+    /// As seconds since 1970, because its text depends on the time zone.
+    Timestamp,
+    /// In hexadecimal.
+    Bytes,
+    Text,
+}
+
+impl Encoding {
+    fn of(data_type: &str) -> Self {
+        let data_type = data_type.to_ascii_lowercase();
+        let has_bytes = ["blob", "binary", "point", "linestring", "polygon", "geometry", "collection", "vector"];
+        match data_type.as_str() {
+            "tinyint" | "smallint" | "mediumint" | "int" | "bigint" | "decimal" | "double" | "year" => Self::Number,
+            "float" => Self::Float,
+            "bit" => Self::Bits,
+            "timestamp" => Self::Timestamp,
+            name if has_bytes.iter().any(|ending| name.ends_with(ending)) => Self::Bytes,
+            _ => Self::Text,
+        }
+    }
+
+    /// An expression for the text of a column.
+    fn text_of(self, column: &str) -> String {
+        match self {
+            Self::Number | Self::Text => column.to_owned(),
+            Self::Float => format!("{column} + 0e0"),
+            Self::Bits => format!("CAST({column} AS UNSIGNED)"),
+            Self::Timestamp => format!("UNIX_TIMESTAMP({column})"),
+            Self::Bytes => format!("HEX({column})"),
+        }
+    }
+
+    /// An expression for the value that has this text. The session's time zone is UTC.
+    fn value_of(self, text: &str) -> String {
+        let is_number = !text.is_empty() && text.bytes().all(|byte| b"0123456789.eE+-".contains(&byte));
+        match self {
+            Self::Number | Self::Float | Self::Bits if is_number => text.to_owned(),
+            Self::Timestamp if text.parse() == Ok(0.0) => "0".to_owned(),
+            Self::Timestamp if is_number => format!("FROM_UNIXTIME({text})"),
+            Self::Bytes => format!("UNHEX({})", literal(text)),
+            _ => literal(text),
+        }
+    }
+}
+
+/// A text in SQL, whatever the SQL mode says about backslashes and quotes.
+pub(super) fn literal(text: &str) -> String {
+    format!("_utf8mb4 x'{}'", hex::encode(text))
+}
+
+pub(super) fn identifier(name: &str) -> String {
+    format!("`{}`", name.replace('`', "``"))
+}
+
+pub(super) fn image(row: &Row) -> String {
+    let fields = row.values.iter().map(|value| value.as_ref().map_or_else(|| "-".to_owned(), hex::encode_upper));
+    fields.collect::<Vec<_>>().join(",")
+}
+
+/// A foreign key by which a change of `parent` changes rows of `child`.
+pub(super) struct Cascade {
+    pub parent: ColumnId,
+    pub child: TableId,
+}
+
+#[derive(Default)]
+pub(super) struct Schema {
+    /// Without generated columns, which follow from the others.
+    pub catalog: Catalog,
+    /// By table and column.
+    encodings: Vec<Vec<Encoding>>,
+    pub cascades: Vec<Cascade>,
+}
+
+impl Schema {
+    pub(super) fn read(session: &mut Session) -> Result<Self> {
+        let mut schema = Self::default();
+        let tables = session.values(
+            "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE() AND TABLE_TYPE = 'BASE TABLE'",
+        )?;
+        let mut columns: Vec<[String; 5]> = session.records(
+            "SELECT TABLE_NAME, COLUMN_NAME, DATA_TYPE, COLUMN_KEY, EXTRA FROM information_schema.COLUMNS
+            WHERE TABLE_SCHEMA = DATABASE() AND COALESCE(GENERATION_EXPRESSION, '') = ''
+            ORDER BY CAST(TABLE_NAME AS BINARY), ORDINAL_POSITION",
+        )?;
+        columns.retain(|[table, ..]| tables.contains(table));
+
+        for columns in columns.chunk_by(|one, next| one[0] == next[0]) {
+            let encodings: Vec<Encoding> =
+                columns.iter().map(|[_, _, data_type, ..]| Encoding::of(data_type)).collect();
+            let column = |([_, name, _, key, extra], encoding): (&[String; 5], &Encoding)| Column {
+                name: name.clone(),
+                kind: match encoding {
+                    Encoding::Number | Encoding::Float | Encoding::Bits => ValueKind::Number,
+                    _ => ValueKind::Other,
+                },
+                is_key: key == "PRI",
+                is_serial: extra.contains("auto_increment"),
+                references: None,
+            };
+            let name = columns[0][0].clone();
+            schema.catalog.tables.push(Table { name, columns: columns.iter().zip(&encodings).map(column).collect() });
+            schema.encodings.push(encodings);
+        }
+
+        schema.read_foreign_keys(session)?;
+        Ok(schema)
+    }
+
+    fn read_foreign_keys(&mut self, session: &mut Session) -> Result<()> {
+        let keys = session.records(
+            "SELECT used.TABLE_NAME, COLUMN_NAME, used.REFERENCED_TABLE_NAME, REFERENCED_COLUMN_NAME,
+                UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL')
+            FROM information_schema.KEY_COLUMN_USAGE AS used
+            JOIN information_schema.REFERENTIAL_CONSTRAINTS AS rules
+                ON rules.CONSTRAINT_NAME = used.CONSTRAINT_NAME AND rules.TABLE_NAME = used.TABLE_NAME
+            WHERE used.TABLE_SCHEMA = DATABASE() AND rules.CONSTRAINT_SCHEMA = DATABASE()
+                AND REFERENCED_TABLE_SCHEMA = DATABASE()",
+        )?;
+
+        for [table, column, parent_table, parent_column, cascades] in keys {
+            let Some((child, parent)) = self.column(&table, &column).zip(self.column(&parent_table, &parent_column))
+            else {
+                continue;
+            };
+            self.catalog.tables[child.table].columns[child.position].references = Some(parent);
+            if cascades == "1" {
+                self.cascades.push(Cascade { parent, child: child.table });
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn table(&self, name: &str) -> Option<TableId> {
+        self.catalog.tables.iter().position(|table| table.name == name)
+    }
+
+    fn column(&self, table: &str, name: &str) -> Option<ColumnId> {
+        let table = self.table(table)?;
+        let columns = &self.catalog.tables[table].columns;
+        Some(ColumnId { table, position: columns.iter().position(|column| column.name.eq_ignore_ascii_case(name))? })
+    }
+
+    pub(super) fn name(&self, table: TableId) -> &str {
+        &self.catalog.tables[table].name
+    }
+
+    fn columns(&self, table: TableId) -> impl Iterator<Item = (&Column, Encoding)> {
+        self.catalog.tables[table].columns.iter().zip(self.encodings[table].iter().copied())
+    }
+
+    /// An expression for the image of a row, whose columns have this prefix: `NEW.`, `OLD.` or none.
+    pub(super) fn image_of(&self, table: TableId, prefix: &str) -> String {
+        let field = |(column, encoding): (&Column, Encoding)| {
+            let text = encoding.text_of(&format!("{prefix}{}", identifier(&column.name)));
+            format!("IFNULL(HEX(CONVERT({text} USING utf8mb4)), '-')")
+        };
+        format!(
+            "CONVERT(CONCAT_WS(',', {}) USING ascii)",
+            self.columns(table).map(field).collect::<Vec<_>>().join(", ")
+        )
+    }
+
+    pub(super) fn row(&self, table: TableId, image: &str) -> Result<Row> {
+        let value = |field| match field {
+            "-" => Some(None),
+            digits => String::from_utf8(hex::decode(digits).ok()?).ok().map(Some),
+        };
+        let values: Option<Vec<_>> = image.split(',').map(value).collect();
+        let values = values.filter(|values| values.len() == self.encodings[table].len());
+        Ok(Row { table, values: values.ok_or_else(damaged_log)? })
+    }
+
+    pub(super) fn insert(&self, row: &Row) -> String {
+        let names: Vec<String> = self.columns(row.table).map(|(column, _)| identifier(&column.name)).collect();
+        let values = self.columns(row.table).zip(&row.values).map(|((_, encoding), value)| match value {
+            Some(text) => encoding.value_of(text),
+            None => "NULL".to_owned(),
+        });
+        let values: Vec<String> = values.collect();
+        format!(
+            "INSERT INTO {} ({}) VALUES ({})",
+            identifier(self.name(row.table)),
+            names.join(", "),
+            values.join(", ")
+        )
+    }
+
+    /// Deletes one row with exactly these values. The key only lets the server use its index.
+    pub(super) fn delete(&self, row: &Row) -> String {
+        let mut sql = format!("DELETE FROM {} WHERE ", identifier(self.name(row.table)));
+        for ((column, encoding), value) in self.columns(row.table).zip(&row.values) {
+            if let Some(text) = value.as_ref().filter(|_| column.is_key) {
+                sql += &format!("{} = {} AND ", identifier(&column.name), encoding.value_of(text));
+            }
+        }
+        format!("{sql}{} = '{}' LIMIT 1", self.image_of(row.table, ""), image(row))
+    }
+}

@@ -1,0 +1,75 @@
+//! The application's own triggers, which must not fire during a restore.
+//!
+//! A session of MySQL can't switch triggers off. So each is replaced by a copy that asks for a variable first, and its definition
+//! waits in the table `triggers` until the end. Every step can be repeated after `kill -9`.
+
+use super::schema::{identifier, literal};
+use super::{OWN_PREFIX, RESTORING};
+use crate::database::{Session, damaged_log};
+use crate::error::Result;
+use regex::Regex;
+
+/// The names of the triggers of the database, in the order in which those of one event fire.
+pub(super) fn names(session: &mut Session) -> Result<Vec<String>> {
+    session.values(
+        "SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = DATABASE() ORDER BY ACTION_ORDER",
+    )
+}
+
+/// Replaces each trigger by a copy that does nothing during a restore. `own` is our database.
+pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
+    let body_begins = Regex::new(r"(?i)\sFOR\s+EACH\s+ROW\b").expect("it is a valid pattern");
+
+    for (position, name) in names(session)?.iter().enumerate() {
+        let shown = session.records(&format!("SHOW CREATE TRIGGER {}", identifier(name)))?.pop();
+        let [_, sql_mode, definition, _, collation] = shown.ok_or_else(damaged_log)?;
+        let described = session.records(&format!(
+            "SELECT ACTION_TIMING, EVENT_MANIPULATION, EVENT_OBJECT_TABLE, DEFINER FROM information_schema.TRIGGERS
+            WHERE TRIGGER_SCHEMA = DATABASE() AND TRIGGER_NAME = {}",
+            literal(name)
+        ))?;
+        let [timing, event, table, definer] = described.into_iter().next().ok_or_else(damaged_log)?;
+        let (user, host) = definer.rsplit_once('@').ok_or_else(damaged_log)?;
+        let body = &definition[body_begins.find(&definition).ok_or_else(damaged_log)?.end()..];
+
+        let saved = [name, &sql_mode, &collation, &definition].map(|text| literal(text)).join(", ");
+        session.execute(&format!("INSERT INTO {own}.triggers VALUES ({position}, {saved})"))?;
+
+        // The copy comes first: it shows that we have the right to create the original again.
+        let copy = format!(
+            "CREATE DEFINER = {}@{} TRIGGER {OWN_PREFIX}copy_{position} {timing} {event} ON {} FOR EACH ROW
+            BEGIN IF {RESTORING} IS NULL THEN {body}\n; END IF; END",
+            identifier(user),
+            identifier(host),
+            identifier(&table)
+        );
+        create(session, &copy, &sql_mode, &collation)?;
+        session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
+    }
+    Ok(())
+}
+
+/// Drops all triggers of ours, and creates those of the application again.
+pub(super) fn put_back(session: &mut Session, own: &str) -> Result<()> {
+    let present = names(session)?;
+    for name in present.iter().filter(|name| name.starts_with(OWN_PREFIX)) {
+        session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
+    }
+
+    let saved =
+        session.records(&format!("SELECT name, mode, collation, definition FROM {own}.triggers ORDER BY position"))?;
+    for [name, sql_mode, collation, definition] in saved {
+        if !present.contains(&name) {
+            create(session, &definition, &sql_mode, &collation)?;
+        }
+    }
+    Ok(())
+}
+
+/// A trigger keeps the SQL mode and the collation of the session that has created it.
+fn create(session: &mut Session, definition: &str, sql_mode: &str, collation: &str) -> Result<()> {
+    session.execute(&format!("SET sql_mode = {}, collation_connection = {}", literal(sql_mode), literal(collation)))?;
+    let created = session.execute(definition);
+    session.execute(super::OWN_SETTINGS)?;
+    created
+}

@@ -1,0 +1,249 @@
+-- The undo log and the gate. It follows the view `causet_provoke.current_tables`.
+--
+-- Advisory locks have the key (1667331443, n): n = 0 belongs to the run, and the others are the ticks of the gate.
+-- Nothing that runs in a session of the application calls nextval(), which would change what lastval() returns.
+
+CREATE TABLE causet_provoke.tables (
+    relation oid PRIMARY KEY, root oid, has_rows boolean, name text, shape text,
+    -- Statements whose $1 is a row as text.
+    find_at_place text, find_anywhere text, insert_row text
+);
+
+-- `image` is a row as text, and `place` is where an inserted row was put.
+CREATE TABLE causet_provoke.pending (root oid, image text COLLATE "C", count bigint, place tid);
+CREATE TABLE causet_provoke.kept (LIKE causet_provoke.pending);
+CREATE TABLE causet_provoke.steps (tick integer, root oid, verb text, is_after boolean);
+CREATE TABLE causet_provoke.sequences (sequence oid PRIMARY KEY, direction integer, furthest bigint);
+CREATE SEQUENCE causet_provoke.tick AS integer;
+
+-- A publication for all tables would refuse deletes from these.
+ALTER TABLE causet_provoke.pending REPLICA IDENTITY FULL;
+ALTER TABLE causet_provoke.kept REPLICA IDENTITY FULL;
+ALTER TABLE causet_provoke.steps REPLICA IDENTITY FULL;
+
+CREATE VIEW causet_provoke.changed_tables AS
+SELECT relation, coalesce(present.name, first.name) AS name
+FROM causet_provoke.tables AS first FULL JOIN causet_provoke.current_tables AS present USING (relation)
+WHERE first.shape IS DISTINCT FROM present.shape;
+
+-- The settings give a row the same text in every session. TG_ARGV[0] is the root, and TG_ARGV[1] its type.
+CREATE FUNCTION causet_provoke.log() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET DateStyle = 'ISO, MDY' SET IntervalStyle = postgres SET TimeZone = 'UTC'
+SET extra_float_digits = 3 SET bytea_output = hex SET lc_monetary = 'C'
+AS $$
+DECLARE
+    root_table oid := TG_ARGV[0];
+    old_image text;
+    new_image text;
+BEGIN
+    IF TG_OP = 'TRUNCATE' THEN
+        EXECUTE format(
+            'INSERT INTO causet_provoke.pending (root, image, count) SELECT $1, (gone.*)::%s::text, -1 FROM ONLY %s AS gone',
+            TG_ARGV[1]::oid::regtype, TG_RELID::regclass
+        ) USING root_table;
+        RETURN NULL;
+    END IF;
+
+    IF root_table = TG_RELID THEN
+        old_image := OLD::text;
+        new_image := NEW::text;
+    ELSE
+        -- A partition may have its columns in another order.
+        EXECUTE format('SELECT $1::%1$s::text, $2::%1$s::text', TG_ARGV[1]::oid::regtype)
+        INTO old_image, new_image USING OLD, NEW;
+    END IF;
+
+    IF TG_OP <> 'INSERT' THEN
+        INSERT INTO causet_provoke.pending (root, image, count) VALUES (root_table, old_image, -1);
+    END IF;
+    IF TG_OP <> 'DELETE' THEN
+        INSERT INTO causet_provoke.pending (root, image, count, place) VALUES (root_table, new_image, 1, NEW.ctid);
+    END IF;
+    RETURN NULL;
+END $$;
+
+-- The application's `lock_timeout` must not turn a hold into an error.
+CREATE FUNCTION causet_provoke.gate() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET lock_timeout = 0
+AS $$
+DECLARE
+    drawn integer := setval('causet_provoke.tick', coalesce(pg_sequence_last_value('causet_provoke.tick'), 0) + 1);
+BEGIN
+    INSERT INTO causet_provoke.steps VALUES (drawn, TG_ARGV[0]::oid, TG_OP, TG_WHEN = 'AFTER');
+    PERFORM pg_advisory_lock_shared(1667331443, drawn);
+    PERFORM pg_advisory_unlock_shared(1667331443, drawn);
+    RETURN NULL;
+END $$;
+
+-- A statement fires the triggers of the table that it names, which may be the root or a partition.
+CREATE FUNCTION causet_provoke.install_gate(roots oid[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    gated record;
+BEGIN
+    FOR gated IN
+        SELECT relation, root, moment FROM causet_provoke.tables, unnest(ARRAY['before', 'after']) AS moment
+        WHERE root = ANY (roots)
+    LOOP
+        EXECUTE format(
+            'CREATE TRIGGER causet_provoke_%1$s %1$s INSERT OR UPDATE OR DELETE ON %2$s '
+            'EXECUTE FUNCTION causet_provoke.gate(%3$L)',
+            gated.moment, gated.relation::regclass, gated.root
+        );
+    END LOOP;
+END $$;
+
+-- A fixture may restart a sequence. It must then get past the rows that a restore brings back.
+CREATE FUNCTION causet_provoke.note_sequences() RETURNS void LANGUAGE sql AS $$
+    UPDATE causet_provoke.sequences SET furthest = pg_sequence_last_value(sequence)
+    WHERE coalesce(direction * sign(pg_sequence_last_value(sequence)::numeric - furthest) > 0, furthest IS NULL)
+        AND pg_sequence_last_value(sequence) IS NOT NULL
+        AND sequence IN (SELECT seqrelid FROM pg_sequence)
+$$;
+
+CREATE FUNCTION causet_provoke.catch_up_sequences() RETURNS bigint LANGUAGE sql AS $$
+    SELECT count(setval(sequence, furthest)) FROM causet_provoke.sequences JOIN pg_sequence ON seqrelid = sequence
+    WHERE coalesce(direction * sign(furthest::numeric - pg_sequence_last_value(seqrelid)) > 0, furthest IS NOT NULL)
+$$;
+
+-- Undoes the pending entries. All deletes come first, so that no unique constraint is in the way. As a replica, the session
+-- fires neither foreign keys nor the application's triggers; ours log the undoing, which cancels the entries.
+CREATE FUNCTION causet_provoke.undo() RETURNS void LANGUAGE plpgsql
+SET IntervalStyle = postgres SET lc_monetary = 'C' SET xmloption = content
+AS $$
+DECLARE
+    change record;
+    leaf oid;
+    spot tid;
+    affected bigint;
+BEGIN
+    FOR change IN
+        SELECT image, net.count, net.place, find_at_place, find_anywhere, insert_row
+        FROM (
+            SELECT root, image, sum(count) AS count, (array_agg(place ORDER BY ctid DESC))[1] AS place
+            FROM causet_provoke.pending GROUP BY root, image
+        ) AS net
+        JOIN causet_provoke.tables ON relation = net.root, generate_series(1, abs(net.count))
+        ORDER BY net.count DESC
+    LOOP
+        IF change.count < 0 THEN
+            EXECUTE change.insert_row USING change.image;
+            CONTINUE;
+        END IF;
+
+        EXECUTE change.find_at_place INTO leaf, spot USING change.image, change.place;
+        IF leaf IS NULL THEN
+            EXECUTE change.find_anywhere INTO leaf, spot USING change.image;
+        END IF;
+
+        affected := 0;
+        IF leaf IS NOT NULL THEN
+            EXECUTE format('DELETE FROM ONLY %s WHERE ctid = $1', leaf::regclass) USING spot;
+            GET DIAGNOSTICS affected = ROW_COUNT;
+        END IF;
+        IF affected = 0 THEN
+            RAISE serialization_failure USING MESSAGE = 'a row has changed during the restore, or past the undo log';
+        END IF;
+    END LOOP;
+
+    DELETE FROM causet_provoke.pending
+    WHERE ctid = ANY (ARRAY(
+        SELECT unnest(array_agg(ctid)) FROM causet_provoke.pending GROUP BY root, image HAVING sum(count) = 0
+    ));
+    DELETE FROM causet_provoke.steps;
+END $$;
+
+-- Fixtures that empty all tables of all schemas would leave no way back.
+CREATE FUNCTION causet_provoke.protect_log() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF current_setting('causet_provoke.is_own', true) IS DISTINCT FROM 'on' THEN
+        RAISE 'the schema causet_provoke has the undo log of `causet provoke`; leave it out of the fixtures';
+    END IF;
+    RETURN NULL;
+END $$;
+
+-- Refuses what can't be undone. Loaders of fixtures, such as that of Rails, disable all triggers; ours stay enabled.
+CREATE FUNCTION causet_provoke.protect_schema() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp
+AS $$
+DECLARE
+    disabled record;
+BEGIN
+    -- Our own session gets this lock, and so does any other once the run has ended.
+    IF pg_try_advisory_xact_lock_shared(1667331443, 0) THEN
+        RETURN;
+    END IF;
+    IF EXISTS (SELECT FROM causet_provoke.changed_tables) THEN
+        RAISE '`causet provoke` could not undo this %; run migrations before it', TG_TAG;
+    END IF;
+
+    FOR disabled IN
+        SELECT tgrelid, tgname FROM pg_trigger WHERE tgfoid = 'causet_provoke.log'::regproc AND tgenabled <> 'A'
+    LOOP
+        EXECUTE format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', disabled.tgrelid::regclass, disabled.tgname);
+    END LOOP;
+END $$;
+
+INSERT INTO causet_provoke.tables
+SELECT
+    present.*,
+    format('%s AND found.ctid = $2 LIMIT 1', find),
+    format('%s%s LIMIT 1', find, same_key),
+    format(
+        'INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM unnest(ARRAY[$1::%s])',
+        relation::regclass, stored, reltype::regtype
+    )
+FROM causet_provoke.current_tables AS present
+JOIN pg_class ON oid = relation,
+LATERAL (
+    SELECT
+        string_agg(quote_ident(attname), ', ') FILTER (WHERE attgenerated = '') AS stored,
+        string_agg(format(' AND found.%1$I = ($1::%2$s).%1$I', attname, reltype::regtype), '') FILTER (WHERE EXISTS (
+            SELECT FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p' AND attnum = ANY (conkey)
+        )) AS same_key
+    FROM pg_attribute WHERE attrelid = relation AND attnum > 0 AND NOT attisdropped
+) AS columns,
+-- Rows are compared as text, because not every type has an equality.
+format(
+    'SELECT found.tableoid, found.ctid FROM %s %s AS found '
+    'WHERE ROW(%3$s)::text = (SELECT ROW(%3$s)::text FROM unnest(ARRAY[$1::%4$s]))',
+    CASE WHEN has_rows THEN 'ONLY' END, relation::regclass, stored, reltype::regtype
+) AS find;
+
+INSERT INTO causet_provoke.sequences
+SELECT seqrelid, sign(seqincrement), NULL FROM pg_sequence JOIN pg_class ON oid = seqrelid
+WHERE NOT seqcycle AND relpersistence <> 't' AND pg_has_role(relowner, 'USAGE')
+    AND relnamespace <> 'causet_provoke'::regnamespace;
+SELECT causet_provoke.note_sequences();
+
+DO $$
+DECLARE
+    logged record;
+    own text;
+BEGIN
+    FOR logged IN
+        SELECT relation::regclass, root, reltype FROM causet_provoke.tables JOIN pg_class ON oid = root WHERE has_rows
+    LOOP
+        EXECUTE format(
+            'CREATE TRIGGER causet_provoke_log AFTER INSERT OR UPDATE OR DELETE ON %1$s '
+            'FOR EACH ROW EXECUTE FUNCTION causet_provoke.log(%2$L, %3$L);'
+            'CREATE TRIGGER causet_provoke_truncate BEFORE TRUNCATE ON %1$s EXECUTE FUNCTION causet_provoke.log(%2$L, %3$L);'
+            'ALTER TABLE %1$s ENABLE ALWAYS TRIGGER causet_provoke_log, ENABLE ALWAYS TRIGGER causet_provoke_truncate',
+            logged.relation, logged.root, logged.reltype
+        );
+    END LOOP;
+
+    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences'] LOOP
+        EXECUTE format(
+            'CREATE TRIGGER protect BEFORE DELETE OR TRUNCATE ON causet_provoke.%1$I '
+            'EXECUTE FUNCTION causet_provoke.protect_log();'
+            'ALTER TABLE causet_provoke.%1$I ENABLE ALWAYS TRIGGER protect',
+            own
+        );
+    END LOOP;
+
+    -- Other roles learn of such changes afterwards, from `changed_tables`.
+    IF current_setting('is_superuser') = 'on' THEN
+        CREATE EVENT TRIGGER causet_provoke ON ddl_command_end EXECUTE FUNCTION causet_provoke.protect_schema();
+        ALTER EVENT TRIGGER causet_provoke ENABLE ALWAYS;
+    END IF;
+END $$;

@@ -1,0 +1,270 @@
+//! PostgreSQL 12 and later. The log and the gate are in the schema `causet_provoke`, which `install.sql` explains.
+//!
+//! Names of tables never pass through here into SQL: statements take oids, and the server quotes the names.
+
+mod record;
+
+use super::{GateState, Pending, Scratch, Session, Step, damaged_log, may_retry, number};
+use crate::error::{ProvokeError, Result};
+use crate::rows::{Catalog, Column, ColumnId, Delta, Row, Table, TableId, ValueKind};
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+const TABLES: &str = include_str!("tables.sql");
+/// The first half of the key of our advisory locks, as in `install.sql`.
+const LOCK_CLASS: i32 = 1_667_331_443;
+/// lock_not_available, deadlock_detected, serialization_failure, unique_violation and exclusion_violation: the application has
+/// written in between.
+const CONFLICTS: [&str; 5] = ["55P03", "40P01", "40001", "23505", "23P01"];
+/// Shorter than the usual `deadlock_timeout`, so that we give way and the application gets no error.
+const LOCK_TIMEOUT: &str = "250ms";
+/// After this time, a transaction that is idle and in our way counts as abandoned.
+const ABANDONED_AFTER: Duration = Duration::from_secs(5);
+/// Switches off foreign keys and the application's triggers until the end of the transaction.
+const AS_REPLICA: &str = "SET LOCAL session_replication_role = replica";
+
+pub(super) struct Postgres {
+    session: Session,
+    /// By [`TableId`].
+    roots: Vec<Root>,
+    /// The tick that the gate holds.
+    closed_at: Option<i64>,
+}
+
+/// A table that is no partition.
+struct Root {
+    oid: String,
+    columns: usize,
+}
+
+impl Postgres {
+    pub(super) fn claim(mut session: Session) -> Result<Self> {
+        session.execute(&format!(
+            "SET causet_provoke.is_own = on; SET standard_conforming_strings = on; SET lock_timeout = '{LOCK_TIMEOUT}';
+            SET statement_timeout = 0; SET synchronous_commit = off; SET jit = off; SET client_min_messages = error;
+            SET default_transaction_isolation = 'read committed';
+            SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')"
+        ))?;
+        if session.value(&format!("SELECT pg_try_advisory_lock({LOCK_CLASS}, 0)"))? != "t" {
+            return Err(ProvokeError::Busy);
+        }
+        Ok(Self { session, roots: Vec::new(), closed_at: None })
+    }
+
+    /// Runs statements as one transaction, and again while the application is in their way.
+    fn insist(&mut self, sql: &str) -> Result<()> {
+        let began = Instant::now();
+        loop {
+            let result = self.session.execute(sql);
+            if !may_retry(&result, &CONFLICTS, began) {
+                return result;
+            }
+
+            std::thread::sleep(crate::POLL_PERIOD);
+            if began.elapsed() > ABANDONED_AFTER {
+                // Without the right to end such a session, the conflict itself is the error to report.
+                let _ = self.session.execute(&format!(
+                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+                    WHERE datname = current_database() AND state LIKE 'idle in transaction%'
+                        AND state_change < now() - interval '{} s'",
+                    ABANDONED_AFTER.as_secs()
+                ));
+            }
+        }
+    }
+
+    fn table(&self, oid: &str) -> Result<TableId> {
+        self.roots.iter().position(|root| root.oid == oid).ok_or_else(damaged_log)
+    }
+
+    fn delta(&self, entries: Vec<[String; 3]>) -> Result<Delta> {
+        let entry = |[root, image, count]: [String; 3]| {
+            let table = self.table(&root)?;
+            let values = record::parse(&image).filter(|values| values.len() == self.roots[table].columns);
+            Ok((Row { table, values: values.ok_or_else(damaged_log)? }, number(&count)?))
+        };
+        entries.into_iter().map(entry).collect()
+    }
+
+    fn read_catalog(&mut self) -> Result<Catalog> {
+        let records: Vec<[String; 8]> = self.session.records(include_str!("columns.sql"))?;
+        let by_table: Vec<&[[String; 8]]> = records.chunk_by(|one, next| one[0] == next[0]).collect();
+        let find = |oid: &str, name: &str| {
+            let table = by_table.iter().position(|columns| columns[0][0] == oid)?;
+            Some(ColumnId { table, position: by_table[table].iter().position(|column| column[2] == name)? })
+        };
+        let column = |[_, _, name, category, is_key, is_serial, target_oid, target_name]: &[String; 8]| Column {
+            name: name.clone(),
+            kind: match category.as_str() {
+                "N" => ValueKind::Number,
+                "B" => ValueKind::Flag,
+                _ => ValueKind::Other,
+            },
+            is_key: is_key == "t",
+            is_serial: is_serial == "t",
+            references: find(target_oid, target_name),
+        };
+
+        let mut catalog = Catalog::default();
+        for columns in &by_table {
+            let [oid, name, ..] = &columns[0];
+            self.roots.push(Root { oid: oid.clone(), columns: columns.len() });
+            catalog.tables.push(Table { name: name.clone(), columns: columns.iter().map(column).collect() });
+        }
+        Ok(catalog)
+    }
+}
+
+impl Scratch for Postgres {
+    fn has_log(&mut self) -> Result<bool> {
+        Ok(self.session.value("SELECT to_regnamespace('causet_provoke') IS NOT NULL")? == "t")
+    }
+
+    fn obstacles(&mut self) -> Result<Vec<String>> {
+        let mut obstacles =
+            self.session.values(&format!("WITH tables AS ({TABLES})\n{}", include_str!("obstacles.sql")))?;
+
+        if self.session.execute(&format!("{AS_REPLICA}; SELECT")).is_err() {
+            let role = self.session.value("SELECT quote_ident(current_user)")?;
+            obstacles.push(format!(
+                "the role {role} may not switch off foreign keys for a restore: use a superuser, or \
+                 `GRANT SET ON PARAMETER session_replication_role TO {role}`"
+            ));
+        }
+        Ok(obstacles)
+    }
+
+    fn omissions(&mut self) -> Result<Vec<String>> {
+        self.session.values(
+            "SELECT format(CASE relkind WHEN 'm' THEN 'the materialized view %s' ELSE 'the foreign table %s' END, oid::regclass)
+            FROM pg_class WHERE relkind IN ('m', 'f')
+            UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)",
+        )
+    }
+
+    fn install_log(&mut self) -> Result<Catalog> {
+        let install = include_str!("install.sql");
+        self.insist(&format!(
+            "CREATE SCHEMA causet_provoke; CREATE VIEW causet_provoke.current_tables AS\n{TABLES};\n{install}"
+        ))?;
+        self.read_catalog()
+    }
+
+    fn pending_bytes(&mut self) -> Result<u64> {
+        Ok(self
+            .session
+            .number("SELECT coalesce(sum(octet_length(image)), 0) FROM causet_provoke.pending")?
+            .unsigned_abs())
+    }
+
+    fn advance_base(&mut self) -> Result<Delta> {
+        let entries = self.session.records(
+            "WITH moved AS (DELETE FROM causet_provoke.pending RETURNING *)
+            INSERT INTO causet_provoke.kept (root, image, count, place) SELECT root, image, count, place FROM moved
+            RETURNING root, image, count",
+        )?;
+        if !entries.is_empty() {
+            self.insist("SELECT causet_provoke.note_sequences()")?;
+        }
+        self.delta(entries)
+    }
+
+    fn changed_tables(&mut self) -> Result<Vec<String>> {
+        self.session.values(
+            "SELECT name FROM causet_provoke.changed_tables
+            UNION SELECT name FROM causet_provoke.tables JOIN pg_trigger ON tgrelid = relation
+            WHERE tgfoid = 'causet_provoke.log'::regproc AND tgenabled <> 'A'
+            ORDER BY name",
+        )
+    }
+
+    fn pending(&mut self) -> Result<Pending> {
+        let entries = self.session.records("SELECT root, image, count FROM causet_provoke.pending")?;
+        let mut pending = Pending { delta: self.delta(entries)?, ..Pending::default() };
+
+        for [tick, root, verb, is_after] in self.session.records("SELECT * FROM causet_provoke.steps")? {
+            pending.steps.insert(number(&tick)?, Step { table: self.table(&root)?, verb, is_after: is_after == "t" });
+        }
+        Ok(pending)
+    }
+
+    fn restore(&mut self, shift: &Delta) -> Result<()> {
+        let entry = |(row, count): (&Row, i64)| {
+            let image = record::image(&row.values).replace('\'', "''");
+            format!("({}::oid, '{image}', {count})", self.roots[row.table].oid)
+        };
+        // The shift is kept, and its inverse is pending. Their sum is zero, and undoing the inverse carries out the shift.
+        let move_base = match shift.iter().map(entry).collect::<Vec<_>>().join(", ") {
+            entries if entries.is_empty() => String::new(),
+            entries => format!(
+                "WITH shift AS (INSERT INTO causet_provoke.kept (root, image, count) VALUES {entries} RETURNING *)
+                INSERT INTO causet_provoke.pending (root, image, count) SELECT root, image, -count FROM shift;
+                SELECT causet_provoke.catch_up_sequences();"
+            ),
+        };
+        self.insist(&format!("{AS_REPLICA}; {move_base} SELECT causet_provoke.undo()"))
+    }
+
+    fn has_open_transaction(&mut self, within: Duration) -> Result<bool> {
+        // One that has only read, and has been idle for a while, was left open.
+        let open = self.session.number(&format!(
+            "SELECT count(*) FROM pg_stat_activity
+            WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()
+                AND xact_start >= now() - interval '{} us'
+                AND (state = 'active' OR backend_xid IS NOT NULL OR state_change > now() - interval '50 ms')",
+            within.as_micros()
+        ))?;
+        Ok(open > 0)
+    }
+
+    fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()> {
+        let roots: Vec<&str> = tables.iter().map(|table| self.roots[*table].oid.as_str()).collect();
+        self.insist(&format!("SELECT causet_provoke.install_gate('{{{}}}')", roots.join(",")))
+    }
+
+    fn draw_tick(&mut self) -> Result<i64> {
+        self.session.number("SELECT nextval('causet_provoke.tick')")
+    }
+
+    fn close_gate(&mut self, tick: i64) -> Result<()> {
+        self.closed_at = Some(tick);
+        self.insist(&format!("SELECT pg_advisory_lock({LOCK_CLASS}, {tick})"))
+    }
+
+    fn gate_state(&mut self) -> Result<GateState> {
+        let state = self.session.value(
+            "WITH waiting AS (SELECT pid, pg_blocking_pids(pid) AS blockers FROM pg_locks WHERE NOT granted)
+            SELECT EXISTS (SELECT FROM waiting AS other WHERE held.pid = ANY (other.blockers))
+            FROM waiting AS held WHERE pg_backend_pid() = ANY (held.blockers)",
+        )?;
+        Ok(match state.as_str() {
+            "t" => GateState::Blocking,
+            "f" => GateState::Holding,
+            _ => GateState::Empty,
+        })
+    }
+
+    fn open_gate(&mut self) -> Result<()> {
+        let Some(tick) = self.closed_at.take() else { return Ok(()) };
+        self.session.execute(&format!("SELECT pg_advisory_unlock({LOCK_CLASS}, {tick})"))
+    }
+
+    fn remove_log(&mut self) -> Result<()> {
+        // No write may come between the last restore and the end of the log. `undo` passes over what is not in `tables`.
+        self.insist(&format!(
+            "{AS_REPLICA};
+            DELETE FROM causet_provoke.tables WHERE relation IN (SELECT relation FROM causet_provoke.changed_tables);
+            DO $$ DECLARE logged regclass; BEGIN
+                FOR logged IN SELECT relation FROM causet_provoke.tables LOOP
+                    EXECUTE format('LOCK TABLE ONLY %s', logged);
+                END LOOP;
+            END $$;
+            WITH moved AS (DELETE FROM causet_provoke.kept RETURNING *)
+            INSERT INTO causet_provoke.pending (root, image, count, place) SELECT root, image, count, place FROM moved;
+            SELECT causet_provoke.undo(), causet_provoke.catch_up_sequences();
+            SET LOCAL synchronous_commit = on;
+            DROP EVENT TRIGGER IF EXISTS causet_provoke;
+            DROP SCHEMA causet_provoke CASCADE"
+        ))
+    }
+}

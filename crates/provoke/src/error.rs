@@ -1,0 +1,82 @@
+//! What ends a run before its time.
+
+use causet_harness::probe::connection::SqlFailure;
+use causet_report::units::show_size;
+use std::fmt;
+
+pub(crate) type Result<T> = std::result::Result<T, ProvokeError>;
+
+/// Why `provoke` refused to start, or could not go on.
+#[derive(Debug)]
+pub enum ProvokeError {
+    /// What is wrong with the URL of the application.
+    ApplicationUrl(&'static str),
+    /// The URL is not that of PostgreSQL, MySQL or MariaDB.
+    UnsupportedDatabase,
+    /// The option that names a place outside of loopback.
+    Remote(&'static str),
+    /// The name of the database, which the user has not repeated.
+    NotScratch(String),
+    /// Another run uses the database.
+    Busy,
+    /// A run that was killed has left its log.
+    Leftovers,
+    /// The missing rights, and what could not be undone.
+    Obstacles(Vec<String>),
+    /// The tables that the command has created, altered or dropped.
+    SchemaChanged(Vec<String>),
+    /// The command has changed more than the log holds.
+    LogFull,
+    /// A statement of ours has failed.
+    Database(SqlFailure),
+    /// Why no connection to the application could be made.
+    Unreachable(String),
+    /// Why the proxy could not start.
+    Listen(std::io::Error),
+    /// A limit was reached, or the user has interrupted.
+    Stopped,
+}
+
+impl From<SqlFailure> for ProvokeError {
+    fn from(failure: SqlFailure) -> Self {
+        Self::Database(failure)
+    }
+}
+
+impl fmt::Display for ProvokeError {
+    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::ApplicationUrl(reason) => write!(to, "--app: {reason}"),
+            Self::UnsupportedDatabase => write!(to, "--database: {}", crate::SUPPORTED_DATABASES),
+            Self::Remote(option) => {
+                write!(to, "{option} is not on loopback; add --allow-remote if it is meant for tests only")
+            }
+            Self::NotScratch(name) => {
+                write!(to, "--scratch does not repeat the name of the database, which is \"{name}\"")
+            }
+            Self::Busy => write!(to, "another `causet provoke` is using this database; wait for it to end"),
+            Self::Leftovers => write!(
+                to,
+                "an earlier run has not restored this database; add --clean to undo all changes since its start"
+            ),
+            Self::Obstacles(obstacles) => write!(to, "nothing was changed, because {}", obstacles.join("; and ")),
+            Self::SchemaChanged(tables) => write!(
+                to,
+                "changes to these tables can't be undone, because they were created, altered or dropped, or their triggers \
+                 were disabled: {}; run migrations before `causet provoke`",
+                tables.join(", ")
+            ),
+            Self::LogFull => write!(
+                to,
+                "the command has changed more than {} of rows; load large fixtures before `causet provoke`",
+                show_size(crate::database::MAX_LOG_BYTES)
+            ),
+            Self::Database(failure) => write!(to, "the database: {failure}"),
+            Self::Unreachable(reason) => write!(to, "the application does not answer: {reason}"),
+            Self::Listen(error) => write!(to, "the proxy can't listen: {error}"),
+            Self::Stopped => write!(to, "stopped"),
+        }
+    }
+}
+
+impl std::error::Error for ProvokeError {}

@@ -1,0 +1,173 @@
+//! The application under test: the only server that requests go to. A redirect is a response like any other.
+
+use super::Request;
+use crate::error::{ProvokeError, Result};
+use causet_systems::net::{self, tls};
+use http_body_util::{BodyExt, Full};
+use hyper::body::{Body, Bytes};
+use hyper::client::conn::http1::{self, SendRequest};
+use hyper::header::{ACCEPT_ENCODING, CONTENT_TYPE, LOCATION};
+use hyper_util::rt::TokioIo;
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::{Arc, mpsc};
+use std::time::{Duration, Instant};
+use tokio::runtime::Handle;
+use tokio_rustls::TlsConnector;
+use url::{Host, Url};
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How much of a response is compared with others.
+const MAX_RESPONSE_BYTES: usize = 256 << 10;
+
+#[derive(Clone)]
+pub(crate) struct Application {
+    pub url: Url,
+    tls: Option<TlsConnector>,
+}
+
+/// What the application said to a request that was sent again.
+#[derive(Clone, Default)]
+pub(crate) struct Response {
+    /// `None` if the request hung, or its connection was closed.
+    pub status: Option<u16>,
+    /// The target of a redirect, and the beginning of the body.
+    text: Vec<u8>,
+    pub duration: Duration,
+}
+
+impl Response {
+    pub(crate) fn is_failure(&self) -> bool {
+        self.status.is_none_or(|status| status >= 500)
+    }
+
+    /// Its words, without numbers and ids.
+    pub(crate) fn words(&self) -> BTreeSet<&[u8]> {
+        let runs = self.text.split(|byte| byte.is_ascii() && !byte.is_ascii_alphanumeric());
+        runs.filter(|run| !run.is_empty() && !run.iter().any(u8::is_ascii_digit)).collect()
+    }
+}
+
+/// A request whose response may not have arrived yet.
+pub(crate) struct Flight {
+    pub began: Instant,
+    arrival: mpsc::Receiver<io::Result<Response>>,
+    pub response: Option<Response>,
+}
+
+impl Flight {
+    /// Waits at most this long, and returns whether the response is there.
+    pub(crate) fn wait(&mut self, time: Duration) -> Result<bool> {
+        if self.response.is_none() {
+            self.response = match self.arrival.recv_timeout(time) {
+                Ok(response) => Some(response.map_err(|error| ProvokeError::Unreachable(error.to_string()))?),
+                Err(mpsc::RecvTimeoutError::Timeout) => None,
+                Err(mpsc::RecvTimeoutError::Disconnected) => Some(Response::default()),
+            };
+        }
+        Ok(self.response.is_some())
+    }
+}
+
+impl Application {
+    pub(crate) fn parse(text: &str) -> Result<Self> {
+        let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+        let url = url.ok_or(ProvokeError::ApplicationUrl("expected a URL such as http://localhost:3000"))?;
+        if !url.username().is_empty() || url.password().is_some() || url.query().is_some() {
+            return Err(ProvokeError::ApplicationUrl(
+                "the URL takes neither a login nor a query; the test sends those",
+            ));
+        }
+
+        let mut application = Self { url, tls: None };
+        if application.url.scheme() == "https" {
+            let client = tls::trusting(None, tls::Trust::Web);
+            let client =
+                client.ok_or(ProvokeError::ApplicationUrl("no issuer is trusted; name one in SSL_CERT_FILE"))?;
+            application.tls = Some(Arc::new(client.with_no_client_auth()).into());
+        }
+        Ok(application)
+    }
+
+    pub(crate) fn is_local(&self) -> bool {
+        match self.url.host() {
+            Some(Host::Domain(name)) => name == "localhost",
+            Some(Host::Ipv4(address)) => address.is_loopback(),
+            Some(Host::Ipv6(address)) => address.is_loopback(),
+            None => false,
+        }
+    }
+
+    /// `http://localhost:3000`.
+    pub(crate) fn origin(&self) -> String {
+        self.url.origin().ascii_serialization()
+    }
+
+    /// Opens a connection for one request.
+    pub(crate) async fn connect<B>(&self) -> io::Result<SendRequest<B>>
+    where
+        B: Body<Data = Bytes, Error: Into<Box<dyn std::error::Error + Send + Sync>>> + Send + 'static,
+    {
+        let host = self.url.host_str().unwrap_or_default().trim_matches(['[', ']']);
+        let connecting = async {
+            let stream = net::connect((host, self.url.port_or_known_default().unwrap_or_default())).await?;
+            match &self.tls {
+                Some(connector) => tls::secure(stream, host.to_owned(), connector).await,
+                None => Ok(stream),
+            }
+        };
+        let stream = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await??;
+
+        let handshake = http1::Builder::new().preserve_header_case(true).handshake(TokioIo::new(stream)).await;
+        let (sender, connection) = handshake.map_err(io::Error::other)?;
+        tokio::spawn(connection.with_upgrades());
+        Ok(sender)
+    }
+
+    /// Sends a request again. After `timeout`, it counts as hung.
+    pub(crate) fn send(&self, request: &Request, timeout: Duration, runtime: &Handle) -> Flight {
+        let mut message = hyper::Request::new(Full::new(request.body.clone().unwrap_or_default()));
+        *message.method_mut() = request.method.clone();
+        *message.uri_mut() = request.target.clone();
+        *message.headers_mut() = request.headers.clone();
+        message.headers_mut().remove(ACCEPT_ENCODING);
+
+        let (arrived, arrival) = mpsc::channel();
+        let began = Instant::now();
+        let application = self.clone();
+        runtime.spawn(async move {
+            let _ = arrived.send(application.exchange(message, began, timeout).await);
+        });
+        Flight { began, arrival, response: None }
+    }
+
+    async fn exchange(
+        &self,
+        message: hyper::Request<Full<Bytes>>,
+        began: Instant,
+        timeout: Duration,
+    ) -> io::Result<Response> {
+        let mut sender = self.connect().await?;
+        let mut response = Response::default();
+
+        let reading = async {
+            let (head, mut body) = sender.send_request(message).await.ok()?.into_parts();
+            response.status = Some(head.status.as_u16());
+            response.text.extend(head.headers.get(LOCATION).into_iter().flat_map(|target| target.as_bytes()));
+            response.text.push(b'\n');
+
+            let is_endless =
+                head.headers.get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"text/event-stream"));
+            while !is_endless && let Some(frame) = body.frame().await {
+                if response.text.len() < MAX_RESPONSE_BYTES {
+                    response.text.extend_from_slice(frame.ok()?.data_ref()?);
+                }
+            }
+            Some(())
+        };
+        let _ = tokio::time::timeout(timeout, reading).await;
+
+        response.duration = began.elapsed();
+        Ok(response)
+    }
+}

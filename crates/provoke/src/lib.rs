@@ -1,0 +1,284 @@
+//! Provokes races between the requests of an unchanged application, and shows their harm in its database.
+//!
+//! The application is its own specification: two requests are linearizable if their concurrent result is that of one serial order,
+//! and both orders can simply be run. Say that a test sends `DELETE /star` once, while `user.num_stars` is 1:
+//!
+//! ```text
+//! A, then B      A  SELECT star, DELETE star, UPDATE user      B  SELECT star                       num_stars = 0
+//! A is held      A  SELECT star ──────────────── held ──────────────── DELETE star, UPDATE user
+//!                B               SELECT star, DELETE star, UPDATE user                              num_stars = -1
+//! ```
+//!
+//! 1. `recording` takes the requests of the user's test from the proxy in `http`, and their changes from the undo log in `database`.
+//! 2. `candidates` sends each writing request alone, `plan` chooses the pairs, and `search` goes through them.
+//! 3. A `trial` runs the serial orders of a pair, and then holds each request before and after each of its writes. The `stage`
+//!    restores the database before each of these runs, so cookies, CSRF tokens and ids are valid again.
+//! 4. `compare` judges a run, without what `background` has seen the application write by itself.
+//!
+//! No SQL of the application is read. Comparing serial with concurrent replays is also the idea of RaceDB, for PHP.
+//!
+//! This crate is no API boundary: `causet` has the verb that is promised.
+
+#![expect(clippy::disallowed_methods, reason = "a real application needs a real clock and threads")]
+
+#[macro_use]
+extern crate causet_report;
+
+mod background;
+mod candidates;
+mod compare;
+mod database;
+mod error;
+mod http;
+mod plan;
+mod recording;
+mod results;
+mod rows;
+mod search;
+mod stage;
+mod trial;
+
+pub use error::ProvokeError;
+pub use results::add_pairs;
+
+use causet_harness::probe::DatabaseUrl;
+use causet_report::outcome::{PairCoverage, ProvokedPair};
+use compare::Knowledge;
+use database::Scratch;
+use error::Result;
+use http::{Application, Proxy};
+use recording::Recording;
+use search::Search;
+use stage::Stage;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use tokio::runtime::Runtime;
+
+/// What a user with another database is told.
+pub const SUPPORTED_DATABASES: &str =
+    "only PostgreSQL (postgres://), and MySQL and MariaDB (mysql://) can be restored and held";
+
+const POLL_PERIOD: Duration = Duration::from_millis(2);
+/// How long the idle application is watched before the recording, and how often.
+const IDLE_WATCH: Duration = Duration::from_secs(2);
+const IDLE_POLL_PERIOD: Duration = Duration::from_millis(50);
+
+/// Where a run reports its progress, and learns that it must end.
+pub trait Observer: Sync {
+    /// `done` of `all` items of a stage are done.
+    fn progress(&self, stage: &str, done: u64, all: u64);
+    /// Whether a limit was reached, or the user has interrupted.
+    fn is_stopped(&self) -> bool;
+}
+
+/// The database, and the user's consent to change it.
+pub struct ScratchDatabase<'a> {
+    /// Where it is.
+    pub url: &'a DatabaseUrl,
+    /// Its name, as the user has repeated it.
+    pub name: &'a str,
+    /// Whether it, the application and the proxy may be outside of loopback.
+    pub allows_remote: bool,
+}
+
+/// Which pairs are tried, and what their results show.
+pub struct SearchOptions {
+    /// With how many of the following requests each one is paired.
+    pub nearby: usize,
+    /// The names of one or two requests, if only that pair is wanted.
+    pub pair: Vec<String>,
+    /// Whether texts of the database and tokens in paths are shown.
+    pub shows_values: bool,
+}
+
+/// The result of a search.
+pub struct SearchedPairs {
+    /// In the order in which they were tried.
+    pub pairs: Vec<ProvokedPair>,
+    /// How much was done.
+    pub coverage: PairCoverage,
+    /// What has ended the search early.
+    pub interruption: Option<ProvokeError>,
+}
+
+impl ScratchDatabase<'_> {
+    fn open(&self) -> Result<Box<dyn Scratch>> {
+        if self.url.sql_product().is_some() && !self.url.is_local() && !self.allows_remote {
+            return Err(ProvokeError::Remote("--database"));
+        }
+        database::open(self.url, self.name)
+    }
+
+    /// Restores what a killed run has left. Returns the tables that could not be restored; `None` if nothing was left.
+    pub fn clean(&self) -> Result<Option<Vec<String>>> {
+        let mut database = self.open()?;
+        if !database.has_log()? {
+            return Ok(None);
+        }
+
+        let changed = database.changed_tables()?;
+        database.remove_log()?;
+        Ok(Some(changed))
+    }
+}
+
+/// One run: [`record`](Self::record), then [`search`](Self::search), and in any case [`restore`](Self::restore).
+pub struct Provocation<'a> {
+    database: Box<dyn Scratch>,
+    application: Application,
+    /// `None` after the recording.
+    proxy: Option<Proxy>,
+    runtime: Runtime,
+    observer: &'a dyn Observer,
+    knowledge: Knowledge,
+    recording: Recording,
+}
+
+impl<'a> Provocation<'a> {
+    /// Checks the application, the database and our rights, and opens the port of the proxy. It changes nothing.
+    pub fn prepare(
+        app: &str,
+        scratch: &ScratchDatabase<'_>,
+        listen: SocketAddr,
+        observer: &'a dyn Observer,
+    ) -> Result<Self> {
+        let application = Application::parse(app)?;
+        for (option, is_local) in [("--app", application.is_local()), ("--listen", listen.ip().is_loopback())] {
+            if !is_local && !scratch.allows_remote {
+                return Err(ProvokeError::Remote(option));
+            }
+        }
+
+        let mut database = scratch.open()?;
+        if database.has_log()? {
+            return Err(ProvokeError::Leftovers);
+        }
+        let obstacles = database.obstacles()?;
+        if !obstacles.is_empty() {
+            return Err(ProvokeError::Obstacles(obstacles));
+        }
+
+        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+        let runtime = runtime.map_err(ProvokeError::Listen)?;
+        let reached = runtime.block_on(application.connect::<http_body_util::Empty<hyper::body::Bytes>>());
+        reached.map_err(|error| ProvokeError::Unreachable(format!("{}: {error}", application.origin())))?;
+
+        let proxy = Some(Proxy::start(listen, &application, &runtime)?);
+        Ok(Self {
+            database,
+            application,
+            proxy,
+            runtime,
+            observer,
+            knowledge: Knowledge::default(),
+            recording: Recording::default(),
+        })
+    }
+
+    /// Names what a restore leaves as it is.
+    pub fn omissions(&mut self) -> Result<Vec<String>> {
+        self.database.omissions()
+    }
+
+    /// Starts the undo log, and records the requests of `test`. That gets the address of the proxy, and a function that says
+    /// whether it should end early.
+    pub fn record<T>(&mut self, test: impl FnOnce(&str, &dyn Fn() -> bool) -> T) -> Result<T> {
+        self.knowledge.catalog = self.database.install_log()?;
+        self.watch_idle_application()?;
+
+        let proxy = self.proxy.take().ok_or(ProvokeError::Stopped)?;
+        let base_url = proxy.base_url.clone();
+        let Self { database, recording, observer, .. } = self;
+        let is_over = AtomicBool::new(false);
+
+        let result = std::thread::scope(|scope| {
+            let recorder = scope.spawn(|| {
+                let proxy = proxy;
+                recording.record(&proxy, database.as_mut(), &|| is_over.load(Ordering::Relaxed))
+            });
+            let result = test(&base_url, &|| observer.is_stopped() || recorder.is_finished());
+            is_over.store(true, Ordering::Relaxed);
+            recorder.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map(|()| result)
+        });
+
+        // A changed table is the reason for whatever else has failed.
+        match self.database.changed_tables()? {
+            changed if changed.is_empty() => result,
+            changed => Err(ProvokeError::SchemaChanged(changed)),
+        }
+    }
+
+    fn watch_idle_application(&mut self) -> Result<()> {
+        let began = Instant::now();
+        while began.elapsed() < IDLE_WATCH {
+            if self.observer.is_stopped() {
+                return Err(ProvokeError::Stopped);
+            }
+            std::thread::sleep(IDLE_POLL_PERIOD);
+
+            if let Some(delta) = self.recording.note_changes(self.database.as_mut())? {
+                self.knowledge.background.note_idle(delta, &self.knowledge.catalog);
+            }
+        }
+        Ok(())
+    }
+
+    /// The tables and columns that change while the application is idle, and so are not compared.
+    pub fn idle_writes(&self) -> Vec<String> {
+        self.knowledge.background.idle_names(&self.knowledge.catalog).into_iter().collect()
+    }
+
+    fn stage<'s>(&'s mut self, observer: &'s dyn Observer) -> Stage<'s> {
+        Stage {
+            database: self.database.as_mut(),
+            application: &self.application,
+            runtime: self.runtime.handle(),
+            moment: self.recording.timeline.len(),
+            coverage: filled!(PairCoverage { recorded_requests: self.recording.all_requests }),
+            recording: &self.recording,
+            knowledge: &mut self.knowledge,
+            observer,
+            flights: BTreeMap::new(),
+            gated: BTreeSet::new(),
+        }
+    }
+
+    /// Tries the pairs of the recording.
+    pub fn search(&mut self, options: &SearchOptions) -> SearchedPairs {
+        let began = Instant::now();
+        let mut stage = self.stage(self.observer);
+        let mut search = Search::new(&mut stage, options);
+        let result = search.run();
+        let pairs = search.pairs;
+
+        let interruption = result.and(stage.release()).err();
+        stage.coverage.search_ms = began.elapsed().as_secs_f64() * 1e3;
+        SearchedPairs { pairs, coverage: stage.coverage, interruption }
+    }
+
+    /// Restores the first state of the database, and removes all that is ours.
+    pub fn restore(mut self) -> Result<()> {
+        if !self.database.has_log()? {
+            return Ok(());
+        }
+
+        // A job that ran after the restore would change the rows again. If the log can't be read, the restore comes all the same.
+        if self.recording.all_requests > 0 {
+            let _ = self.stage(&Unstoppable).calm_down();
+        }
+        self.database.remove_log()
+    }
+}
+
+/// For the work that must follow an interrupt too.
+struct Unstoppable;
+
+impl Observer for Unstoppable {
+    fn progress(&self, _: &str, _: u64, _: u64) {}
+
+    fn is_stopped(&self) -> bool {
+        false
+    }
+}

@@ -1,0 +1,130 @@
+//! The recording: the requests that may write, and each state of the database before one of them.
+
+use crate::database::{MAX_LOG_BYTES, Scratch};
+use crate::error::{ProvokeError, Result};
+use crate::http::{Proxy, ProxyEvent, Request, route_of};
+use crate::rows::{Delta, TableId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+/// The bodies of all recorded requests together. Later requests are not sent again.
+pub(crate) const MAX_RECORDED_BYTES: usize = 256 << 20;
+
+/// A state of the database: the sum of so many entries of [`Recording::timeline`].
+pub(crate) type Moment = usize;
+
+#[derive(Default)]
+pub(crate) struct Recording {
+    /// The changes of requests, of fixtures and of background work, in their order.
+    pub timeline: Vec<Delta>,
+    /// In the order of their ends.
+    pub requests: Vec<Recorded>,
+    /// Also those that only read.
+    pub all_requests: u64,
+    log_bytes: u64,
+    body_bytes: usize,
+}
+
+/// A request with an unsafe method, such as POST, or one during which the database changed.
+pub(crate) struct Recorded {
+    pub request: Request,
+    /// `POST /orders/{id}`.
+    pub route: String,
+    /// The state before it.
+    pub moment: Moment,
+    pub delta: Delta,
+    pub status: u16,
+    pub duration: Duration,
+}
+
+/// What repeats of one action have in common. The tables tell apart the operations behind one route, such as that of GraphQL.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Action {
+    pub route: String,
+    pub tables: BTreeSet<TableId>,
+}
+
+struct InFlight {
+    request: Request,
+    moment: Moment,
+    began: Instant,
+    /// Whether a request with an unsafe method ran at the same time.
+    has_unsafe_neighbor: bool,
+}
+
+impl Recording {
+    /// Records until `is_over`.
+    pub(crate) fn record(
+        &mut self,
+        proxy: &Proxy,
+        database: &mut (dyn Scratch + 'static),
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<()> {
+        let mut in_flight: BTreeMap<u64, InFlight> = BTreeMap::new();
+
+        while !is_over() {
+            let Ok((event, _resumes_request)) = proxy.events.recv_timeout(crate::POLL_PERIOD * 10) else { continue };
+            match event {
+                ProxyEvent::Begins { id, request } => {
+                    self.note_changes(database)?;
+                    for other in in_flight.values_mut() {
+                        other.has_unsafe_neighbor |= !request.method.is_safe();
+                    }
+
+                    let has_unsafe_neighbor = in_flight.values().any(|other| !other.request.method.is_safe());
+                    let moment = self.timeline.len();
+                    in_flight
+                        .insert(id, InFlight { request: *request, moment, began: Instant::now(), has_unsafe_neighbor });
+                }
+                ProxyEvent::Ends { id, status } => {
+                    let Some(ended) = in_flight.remove(&id) else { continue };
+                    self.all_requests += 1;
+
+                    // What changes while an image loads beside a POST is the work of the POST.
+                    let may_have_written = !(ended.request.method.is_safe() && ended.has_unsafe_neighbor);
+                    if let Some(status) = status.filter(|status| may_have_written && *status != 101) {
+                        database.wait_for_commits(ended.began)?;
+                        self.note_changes(database)?;
+                        self.note_request(ended, status);
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds what has changed since the last call to the timeline, and returns it.
+    pub(crate) fn note_changes(&mut self, database: &mut dyn Scratch) -> Result<Option<&Delta>> {
+        self.log_bytes += database.pending_bytes()?;
+        if self.log_bytes > MAX_LOG_BYTES {
+            return Err(ProvokeError::LogFull);
+        }
+
+        let delta = database.advance_base()?;
+        if delta.is_empty() {
+            return Ok(None);
+        }
+        self.timeline.push(delta);
+        Ok(self.timeline.last())
+    }
+
+    fn note_request(&mut self, ended: InFlight, status: u16) {
+        let InFlight { mut request, moment, began, .. } = ended;
+        let delta = Delta::sum(&self.timeline[moment..]);
+        if delta.is_empty() && request.method.is_safe() {
+            return;
+        }
+
+        request.body.take_if(|body| self.body_bytes + body.len() > MAX_RECORDED_BYTES);
+        self.body_bytes += request.body.as_ref().map_or(0, |body| body.len());
+
+        let route = route_of(&request.name(false));
+        self.requests.push(Recorded { request, route, moment, delta, status, duration: began.elapsed() });
+    }
+
+    /// What leads from one state to another.
+    pub(crate) fn shift(&self, from: Moment, to: Moment) -> Delta {
+        let between = Delta::sum(&self.timeline[from.min(to)..from.max(to)]);
+        if from <= to { between } else { Delta::default().minus(&between) }
+    }
+}

@@ -1,0 +1,173 @@
+//! Provoked pairs of requests in plain lines, for the terminal and the formats for CI.
+
+use super::numbers::counted;
+use crate::outcome::{
+    ExcuseKind, FullReport, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference, RowDifferenceKind,
+};
+
+/// How many writes of a request a picture names before and after its hold.
+const MAX_WRITES: usize = 4;
+
+/// The races that no suppression hides, with the same harm together. Those of the baseline come last.
+pub(super) fn groups(report: &FullReport) -> Vec<Vec<&ProvokedPair>> {
+    let excuse = |pair: &ProvokedPair| report.excuse(&pair.fingerprint).map(|excuse| excuse.kind);
+    let races = report.pairs.iter().flatten().filter(|pair| pair.race.is_some());
+    let new = races.clone().filter(|pair| excuse(pair).is_none());
+    let known = races.filter(|pair| excuse(pair) == Some(ExcuseKind::Baseline));
+
+    let mut groups: Vec<Vec<&ProvokedPair>> = Vec::new();
+    for pair in new.chain(known) {
+        match groups.iter_mut().find(|group| excuse(group[0]) == excuse(pair) && harm(group[0]) == harm(pair)) {
+            Some(group) => group.push(pair),
+            None => groups.push(vec![pair]),
+        }
+    }
+    groups
+}
+
+/// What pairs with the same harm have in common: the places with wrong data, or else the requests that failed.
+fn harm(pair: &ProvokedPair) -> Vec<String> {
+    let Some(race) = &pair.race else { return Vec::new() };
+    let mut harm: Vec<String> = match pair.outcome {
+        PairOutcome::WrongData => {
+            race.differences.iter().map(|each| format!("{:?} {}", each.kind, place(each))).collect()
+        }
+        _ => failures(race).map(|request| request.request.clone()).collect(),
+    };
+    harm.dedup();
+    harm
+}
+
+fn failures(race: &ProvokedRace) -> impl Iterator<Item = &ProvokedRequest> {
+    let has_failed = |status: Option<u16>| status.is_none_or(|status| status >= 500);
+    [&race.held, &race.other]
+        .into_iter()
+        .filter(move |request| has_failed(request.status) && !has_failed(request.serial_status))
+}
+
+/// `wrong data: DELETE /star, twice at once (5 of 5 replays)`.
+pub(super) fn headline(pair: &ProvokedPair) -> String {
+    let outcome = pair.outcome.id().replace('-', " ");
+    match (&pair.race, &pair.reason) {
+        (Some(race), _) => format!("{outcome}: {} ({} of {} replays)", pair.title(), race.repeated, race.replays),
+        (None, Some(reason)) => format!("{outcome}: {}: {reason}", pair.title()),
+        (None, None) => format!("{outcome}: {} ({})", pair.title(), counted(pair.schedules, "schedule")),
+    }
+}
+
+/// `23 pairs: 6 with wrong data, 9 with errors, 8 serializable`.
+pub(super) fn totals(report: &FullReport) -> Option<String> {
+    let pairs = report.pairs.as_ref().filter(|pairs| !pairs.is_empty())?;
+    let count = |outcome: PairOutcome| {
+        let number = pairs.iter().filter(|pair| pair.outcome == outcome).count();
+        let words = match outcome {
+            PairOutcome::WrongData => "with wrong data".to_owned(),
+            PairOutcome::Error => "with errors".to_owned(),
+            outcome => outcome.id().replace('-', " "),
+        };
+        (number > 0).then(|| format!("{number} {words}"))
+    };
+
+    let counts: Vec<String> = PairOutcome::ALL.into_iter().filter_map(count).collect();
+    let accepted = match pairs.iter().filter(|pair| report.excuse(&pair.fingerprint).is_some()).count() {
+        0 => String::new(),
+        number => format!("; {number} accepted"),
+    };
+    Some(format!("{}: {}{accepted}", counted(pairs.len() as u64, "pair"), counts.join(", ")))
+}
+
+/// `user.num_stars`, or only the table.
+pub(super) fn place(difference: &RowDifference) -> String {
+    let table = &difference.table;
+    difference.column.as_ref().map_or_else(|| table.clone(), |column| format!("{table}.{column}"))
+}
+
+/// A sentence for each difference in the rows, and for each request that has failed.
+pub(super) fn consequences(race: &ProvokedRace) -> Vec<String> {
+    let mut lines: Vec<String> =
+        race.differences.chunk_by(PartialEq::eq).map(|alike| sentence(&alike[0], alike.len() as u64)).collect();
+    lines.extend(failures(race).map(|request| {
+        let now = request.status.map_or("gets no response".to_owned(), |status| format!("ends with {status}"));
+        let serial = [&race.held, &race.other].map(|request| status(request.serial_status));
+        format!("{} {now}; one after the other, the statuses are {}", request.request, serial.join(" and "))
+    }));
+    if race.only_repeats_log {
+        lines.push("this only repeats an entry in what looks like a log".to_owned());
+    }
+    lines
+}
+
+fn sentence(difference: &RowDifference, count: u64) -> String {
+    let place = place(difference);
+    let row = difference.row.as_ref().map(|row| format!(" ({row})")).unwrap_or_default();
+    let rows = if count > 1 { format!(" in {count} rows") } else { String::new() };
+
+    match (difference.kind, &difference.concurrent, &difference.serial) {
+        (RowDifferenceKind::ExtraRow, ..) => format!("{place} has {}{row}", counted(count, "extra row")),
+        (RowDifferenceKind::MissingRow, ..) => format!("{place} lacks {}{row}", counted(count, "row")),
+        (_, Some(now), Some(serial)) => format!("{place} is {now}{rows}{row}; one after the other it is {serial}"),
+        (_, Some(now), None) => format!("{place} is {now}{rows}{row}; one after the other it is not"),
+        (_, None, Some(serial)) => format!("{place} has a value{rows}; one after the other it is {serial}"),
+        (_, None, None) => {
+            format!("{place} has another value{rows} than one after the other; --show-values shows both")
+        }
+    }
+}
+
+pub(super) fn status(status: Option<u16>) -> String {
+    status.map_or("no response".to_owned(), |status| status.to_string())
+}
+
+/// The writes of the held request before its hold, and after it.
+pub(super) fn around_hold(race: &ProvokedRace) -> (&[String], &[String]) {
+    race.held.writes.split_at(race.held.writes.len().min(race.writes_before_hold as usize))
+}
+
+/// `INSERT line ×3`.
+pub(super) fn without_repeats(writes: &[String]) -> Vec<String> {
+    let named =
+        |alike: &[String]| if alike.len() > 1 { format!("{} ×{}", alike[0], alike.len()) } else { alike[0].clone() };
+    writes.chunk_by(PartialEq::eq).map(named).collect()
+}
+
+fn listed(writes: &[String]) -> String {
+    let mut writes = without_repeats(writes);
+    if writes.len() > MAX_WRITES {
+        writes.splice(MAX_WRITES - 2..writes.len() - 1, ["…".to_owned()]);
+    }
+    writes.join(", ")
+}
+
+/// A line for each request. The writes are those that a request makes alone.
+pub(super) fn picture(pair: &ProvokedPair, race: &ProvokedRace) -> Vec<String> {
+    let (before, after) = around_hold(race);
+    let start = format!("A  {}", listed(before)).trim_end().to_owned() + if before.is_empty() { "  " } else { " " };
+    let indent = " ".repeat(start.chars().count() + 3);
+
+    let ending =
+        |writes: &[String], request: &ProvokedRequest| format!("{}  {}", listed(writes), status(request.status));
+    let (hold, other) = if race.other_waited {
+        let hold = "─".repeat(12);
+        (hold, format!("├ waits for A ┄ {}", ending(&race.other.writes, &race.other)))
+    } else {
+        let other = format!("├ {}", ending(&race.other.writes, &race.other));
+        ("─".repeat(other.chars().count().saturating_sub(3)), other)
+    };
+
+    let mut lines = vec![format!("{start}├ held {hold}┤ {}", ending(after, &race.held)), format!("B{indent}{other}")];
+    if !pair.is_twice {
+        lines.push(format!("  A is {}, and B is {}", race.held.request, race.other.request));
+    }
+    lines
+}
+
+/// All but the headline.
+pub(super) fn details(pair: &ProvokedPair) -> Vec<String> {
+    let Some(race) = &pair.race else { return Vec::new() };
+    consequences(race).into_iter().map(|line| format!("  {line}")).chain(picture(pair, race)).collect()
+}
+
+/// Whether the race of a pair fails the run, unless it is accepted. An error does so only on request.
+pub(super) fn counts(report: &FullReport, pair: &ProvokedPair) -> bool {
+    report.gate.iter().flat_map(|gate| &gate.expectations).any(|each| each.fingerprint == pair.fingerprint)
+}

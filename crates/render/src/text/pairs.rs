@@ -1,0 +1,91 @@
+//! Provoked pairs in the `text` report.
+
+use super::more;
+use crate::outcome::{Answer, FullReport, PairOutcome, ProvokedPair};
+use crate::style::{DIM, HEAD, ODD, mark};
+use crate::{Look, numbers, pairs};
+
+/// How many undecided pairs are named without `-v`, and how many further pairs of one harm.
+const MAX_NAMED: usize = 3;
+
+pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
+    let groups = pairs::groups(report);
+    let limit = look.limit.unwrap_or(usize::MAX);
+    for group in groups.iter().take(limit) {
+        race(out, report, group, look);
+    }
+    more(out, groups.len().saturating_sub(limit) as u64);
+
+    let all = report.pairs.iter().flatten();
+    let undecided: Vec<&ProvokedPair> = all.clone().filter(|pair| pair.outcome > PairOutcome::Serializable).collect();
+    for pair in undecided.iter().take(named(look)) {
+        put!(out, "{ODD}?{ODD:#} {}", pairs::headline(pair));
+    }
+    if look.verbosity == 0 && undecided.len() > MAX_NAMED {
+        put!(out, "  {DIM}… and {} more undecided (-v shows all){DIM:#}", undecided.len() - MAX_NAMED);
+    }
+
+    if look.verbosity > 0 {
+        for pair in all.filter(|pair| pair.outcome == PairOutcome::Serializable) {
+            let (style, sign) = mark(Answer::Holds);
+            put!(out, "{style}{sign}{style:#} {}", pairs::headline(pair));
+            masks(out, pair);
+        }
+        effort(out, report);
+    }
+}
+
+fn named(look: &Look) -> usize {
+    match look.verbosity {
+        ..0 => 0,
+        0 => MAX_NAMED,
+        _ => usize::MAX,
+    }
+}
+
+/// Pairs with the same harm: the first one whole, and the others by name.
+fn race(out: &mut String, report: &FullReport, group: &[&ProvokedPair], look: &Look) {
+    let pair = group[0];
+    if let Some(excuse) = report.excuse(&pair.fingerprint) {
+        put!(out, "{DIM}~ {}  {}: {}{DIM:#}", pairs::headline(pair), excuse.kind.id(), excuse.reason);
+        return;
+    }
+
+    let (style, sign) = if pairs::counts(report, pair) { mark(Answer::Violated) } else { (ODD, '!') };
+    put!(out, "{style}{sign}{style:#} {HEAD}{}{HEAD:#}", pairs::headline(pair));
+    if look.verbosity < 0 {
+        return;
+    }
+
+    pairs::details(pair).iter().for_each(|line| put!(out, "  {line}"));
+    for other in group[1..].iter().take(named(look)) {
+        put!(out, "    {DIM}the same: {}{DIM:#}", other.title());
+    }
+    if group.len() - 1 > named(look) {
+        put!(out, "    {DIM}… and {} more (-v shows all){DIM:#}", group.len() - 1 - named(look));
+    }
+    if look.verbosity > 0 {
+        masks(out, pair);
+    }
+    put!(out);
+}
+
+fn masks(out: &mut String, pair: &ProvokedPair) {
+    pair.masks.iter().for_each(|mask| put!(out, "    {DIM}masked {mask}{DIM:#}"));
+}
+
+fn effort(out: &mut String, report: &FullReport) {
+    let Some(coverage) = &report.pair_coverage else { return };
+    let time = |milliseconds: f64| numbers::duration((milliseconds * 1e6) as u64);
+    put!(
+        out,
+        "{DIM}{} of {} wrote; the search took {}: {} for {}, and {} for {}{DIM:#}",
+        coverage.writing_requests,
+        numbers::counted(coverage.recorded_requests, "recorded request"),
+        time(coverage.search_ms),
+        time(coverage.requests_ms),
+        numbers::counted(coverage.replayed_requests, "request"),
+        time(coverage.restores_ms),
+        numbers::counted(coverage.restores, "restore"),
+    );
+}

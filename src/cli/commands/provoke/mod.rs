@@ -1,0 +1,253 @@
+//! `causet provoke`: makes races between the requests of a test happen, and shows their harm.
+
+mod baseline;
+mod traffic;
+
+use super::analyze::quoted;
+use crate::cli::args::{self, Global};
+use crate::cli::{job, limits, output};
+use crate::outcome::{Answer, FullReport, Gap, Gate, InputError, PairOutcome, Report, Severity, Unknown, Warning};
+use crate::pipeline::{Context, Done};
+use crate::probe::DatabaseUrl;
+use causet_provoke::{Observer, Provocation, ProvokeError, ScratchDatabase, SearchOptions, SearchedPairs};
+use std::net::SocketAddr;
+
+const NAME: &str = "provoke";
+
+#[derive(Clone, clap::Args)]
+#[command(
+    after_help = "This changes the database, and sends each writing request many times, with the mails and payments that
+it causes. Use a database and an application that are meant for tests only. In the end, the rows are
+as they were before the command; files, caches and other services are not restored.
+
+The command gets the address of a recording proxy as BASE_URL. Without a command, click through the
+application at that address, and press Enter. `causet explain provoke` has the method and its limits.
+
+Examples:
+  causet provoke --app http://localhost:3000 --database postgres://localhost/shop --scratch shop -- npx playwright test
+  causet provoke --app http://localhost:8000 --database mysql://root@localhost/shop --scratch shop --pair 'POST /orders'
+  causet provoke --database postgres://localhost/shop --scratch shop --clean"
+)]
+pub(in crate::cli) struct Arguments {
+    /// The application, which is running already
+    #[arg(long, value_name = "URL", required_unless_present = "clean")]
+    app: Option<String>,
+    /// Its database: postgres:// or mysql://. If the URL has no password, that of CAUSET_PASSWORD is used
+    #[arg(long, value_name = "URL")]
+    database: String,
+    /// The name of that database, to confirm that it may be changed; required
+    #[arg(long, value_name = "NAME")]
+    scratch: Option<String>,
+    /// Allow an application, a database or a proxy that is not on loopback
+    #[arg(long)]
+    allow_remote: bool,
+    /// The port of the recording proxy [default: a free port of 127.0.0.1]
+    #[arg(long, value_name = "[ADDRESS:]PORT", value_parser = job::listening_address)]
+    listen: Option<SocketAddr>,
+    /// Pair each writing request with the next N requests, the next N that write, and the next N that write the same tables
+    #[arg(long, value_name = "N", default_value_t = 3, conflicts_with = "pair")]
+    nearby: usize,
+    /// Try only this request with itself, such as 'POST /orders/7', or only these two; ids in paths may differ
+    #[arg(long, value_name = "REQUEST", num_args = 1..=2, action = clap::ArgAction::Set)]
+    pair: Vec<String>,
+    /// With medium, an error of a request fails the run too; wrong data always does
+    #[arg(long, value_name = "SEVERITY", value_parser = args::severity, default_value = "high")]
+    fail_on: Severity,
+    /// Accept the races that are found, in causet-baseline.json
+    #[arg(long, conflicts_with = "no_config")]
+    update_baseline: bool,
+    /// Only restore the database after a run that was killed
+    #[arg(long, conflicts_with = "update_baseline")]
+    clean: bool,
+    /// The test, which sends its requests to BASE_URL
+    #[arg(last = true, value_name = "COMMAND")]
+    command: Vec<String>,
+    #[command(flatten)]
+    configuration: args::Configuration,
+    #[command(flatten)]
+    reporting: args::Reporting,
+}
+
+/// Without the URLs and the command, which may contain passwords.
+impl std::fmt::Debug for Arguments {
+    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        to.debug_struct("Arguments").field("scratch", &self.scratch).finish_non_exhaustive()
+    }
+}
+
+struct ContextObserver<'a>(&'a Context);
+
+impl Observer for ContextObserver<'_> {
+    fn progress(&self, stage: &str, done: u64, all: u64) {
+        self.0.at(stage, Done::Items(done, all));
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.0.stopped().is_some()
+    }
+}
+
+pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
+    if args.clean {
+        return clean(args);
+    }
+
+    limits::report(NAME, &args.reporting, global, |context, _| {
+        let url = args.database_url()?;
+        let scratch = args.scratch(&url)?;
+        let mut plan = match baseline::plan(&args.configuration) {
+            Ok(plan) => plan,
+            Err(errors) => return Ok(Report { errors, ..Report::new(NAME) }.into()),
+        };
+
+        #[cfg(unix)]
+        {
+            limits::end_with_sigterm(context)?;
+            limits::end_with_sighup(context)?;
+        }
+        let mut report = limits::to_its_end(|| provoke(args, &scratch, global.show_values, context))?;
+
+        if let Some(plan) = &mut plan {
+            plan.excuse(&mut report, context);
+            if args.update_baseline {
+                baseline::update(plan, &mut report, context)?;
+            }
+        }
+        report.next = next(&report).into_iter().collect();
+        Ok(report)
+    })
+}
+
+impl Arguments {
+    fn database_url(&self) -> Result<DatabaseUrl, String> {
+        let scheme = self.database.split_once(':').map_or("", |(scheme, _)| scheme);
+        let is_keyword_list = self.database.contains('=') && !self.database.contains("://");
+        if !is_keyword_list && !["postgres", "postgresql", "mysql", "mariadb"].contains(&scheme) {
+            return Err(ProvokeError::UnsupportedDatabase.to_string());
+        }
+
+        let variable = |name: &str| std::env::var(name).ok();
+        let servers = DatabaseUrl::parse_all(&self.database, variable("CAUSET_PASSWORD").as_deref(), &variable);
+        let servers = servers.map_err(|error| format!("--database: {error}"))?;
+        let [server] = servers.try_into().map_err(|_| "--database: expected one host")?;
+        Ok(server)
+    }
+
+    fn scratch<'a>(&'a self, url: &'a DatabaseUrl) -> Result<ScratchDatabase<'a>, String> {
+        let name = self.scratch.as_deref().ok_or(
+            "this changes the database, and repeats requests with their mails and payments; \
+             if both are meant for tests only, add --scratch with the name of the database",
+        )?;
+        Ok(ScratchDatabase { url, name, allows_remote: self.allow_remote })
+    }
+}
+
+fn clean(args: &Arguments) -> Result<u8, String> {
+    let url = args.database_url()?;
+    match args.scratch(&url)?.clean().map_err(|error| error.to_string())? {
+        None => Ok(output::print("no run has left anything in this database\n")),
+        Some(changed) if changed.is_empty() => Ok(output::print("restored the database, and removed the undo log\n")),
+        Some(changed) => Err(format!("restored the other tables, but {}", ProvokeError::SchemaChanged(changed))),
+    }
+}
+
+/// An `Err` means that nothing was changed. Later errors are in the report, beside what was found before them.
+fn provoke(
+    args: &Arguments,
+    scratch: &ScratchDatabase<'_>,
+    shows_values: bool,
+    context: &Context,
+) -> Result<FullReport, String> {
+    let observer = ContextObserver(context);
+    let listen = args.listen.unwrap_or((std::net::Ipv4Addr::LOCALHOST, 0).into());
+    let prepared = Provocation::prepare(args.app.as_deref().unwrap_or_default(), scratch, listen, &observer);
+    let mut provocation = prepared.map_err(|error| error.to_string())?;
+
+    let omissions = provocation.omissions().map_err(|error| error.to_string())?;
+    if !omissions.is_empty() {
+        context.warn(&format!("changes to these can't be undone, and are not compared: {}", omissions.join(", ")));
+    }
+
+    let mut report = FullReport::from(Report { gate: Some(Gate::default()), ..Report::new(NAME) });
+    report.pairs = Some(Vec::new());
+    match provocation.record(|base_url, is_stopped| traffic::send(&args.command, base_url, is_stopped)) {
+        Err(error) => note_interruption(&mut report, &error),
+        Ok(Err(message)) => report.errors.push(own_error(message)),
+        Ok(Ok(Some(status))) => {
+            // Only the program is named: its arguments may be private.
+            let message = format!("the command failed ({status}), so no request was sent again");
+            add_gap(&mut report, Answer::Violated, &args.command[0], message);
+        }
+        Ok(Ok(None)) if context.stopped().is_some() => {}
+        Ok(Ok(None)) => {
+            let searched =
+                provocation.search(&SearchOptions { nearby: args.nearby, pair: args.pair.clone(), shows_values });
+            note_search(&mut report, searched, args);
+        }
+    }
+
+    let idle = provocation.idle_writes();
+    if !idle.is_empty() {
+        let message = format!("not compared, because they change while the application is idle: {}", idle.join(", "));
+        report.gate.get_or_insert_default().warnings.push(Warning { place: NAME.to_owned(), message });
+    }
+    report.cause = report.cause.take().or(context.stopped());
+
+    context.begin("restoring the database");
+    if let Err(error) = provocation.restore() {
+        report.errors.push(own_error(format!("the database is not restored; run again with --clean: {error}")));
+    }
+    Ok(report)
+}
+
+fn note_search(report: &mut FullReport, searched: SearchedPairs, args: &Arguments) {
+    let SearchedPairs { pairs, coverage, interruption } = searched;
+    match interruption {
+        Some(error) => note_interruption(report, &error),
+        None if pairs.is_empty() => {
+            let message = match coverage.recorded_requests {
+                0 => "no request came through the proxy; the test must send its requests to BASE_URL, or to the port of --listen".to_owned(),
+                _ if coverage.writing_requests > 0 => "no writing requests match --pair".to_owned(),
+                requests => format!(
+                    "none of {} wrote to this database; is it the one that the application uses?",
+                    crate::units::counted(requests, "request")
+                ),
+            };
+            add_gap(report, Answer::Empty, NAME, message);
+        }
+        None => {}
+    }
+
+    causet_provoke::add_pairs(report, pairs, args.fail_on);
+    report.pair_coverage = Some(coverage);
+}
+
+fn note_interruption(report: &mut FullReport, error: &ProvokeError) {
+    match error {
+        // The context knows which limit it was.
+        ProvokeError::Stopped => {}
+        ProvokeError::Unreachable(_) => report.cause = Some(Unknown::new("missing-data", error.to_string())),
+        _ => report.errors.push(own_error(error.to_string())),
+    }
+}
+
+fn own_error(message: String) -> InputError {
+    InputError { path: NAME.to_owned(), position: None, message }
+}
+
+fn add_gap(report: &mut FullReport, answer: Answer, place: &str, message: String) {
+    report.gate.get_or_insert_default().gaps.push(Gap { answer, place: place.to_owned(), message });
+}
+
+/// The option that tries the first new race again. The rest of the command line may be private.
+fn next(report: &FullReport) -> Option<String> {
+    let is_new = |fingerprint: &str| report.excuse(fingerprint).is_none();
+    let pair = report
+        .pairs
+        .as_ref()?
+        .iter()
+        .find(|pair| pair.outcome < PairOutcome::Serializable && is_new(&pair.fingerprint))?;
+
+    let requests = &pair.requests[..if pair.is_twice { 1 } else { 2 }];
+    Some(format!("--pair {}", requests.iter().map(|request| quoted(request)).collect::<Vec<_>>().join(" ")))
+}

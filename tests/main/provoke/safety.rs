@@ -1,0 +1,124 @@
+//! Nothing changes without consent, and everything is restored, however the run ends.
+
+use super::application::{Application, Reply, Workers};
+use super::{Database, Dialect, Ending, Recorder, causet, twins};
+use crate::processes::{signal, until};
+
+#[test]
+fn what_is_not_meant_for_tests_is_refused_before_any_connection() {
+    let local = ["--app", "http://127.0.0.1:9", "--database", "postgres://127.0.0.1:9/shop"];
+    let refused = |arguments: &[&str], text| Ending::of(&mut causet(arguments)).expect(2, text);
+
+    refused(&local, "add --scratch");
+    refused(&[&local[2..], &["--clean"]].concat(), "add --scratch");
+    refused(&[&local[2..], &["--scratch=shop", "--app=http://shop.invalid"]].concat(), "--app is not on loopback");
+    refused(
+        &[&local[..2], &["--scratch=shop", "--database=postgres://shop.invalid/shop"]].concat(),
+        "--database is not on",
+    );
+    refused(&[&local[..], &["--scratch=shop", "--listen=0.0.0.0:0"]].concat(), "--listen is not on loopback");
+    for other in ["sqlite:///shop.db", "mongodb://127.0.0.1/shop", "redis://127.0.0.1", "shop.db"] {
+        refused(&[&local[..2], &["--scratch=shop", "--database", other]].concat(), "only PostgreSQL");
+    }
+}
+
+fn every_ending_restores_the_database(database: &Database) {
+    let application = twins::start(database, Workers::Many, &["counter_mutex"]);
+    let mut sql = database.connect();
+    let first_state = sql.dump();
+    let of_database = |url: &str, name: &str, option: &str| {
+        Ending::of(&mut causet(&["--app", &application.url(), "--database", url, "--scratch", name, option]))
+    };
+
+    of_database(&database.url, "other", "-q").expect(2, &format!("which is \"{}\"", database.name));
+    of_database(&database.restricted_url, database.name, "-q").expect(2, "nothing was changed, because the ");
+    Ending::of(database.provoke(&application).args(["--", "false"])).expect(1, "the command failed");
+    assert!(application.seen().is_empty());
+    assert_eq!(sql.dump(), first_state);
+
+    // A second request of the pair waits for the mutex, so the first one is held for a while.
+    let is_holding = match database.dialect {
+        Dialect::Postgres => "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted",
+        Dialect::Mysql => "SELECT count(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User lock'",
+    };
+    for name in ["INT", "KILL"] {
+        let mut recorder = Recorder::start(&mut database.provoke(&application));
+        recorder.send("POST /counter_mutex/1", "");
+        of_database(&database.url, database.name, "--clean").expect(2, "another `causet provoke`");
+
+        recorder.press_enter();
+        until("a request is held", || sql.number(is_holding).unwrap() > 0);
+        signal(name, recorder.child.id());
+        let ending = recorder.finish();
+
+        if name == "KILL" {
+            until("the request is released", || sql.number(is_holding).unwrap() == 0);
+            sql.run("UPDATE counter_mutex_item SET n = 7");
+            of_database(&database.url, database.name, "-q").expect(2, "add --clean");
+            of_database(&database.url, database.name, "--clean").expect(0, "restored the database");
+        } else {
+            ending.expect(130, "1 not tried");
+        }
+        assert_eq!(sql.dump(), first_state, "after SIG{name}");
+    }
+}
+
+#[test]
+fn endings_on_postgres() {
+    Database::postgres().iter().for_each(every_ending_restores_the_database);
+}
+
+#[test]
+fn endings_on_mysql() {
+    Database::mysql().iter().for_each(every_ending_restores_the_database);
+}
+
+#[test]
+fn nothing_is_replayed_unless_a_request_wrote() {
+    let Some(database) = Database::postgres() else { return };
+    let mut sql = database.connect();
+    sql.run("CREATE TABLE fixture (n int)");
+    let first_state = sql.dump();
+    let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
+
+    let recorder = Recorder::start(&mut database.provoke(&application));
+    sql.run("INSERT INTO fixture VALUES (1)");
+    recorder.send("POST /pay", "");
+
+    // What could not be undone is refused.
+    for statement in [
+        "DROP TABLE fixture",
+        "ALTER TABLE fixture ADD m int",
+        "CREATE TABLE new (n int)",
+        "TRUNCATE causet_provoke.kept",
+    ] {
+        assert!(sql.rows(statement).unwrap_err().message.contains("`causet provoke`"), "{statement}");
+    }
+    sql.run("CREATE TABLE IF NOT EXISTS fixture (n int); CREATE TEMPORARY TABLE own (n int); DROP TABLE own");
+
+    recorder.finish().expect(4, "none of 1 request wrote");
+    assert_eq!(application.seen().len(), 1);
+    assert_eq!(sql.dump(), first_state);
+}
+
+#[test]
+fn the_owner_of_the_tables_needs_only_one_grant() {
+    let Some(mut database) = Database::postgres() else { return };
+    let mut superuser = database.connect();
+    if superuser.number("SELECT current_setting('server_version_num')").unwrap() < 150_000 {
+        return crate::public_data::skipped("the grant for session_replication_role needs PostgreSQL 15");
+    }
+    superuser.run("ALTER DATABASE postgres OWNER TO app");
+    database.url = database.restricted_url.clone();
+    let application = twins::start(&database, Workers::Many, &["counter_racy"]);
+    let first_state = superuser.dump();
+
+    Ending::of(&mut database.provoke(&application))
+        .expect(2, "`GRANT SET ON PARAMETER session_replication_role TO app`");
+    superuser.run("GRANT SET ON PARAMETER session_replication_role TO app");
+
+    let recorder = Recorder::start(&mut database.provoke(&application));
+    recorder.send("POST /counter_racy/1", "");
+    recorder.finish().expect(1, "counter_racy_item.n is 2; one after the other it is 3");
+    assert_eq!(superuser.dump(), first_state);
+}
