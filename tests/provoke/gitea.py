@@ -32,6 +32,8 @@ NOBODY = 65534
 RACES = {
     ("DELETE /user/starred/ann/r",) * 2: "user",
     ("DELETE /user/following/bob",) * 2: "user",
+    ("POST /users/ann/tokens",) * 2: "access_token",
+    ("POST /users/bob/tokens",) * 2: "access_token",
     ("POST /orgs/acme/teams",) * 2: "team",
     (f"POST {REPOSITORY}/issues/1/comments",) * 2: "issue",
     (f"POST {REPOSITORY}/issues/1/labels", f"PATCH {REPOSITORY}/issues/1"): "label",

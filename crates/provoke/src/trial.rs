@@ -4,6 +4,7 @@ use crate::compare::{Difference, DifferenceKind, Disagreement, Order, Role, Run,
 use crate::database::Step;
 use crate::error::Result;
 use crate::stage::{Actor, ConcurrentRun, Meanwhile, QUIET_PERIOD, Scene, Schedule, Settling, Stage};
+use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -36,6 +37,13 @@ pub(crate) enum Instability {
     Serial(Disagreement),
     NotRepeated,
     OnlyInJobs,
+}
+
+/// A run that matches no serial order, before its replays.
+struct Suspect {
+    is_error: bool,
+    schedule: Schedule,
+    concurrent: ConcurrentRun,
 }
 
 /// A schedule whose result the replays have repeated.
@@ -79,7 +87,7 @@ impl<'a> Trial<'a> {
             return Ok(finding);
         }
 
-        let mut error = None;
+        let mut suspects = Vec::new();
         let mut doubts = Vec::new();
         for schedule in self.all_schedules() {
             // The tick may have gone to a job.
@@ -99,27 +107,50 @@ impl<'a> Trial<'a> {
                 return Ok(Finding::NotOverlapping);
             }
 
-            let verdict = match self.judge(stage, &[&concurrent.run]) {
-                Ok(mut verdicts) => verdicts.remove(0),
-                Err(disagreement) => return Ok(Finding::Unstable(Instability::Serial(disagreement))),
+            let is_error = match self.judge(stage, &[&concurrent.run]).as_deref() {
+                Ok([Verdict::Serializable]) => continue,
+                Ok(verdicts) => verdicts == [Verdict::Error],
+                Err(disagreement) => return Ok(Finding::Unstable(Instability::Serial(disagreement.clone()))),
             };
-            if verdict == Verdict::Serializable || verdict == Verdict::Error && error.is_some() {
-                continue;
-            }
 
-            match self.confirm(stage, schedule, concurrent, &verdict)? {
-                Finding::Race(race) if race.differences.is_empty() => error = Some(Finding::Race(race)),
-                Finding::Serializable => {}
-                Finding::Unstable(doubt @ (Instability::NotRepeated | Instability::OnlyInJobs)) => doubts.push(doubt),
-                finding => return Ok(finding),
+            // If the other request had to wait, both went on together, and their order was chance. A later schedule may show the
+            // same harm without chance, or a worse one than an error.
+            let suspect = Suspect { is_error, schedule, concurrent };
+            if is_error || suspect.concurrent.meanwhile != Meanwhile::Ended {
+                suspects.push(suspect);
+            } else if let Some(finding) = self.examine(stage, suspect, &mut doubts)? {
+                return Ok(finding);
             }
-            if doubts.len() == MAX_DOUBTS {
-                break;
+        }
+
+        suspects.order_by_key(|suspect| (suspect.is_error, suspect.concurrent.meanwhile != Meanwhile::Ended));
+        for suspect in suspects {
+            if let Some(finding) = self.examine(stage, suspect, &mut doubts)? {
+                return Ok(finding);
             }
         }
 
         let otherwise = if self.schedules > 0 { Finding::Serializable } else { Finding::NeverHeld };
-        Ok(error.or(doubts.pop().map(Finding::Unstable)).unwrap_or(otherwise))
+        Ok(doubts.pop().map_or(otherwise, Finding::Unstable))
+    }
+
+    /// Returns a finding if the suspect ends the trial.
+    fn examine(
+        &mut self,
+        stage: &mut Stage<'_>,
+        suspect: Suspect,
+        doubts: &mut Vec<Instability>,
+    ) -> Result<Option<Finding>> {
+        match self.confirm(stage, suspect)? {
+            Finding::Serializable => Ok(None),
+            Finding::Unstable(doubt @ (Instability::NotRepeated | Instability::OnlyInJobs))
+                if doubts.len() < MAX_DOUBTS =>
+            {
+                doubts.push(doubt);
+                Ok(None)
+            }
+            finding => Ok(Some(finding)),
+        }
     }
 
     fn roles(&self) -> &'static [Role] {
@@ -206,20 +237,15 @@ impl<'a> Trial<'a> {
     }
 
     /// Replays a schedule, in turns with serial controls: whatever disturbs the replays then disturbs the controls too.
-    fn confirm(
-        &mut self,
-        stage: &mut Stage<'_>,
-        schedule: Schedule,
-        concurrent: ConcurrentRun,
-        verdict: &Verdict,
-    ) -> Result<Finding> {
+    fn confirm(&mut self, stage: &mut Stage<'_>, suspect: Suspect) -> Result<Finding> {
+        let Suspect { is_error, schedule, concurrent } = suspect;
         let mut controls: Vec<Order> = self.roles().iter().map(|role| Order::BeginningWith(*role)).collect();
         controls.extend(self.roles().iter().map(|role| Order::Alone(*role)));
 
         let mut replays = Vec::new();
         for (replay, control) in (1..=REPLAYS).zip(controls.iter().cycle()) {
             // A job may yet repair the rows. The wait also lets the clock move on before the last control.
-            let is_last_of_wrong_data = replay == REPLAYS && *verdict != Verdict::Error;
+            let is_last_of_wrong_data = replay == REPLAYS && !is_error;
             let settling = if is_last_of_wrong_data { Settling::UntilQuiet(QUIET_PERIOD) } else { Settling::AsKnown };
             replays.extend(stage.concurrent(self.scene, schedule, settling)?.map(|replayed| replayed.run));
             self.run_serial(stage, *control)?;

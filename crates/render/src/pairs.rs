@@ -7,6 +7,7 @@ use crate::outcome::{
 
 /// How many writes of a request a picture names before and after its hold.
 const MAX_WRITES: usize = 4;
+const MAX_PICTURE_WIDTH: usize = 98;
 
 /// The races that no suppression hides, with the same harm together. Those of the baseline come last.
 pub(super) fn groups(report: &FullReport) -> Vec<Vec<&ProvokedPair>> {
@@ -138,23 +139,21 @@ fn listed(writes: &[String]) -> String {
     writes.join(", ")
 }
 
-/// A line for each request. The writes are those that a request makes alone.
-pub(super) fn picture(pair: &ProvokedPair, race: &ProvokedRace) -> Vec<String> {
+/// The two requests with time running to the right, or down if that is too wide. The writes are those that a request makes alone.
+fn picture(pair: &ProvokedPair, race: &ProvokedRace) -> Vec<String> {
     let (before, after) = around_hold(race);
-    let start = format!("A  {}", listed(before)).trim_end().to_owned() + if before.is_empty() { "  " } else { " " };
-    let indent = " ".repeat(start.chars().count() + 3);
+    let before = if before.is_empty() { String::new() } else { listed(before) + " " };
+    let after = format!("{}  {}", listed(after), status(race.held.status));
+    let waiting = if race.other_waited { "waits for A ┄ " } else { "" };
+    let other = format!("{waiting}{}  {}", listed(&race.other.writes), status(race.other.status));
 
-    let ending =
-        |writes: &[String], request: &ProvokedRequest| format!("{}  {}", listed(writes), status(request.status));
-    let (hold, other) = if race.other_waited {
-        let hold = "─".repeat(12);
-        (hold, format!("├ waits for A ┄ {}", ending(&race.other.writes, &race.other)))
-    } else {
-        let other = format!("├ {}", ending(&race.other.writes, &race.other));
-        ("─".repeat(other.chars().count().saturating_sub(3)), other)
-    };
+    let hold = "─".repeat(if race.other_waited { waiting } else { &other }.chars().count().saturating_sub(3));
+    let indent = " ".repeat(before.chars().count() + 4);
+    let mut lines = vec![format!("A  {before}├ held {hold}┤ {after}"), format!("B  {indent}├ {other}")];
+    if lines.iter().any(|line| line.chars().count() > MAX_PICTURE_WIDTH) {
+        lines = vec![format!("A  {before}├ held"), format!("B      {other}"), format!("A  released ┤ {after}")];
+    }
 
-    let mut lines = vec![format!("{start}├ held {hold}┤ {}", ending(after, &race.held)), format!("B{indent}{other}")];
     if !pair.is_twice {
         lines.push(format!("  A is {}, and B is {}", race.held.request, race.other.request));
     }

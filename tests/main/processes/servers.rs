@@ -208,13 +208,15 @@ impl Redis {
 pub(crate) struct Mysql {
     pub server: Server,
     socket: PathBuf,
+    _folder: RemovedFolder,
 }
 
 impl Mysql {
     /// MySQL or MariaDB, with TLS, the database `test` and the user `app`.
     pub(crate) fn start() -> Option<Self> {
         let mysqld = program("mysql", "mysqld")?;
-        let (home, port) = (folder("mysql"), free_port());
+        let port = free_port();
+        let home = folder(&format!("mysql-{port}"));
         let socket = std::env::temp_dir().join(format!("causet-mysql-{port}"));
         let user = output(Command::new("id").arg("-un")).unwrap();
         let common = [
@@ -243,7 +245,7 @@ impl Mysql {
             format!("--ssl-cert={}", certificate("server.pem")),
             format!("--ssl-key={}", certificate("server.key")),
         ]);
-        let mysql = Self { server: start(&mut command, port, &home.join("log")), socket };
+        let mysql = Self { server: start(&mut command, port, &home.join("log")), socket, _folder: RemovedFolder(home) };
         until("MySQL answers", || mysql.query("SELECT 1").is_some());
         let user = "app@'127.0.0.1'";
         mysql

@@ -47,7 +47,10 @@ fn every_ending_restores_the_database(database: &Database) {
         of_database(&database.url, database.name, "--clean").expect(2, "another `causet provoke`");
 
         recorder.press_enter();
-        until("a request is held", || sql.number(is_holding).unwrap() > 0);
+        until("a request is held", || {
+            sql.number(is_holding).unwrap() > 0 || recorder.child.try_wait().unwrap().is_some()
+        });
+        assert!(recorder.child.try_wait().unwrap().is_none(), "{}", recorder.finish().expect(130, "").out);
         signal(name, recorder.child.id());
         let ending = recorder.finish();
 

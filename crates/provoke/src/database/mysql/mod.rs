@@ -108,7 +108,8 @@ impl Mysql {
         for row in delta.removed() {
             self.session.execute(&self.schema.delete(row))?;
             if self.session.number("SELECT ROW_COUNT()")? == 0 {
-                let message = "a row has changed during the restore, or past the undo log".to_owned();
+                let table = self.schema.name(row.table);
+                let message = format!("a row of {table} has changed during the restore, or past the undo log");
                 return Err(SqlFailure { code: Some(ROW_HAS_CHANGED.to_owned()), message }.into());
             }
         }

@@ -117,7 +117,7 @@ DECLARE
     affected bigint;
 BEGIN
     FOR change IN
-        SELECT image, net.count, net.place, find_at_place, find_anywhere, insert_row
+        SELECT name, image, net.count, net.place, find_at_place, find_anywhere, insert_row
         FROM (
             SELECT root, image, sum(count) AS count, (array_agg(place ORDER BY ctid DESC))[1] AS place
             FROM causet_provoke.pending GROUP BY root, image
@@ -141,7 +141,8 @@ BEGIN
             GET DIAGNOSTICS affected = ROW_COUNT;
         END IF;
         IF affected = 0 THEN
-            RAISE serialization_failure USING MESSAGE = 'a row has changed during the restore, or past the undo log';
+            RAISE serialization_failure
+            USING MESSAGE = format('a row of %s has changed during the restore, or past the undo log', change.name);
         END IF;
     END LOOP;
 
