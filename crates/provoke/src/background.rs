@@ -29,8 +29,7 @@ impl Background {
         for change in delta.changes(catalog) {
             match change {
                 RowChange::InsertedOrDeleted(row) => drop(self.idle_tables.insert(row.table)),
-                RowChange::Updated { before, after } => {
-                    let key = catalog.key(after).unwrap_or_else(|| after.clone());
+                RowChange::Updated { key, before, after } => {
                     self.idle_cells.entry(key).or_default().extend(before.differences(after));
                 }
             }
@@ -46,7 +45,7 @@ impl Background {
         for change in delta.changes(catalog) {
             match change {
                 RowChange::InsertedOrDeleted(row) => drop(self.late_rows.insert(row.table)),
-                RowChange::Updated { before, after } => {
+                RowChange::Updated { before, after, .. } => {
                     let columns = before.differences(after).map(|position| ColumnId { table: after.table, position });
                     self.late_columns.extend(columns);
                 }
@@ -72,9 +71,12 @@ impl Background {
     }
 
     /// Whether jobs write a column, or with `None` whole rows of the table.
-    pub(crate) fn is_late(&self, table: TableId, position: Option<usize>) -> bool {
-        self.late_rows.contains(&table)
-            || position.is_some_and(|position| self.late_columns.contains(&ColumnId { table, position }))
+    pub(crate) fn is_late(&self, table: TableId, column: Option<ColumnId>) -> bool {
+        self.late_rows.contains(&table) || column.is_some_and(|column| self.late_columns.contains(&column))
+    }
+
+    pub(crate) fn has_idle_cells(&self, table: TableId) -> bool {
+        self.idle_cells.keys().any(|key| key.table == table)
     }
 
     pub(crate) fn is_only_late(&self, table: TableId) -> bool {

@@ -1,9 +1,10 @@
 //! The recorded requests that can be part of a pair, and their first replay.
 
-use crate::compare::{Knowledge, Order, Role};
+use crate::compare::{Knowledge, Order, Role, Times};
 use crate::error::Result;
 use crate::recording::{Action, Recorded, Recording};
 use crate::stage::{Actor, Scene, SerialRun, Settling, Stage};
+use crate::trial::Undecided;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -17,18 +18,12 @@ pub(crate) struct Candidate<'a> {
     pub actor: Actor<'a>,
 }
 
-/// Why a request that wrote is in no pair.
-pub(crate) enum Unrepeatable {
-    OtherStatus { recorded: u16, replayed: Option<u16> },
-    NoEffect,
-    BodyTooLarge,
-}
-
 /// The candidates after their first replays.
 #[derive(Default)]
 pub(crate) struct Screening<'a> {
     pub usable: Vec<Candidate<'a>>,
-    pub rejected: Vec<(Candidate<'a>, Unrepeatable)>,
+    /// The requests that wrote, and get no pair with themselves.
+    pub rejected: Vec<(&'a Recorded, Undecided)>,
 }
 
 impl<'a> Candidate<'a> {
@@ -43,7 +38,12 @@ impl<'a> Candidate<'a> {
             let action = Action { route: recorded.route.clone(), tables };
             Some(Self {
                 recorded,
-                actor: Actor { request: &recorded.request, action, recorded_duration: recorded.duration },
+                actor: Actor {
+                    request: &recorded.request,
+                    action,
+                    recorded_duration: recorded.duration,
+                    times: Times::default(),
+                },
             })
         };
         recording.requests.iter().filter_map(candidate).collect()
@@ -64,7 +64,7 @@ impl<'a> Candidate<'a> {
     }
 }
 
-/// Sends each request that wrote alone, which teaches times and jobs, and keeps those that do again what they did.
+/// Sends each request that wrote alone, which shows its times and its jobs, and keeps those that do again what they did.
 pub(crate) fn screen<'a>(candidates: Vec<Candidate<'a>>, stage: &mut Stage<'_>) -> Result<Screening<'a>> {
     let mut seen = BTreeSet::new();
     let mut replays = Vec::new();
@@ -81,35 +81,44 @@ pub(crate) fn screen<'a>(candidates: Vec<Candidate<'a>>, stage: &mut Stage<'_>) 
 
         let knowledge = &mut *stage.knowledge;
         knowledge.background.note_prompt(&replay.prompt, &knowledge.catalog);
-        if replay.run.responses[&Role::First].status == Some(candidate.recorded.status) {
-            knowledge.times.note_replay(&candidate.recorded.delta, &replay.prompt);
-        }
         replays.push(Some(replay));
     }
 
-    // Only now is it known which times and tables are compared.
+    // Only now is it known which tables are compared.
     let mut screening = Screening::default();
     for (mut candidate, replay) in candidates.into_iter().zip(replays) {
-        let Recorded { request, delta, status, .. } = candidate.recorded;
-        let had_effect = !stage.knowledge.compared(delta).is_empty();
-        let has_effect = replay.as_ref().is_some_and(|replay| !stage.knowledge.compared(&replay.prompt).is_empty());
-
-        match replay.map(|replay| replay.run.responses[&Role::First].status) {
-            None if request.body.is_none() && had_effect => {
-                screening.rejected.push((candidate, Unrepeatable::BodyTooLarge))
+        let recorded = candidate.recorded;
+        let Some(replay) = replay else {
+            match recorded.request.body {
+                Some(_) => screening.usable.push(candidate),
+                None if candidate.has_written() => screening.rejected.push((recorded, Undecided::BodyTooLarge)),
+                None => {}
             }
-            None if request.body.is_none() => {}
+            continue;
+        };
+
+        let status = replay.run.responses[&Role::First].status;
+        candidate.actor.times = Times::of_replay(&recorded.delta, &replay.prompt);
+        let has_effect = |delta| !stage.knowledge.compared(delta, &candidate.actor.times).is_empty();
+
+        match (has_effect(&recorded.delta), has_effect(&replay.prompt)) {
             // A job may have written while this request was recorded.
-            _ if !has_effect && request.method.is_safe() => {}
-            _ if !has_effect && !had_effect => {
+            (_, false) if recorded.request.method.is_safe() => {}
+            (false, false) => {
+                let Knowledge { background, catalog } = &*stage.knowledge;
+                if recorded.status < 400 && !background.without_idle(&replay.prompt, catalog).is_empty() {
+                    screening.rejected.push((recorded, Undecided::OnlyMaskedWrites));
+                }
                 candidate.actor.action.tables.clear();
                 screening.usable.push(candidate);
             }
-            Some(replayed) if replayed != Some(*status) => {
-                screening.rejected.push((candidate, Unrepeatable::OtherStatus { recorded: *status, replayed }));
+            _ if status != Some(recorded.status) => {
+                screening
+                    .rejected
+                    .push((recorded, Undecided::OtherStatus { recorded: recorded.status, replayed: status }));
             }
-            _ if !has_effect => screening.rejected.push((candidate, Unrepeatable::NoEffect)),
-            _ => screening.usable.push(candidate),
+            (_, false) => screening.rejected.push((recorded, Undecided::NoEffect)),
+            (_, true) => screening.usable.push(candidate),
         }
     }
     Ok(screening)

@@ -47,7 +47,12 @@ impl fmt::Display for ProvokeError {
     fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::ApplicationUrl(reason) => write!(to, "--app: {reason}"),
-            Self::UnsupportedDatabase => write!(to, "--database: {}", crate::SUPPORTED_DATABASES),
+            Self::UnsupportedDatabase => {
+                write!(
+                    to,
+                    "--database: only PostgreSQL (postgres://), and MySQL and MariaDB (mysql://) can be restored and held"
+                )
+            }
             Self::Remote(option) => {
                 write!(to, "{option} is not on loopback; add --allow-remote if it is meant for tests only")
             }

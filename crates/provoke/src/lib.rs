@@ -56,10 +56,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 
-/// What a user with another database is told.
-pub const SUPPORTED_DATABASES: &str =
-    "only PostgreSQL (postgres://), and MySQL and MariaDB (mysql://) can be restored and held";
-
 const POLL_PERIOD: Duration = Duration::from_millis(2);
 /// How long the idle application is watched before the recording, and how often.
 const IDLE_WATCH: Duration = Duration::from_secs(2);
@@ -242,6 +238,7 @@ impl<'a> Provocation<'a> {
             observer,
             flights: BTreeMap::new(),
             gated: BTreeSet::new(),
+            most_sessions: 0,
         }
     }
 

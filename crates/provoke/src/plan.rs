@@ -59,17 +59,26 @@ fn partners(candidates: &[Candidate<'_>], first: usize, nearby: usize) -> BTreeS
     partners
 }
 
-/// The pairs that the user has named: each request of one route with itself, or with the next one of the other route.
-pub(crate) fn named_pairs(candidates: &[Candidate<'_>], route: &str, other_route: Option<&str>) -> Vec<Pair> {
-    let pair = |(first, one): (usize, &Candidate<'_>)| {
-        let second = match other_route {
-            None => first,
-            Some(other_route) => {
-                let wanted = if one.recorded.route == route { other_route } else { route };
-                (first + 1..candidates.len()).find(|at| candidates[*at].recorded.route == wanted)?
-            }
+/// The pairs that the user has named: each request of one route with itself, or with those of the other route. These are the next
+/// one, and all that a whole search would have paired it with.
+pub(crate) fn named_pairs(
+    candidates: &[Candidate<'_>],
+    route: &str,
+    other_route: Option<&str>,
+    nearby: usize,
+) -> Vec<Pair> {
+    let mut pairs = Vec::new();
+    for (first, one) in candidates.iter().enumerate().filter(|(_, candidate)| candidate.has_written()) {
+        let Some(other_route) = other_route else {
+            pairs.push(Pair { first, second: first });
+            continue;
         };
-        one.has_written().then_some(Pair { first, second })
-    };
-    candidates.iter().enumerate().filter_map(pair).collect()
+
+        let wanted = if one.recorded.route == route { other_route } else { route };
+        let is_wanted = |at: &usize| candidates[*at].recorded.route == wanted;
+        let mut seconds = partners(candidates, first, nearby);
+        seconds.extend((first + 1..candidates.len()).find(is_wanted));
+        pairs.extend(seconds.into_iter().filter(is_wanted).map(|second| Pair { first, second }));
+    }
+    pairs
 }

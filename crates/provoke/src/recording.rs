@@ -9,8 +9,9 @@ use std::time::{Duration, Instant};
 
 /// The bodies of all recorded requests together. Later requests are not sent again.
 pub(crate) const MAX_RECORDED_BYTES: usize = 256 << 20;
+const LAST_REQUEST_WAIT: Duration = Duration::from_secs(10);
 
-/// A state of the database: the sum of so many entries of [`Recording::timeline`].
+/// A state of the database: the number of entries of [`Recording::timeline`] that lead to it.
 pub(crate) type Moment = usize;
 
 #[derive(Default)]
@@ -61,11 +62,24 @@ impl Recording {
         is_over: &dyn Fn() -> bool,
     ) -> Result<()> {
         let mut in_flight: BTreeMap<u64, InFlight> = BTreeMap::new();
+        let mut last_recorded = Instant::now();
 
-        while !is_over() {
-            let Ok((event, _resumes_request)) = proxy.events.recv_timeout(crate::POLL_PERIOD * 10) else { continue };
+        loop {
+            // A request that is still at work must not write after the last restore.
+            let is_ending = is_over();
+            if !is_ending {
+                last_recorded = Instant::now();
+            } else if in_flight.values().all(|open| open.request.method.is_safe())
+                || last_recorded.elapsed() > LAST_REQUEST_WAIT
+            {
+                return Ok(());
+            }
+
+            let Ok((event, resume)) = proxy.events.recv_timeout(crate::POLL_PERIOD * 10) else { continue };
             match event {
+                ProxyEvent::Begins { .. } if is_ending => continue,
                 ProxyEvent::Begins { id, request } => {
+                    self.all_requests += 1;
                     self.note_changes(database)?;
                     for other in in_flight.values_mut() {
                         other.has_unsafe_neighbor |= !request.method.is_safe();
@@ -78,7 +92,6 @@ impl Recording {
                 }
                 ProxyEvent::Ends { id, status } => {
                     let Some(ended) = in_flight.remove(&id) else { continue };
-                    self.all_requests += 1;
 
                     // What changes while an image loads beside a POST is the work of the POST.
                     let may_have_written = !(ended.request.method.is_safe() && ended.has_unsafe_neighbor);
@@ -89,8 +102,8 @@ impl Recording {
                     }
                 }
             }
+            let _ = resume.send(());
         }
-        Ok(())
     }
 
     /// Adds what has changed since the last call to the timeline, and returns it.

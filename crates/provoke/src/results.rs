@@ -1,12 +1,11 @@
 //! Trials as the pairs of a report, and their effect on its verdict.
 
-use crate::candidates::Unrepeatable;
-use crate::compare::{DifferenceKind, Disagreement, Knowledge, Order, Role, Specification};
+use crate::compare::{DifferenceKind, Disagreement, Harm, Knowledge, Order, Role, Specification};
 use crate::http::MAX_BODY_BYTES;
 use crate::recording::{MAX_RECORDED_BYTES, Recorded, Recording};
 use crate::rows::TableId;
 use crate::stage::Meanwhile;
-use crate::trial::{Finding, Instability, REPLAYS, Race, Trial};
+use crate::trial::{REPLAYS, Race, Trial, TrialResult, Undecided};
 use causet_checkers::order::Sort;
 use causet_report::outcome::{
     Answer, Expectation, FullReport, Gap, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, Severity, SpanRef,
@@ -14,17 +13,6 @@ use causet_report::outcome::{
 };
 use causet_report::units::{counted, show_size};
 use std::collections::BTreeSet;
-
-/// Why a pair has no verdict.
-pub(crate) enum Undecided {
-    Unrepeatable(Unrepeatable),
-    SecondHasNoEffect,
-    NeverHeld,
-    SearchEnded,
-    OneWorker,
-    ApplicationGone,
-    Unstable(Instability),
-}
 
 /// Describes one pair.
 pub(crate) struct Describer<'a> {
@@ -36,15 +24,13 @@ pub(crate) struct Describer<'a> {
 }
 
 impl Describer<'_> {
-    pub(crate) fn tried(&self, trial: &Trial<'_>, finding: Finding) -> ProvokedPair {
-        let mut pair = match finding {
-            Finding::Race(race) => self.race(trial, &race),
-            Finding::Serializable => self.pair(PairOutcome::Serializable, ""),
-            Finding::Unstable(instability) => self.undecided(&Undecided::Unstable(instability)),
-            Finding::NotRepeatable => self.undecided(&Undecided::Unrepeatable(Unrepeatable::NoEffect)),
-            Finding::NotApplicable => self.undecided(&Undecided::SecondHasNoEffect),
-            Finding::NotOverlapping => self.undecided(&Undecided::OneWorker),
-            Finding::NeverHeld => self.undecided(&Undecided::NeverHeld),
+    pub(crate) fn tried(&self, trial: &Trial<'_>, result: TrialResult) -> ProvokedPair {
+        let mut pair = match result {
+            TrialResult::Race(race) => self.race(trial, &race),
+            TrialResult::Serializable => {
+                filled!(ProvokedPair { reason: reservation(trial), ..self.pair(PairOutcome::Serializable, "") })
+            }
+            TrialResult::Undecided(why) => self.undecided(&why),
         };
 
         pair.schedules = trial.schedules;
@@ -55,13 +41,12 @@ impl Describer<'_> {
     }
 
     pub(crate) fn undecided(&self, why: &Undecided) -> ProvokedPair {
+        use Undecided::*;
         let outcome = match why {
-            Undecided::Unrepeatable(Unrepeatable::BodyTooLarge) | Undecided::NeverHeld | Undecided::SearchEnded => {
-                PairOutcome::NotTried
-            }
-            Undecided::Unrepeatable(_) | Undecided::SecondHasNoEffect => PairOutcome::NotRepeatable,
-            Undecided::OneWorker => PairOutcome::NotOverlapping,
-            Undecided::ApplicationGone | Undecided::Unstable(_) => PairOutcome::Unstable,
+            OtherStatus { .. } | NoEffect | SecondHasNoEffect => PairOutcome::NotRepeatable,
+            OnlyMaskedWrites | BodyTooLarge | NeverHeld | SearchEnded => PairOutcome::NotTried,
+            OneWorker => PairOutcome::NotOverlapping,
+            ApplicationGone | SerialRunsDisagree(_) | NotRepeated | OnlyInJobs => PairOutcome::Unstable,
         };
         filled!(ProvokedPair { reason: Some(self.reason(why)), ..self.pair(outcome, "") })
     }
@@ -71,17 +56,20 @@ impl Describer<'_> {
         let catalog = &self.knowledge.catalog;
 
         match why {
-            Undecided::Unrepeatable(Unrepeatable::OtherStatus { recorded, replayed }) => {
+            Undecided::OtherStatus { recorded, replayed } => {
                 let replayed = replayed.map_or("no response".to_owned(), |status| status.to_string());
                 format!("the recording got {recorded}, and the replay {replayed}; {OUTSIDE}")
             }
-            Undecided::Unrepeatable(Unrepeatable::NoEffect) => format!("the replay wrote nothing; {OUTSIDE}"),
+            Undecided::NoEffect => format!("the replay wrote nothing; {OUTSIDE}"),
             Undecided::SecondHasNoEffect => "the second request writes nothing at the moment of the first".to_owned(),
-            Undecided::Unrepeatable(Unrepeatable::BodyTooLarge) => format!(
+            Undecided::BodyTooLarge => format!(
                 "its body was not kept; the limits are {} for one body and {} for all",
                 show_size(MAX_BODY_BYTES as u64),
                 show_size(MAX_RECORDED_BYTES as u64)
             ),
+            Undecided::OnlyMaskedWrites => {
+                "it changes only times that follow the clock, which are not compared".to_owned()
+            }
             Undecided::NeverHeld => "no request could be held at a write".to_owned(),
             Undecided::SearchEnded => "the search ended before this pair".to_owned(),
             Undecided::OneWorker => {
@@ -89,13 +77,13 @@ impl Describer<'_> {
                     .to_owned()
             }
             Undecided::ApplicationGone => "the application stopped answering during this pair; see its log".to_owned(),
-            Undecided::Unstable(Instability::NotRepeated) => {
+            Undecided::NotRepeated => {
                 "a schedule matched no serial order, but its replays did not repeat that".to_owned()
             }
-            Undecided::Unstable(Instability::OnlyInJobs) => {
+            Undecided::OnlyInJobs => {
                 "a schedule matched no serial order, but only in what background jobs write".to_owned()
             }
-            Undecided::Unstable(Instability::Serial(disagreement)) => {
+            Undecided::SerialRunsDisagree(disagreement) => {
                 let what = match disagreement {
                     Disagreement::Statuses => "the statuses".to_owned(),
                     Disagreement::Column(column) => format!("the values of {}", catalog.column_name(*column)),
@@ -124,7 +112,7 @@ impl Describer<'_> {
         let catalog = &self.knowledge.catalog;
         let held = race.schedule.held;
         let mut differences: Vec<_> =
-            race.differences.iter().map(|difference| difference.reported(catalog, self.shows_values)).collect();
+            race.harm.differences().iter().map(|difference| difference.reported(catalog, self.shows_values)).collect();
         differences.order_by(Ord::cmp);
 
         let steps_before_hold = trial.steps[&held].range(..=race.schedule.step);
@@ -135,11 +123,11 @@ impl Describer<'_> {
             other_waited: race.concurrent.meanwhile != Meanwhile::Ended,
             replays: REPLAYS as u64,
             repeated: race.repeated as u64,
-            only_repeats_log: self.only_repeats_log(race),
+            only_repeats_log: self.only_repeats_log(trial, race),
             differences,
         });
 
-        let outcome = if race.differences.is_empty() { PairOutcome::Error } else { PairOutcome::WrongData };
+        let outcome = if race.harm == Harm::Error { PairOutcome::Error } else { PairOutcome::WrongData };
         let pair = self.pair(outcome, &harmed_tables(&reported));
         filled!(ProvokedPair { race: Some(reported), ..pair })
     }
@@ -153,7 +141,7 @@ impl Describer<'_> {
         filled!(ProvokedRequest {
             request: recorded.request.name(self.shows_values),
             writes: writes
-                .map(|step| format!("{} {}", step.verb, self.knowledge.catalog.tables[step.table].name))
+                .map(|step| format!("{} {}", step.verb.id(), self.knowledge.catalog.tables[step.table].name))
                 .collect(),
             status: race.concurrent.run.responses[&role].status,
             serial_status: serial.responses[&role].status,
@@ -161,12 +149,12 @@ impl Describer<'_> {
     }
 
     /// Whether the requests had their right effect, and only noted it once more in a log.
-    fn only_repeats_log(&self, race: &Race) -> bool {
-        let written = self.knowledge.compared(&race.concurrent.run.delta).tables();
+    fn only_repeats_log(&self, trial: &Trial<'_>, race: &Race) -> bool {
+        let written = self.knowledge.compared(&race.concurrent.run.delta, &trial.serial.times).tables();
         let is_entry = |kind| matches!(kind, DifferenceKind::ExtraRow(table) if self.is_log(table));
 
-        !race.differences.is_empty()
-            && race.differences.iter().all(|difference| is_entry(difference.kind))
+        race.harm != Harm::Error
+            && race.harm.differences().iter().all(|difference| is_entry(difference.kind))
             && written.iter().any(|table| !self.is_log(*table))
     }
 
@@ -176,6 +164,19 @@ impl Describer<'_> {
         let routes: BTreeSet<&str> = writers.clone().map(|writer| writer.route.as_str()).collect();
         routes.len() > 1 && !writers.flat_map(|writer| writer.delta.removed()).any(|row| row.table == table)
     }
+}
+
+/// What limits the verdict `serializable`.
+fn reservation(trial: &Trial<'_>) -> Option<String> {
+    let double_success =
+        "both requests succeeded at once, although one after the other one is refused; the rows are right";
+    let partly_held = || format!("held at {} of {} points", trial.schedules, trial.all_steps());
+
+    let parts = [
+        trial.has_double_success.then(|| double_success.to_owned()),
+        (trial.schedules < trial.all_steps()).then(partly_held),
+    ];
+    parts.into_iter().flatten().reduce(|one, other| format!("{one}; {other}"))
 }
 
 /// `star, user`.
@@ -209,7 +210,8 @@ pub fn add_pairs(report: &mut FullReport, mut pairs: Vec<ProvokedPair>, fail_on:
         });
     }
 
-    let decided = pairs.iter().filter(|pair| pair.outcome <= PairOutcome::Serializable).count() as u64;
+    let decided =
+        pairs.iter().filter(|pair| pair.race.is_some() || pair.outcome == PairOutcome::Serializable).count() as u64;
     if decided > 0 && gate.expectations.is_empty() {
         gate.expectations.push(Expectation {
             name: PLACE.to_owned(),

@@ -92,6 +92,7 @@ pub(crate) struct Delta(BTreeMap<Row, i64>);
 /// What happened to one row.
 pub(crate) enum RowChange<'a> {
     Updated {
+        key: Row,
         before: &'a Row,
         after: &'a Row,
     },
@@ -169,8 +170,8 @@ impl Delta {
         }
 
         for after in self.added() {
-            changes.push(match catalog.key(after).and_then(|key| removed.remove(&key)) {
-                Some(before) => RowChange::Updated { before, after },
+            changes.push(match catalog.key(after).and_then(|key| removed.remove_entry(&key)) {
+                Some((key, before)) => RowChange::Updated { key, before, after },
                 None => RowChange::InsertedOrDeleted(after),
             });
         }

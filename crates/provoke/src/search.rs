@@ -5,10 +5,10 @@ use crate::candidates::{self, Candidate, Screening};
 use crate::error::{ProvokeError, Result};
 use crate::http::{Request, route_of};
 use crate::plan::{self, Pair};
-use crate::recording::Action;
-use crate::results::{Describer, Undecided};
+use crate::recording::{Action, Recorded};
+use crate::results::Describer;
 use crate::stage::{Actor, QUIET_PERIOD, Scene, Settling, Stage};
-use crate::trial::{Finding, Trial, Workers};
+use crate::trial::{Bystanders, Trial, TrialResult, Undecided, Workers};
 use causet_report::outcome::ProvokedPair;
 use std::collections::BTreeSet;
 
@@ -43,13 +43,15 @@ impl<'a, 's> Search<'a, 's> {
 
         self.stage.calm_down()?;
         let Screening { usable, rejected } = candidates::screen(candidates, self.stage)?;
-        for (candidate, reason) in rejected {
-            self.pairs.push(self.describer(&candidate, &candidate).undecided(&Undecided::Unrepeatable(reason)));
+        for (recorded, reason) in rejected {
+            self.pairs.push(self.describer(recorded, recorded).undecided(&reason));
         }
 
         let pairs = match &named[..] {
             [] => plan::pairs(&usable, self.options.nearby),
-            [route, others @ ..] => plan::named_pairs(&usable, route, others.first().map(String::as_str)),
+            [route, others @ ..] => {
+                plan::named_pairs(&usable, route, others.first().map(String::as_str), self.options.nearby)
+            }
         };
         let mut result = self.stage.extend_gate().map(drop);
         for (done, pair) in pairs.iter().enumerate() {
@@ -63,7 +65,8 @@ impl<'a, 's> Search<'a, 's> {
                     Err(_) => {}
                 }
             }
-            self.pairs.push(self.describer(&usable[pair.first], &usable[pair.second]).undecided(&reason));
+            self.pairs
+                .push(self.describer(usable[pair.first].recorded, usable[pair.second].recorded).undecided(&reason));
         }
         result
     }
@@ -77,17 +80,16 @@ impl<'a, 's> Search<'a, 's> {
         let is_unrelated = |other: &&Candidate<'_>| {
             other.has_written() && [first, second].iter().all(|own| !own.shares_table_with(other))
         };
-        let mut bystanders: Vec<&Actor<'_>> =
+        let actors: Vec<&Actor<'_>> =
             candidates.iter().filter(is_unrelated).map(|other| &other.actor).take(BYSTANDERS).collect();
-        if bystanders.is_empty() {
-            bystanders.push(&stranger);
-        }
+        let use_database = !actors.is_empty();
+        let bystanders = Bystanders { actors: if use_database { actors } else { vec![&stranger] }, use_database };
 
         let mut trial = Trial::new(&scene, pair.first == pair.second);
-        let mut finding = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
+        let mut result = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
 
         // A job that we know nothing about may have written into a later run.
-        if let Finding::Unstable(_) = finding {
+        if matches!(&result, TrialResult::Undecided(reason) if reason.is_instability()) {
             self.stage.calm_down()?;
             for candidate in [first, second] {
                 if self.watched.insert(candidate.actor.action.clone()) {
@@ -95,21 +97,21 @@ impl<'a, 's> Search<'a, 's> {
                 }
             }
             trial = Trial::new(&scene, pair.first == pair.second);
-            finding = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
+            result = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
         }
 
-        if !matches!(finding, Finding::NotApplicable) || !self.options.pair.is_empty() {
-            let described = self.describer(first, second).tried(&trial, finding);
+        if !matches!(result, TrialResult::Undecided(Undecided::SecondHasNoEffect)) || !self.options.pair.is_empty() {
+            let described = self.describer(first.recorded, second.recorded).tried(&trial, result);
             log::debug!("{}: {} after {} schedules", described.title(), described.outcome.id(), described.schedules);
             self.pairs.push(described);
         }
         Ok(())
     }
 
-    fn describer(&self, first: &Candidate<'a>, second: &Candidate<'a>) -> Describer<'_> {
+    fn describer(&self, first: &'a Recorded, second: &'a Recorded) -> Describer<'_> {
         Describer {
-            first: first.recorded,
-            second: second.recorded,
+            first,
+            second,
             recording: self.stage.recording,
             knowledge: self.stage.knowledge,
             shows_values: self.options.shows_values,

@@ -1,9 +1,9 @@
 //! Runs: each restores a moment of the recording, sends one or two requests, and reads what they have changed.
 
-use crate::compare::{Knowledge, Order, Role, Run};
+use crate::compare::{Knowledge, Order, Role, Run, Times};
 use crate::database::{GateState, Pending, Scratch, Step};
 use crate::error::{ProvokeError, Result};
-use crate::http::{Application, Flight, Request};
+use crate::http::{Application, Flight, Request, Response};
 use crate::recording::{Action, Moment, Recording};
 use crate::rows::{Delta, TableId};
 use crate::{Observer, POLL_PERIOD};
@@ -26,6 +26,7 @@ pub(crate) struct Actor<'a> {
     pub request: &'a Request,
     pub action: Action,
     pub recorded_duration: Duration,
+    pub times: Times,
 }
 
 /// Two requests, and the state on which they run.
@@ -36,6 +37,10 @@ pub(crate) struct Scene<'a> {
 }
 
 impl Scene<'_> {
+    pub(crate) fn times(&self) -> Times {
+        self.first.times.union(&self.second.times)
+    }
+
     pub(crate) fn actor(&self, role: Role) -> &Actor<'_> {
         match role {
             Role::First => self.first,
@@ -98,6 +103,8 @@ pub(crate) struct Stage<'a> {
     pub flights: BTreeMap<Role, Flight>,
     /// The tables at whose writes a request can be held.
     pub gated: BTreeSet<TableId>,
+    /// The most sessions that the application had while a request seemed to wait for a held one.
+    pub most_sessions: i64,
     pub coverage: PairCoverage,
 }
 
@@ -117,7 +124,7 @@ impl Stage<'_> {
             self.count_time(began.elapsed());
 
             let Pending { delta: prompt, steps } = self.database.pending()?;
-            if !self.knowledge.compared(&prompt.minus(&serial.run.delta)).is_empty() {
+            if !self.knowledge.compared(&prompt.minus(&serial.run.delta), &scene.times()).is_empty() {
                 serial.run.effective.insert(role);
             }
             if role == roles[0] {
@@ -224,7 +231,7 @@ impl Stage<'_> {
         self.database.wait_for_commits(began)
     }
 
-    fn take_responses(&mut self) -> BTreeMap<Role, crate::http::Response> {
+    fn take_responses(&mut self) -> BTreeMap<Role, Response> {
         let flights = std::mem::take(&mut self.flights).into_iter();
         flights.filter_map(|(role, flight)| Some((role, flight.response?))).collect()
     }
@@ -260,6 +267,8 @@ impl Stage<'_> {
                 return Ok(Meanwhile::Blocked);
             }
         }
+
+        self.most_sessions = self.most_sessions.max(self.database.other_sessions()?);
         Ok(Meanwhile::Nothing)
     }
 
@@ -276,7 +285,8 @@ impl Stage<'_> {
                     delay.is_none_or(|delay| responded.elapsed() >= delay.mul_f64(1.5) + WATCH_PERIOD)
                 }
             };
-            if is_settled {
+            // Work that touches other rows all the time, such as a backfill, never becomes known as idle.
+            if is_settled || responded.elapsed() > 2 * MAX_JOB_DURATION {
                 return Ok(delta);
             }
             self.check_stop()?;

@@ -46,9 +46,14 @@ fn failures(race: &ProvokedRace) -> impl Iterator<Item = &ProvokedRequest> {
         .filter(move |request| has_failed(request.status) && !has_failed(request.serial_status))
 }
 
+/// `not repeatable`.
+pub(super) fn label(outcome: PairOutcome) -> String {
+    outcome.id().replace('-', " ")
+}
+
 /// `wrong data: DELETE /star, twice at once (5 of 5 replays)`.
 pub(super) fn headline(pair: &ProvokedPair) -> String {
-    let outcome = pair.outcome.id().replace('-', " ");
+    let outcome = label(pair.outcome);
     match (&pair.race, &pair.reason) {
         (Some(race), _) => format!("{outcome}: {} ({} of {} replays)", pair.title(), race.repeated, race.replays),
         (None, Some(reason)) => format!("{outcome}: {}: {reason}", pair.title()),
@@ -64,7 +69,7 @@ pub(super) fn totals(report: &FullReport) -> Option<String> {
         let words = match outcome {
             PairOutcome::WrongData => "with wrong data".to_owned(),
             PairOutcome::Error => "with errors".to_owned(),
-            outcome => outcome.id().replace('-', " "),
+            outcome => label(outcome),
         };
         (number > 0).then(|| format!("{number} {words}"))
     };

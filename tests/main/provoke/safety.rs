@@ -3,6 +3,7 @@
 use super::application::{Application, Reply, Workers};
 use super::{Database, Dialect, Ending, Recorder, causet, twins};
 use crate::processes::{signal, until};
+use std::io::Write;
 
 #[test]
 fn what_is_not_meant_for_tests_is_refused_before_any_connection() {
@@ -92,6 +93,8 @@ fn nothing_is_replayed_unless_a_request_wrote() {
     for statement in [
         "DROP TABLE fixture",
         "ALTER TABLE fixture ADD m int",
+        "ALTER TABLE fixture RENAME TO other",
+        "CREATE INDEX ON fixture (n)",
         "CREATE TABLE new (n int)",
         "TRUNCATE causet_provoke.kept",
     ] {
@@ -101,6 +104,29 @@ fn nothing_is_replayed_unless_a_request_wrote() {
 
     recorder.finish().expect(4, "none of 1 request wrote");
     assert_eq!(application.seen().len(), 1);
+    assert_eq!(sql.dump(), first_state);
+}
+
+#[test]
+fn a_request_that_outlasts_the_recording_is_undone() {
+    let Some(database) = Database::postgres() else { return };
+    let mut sql = database.connect();
+    sql.run("CREATE TABLE payment (n int)");
+    let first_state = sql.dump();
+    let application = Application::start(&database, Workers::Many, |sql, _, _| {
+        sql.rows("SELECT pg_sleep(2)")?;
+        sql.rows("INSERT INTO payment VALUES (1)").and(Ok(Reply::Status(200)))
+    });
+
+    let recorder = Recorder::start(&mut database.provoke(&application));
+    let mut client = recorder.connect();
+    client.write_all(b"POST /pay HTTP/1.1\r\nHost: shop\r\n\r\n").unwrap();
+    until("the request has arrived", || !application.seen().is_empty());
+    signal("INT", recorder.child.id());
+
+    recorder.finish().expect(130, "");
+    let is_at_work = "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND pid <> pg_backend_pid()";
+    until("the request has ended", || sql.number(is_at_work).unwrap() == 0);
     assert_eq!(sql.dump(), first_state);
 }
 

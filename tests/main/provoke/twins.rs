@@ -24,6 +24,8 @@ const CASES: &[(&str, i64, &[&str])] = &[
     ("counter_mutex", 1, SERIALIZABLE),
     ("counter_optimistic", 1, SERIALIZABLE),
     ("counter_refuses_in_words", 1, SERIALIZABLE),
+    ("counter_refuses_in_numbers", 1, SERIALIZABLE),
+    ("counter_third_of_four", 1, WRONG_DATA),
     ("counter_beside_heartbeat", 1, WRONG_DATA),
     ("counter_from_memory", 1, &["unstable"]),
     ("join_racy", 1, WRONG_DATA),
@@ -35,7 +37,7 @@ const CASES: &[(&str, i64, &[&str])] = &[
     ("line_of_latest_order", 1, WRONG_DATA),
     ("document_racy", 1, WRONG_DATA),
     ("document_locked", 1, SERIALIZABLE),
-    ("renewal_racy", 1, WRONG_DATA),
+    ("renewal_racy", 2, WRONG_DATA),
     ("finish_racy", 2, WRONG_DATA),
     ("job_later", 1, SERIALIZABLE),
     ("job_races", 1, NO_ALARM),
@@ -167,6 +169,14 @@ impl Handler<'_> {
                 }
             }
             "counter_refuses_in_words" => Ok(Reply::Text(format!("{{\"saved\": {}}}", self.increment_if_unchanged()?))),
+            "counter_refuses_in_numbers" => {
+                Ok(Reply::Text(format!("{{\"updated\": {}}}", u8::from(self.increment_if_unchanged()?))))
+            }
+            "counter_third_of_four" => {
+                let other_write = "UPDATE @item SET n = n + 1 WHERE id = 3";
+                self.q(other_write).and(self.q(other_write))?;
+                self.increment().and(self.q(other_write)).and(OK)
+            }
             "counter_from_memory" => self
                 .q(&format!(
                     "UPDATE @item SET n = {} WHERE id = 1",
@@ -189,9 +199,15 @@ impl Handler<'_> {
             }
             "document_racy" => self.edit_document(""),
             "document_locked" => self.edit_document("FOR UPDATE"),
+            // The first request sets the column from the clock, and the second one does not.
+            "renewal_racy" if number == 1 => self.q("UPDATE @item SET at = now() WHERE id = 1").and(OK),
             "renewal_racy" => {
-                let year = self.q("SELECT CAST(EXTRACT(YEAR FROM due) AS DECIMAL(4)) FROM @item WHERE id = 1")?;
-                self.q(&format!("UPDATE @item SET due = '{}-01-01' WHERE id = 1", year + 1)).and(OK)
+                let paid_until = self.sql.rows("SELECT at FROM renewal_racy_item WHERE id = 1")?.remove(0);
+                if paid_until == "NULL" {
+                    return CONFLICT;
+                }
+                let renewed = format!("TIMESTAMP '{paid_until}' + INTERVAL '30' DAY");
+                self.q(&format!("UPDATE @item SET at = {renewed} WHERE id = 1")).and(OK)
             }
             // Whoever finishes the last task notes the time, and at once neither does.
             "finish_racy" => {
@@ -236,12 +252,8 @@ impl Handler<'_> {
 pub(super) fn start(database: &Database, workers: Workers, cases: &[&str]) -> Application {
     let mut sql = database.connect();
     for case in cases {
-        sql.run(&format!(
-            "CREATE TABLE {case}_item (id int PRIMARY KEY, n int, text text, due date, at timestamp NULL)"
-        ));
-        sql.run(&format!(
-            "INSERT INTO {case}_item (id, n, due) VALUES (1, 1, '2030-01-01'), (2, 1, NULL), (3, 100, NULL)"
-        ));
+        sql.run(&format!("CREATE TABLE {case}_item (id int PRIMARY KEY, n int, text text, at timestamp NULL)"));
+        sql.run(&format!("INSERT INTO {case}_item (id, n) VALUES (1, 1), (2, 1), (3, 100)"));
         sql.run(&format!(
             "CREATE TABLE {case}_log (id serial PRIMARY KEY, parent int, name text, email varchar(20) UNIQUE, token text,
             at timestamp DEFAULT now())"
@@ -321,6 +333,19 @@ fn one_worker_gives_no_pass() {
     let recorder = Recorder::start(&mut database.provoke(&application));
     recorder.send("POST /counter_racy/1", "");
     recorder.finish().expect(3, "1 pair: 1 not overlapping");
+}
+
+#[test]
+fn a_named_pair_is_tried_with_each_partner_of_its_route() {
+    let Some(database) = Database::postgres() else { return };
+    let application = start(&database, Workers::Many, &["duty_racy"]);
+
+    let recorder =
+        Recorder::start(database.provoke(&application).args(["--pair", "POST /duty_racy/1", "POST /duty_racy/2"]));
+    for number in [1, 9, 2] {
+        recorder.send(&format!("POST /duty_racy/{number}"), "");
+    }
+    recorder.finish().expect(1, "wrong data: POST /duty_racy/1 with POST /duty_racy/2");
 }
 
 #[test]

@@ -87,6 +87,7 @@ impl RandomWrites {
                     "ALTER TABLE {table} DISABLE TRIGGER ALL; DELETE FROM {table} WHERE n = {n}; ALTER TABLE {table} ENABLE TRIGGER ALL"
                 )
             }
+            18 => format!("REPLACE INTO parent (id, n) SELECT id, n FROM (SELECT * FROM parent WHERE n > {n}) AS old"),
             _ if is_postgres => {
                 format!("SET TimeZone = 'UTC+{n}'; SET DateStyle = German; SET extra_float_digits = -{n}")
             }

@@ -10,6 +10,29 @@ use std::collections::BTreeSet;
 /// How much of a text a report shows.
 const MAX_VALUE_CHARS: usize = 200;
 
+/// What is wrong with a concurrent run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Harm {
+    /// The rows are right, but a request has failed.
+    Error,
+    WrongData(Vec<Difference>),
+}
+
+impl Harm {
+    pub(crate) fn differences(&self) -> &[Difference] {
+        match self {
+            Self::Error => &[],
+            Self::WrongData(differences) => differences,
+        }
+    }
+
+    /// Whether a replay with the other harm repeats this one. Values may differ.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        let kinds = |harm: &Self| harm.differences().iter().map(|difference| difference.kind).collect::<BTreeSet<_>>();
+        (*self == Self::Error) == (*other == Self::Error) && kinds(self) == kinds(other)
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Difference {
     pub kind: DifferenceKind,

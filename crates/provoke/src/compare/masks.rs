@@ -167,7 +167,7 @@ impl<'a> Samples<'a> {
     fn constants(&self) -> BTreeSet<String> {
         let mut constants = BTreeSet::new();
         for repeats in self.0.iter().filter(|repeats| repeats.len() > 1) {
-            let common = repeats[0].iter().filter(|word| repeats.iter().all(|words| words.contains(word)));
+            let common = repeats[0].iter().filter(|word| repeats.iter().all(|words| words.binary_search(word).is_ok()));
             constants.extend(common.map(|word| (*word).to_owned()));
         }
         constants
@@ -181,9 +181,9 @@ impl<'a> Samples<'a> {
     /// Whether each value is also one of `others` in the same run.
     fn are_among(&self, others: &[&Self]) -> bool {
         self.runs().enumerate().all(|(run, words)| {
-            words
-                .iter()
-                .all(|word| others.iter().any(|other| other.runs().nth(run).is_some_and(|ids| ids.contains(word))))
+            words.iter().all(|word| {
+                others.iter().any(|other| other.runs().nth(run).is_some_and(|ids| ids.binary_search(word).is_ok()))
+            })
         })
     }
 
@@ -199,9 +199,10 @@ impl<'a> Samples<'a> {
 
     /// Whether the numbers of each repeat exceed those of the one before.
     fn grow(&self) -> bool {
-        let is_below = |one: &&str, next: &&str| (one.len(), one) < (next.len(), next);
+        let magnitude = |number: &&'a str| (number.len(), *number);
         let mut pairs = self.0.iter().flat_map(|repeats| repeats.windows(2));
-        pairs.all(|pair| pair[0].iter().all(|one| pair[1].iter().all(|next| is_below(one, next))))
+        pairs
+            .all(|pair| pair[1].is_empty() || pair[0].iter().map(magnitude).max() < pair[1].iter().map(magnitude).min())
     }
 }
 

@@ -15,12 +15,12 @@ mod masks;
 mod shape;
 mod times;
 
-pub(crate) use harm::{Difference, DifferenceKind};
+pub(crate) use harm::{DifferenceKind, Harm};
 pub(crate) use times::Times;
 
 use crate::background::Background;
 use crate::http::Response;
-use crate::rows::{Catalog, ColumnId, Delta};
+use crate::rows::{Catalog, ColumnId, Delta, TableId};
 use masks::Masks;
 use shape::Shape;
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,10 +58,19 @@ pub(crate) struct Run {
 }
 
 /// The serial runs of a pair. A request with itself has only the orders that begin with [`Role::First`].
-#[derive(Default)]
 pub(crate) struct SerialRuns {
     pub by_order: BTreeMap<Order, Vec<Run>>,
     pub is_twice: bool,
+    pub times: Times,
+}
+
+impl SerialRuns {
+    /// Whether both requests of a run have succeeded, although each serial order refuses one of them.
+    pub(crate) fn is_double_success(&self, run: &Run) -> bool {
+        let all_succeed = |run: &Run| statuses(run).all(|status| status.is_some_and(|status| status < 400));
+        all_succeed(run)
+            && !self.by_order.values().flatten().any(|serial| serial.responses.len() == 2 && all_succeed(serial))
+    }
 }
 
 /// What is known about the whole application.
@@ -69,18 +78,18 @@ pub(crate) struct SerialRuns {
 pub(crate) struct Knowledge {
     pub catalog: Catalog,
     pub background: Background,
-    pub times: Times,
 }
 
 impl Knowledge {
-    /// A delta without times and without what changes while the application is idle.
+    /// A delta without any times, and without what changes while the application is idle.
     pub(crate) fn foreground(&self, delta: &Delta) -> Delta {
-        self.times.mask(&self.background.without_idle(delta, &self.catalog))
+        Times::default().mask(&self.background.without_idle(delta, &self.catalog))
     }
 
-    /// The same without the tables that only jobs write.
-    pub(crate) fn compared(&self, delta: &Delta) -> Delta {
-        self.foreground(&delta.filter_map(|row| (!self.background.is_only_late(row.table)).then(|| row.clone())))
+    /// A delta without what is idle, without the tables that only jobs write, and without the times that follow the clock.
+    pub(crate) fn compared(&self, delta: &Delta, times: &Times) -> Delta {
+        let prompt = delta.filter_map(|row| (!self.background.is_only_late(row.table)).then(|| row.clone()));
+        times.mask(&self.background.without_idle(&prompt, &self.catalog))
     }
 }
 
@@ -90,16 +99,7 @@ pub(crate) enum Disagreement {
     Statuses,
     /// A value of an existing row varies, and is neither a time, a new id nor a random text.
     Column(ColumnId),
-    Rows(crate::rows::TableId),
-}
-
-/// What a concurrent run shows.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
-    Serializable,
-    /// The rows are right, but a request has failed.
-    Error,
-    WrongData(Vec<Difference>),
+    Rows(TableId),
 }
 
 /// The serial runs of a pair as the specification of its concurrent runs.
@@ -115,7 +115,7 @@ impl<'a> Specification<'a> {
         let repeats: Vec<Vec<Delta>> = serial
             .by_order
             .values()
-            .map(|runs| runs.iter().map(|run| knowledge.compared(&run.delta)).collect())
+            .map(|runs| runs.iter().map(|run| knowledge.compared(&run.delta, &serial.times)).collect())
             .collect();
         let masks = Masks::learn(&repeats, &knowledge.catalog)?;
 
@@ -136,9 +136,10 @@ impl<'a> Specification<'a> {
         Ok(Self { knowledge, serial, masks, shapes })
     }
 
-    pub(crate) fn judge(&self, run: &Run) -> Verdict {
+    /// `None` if the run is serializable.
+    pub(crate) fn judge(&self, run: &Run) -> Option<Harm> {
         let catalog = &self.knowledge.catalog;
-        let delta = self.knowledge.compared(&run.delta);
+        let delta = self.knowledge.compared(&run.delta, &self.serial.times);
         let shape = Shape::of(&delta, &self.masks, catalog);
         let is_refused = |role: Role| run.responses.get(&role).is_some_and(|response| self.is_refusal(role, response));
 
@@ -152,13 +153,13 @@ impl<'a> Specification<'a> {
         if !(is_right || delta.is_empty() && is_refused(Role::First) && is_refused(Role::Second)) {
             let of_both = self.shapes.iter().filter(|(order, _)| matches!(order, Order::BeginningWith(_)));
             let nearest = of_both.map(|(_, serial)| harm::differences(&shape, serial, catalog)).min_by_key(Vec::len);
-            return Verdict::WrongData(nearest.unwrap_or_default());
+            return Some(Harm::WrongData(nearest.unwrap_or_default()));
         }
 
         let fails_only_now = |(role, response): (&Role, &Response)| {
             response.is_failure() && !self.serial_responses(*role).any(|(serial, _)| serial.is_failure())
         };
-        if run.responses.iter().any(fails_only_now) { Verdict::Error } else { Verdict::Serializable }
+        run.responses.iter().any(fails_only_now).then_some(Harm::Error)
     }
 
     /// The responses to a request in all serial runs, each with whether the request had an effect.
@@ -174,13 +175,22 @@ impl<'a> Specification<'a> {
     fn is_refusal(&self, role: Role, response: &Response) -> bool {
         let successes =
             self.serial_responses(role).filter(|(serial, has_effect)| *has_effect && serial.status == response.status);
-        let usual_words = successes.map(|(serial, _)| serial.words()).reduce(|common, words| &common & &words);
-        usual_words.is_none_or(|words| !words.is_subset(&response.words()))
+        let successes: Vec<&Response> = successes.map(|(serial, _)| serial).collect();
+        let Some(usual_words) = successes.iter().map(|serial| serial.words()).reduce(|common, words| &common & &words)
+        else {
+            return true;
+        };
+
+        // A further word says something only if the successes have no random parts.
+        match successes.iter().all(|serial| serial.text == successes[0].text) {
+            true => usual_words != response.words(),
+            false => !usual_words.is_subset(&response.words()),
+        }
     }
 
     /// What was not compared exactly, such as `orders.created_at: times`.
     pub(crate) fn describe_masks(&self) -> Vec<String> {
-        let Knowledge { catalog, background, times } = self.knowledge;
+        let Knowledge { catalog, background } = self.knowledge;
         let mut lines = BTreeSet::new();
         lines.extend(self.masks.describe().map(|(column, what)| format!("{}: {what}", catalog.column_name(column))));
 
@@ -190,7 +200,7 @@ impl<'a> Specification<'a> {
                 delta.tables().into_iter().partition(|table| background.is_only_late(*table));
             lines.extend(late.iter().map(|table| format!("{}: only jobs write it", catalog.tables[*table].name)));
 
-            let columns = times.masked_columns(&delta).filter(|column| compared.contains(&column.table));
+            let columns = self.serial.times.masked_columns(&delta).filter(|column| compared.contains(&column.table));
             lines.extend(columns.map(|column| format!("{}: times", catalog.column_name(column))));
         }
         lines.into_iter().collect()

@@ -24,7 +24,8 @@ static PATTERN: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&pattern).expect("it is a valid pattern")
 });
 
-#[derive(Default)]
+/// What is known about the times that one request writes, or a pair. Another request may set the same column from the clock.
+#[derive(Clone, Default)]
 pub(crate) struct Times {
     /// The columns in which a replay has written the times of the recording.
     repeated: BTreeSet<ColumnId>,
@@ -34,9 +35,14 @@ pub(crate) struct Times {
 
 impl Times {
     /// Learns from a request and its replay.
-    pub(crate) fn note_replay(&mut self, recorded: &Delta, replayed: &Delta) {
-        self.note_repeat(recorded, replayed);
-        self.repeated.extend(written_times(replayed).into_keys());
+    pub(crate) fn of_replay(recorded: &Delta, replayed: &Delta) -> Self {
+        let mut times = Self { repeated: written_times(replayed).into_keys().collect(), varying: BTreeSet::new() };
+        times.note_repeat(recorded, replayed);
+        times
+    }
+
+    pub(crate) fn union(&self, other: &Self) -> Self {
+        Self { repeated: &self.repeated | &other.repeated, varying: &self.varying | &other.varying }
     }
 
     /// Learns from two runs of the same requests on the same state.

@@ -31,9 +31,23 @@ const COMMIT_TIMEOUT: Duration = Duration::from_millis(500);
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Step {
     pub table: TableId,
-    /// `INSERT`, `UPDATE` or `DELETE`.
-    pub verb: String,
+    pub verb: Verb,
     pub is_after: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Verb {
+    Insert,
+    Update,
+    Delete,
+}
+
+words!(Verb: Insert = "INSERT", Update = "UPDATE", Delete = "DELETE");
+
+impl Verb {
+    fn parse(word: &str) -> Result<Self> {
+        Self::ALL.into_iter().find(|verb| verb.id() == word).ok_or_else(damaged_log)
+    }
 }
 
 /// The committed part of the pending log.
@@ -84,6 +98,9 @@ pub(crate) trait Scratch: Send {
     /// Whether a transaction that has begun within this time is still at work.
     fn has_open_transaction(&mut self, within: Duration) -> Result<bool>;
 
+    /// The sessions of this database beside ours, as far as we may see them.
+    fn other_sessions(&mut self) -> Result<i64>;
+
     /// Gives these tables their steps.
     fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()>;
 
@@ -97,7 +114,7 @@ pub(crate) trait Scratch: Send {
     /// Releases the session that is held, if there is one.
     fn open_gate(&mut self) -> Result<()>;
 
-    /// Restores the first state of all tables but the [changed ones](Self::changed_tables), and removes the log and the gate.
+    /// Restores the first state of all tables that the log still covers, and removes the log and the gate.
     fn remove_log(&mut self) -> Result<()>;
 }
 

@@ -6,7 +6,7 @@ use causet_systems::net::{self, tls};
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Body, Bytes};
 use hyper::client::conn::http1::{self, SendRequest};
-use hyper::header::{ACCEPT_ENCODING, CONTENT_TYPE, LOCATION};
+use hyper::header::{ACCEPT_ENCODING, LOCATION};
 use hyper_util::rt::TokioIo;
 use std::collections::BTreeSet;
 use std::io;
@@ -32,7 +32,7 @@ pub(crate) struct Response {
     /// `None` if the request hung, or its connection was closed.
     pub status: Option<u16>,
     /// The target of a redirect, and the beginning of the body.
-    text: Vec<u8>,
+    pub text: Vec<u8>,
     pub duration: Duration,
 }
 
@@ -41,10 +41,11 @@ impl Response {
         self.status.is_none_or(|status| status >= 500)
     }
 
-    /// Its words, without numbers and ids.
+    /// Its words, without ids, times and amounts. 0 and 1 may be flags, as in `{"updated": 0}`.
     pub(crate) fn words(&self) -> BTreeSet<&[u8]> {
         let runs = self.text.split(|byte| byte.is_ascii() && !byte.is_ascii_alphanumeric());
-        runs.filter(|run| !run.is_empty() && !run.iter().any(u8::is_ascii_digit)).collect()
+        runs.filter(|run| matches!(run, [b'0' | b'1']) || !run.is_empty() && !run.iter().any(u8::is_ascii_digit))
+            .collect()
     }
 }
 
@@ -156,8 +157,7 @@ impl Application {
             response.text.extend(head.headers.get(LOCATION).into_iter().flat_map(|target| target.as_bytes()));
             response.text.push(b'\n');
 
-            let is_endless =
-                head.headers.get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"text/event-stream"));
+            let is_endless = super::is_event_stream(&head.headers);
             while !is_endless && let Some(frame) = body.frame().await {
                 if response.text.len() < MAX_RESPONSE_BYTES {
                     response.text.extend_from_slice(frame.ok()?.data_ref()?);

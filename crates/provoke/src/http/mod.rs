@@ -7,3 +7,8 @@ mod request;
 pub(crate) use application::{Application, Flight, Response};
 pub(crate) use proxy::{Proxy, ProxyEvent};
 pub(crate) use request::{MAX_BODY_BYTES, Request, route_of};
+
+/// Whether the body of a response may never end.
+fn is_event_stream(headers: &hyper::HeaderMap) -> bool {
+    headers.get(hyper::header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"text/event-stream"))
+}

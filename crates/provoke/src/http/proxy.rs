@@ -26,6 +26,9 @@ use tokio::sync::{Mutex, oneshot};
 
 /// How long a request waits for its turn. The one before it may be a long poll that waits for this one.
 const TURN_TIMEOUT: Duration = Duration::from_secs(2);
+/// After these times, a body counts as a stream, and passes through as it comes.
+const UPLOAD_WAIT: Duration = Duration::from_secs(30);
+const RESPONSE_WAIT: Duration = Duration::from_secs(1);
 
 type AnyBody = BoxBody<Bytes, hyper::Error>;
 type Failure = Box<dyn std::error::Error + Send + Sync>;
@@ -47,7 +50,7 @@ pub(crate) enum ProxyEvent {
 pub(crate) struct Proxy {
     /// Where the test sends its requests.
     pub base_url: String,
-    /// The request goes on when the second part is dropped.
+    /// The request goes on when the recorder answers through the second part.
     pub events: mpsc::Receiver<(ProxyEvent, oneshot::Sender<()>)>,
     accepting: tokio::task::JoinHandle<()>,
 }
@@ -130,7 +133,7 @@ impl Forwarder {
         head.headers.remove(header::EXPECT);
         self.address_to_application(&mut head.headers);
 
-        let (recorded_body, body) = buffer(body).await?;
+        let (recorded_body, body) = buffer(body, UPLOAD_WAIT).await?;
         if let Some(bytes) = &recorded_body
             && head.headers.remove(header::TRANSFER_ENCODING).is_some()
         {
@@ -143,20 +146,16 @@ impl Forwarder {
         };
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
         let (method, target, headers) = (head.method.clone(), head.uri.clone(), head.headers.clone());
-        self.tell(ProxyEvent::Begins {
+        self.notify_recorder_and_wait(ProxyEvent::Begins {
             id,
             request: Box::new(Request { method, target, headers, body: recorded_body }),
         })
         .await?;
 
-        let sending = async {
-            Ok::<_, Failure>(
-                self.application.connect().await?.send_request(hyper::Request::from_parts(head, body)).await?,
-            )
-        };
-        let response = sending.await;
-        self.tell(ProxyEvent::Ends { id, status: response.as_ref().ok().map(|response| response.status().as_u16()) })
-            .await?;
+        let response = self.send(hyper::Request::from_parts(head, body)).await;
+        let status = response.as_ref().ok().map(|response| response.status().as_u16());
+        // The client gets its response even if the recording has ended meanwhile.
+        let _ = self.notify_recorder_and_wait(ProxyEvent::Ends { id, status }).await;
 
         let mut response = response?;
         if response.status() == StatusCode::SWITCHING_PROTOCOLS {
@@ -164,15 +163,26 @@ impl Forwarder {
         }
         *response.version_mut() = Version::HTTP_11;
         replace_origin(response.headers_mut(), header::LOCATION, &self.application.origin(), &self.origin);
-        Ok(response.map(BodyExt::boxed))
+        Ok(response)
+    }
+
+    /// A handler may write after it has sent the head of its response, so the body of an unsafe request is awaited for a moment.
+    async fn send(&self, request: hyper::Request<AnyBody>) -> std::result::Result<Response<AnyBody>, Failure> {
+        let is_safe = request.method().is_safe();
+        let (head, body) = self.application.connect().await?.send_request(request).await?.into_parts();
+        if is_safe || super::is_event_stream(&head.headers) {
+            return Ok(Response::from_parts(head, body.boxed()));
+        }
+
+        let (_, body) = buffer(body, RESPONSE_WAIT).await?;
+        Ok(Response::from_parts(head, body))
     }
 
     /// Fails once the recording is over, so that a late client changes nothing during the search.
-    async fn tell(&self, event: ProxyEvent) -> std::result::Result<(), Failure> {
+    async fn notify_recorder_and_wait(&self, event: ProxyEvent) -> std::result::Result<(), Failure> {
         let (done, is_done) = oneshot::channel();
-        self.events.send((event, done)).map_err(|_| "the recording is over")?;
-        let _ = is_done.await;
-        Ok(())
+        let _ = self.events.send((event, done));
+        is_done.await.map_err(|_| "the recording is over".into())
     }
 
     /// A plain server on this machine gets the proxy's name, as behind a forwarded port, so that its links lead back to the proxy.
@@ -210,18 +220,22 @@ fn whole(bytes: Bytes) -> AnyBody {
     Full::new(bytes).map_err(|never| match never {}).boxed()
 }
 
-/// Returns the bytes of a body, unless it is too large, and the body to forward.
-async fn buffer(mut body: Incoming) -> hyper::Result<(Option<Bytes>, AnyBody)> {
+/// Returns the bytes of a body, unless it is too large or takes longer than `wait`, and the body to forward.
+async fn buffer(mut body: Incoming, wait: Duration) -> hyper::Result<(Option<Bytes>, AnyBody)> {
+    let deadline = tokio::time::Instant::now() + wait;
     let mut bytes = Vec::new();
-    while let Some(frame) = body.frame().await {
-        bytes.extend_from_slice(frame?.data_ref().map_or(&[], |data| data));
-        if bytes.len() > MAX_BODY_BYTES {
-            return Ok((None, Resumed { beginning: Some(bytes.into()), rest: body }.boxed()));
+
+    while bytes.len() <= MAX_BODY_BYTES {
+        match tokio::time::timeout_at(deadline, body.frame()).await {
+            Ok(Some(frame)) => bytes.extend_from_slice(frame?.data_ref().map_or(&[], |data| data)),
+            Ok(None) => {
+                let bytes = Bytes::from(bytes);
+                return Ok((Some(bytes.clone()), whole(bytes)));
+            }
+            Err(_) => break,
         }
     }
-
-    let bytes = Bytes::from(bytes);
-    Ok((Some(bytes.clone()), whole(bytes)))
+    Ok((None, Resumed { beginning: Some(bytes.into()), rest: body }.boxed()))
 }
 
 /// A body whose beginning has been read already.

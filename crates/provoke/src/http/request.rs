@@ -1,6 +1,6 @@
 //! A recorded request, and its name in reports. Its headers, its query and its body stay in memory.
 
-use causet_traces::store::repair::without_ids;
+use causet_traces::store::repair::{ID_PLACEHOLDER, without_ids};
 use hyper::body::Bytes;
 use hyper::{HeaderMap, Method, Uri};
 
@@ -45,17 +45,23 @@ pub(crate) fn route_of(name: &str) -> String {
 }
 
 fn without_tokens(path: &str) -> String {
-    let segments = path.split('/').map(|segment| if is_token(segment) { "{token}" } else { segment });
-    segments.collect::<Vec<_>>().join("/")
+    let shown = |segment: &str| match segment {
+        // It may be the key to a private page too.
+        _ if segment.split('-').map(str::len).eq([8, 4, 4, 4, 12]) => ID_PLACEHOLDER.to_owned(),
+        _ if is_token(segment) => "{token}".to_owned(),
+        _ => segment.to_owned(),
+    };
+    path.split('/').map(shown).collect::<Vec<_>>().join("/")
 }
 
-/// Whether a segment looks random. Words change rarely between lowercase letters, capitals and digits. A UUID is an id.
+/// Whether a segment looks random: it has a long word with letters and digits, or changes often between lowercase letters, capitals
+/// and digits.
 fn is_token(segment: &str) -> bool {
-    let is_hex = segment.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
-    let is_uuid = is_hex && segment.split('-').map(str::len).eq([8, 4, 4, 4, 12]);
-    let is_number = segment.bytes().all(|byte| byte.is_ascii_digit());
-    if segment.len() < MIN_TOKEN_LENGTH || is_uuid || is_number {
-        return false;
+    let is_mixed =
+        |word: &str| word.contains(|letter: char| letter.is_ascii_digit()) && word.contains(char::is_alphabetic);
+    let mut words = segment.split(|letter: char| !letter.is_ascii_alphanumeric());
+    if words.any(|word| word.len() >= MIN_TOKEN_LENGTH && is_mixed(word)) {
+        return true;
     }
 
     let is_change = |pair: &&[u8]| {
@@ -63,5 +69,5 @@ fn is_token(segment: &str) -> bool {
         let is_alike = pair.iter().all(u8::is_ascii_uppercase) || pair.iter().all(u8::is_ascii_digit);
         pair.iter().all(u8::is_ascii_alphanumeric) && !is_inside_word && !is_alike
     };
-    is_hex || segment.as_bytes().windows(2).filter(is_change).count() * 4 >= segment.len()
+    segment.len() >= MIN_TOKEN_LENGTH && segment.as_bytes().windows(2).filter(is_change).count() * 5 >= segment.len()
 }

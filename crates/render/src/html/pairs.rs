@@ -3,7 +3,7 @@
 use super::parts::{name, omitted, table};
 use crate::markup::escape;
 use crate::outcome::{FullReport, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifferenceKind};
-use crate::pairs::{around_hold, consequences, counts, groups, place, status, without_repeats};
+use crate::pairs::{around_hold, consequences, counts, groups, label, place, status, without_repeats};
 
 /// Number of cards that begin unfolded.
 const UNFOLDED: usize = 3;
@@ -26,7 +26,7 @@ pub(super) fn races(out: &mut String, report: &FullReport, most: usize) {
             "<details class=\"card {class}\" id=\"f-{}-{at}\"{}><summary><h3><span class=\"{class}\">{}</span> {}</h3>\n<p>{}</p></summary>",
             escape(&pair.fingerprint),
             if at < UNFOLDED { " open" } else { "" },
-            pair.outcome.id().replace('-', " "),
+            label(pair.outcome),
             name(&pair.title()),
             name(consequences(race).first().map_or("", String::as_str)),
         );
@@ -54,7 +54,7 @@ fn requests(out: &mut String, race: &ProvokedRace) {
         |writes: &[String], request: &ProvokedRequest| format!("{}<b>{}</b>", lines(writes), status(request.status));
     let row = |held: &str, other: &str| {
         let cell = |text: &str| {
-            if text.is_empty() { "<td></td>".to_owned() } else { format!("<td rowspan=\"1\">{text}</td>") }
+            if text.is_empty() { "<td></td>".to_owned() } else { format!("<td class=\"step\">{text}</td>") }
         };
         format!("<tr>{}{}</tr>", cell(held), cell(other))
     };
@@ -96,7 +96,7 @@ fn rows(out: &mut String, race: &ProvokedRace, most: usize) {
 pub(super) fn all(out: &mut String, report: &FullReport, most: usize) {
     let Some(pairs) = &report.pairs else { return };
     let row = |pair: &ProvokedPair| {
-        let outcome = pair.outcome.id().replace('-', " ");
+        let outcome = label(pair.outcome);
         let outcome = pair.reason.as_ref().map_or_else(|| outcome.clone(), |reason| format!("{outcome}: {reason}"));
         cells(&[pair.title(), outcome, pair.masks.join("; "), pair.schedules.to_string()])
     };

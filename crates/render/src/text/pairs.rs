@@ -16,21 +16,21 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
     }
     more(out, groups.len().saturating_sub(limit) as u64);
 
-    let all = report.pairs.iter().flatten();
-    let undecided: Vec<&ProvokedPair> = all.clone().filter(|pair| pair.outcome > PairOutcome::Serializable).collect();
-    for pair in undecided.iter().take(named(look)) {
-        put!(out, "{ODD}?{ODD:#} {}", pairs::headline(pair));
+    // Undecided pairs, and passes with a reservation.
+    let (doubtful, passed): (Vec<&ProvokedPair>, Vec<&ProvokedPair>) =
+        report.pairs.iter().flatten().filter(|pair| pair.race.is_none()).partition(|pair| pair.reason.is_some());
+    let shown = doubtful.iter().take(named(look)).chain(passed.iter().filter(|_| look.verbosity > 0));
+    for pair in shown {
+        let (style, sign) =
+            mark(if pair.outcome == PairOutcome::Serializable { Answer::Holds } else { Answer::Unknown });
+        put!(out, "{style}{sign}{style:#} {}", pairs::headline(pair));
+        masks(out, pair, look);
     }
-    if look.verbosity == 0 && undecided.len() > MAX_NAMED {
-        put!(out, "  {DIM}… and {} more undecided (-v shows all){DIM:#}", undecided.len() - MAX_NAMED);
+    if look.verbosity == 0 && doubtful.len() > MAX_NAMED {
+        put!(out, "  {DIM}… and {} more (-v shows all){DIM:#}", doubtful.len() - MAX_NAMED);
     }
 
     if look.verbosity > 0 {
-        for pair in all.filter(|pair| pair.outcome == PairOutcome::Serializable) {
-            let (style, sign) = mark(Answer::Holds);
-            put!(out, "{style}{sign}{style:#} {}", pairs::headline(pair));
-            masks(out, pair);
-        }
         effort(out, report);
     }
 }
@@ -58,20 +58,21 @@ fn race(out: &mut String, report: &FullReport, group: &[&ProvokedPair], look: &L
     }
 
     pairs::details(pair).iter().for_each(|line| put!(out, "  {line}"));
+    masks(out, pair, look);
     for other in group[1..].iter().take(named(look)) {
         put!(out, "    {DIM}the same: {}{DIM:#}", other.title());
+        masks(out, other, look);
     }
     if group.len() - 1 > named(look) {
         put!(out, "    {DIM}… and {} more (-v shows all){DIM:#}", group.len() - 1 - named(look));
     }
-    if look.verbosity > 0 {
-        masks(out, pair);
-    }
     put!(out);
 }
 
-fn masks(out: &mut String, pair: &ProvokedPair) {
-    pair.masks.iter().for_each(|mask| put!(out, "    {DIM}masked {mask}{DIM:#}"));
+fn masks(out: &mut String, pair: &ProvokedPair, look: &Look) {
+    for mask in pair.masks.iter().filter(|_| look.verbosity > 0) {
+        put!(out, "    {DIM}masked {mask}{DIM:#}");
+    }
 }
 
 fn effort(out: &mut String, report: &FullReport) {

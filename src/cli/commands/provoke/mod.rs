@@ -6,11 +6,12 @@ mod traffic;
 use super::analyze::quoted;
 use crate::cli::args::{self, Global};
 use crate::cli::{job, limits, output};
-use crate::outcome::{Answer, FullReport, Gap, Gate, InputError, PairOutcome, Report, Severity, Unknown, Warning};
+use crate::outcome::{Answer, FullReport, Gap, Gate, InputError, Report, Severity, Unknown, Warning};
 use crate::pipeline::{Context, Done};
 use crate::probe::DatabaseUrl;
 use causet_provoke::{Observer, Provocation, ProvokeError, ScratchDatabase, SearchOptions, SearchedPairs};
 use std::net::SocketAddr;
+use traffic::Traffic;
 
 const NAME: &str = "provoke";
 
@@ -45,7 +46,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "[ADDRESS:]PORT", value_parser = job::listening_address)]
     listen: Option<SocketAddr>,
     /// Pair each writing request with the next N requests, the next N that write, and the next N that write the same tables
-    #[arg(long, value_name = "N", default_value_t = 3, conflicts_with = "pair")]
+    #[arg(long, value_name = "N", default_value_t = 3)]
     nearby: usize,
     /// Try only this request with itself, such as 'POST /orders/7', or only these two; ids in paths may differ
     #[arg(long, value_name = "REQUEST", num_args = 1..=2, action = clap::ArgAction::Set)]
@@ -172,14 +173,14 @@ fn provoke(
     report.pairs = Some(Vec::new());
     match provocation.record(|base_url, is_stopped| traffic::send(&args.command, base_url, is_stopped)) {
         Err(error) => note_interruption(&mut report, &error),
-        Ok(Err(message)) => report.errors.push(own_error(message)),
-        Ok(Ok(Some(status))) => {
+        Ok(Traffic::NotStarted(message)) => report.errors.push(own_error(message)),
+        Ok(Traffic::Failed(status)) => {
             // Only the program is named: its arguments may be private.
             let message = format!("the command failed ({status}), so no request was sent again");
             add_gap(&mut report, Answer::Violated, &args.command[0], message);
         }
-        Ok(Ok(None)) if context.stopped().is_some() => {}
-        Ok(Ok(None)) => {
+        Ok(Traffic::Sent) if context.stopped().is_some() => {}
+        Ok(Traffic::Sent) => {
             let searched =
                 provocation.search(&SearchOptions { nearby: args.nearby, pair: args.pair.clone(), shows_values });
             note_search(&mut report, searched, args);
@@ -207,7 +208,7 @@ fn note_search(report: &mut FullReport, searched: SearchedPairs, args: &Argument
         None if pairs.is_empty() => {
             let message = match coverage.recorded_requests {
                 0 => "no request came through the proxy; the test must send its requests to BASE_URL, or to the port of --listen".to_owned(),
-                _ if coverage.writing_requests > 0 => "no writing requests match --pair".to_owned(),
+                _ if coverage.writing_requests > 0 && !args.pair.is_empty() => "no writing requests match --pair".to_owned(),
                 requests => format!(
                     "none of {} wrote to this database; is it the one that the application uses?",
                     crate::units::counted(requests, "request")
@@ -242,11 +243,7 @@ fn add_gap(report: &mut FullReport, answer: Answer, place: &str, message: String
 /// The option that tries the first new race again. The rest of the command line may be private.
 fn next(report: &FullReport) -> Option<String> {
     let is_new = |fingerprint: &str| report.excuse(fingerprint).is_none();
-    let pair = report
-        .pairs
-        .as_ref()?
-        .iter()
-        .find(|pair| pair.outcome < PairOutcome::Serializable && is_new(&pair.fingerprint))?;
+    let pair = report.pairs.as_ref()?.iter().find(|pair| pair.race.is_some() && is_new(&pair.fingerprint))?;
 
     let requests = &pair.requests[..if pair.is_twice { 1 } else { 2 }];
     Some(format!("--pair {}", requests.iter().map(|request| quoted(request)).collect::<Vec<_>>().join(" ")))

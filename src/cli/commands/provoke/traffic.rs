@@ -3,15 +3,20 @@
 use crate::cli::{job, notes};
 use std::process::{Command, ExitStatus};
 
-/// Returns when all requests are sent: how the command ended, if it failed.
-pub(super) fn send(
-    words: &[String],
-    base_url: &str,
-    is_stopped: &dyn Fn() -> bool,
-) -> Result<Option<ExitStatus>, String> {
+/// How the sending of requests has ended.
+pub(super) enum Traffic {
+    /// All requests are sent, or the run was stopped.
+    Sent,
+    /// The command has failed.
+    Failed(ExitStatus),
+    /// Why the command could not start.
+    NotStarted(String),
+}
+
+pub(super) fn send(words: &[String], base_url: &str, is_stopped: &dyn Fn() -> bool) -> Traffic {
     let Some((program, arguments)) = words.split_first() else {
         wait_for_user(base_url, is_stopped);
-        return Ok(None);
+        return Traffic::Sent;
     };
 
     // Standard output is for the report.
@@ -19,9 +24,13 @@ pub(super) fn send(
     command.args(arguments).env("BASE_URL", base_url).stdout(std::io::stderr());
     job::bypass_proxy(&mut command, "localhost,127.0.0.1");
 
-    let waited = job::run(&mut command, is_stopped)?;
-    job::end(waited.job);
-    Ok(waited.failure)
+    match job::run(&mut command, is_stopped) {
+        Ok(waited) => {
+            job::end(waited.job);
+            waited.failure.map_or(Traffic::Sent, Traffic::Failed)
+        }
+        Err(message) => Traffic::NotStarted(message),
+    }
 }
 
 fn wait_for_user(base_url: &str, is_stopped: &dyn Fn() -> bool) {

@@ -8,9 +8,9 @@
 mod schema;
 mod triggers;
 
-use super::{GateState, Pending, Scratch, Session, Step, damaged_log, may_retry, number};
+use super::{GateState, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
-use crate::rows::{Catalog, ColumnId, Delta, Row, TableId};
+use crate::rows::{Catalog, Delta, TableId};
 use causet_harness::probe::connection::SqlFailure;
 use causet_report::outcome::fingerprint;
 use schema::{Schema, identifier, image, literal};
@@ -37,7 +37,8 @@ const FIRST_STATE: u8 = 0;
 const KEPT: u8 = 1;
 const PENDING: u8 = 2;
 
-const VERBS: [&str; 3] = ["INSERT", "UPDATE", "DELETE"];
+/// The name of the entry in `tables` that says that all tables are copied and logged. No table can have it.
+const IS_COMPLETE: &str = "";
 
 pub(super) struct Mysql {
     session: Session,
@@ -113,18 +114,33 @@ impl Mysql {
                 return Err(SqlFailure { code: Some(ROW_HAS_CHANGED.to_owned()), message }.into());
             }
         }
-        delta.added().try_for_each(|row| self.session.execute(&self.schema.insert(row)))
+
+        for row in delta.added() {
+            // The server's message would quote the values.
+            self.session.execute(&self.schema.insert(row)).map_err(|error| match error {
+                ProvokeError::Database(SqlFailure { code: Some(code), .. }) => {
+                    let message = format!("{} refuses a restored row ({code})", self.schema.name(row.table));
+                    SqlFailure { code: Some(code), message }.into()
+                }
+                other => other,
+            })?;
+        }
+        Ok(())
     }
 
     /// The beginning of a statement that adds entries to the log.
     fn append(&self) -> String {
-        format!("INSERT INTO {}.log (part, name, image, count)", self.own)
+        format!("INSERT INTO {}.log (part, name, image, count, may_cascade)", self.own)
     }
 
     fn append_delta(&mut self, part: u8, delta: &Delta) -> Result<()> {
         for (row, count) in delta.iter() {
             let name = literal(self.schema.name(row.table));
-            self.session.execute(&format!("{} VALUES ({part}, {name}, '{}', {count})", self.append(), image(row)))?;
+            self.session.execute(&format!(
+                "{} VALUES ({part}, {name}, '{}', {count}, {count} < 0)",
+                self.append(),
+                image(row)
+            ))?;
         }
         Ok(())
     }
@@ -178,20 +194,43 @@ impl Mysql {
         let mut reconciled = BTreeSet::new();
         loop {
             let mut entries = Entries { ids: Vec::new(), delta: Delta::default() };
-            let sql = format!("SELECT id, name, image, count FROM {}.log WHERE part = {PENDING}", self.own);
-            for [id, name, image, count] in self.session.records(&sql)? {
+            let mut parents = BTreeSet::new();
+            let sql =
+                format!("SELECT id, name, image, count, may_cascade FROM {}.log WHERE part = {PENDING}", self.own);
+            for [id, name, image, count, may_cascade] in self.session.records(&sql)? {
                 let table = self.schema.table(&name).ok_or_else(damaged_log)?;
                 entries.ids.push(id);
                 entries.delta.add(self.schema.row(table, &image)?, number(&count)?);
+                parents.extend((may_cascade == "1").then_some(table));
             }
 
-            let cascades = self.schema.cascades.iter().filter(|cascade| loses_value(&entries.delta, cascade.parent));
+            let cascades = self.schema.cascades.iter().filter(|cascade| parents.contains(&cascade.parent.table));
             let children: Vec<TableId> =
                 cascades.map(|cascade| cascade.child).filter(|child| reconciled.insert(*child)).collect();
             if children.is_empty() {
                 return Ok(entries);
             }
             children.into_iter().try_for_each(|child| self.reconcile(child))?;
+        }
+    }
+
+    /// The statements of the trigger that logs a change of a row.
+    fn logging(&self, table: TableId, verb: Verb) -> String {
+        let name = literal(self.schema.name(table));
+        let entry = |row: &str, count: i8, may_cascade: &str| {
+            format!(
+                "{} VALUES ({PENDING}, {name}, {}, {count}, {may_cascade});",
+                self.append(),
+                self.schema.image_of(table, row)
+            )
+        };
+
+        match verb {
+            Verb::Insert => entry("NEW.", 1, "FALSE"),
+            Verb::Update => {
+                entry("OLD.", -1, &self.schema.changes_referenced_column(table)) + &entry("NEW.", 1, "FALSE")
+            }
+            Verb::Delete => entry("OLD.", -1, "TRUE"),
         }
     }
 
@@ -222,18 +261,26 @@ impl Mysql {
         Ok((0..schema.catalog.tables.len()).map(shape).collect())
     }
 
-    fn has_own_table(&mut self, name: &str) -> Result<bool> {
-        let sql = format!("SHOW TABLES FROM {} LIKE '{name}'", self.own);
-        Ok(!self.session.values(&sql)?.is_empty())
+    /// The shapes that the tables had when they were copied.
+    fn copied_shapes(&mut self) -> Result<BTreeMap<String, String>> {
+        if !self.has_own_tables()? {
+            return Ok(BTreeMap::new());
+        }
+        let shapes = self.session.records(&format!("SELECT name, shape FROM {}.tables", self.own))?;
+        Ok(shapes.into_iter().map(|[name, shape]| (name, shape)).collect())
     }
-}
 
-/// Whether a delta removes a value from a column, so that a foreign key may have cascaded.
-fn loses_value(delta: &Delta, column: ColumnId) -> bool {
-    let project = |row: &Row| {
-        (row.table == column.table).then(|| Row { table: row.table, values: vec![row.values[column.position].clone()] })
-    };
-    delta.filter_map(project).removed().next().is_some()
+    /// `triggers` is created last.
+    fn has_own_tables(&mut self) -> Result<bool> {
+        Ok(!self.session.values(&format!("SHOW TABLES FROM {} LIKE 'triggers'", self.own))?.is_empty())
+    }
+
+    /// The other sessions of this database that meet a condition. Those of other users need the right PROCESS.
+    fn sessions(&mut self, condition: &str) -> Result<i64> {
+        self.session.number(&format!(
+            "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE DB = DATABASE() AND ID <> CONNECTION_ID() AND {condition}"
+        ))
+    }
 }
 
 impl Scratch for Mysql {
@@ -284,7 +331,8 @@ impl Scratch for Mysql {
             format!("CREATE DATABASE {own} CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"),
             format!(
                 "CREATE TABLE {own}.log (id BIGINT AUTO_INCREMENT PRIMARY KEY, part TINYINT NOT NULL, {name},
-                image LONGTEXT CHARACTER SET ascii NOT NULL, count BIGINT NOT NULL, KEY (part), KEY (name)) ENGINE = InnoDB"
+                image LONGTEXT CHARACTER SET ascii NOT NULL, count BIGINT NOT NULL, may_cascade BOOLEAN NOT NULL,
+                KEY (part), KEY (name)) ENGINE = InnoDB"
             ),
             format!(
                 "CREATE TABLE {own}.steps (id BIGINT AUTO_INCREMENT PRIMARY KEY, gated INT, verb CHAR(6), is_after BOOLEAN)
@@ -292,7 +340,8 @@ impl Scratch for Mysql {
             ),
             format!("CREATE TABLE {own}.tables ({name} PRIMARY KEY, shape TEXT) ENGINE = InnoDB"),
             format!(
-                "CREATE TABLE {own}.triggers (position INT PRIMARY KEY, {name}, mode TEXT, collation TEXT, definition LONGTEXT)
+                "CREATE TABLE {own}.triggers (position INT PRIMARY KEY, {name}, on_table TEXT, mode TEXT, collation TEXT,
+                definition LONGTEXT)
                 ENGINE = InnoDB"
             ),
         ] {
@@ -305,13 +354,8 @@ impl Scratch for Mysql {
             let table = self.schema.table(&name).ok_or_else(damaged_log)?;
             let name = literal(&name);
             let append = self.append();
-
-            for verb in VERBS {
-                let entry = |row, count| format!("({PENDING}, {name}, {}, {count})", self.schema.image_of(table, row));
-                let entries =
-                    [(verb != "INSERT").then(|| entry("OLD.", -1)), (verb != "DELETE").then(|| entry("NEW.", 1))];
-                let body: String = entries.iter().flatten().map(|entry| format!("{append} VALUES {entry};")).collect();
-                self.create_trigger("log", table, &format!("AFTER {verb}"), &body)?;
+            for verb in Verb::ALL {
+                self.create_trigger("log", table, &format!("AFTER {}", verb.id()), &self.logging(table, verb))?;
             }
 
             // What the triggers have logged by now is part of the copy. Only a table with a whole copy is listed in `tables`.
@@ -319,10 +363,13 @@ impl Scratch for Mysql {
             self.insist(|this| {
                 this.session.execute(&format!("SELECT COUNT(*) FROM {source} LOCK IN SHARE MODE"))?;
                 this.session.execute(&format!("DELETE FROM {own}.log WHERE name = {name}"))?;
-                this.session.execute(&format!("{append} SELECT {FIRST_STATE}, {name}, {image}, 1 FROM {source}"))?;
+                this.session
+                    .execute(&format!("{append} SELECT {FIRST_STATE}, {name}, {image}, 1, FALSE FROM {source}"))?;
                 this.session.execute(&format!("INSERT INTO {own}.tables VALUES ({name}, '{shape}')"))
             })?;
         }
+
+        self.session.execute(&format!("INSERT INTO {own}.tables VALUES ('{IS_COMPLETE}', '')"))?;
         Ok(self.schema.catalog.clone())
     }
 
@@ -344,20 +391,24 @@ impl Scratch for Mysql {
     }
 
     fn changed_tables(&mut self) -> Result<Vec<String>> {
-        // A run can be killed before it has copied all tables. It has then started no command, so nothing has changed.
-        if !self.has_own_table("triggers")? {
+        // A run that was killed before it had copied all tables has started no command.
+        let mut copied = self.copied_shapes()?;
+        if copied.remove(IS_COMPLETE).is_none() {
             return Ok(Vec::new());
         }
 
-        let mut present = self.shapes()?;
-        let mut changed = Vec::new();
-        for [name, shape] in self.session.records(&format!("SELECT name, shape FROM {}.tables", self.own))? {
-            if present.remove(&name) != Some(shape) {
-                changed.push(name);
-            }
-        }
-        changed.extend(present.into_keys());
-        Ok(changed)
+        // A table that was dropped and created again has lost its triggers.
+        let logged = self.session.values(&format!(
+            "SELECT EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS
+            WHERE TRIGGER_SCHEMA = DATABASE() AND TRIGGER_NAME LIKE '{OWN_PREFIX}log%'"
+        ))?;
+        let present = self.shapes()?;
+        let names: BTreeSet<&String> = copied.keys().chain(present.keys()).collect();
+        Ok(names
+            .into_iter()
+            .filter(|name| copied.get(*name) != present.get(*name) || !logged.contains(name))
+            .cloned()
+            .collect())
     }
 
     fn pending(&mut self) -> Result<Pending> {
@@ -366,7 +417,7 @@ impl Scratch for Mysql {
         let sql = format!("SELECT * FROM {}.steps WHERE gated IS NOT NULL", self.own);
         for [tick, table, verb, is_after] in self.session.records(&sql)? {
             let table = table.parse().ok().filter(|table| self.table_ids().contains(table)).ok_or_else(damaged_log)?;
-            pending.steps.insert(number(&tick)?, Step { table, verb, is_after: is_after == "1" });
+            pending.steps.insert(number(&tick)?, Step { table, verb: Verb::parse(&verb)?, is_after: is_after == "1" });
         }
         Ok(pending)
     }
@@ -391,12 +442,16 @@ impl Scratch for Mysql {
         Ok(written > self.session.number(&count)?)
     }
 
+    fn other_sessions(&mut self) -> Result<i64> {
+        self.sessions("TRUE")
+    }
+
     fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()> {
         let own = self.own.clone();
         // The server gives LAST_INSERT_ID() its earlier value when a trigger ends.
         let lock = format!("CONCAT('{own}_', LAST_INSERT_ID())");
 
-        for (&table, verb) in tables.iter().flat_map(|table| VERBS.map(|verb| (table, verb))) {
+        for (&table, verb) in tables.iter().flat_map(|table| Verb::ALL.map(|verb| (table, verb.id()))) {
             for (timing, is_after) in [("BEFORE", false), ("AFTER", true)] {
                 let body = format!(
                     "INSERT INTO {own}.steps (gated, verb, is_after) VALUES ({table}, '{verb}', {is_after});
@@ -426,7 +481,9 @@ impl Scratch for Mysql {
         let is_holding = self.session.number(&format!("SELECT IS_USED_LOCK('{}_held') IS NOT NULL", self.own))? == 1;
         let Some(gate) = self.gate.filter(|_| is_holding) else { return Ok(GateState::Empty) };
 
-        let is_blocking = self.status("Innodb_row_lock_current_waits")? > gate.row_waits;
+        // One of the two sessions at work is the one that is held.
+        let is_blocking =
+            self.status("Innodb_row_lock_current_waits")? > gate.row_waits && self.sessions("COMMAND <> 'Sleep'")? > 1;
         Ok(if is_blocking { GateState::Blocking } else { GateState::Holding })
     }
 
@@ -436,21 +493,25 @@ impl Scratch for Mysql {
     }
 
     fn remove_log(&mut self) -> Result<()> {
-        if self.has_own_table("triggers")? {
-            let changed = self.changed_tables()?;
+        if self.has_own_tables()? {
+            let mut restorable = self.shapes()?;
+            let copied = self.copied_shapes()?;
+            restorable.retain(|name, shape| copied.get(name) == Some(shape));
             self.schema = Schema::read(&mut self.session)?;
 
             // The copy is the measure here, so even changes that no trigger has seen are undone.
             self.insist(|this| {
                 let mut undoing = Delta::default();
                 for table in this.table_ids() {
-                    if !changed.iter().any(|name| name == this.schema.name(table)) {
+                    if restorable.contains_key(this.schema.name(table)) {
                         undoing.add_all(&this.difference(table, FIRST_STATE)?, -1);
                     }
                 }
                 this.apply(&undoing)
             })?;
-            triggers::put_back(&mut self.session, &self.own)?;
+
+            self.session.execute(&format!("DELETE FROM {}.tables WHERE name = '{IS_COMPLETE}'", self.own))?;
+            triggers::put_back(&mut self.session, &self.own, &|table| restorable.contains_key(table))?;
         }
         self.session.execute(&format!("DROP DATABASE {}", self.own))
     }

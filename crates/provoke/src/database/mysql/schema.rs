@@ -178,6 +178,15 @@ impl Schema {
         )
     }
 
+    /// A condition for the trigger of an update: whether a foreign key may cascade.
+    pub(super) fn changes_referenced_column(&self, table: TableId) -> String {
+        let referenced = self.cascades.iter().filter(|cascade| cascade.parent.table == table);
+        let names = referenced.map(|cascade| identifier(&self.catalog.column(cascade.parent).name));
+        names.fold("FALSE".to_owned(), |condition, name| {
+            format!("{condition} OR NOT (BINARY OLD.{name} <=> BINARY NEW.{name})")
+        })
+    }
+
     pub(super) fn row(&self, table: TableId, image: &str) -> Result<Row> {
         let value = |field| match field {
             "-" => Some(None),

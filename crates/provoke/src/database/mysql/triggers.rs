@@ -32,7 +32,7 @@ pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
         let (user, host) = definer.rsplit_once('@').ok_or_else(damaged_log)?;
         let body = &definition[body_begins.find(&definition).ok_or_else(damaged_log)?.end()..];
 
-        let saved = [name, &sql_mode, &collation, &definition].map(|text| literal(text)).join(", ");
+        let saved = [name, &table, &sql_mode, &collation, &definition].map(|text| literal(text)).join(", ");
         session.execute(&format!("INSERT INTO {own}.triggers VALUES ({position}, {saved})"))?;
 
         // The copy comes first: it shows that we have the right to create the original again.
@@ -49,21 +49,23 @@ pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
     Ok(())
 }
 
-/// Drops all triggers of ours, and creates those of the application again.
-pub(super) fn put_back(session: &mut Session, own: &str) -> Result<()> {
+/// Drops all triggers of ours, and creates those of the application again. One that fails does not keep the others from it, and
+/// is no error if a migration has changed its table.
+pub(super) fn put_back(session: &mut Session, own: &str, is_unchanged: &dyn Fn(&str) -> bool) -> Result<()> {
     let present = names(session)?;
     for name in present.iter().filter(|name| name.starts_with(OWN_PREFIX)) {
         session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
     }
 
-    let saved =
-        session.records(&format!("SELECT name, mode, collation, definition FROM {own}.triggers ORDER BY position"))?;
-    for [name, sql_mode, collation, definition] in saved {
+    let mut result = Ok(());
+    let saved = format!("SELECT name, on_table, mode, collation, definition FROM {own}.triggers ORDER BY position");
+    for [name, table, sql_mode, collation, definition] in session.records(&saved)? {
         if !present.contains(&name) {
-            create(session, &definition, &sql_mode, &collation)?;
+            let created = create(session, &definition, &sql_mode, &collation);
+            result = if is_unchanged(&table) { result.and(created) } else { result };
         }
     }
-    Ok(())
+    result
 }
 
 /// A trigger keeps the SQL mode and the collation of the session that has created it.

@@ -4,7 +4,7 @@
 -- Nothing that runs in a session of the application calls nextval(), which would change what lastval() returns.
 
 CREATE TABLE causet_provoke.tables (
-    relation oid PRIMARY KEY, root oid, has_rows boolean, name text, shape text,
+    relation oid PRIMARY KEY, root oid, has_rows boolean, name text, shape text, constraints oid[],
     -- Statements whose $1 is a row as text.
     find_at_place text, find_anywhere text, insert_row text
 );
@@ -21,10 +21,15 @@ ALTER TABLE causet_provoke.pending REPLICA IDENTITY FULL;
 ALTER TABLE causet_provoke.kept REPLICA IDENTITY FULL;
 ALTER TABLE causet_provoke.steps REPLICA IDENTITY FULL;
 
+-- The tables that the log no longer covers.
 CREATE VIEW causet_provoke.changed_tables AS
 SELECT relation, coalesce(present.name, first.name) AS name
 FROM causet_provoke.tables AS first FULL JOIN causet_provoke.current_tables AS present USING (relation)
-WHERE first.shape IS DISTINCT FROM present.shape;
+WHERE first.shape IS DISTINCT FROM present.shape
+    OR first.has_rows AND 2 <> (
+        SELECT count(*) FROM pg_trigger
+        WHERE tgrelid = relation AND tgname IN ('causet_provoke_log', 'causet_provoke_truncate') AND tgenabled = 'A'
+    );
 
 -- The settings give a row the same text in every session. TG_ARGV[0] is the root, and TG_ARGV[1] its type.
 CREATE FUNCTION causet_provoke.log() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
@@ -173,15 +178,19 @@ BEGIN
     IF pg_try_advisory_xact_lock_shared(1667331443, 0) THEN
         RETURN;
     END IF;
-    IF EXISTS (SELECT FROM causet_provoke.changed_tables) THEN
-        RAISE '`causet provoke` could not undo this %; run migrations before it', TG_TAG;
-    END IF;
 
     FOR disabled IN
         SELECT tgrelid, tgname FROM pg_trigger WHERE tgfoid = 'causet_provoke.log'::regproc AND tgenabled <> 'A'
     LOOP
         EXECUTE format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', disabled.tgrelid::regclass, disabled.tgname);
     END LOOP;
+
+    IF EXISTS (SELECT FROM causet_provoke.changed_tables) OR EXISTS (
+        SELECT relation, constraints FROM causet_provoke.current_tables
+        EXCEPT SELECT relation, constraints FROM causet_provoke.tables
+    ) THEN
+        RAISE '`causet provoke` could not undo this %; run migrations before it', TG_TAG;
+    END IF;
 END $$;
 
 INSERT INTO causet_provoke.tables

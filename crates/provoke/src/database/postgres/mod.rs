@@ -4,7 +4,7 @@
 
 mod record;
 
-use super::{GateState, Pending, Scratch, Session, Step, damaged_log, may_retry, number};
+use super::{GateState, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Column, ColumnId, Delta, Row, Table, TableId, ValueKind};
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ const LOCK_CLASS: i32 = 1_667_331_443;
 const CONFLICTS: [&str; 5] = ["55P03", "40P01", "40001", "23505", "23P01"];
 /// Shorter than the usual `deadlock_timeout`, so that we give way and the application gets no error.
 const LOCK_TIMEOUT: &str = "250ms";
-/// After this time, a transaction that is idle and in our way counts as abandoned.
+/// After this time, a transaction that is idle with locks on the tables counts as abandoned.
 const ABANDONED_AFTER: Duration = Duration::from_secs(5);
 /// Switches off foreign keys and the application's triggers until the end of the transaction.
 const AS_REPLICA: &str = "SET LOCAL session_replication_role = replica";
@@ -35,6 +35,27 @@ pub(super) struct Postgres {
 struct Root {
     oid: String,
     columns: usize,
+}
+
+/// A row of `columns.sql`. The target is that of a foreign key.
+struct DescribedColumn {
+    table_oid: String,
+    table_name: String,
+    column: Column,
+    target_oid: String,
+    target_name: String,
+}
+
+impl From<[String; 8]> for DescribedColumn {
+    fn from([table_oid, table_name, name, category, is_key, is_serial, target_oid, target_name]: [String; 8]) -> Self {
+        let kind = match category.as_str() {
+            "N" => ValueKind::Number,
+            "B" => ValueKind::Flag,
+            _ => ValueKind::Other,
+        };
+        let column = Column { name, kind, is_key: is_key == "t", is_serial: is_serial == "t", references: None };
+        Self { table_oid, table_name, column, target_oid, target_name }
+    }
 }
 
 impl Postgres {
@@ -62,11 +83,12 @@ impl Postgres {
 
             std::thread::sleep(crate::POLL_PERIOD);
             if began.elapsed() > ABANDONED_AFTER {
-                // Without the right to end such a session, the conflict itself is the error to report.
+                // Before the log exists, or without the right to end a session, the conflict itself is the error to report.
                 let _ = self.session.execute(&format!(
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
                     WHERE datname = current_database() AND state LIKE 'idle in transaction%'
-                        AND state_change < now() - interval '{} s'",
+                        AND state_change < now() - interval '{} s'
+                        AND pid IN (SELECT pid FROM pg_locks JOIN causet_provoke.tables USING (relation))",
                     ABANDONED_AFTER.as_secs()
                 ));
             }
@@ -87,29 +109,27 @@ impl Postgres {
     }
 
     fn read_catalog(&mut self) -> Result<Catalog> {
-        let records: Vec<[String; 8]> = self.session.records(include_str!("columns.sql"))?;
-        let by_table: Vec<&[[String; 8]]> = records.chunk_by(|one, next| one[0] == next[0]).collect();
-        let find = |oid: &str, name: &str| {
-            let table = by_table.iter().position(|columns| columns[0][0] == oid)?;
-            Some(ColumnId { table, position: by_table[table].iter().position(|column| column[2] == name)? })
-        };
-        let column = |[_, _, name, category, is_key, is_serial, target_oid, target_name]: &[String; 8]| Column {
-            name: name.clone(),
-            kind: match category.as_str() {
-                "N" => ValueKind::Number,
-                "B" => ValueKind::Flag,
-                _ => ValueKind::Other,
-            },
-            is_key: is_key == "t",
-            is_serial: is_serial == "t",
-            references: find(target_oid, target_name),
+        let records = self.session.records(include_str!("columns.sql"))?;
+        let described: Vec<DescribedColumn> = records.into_iter().map(DescribedColumn::from).collect();
+        let by_table: Vec<&[DescribedColumn]> =
+            described.chunk_by(|one, next| one.table_oid == next.table_oid).collect();
+
+        let target = |of: &DescribedColumn| {
+            let table = by_table.iter().position(|columns| columns[0].table_oid == of.target_oid)?;
+            let position = by_table[table].iter().position(|other| other.column.name == of.target_name)?;
+            Some(ColumnId { table, position })
         };
 
         let mut catalog = Catalog::default();
         for columns in &by_table {
-            let [oid, name, ..] = &columns[0];
-            self.roots.push(Root { oid: oid.clone(), columns: columns.len() });
-            catalog.tables.push(Table { name: name.clone(), columns: columns.iter().map(column).collect() });
+            self.roots.push(Root { oid: columns[0].table_oid.clone(), columns: columns.len() });
+            catalog.tables.push(Table {
+                name: columns[0].table_name.clone(),
+                columns: columns
+                    .iter()
+                    .map(|each| Column { references: target(each), ..each.column.clone() })
+                    .collect(),
+            });
         }
         Ok(catalog)
     }
@@ -138,6 +158,8 @@ impl Scratch for Postgres {
         self.session.values(
             "SELECT format(CASE relkind WHEN 'm' THEN 'the materialized view %s' ELSE 'the foreign table %s' END, oid::regclass)
             FROM pg_class WHERE relkind IN ('m', 'f')
+            UNION ALL SELECT format('the table %s of an extension', objid::regclass) FROM pg_depend JOIN pg_class ON oid = objid
+            WHERE classid = 'pg_class'::regclass AND deptype = 'e' AND relkind = 'r'
             UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)",
         )
     }
@@ -170,12 +192,7 @@ impl Scratch for Postgres {
     }
 
     fn changed_tables(&mut self) -> Result<Vec<String>> {
-        self.session.values(
-            "SELECT name FROM causet_provoke.changed_tables
-            UNION SELECT name FROM causet_provoke.tables JOIN pg_trigger ON tgrelid = relation
-            WHERE tgfoid = 'causet_provoke.log'::regproc AND tgenabled <> 'A'
-            ORDER BY name",
-        )
+        self.session.values("SELECT name FROM causet_provoke.changed_tables ORDER BY name")
     }
 
     fn pending(&mut self) -> Result<Pending> {
@@ -183,7 +200,10 @@ impl Scratch for Postgres {
         let mut pending = Pending { delta: self.delta(entries)?, ..Pending::default() };
 
         for [tick, root, verb, is_after] in self.session.records("SELECT * FROM causet_provoke.steps")? {
-            pending.steps.insert(number(&tick)?, Step { table: self.table(&root)?, verb, is_after: is_after == "t" });
+            pending.steps.insert(
+                number(&tick)?,
+                Step { table: self.table(&root)?, verb: Verb::parse(&verb)?, is_after: is_after == "t" },
+            );
         }
         Ok(pending)
     }
@@ -215,6 +235,12 @@ impl Scratch for Postgres {
             within.as_micros()
         ))?;
         Ok(open > 0)
+    }
+
+    fn other_sessions(&mut self) -> Result<i64> {
+        self.session.number(
+            "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usesysid IS NOT NULL AND pid <> pg_backend_pid()",
+        )
     }
 
     fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()> {

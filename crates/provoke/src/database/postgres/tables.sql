@@ -5,11 +5,13 @@ SELECT
     coalesce(pg_partition_root(class.oid), class.oid)::oid AS root,
     class.relkind = 'r' AS has_rows,
     CASE WHEN namespace.nspname = 'public' THEN '' ELSE namespace.nspname || '.' END || class.relname AS name,
-    columns.shape
+    format('%I.%I %s', namespace.nspname, class.relname, columns.shape) AS shape,
+    ARRAY(SELECT oid FROM pg_constraint WHERE conrelid = class.oid ORDER BY oid)
+        || ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = class.oid ORDER BY indexrelid) AS constraints
 FROM pg_class AS class
 JOIN pg_namespace AS namespace ON namespace.oid = class.relnamespace
 JOIN LATERAL (
-    SELECT string_agg(format('%I %s', attname, atttypid), ',' ORDER BY attnum) AS shape
+    SELECT string_agg(format('%I %s %s %s', attname, atttypid, atttypmod, attnotnull), ',' ORDER BY attnum) AS shape
     FROM pg_attribute WHERE attrelid = class.oid AND attnum > 0 AND NOT attisdropped
 ) AS columns ON columns.shape IS NOT NULL
 WHERE class.relkind IN ('r', 'p')
