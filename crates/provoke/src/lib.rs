@@ -95,6 +95,8 @@ pub struct SearchedPairs {
     pub pairs: Vec<ProvokedPair>,
     /// How much was done.
     pub coverage: PairCoverage,
+    /// The routes of the requests that wrote.
+    pub routes: BTreeSet<String>,
     /// What has ended the search early.
     pub interruption: Option<ProvokeError>,
 }
@@ -252,7 +254,9 @@ impl<'a> Provocation<'a> {
 
         let interruption = result.and(stage.release()).err();
         stage.coverage.search_ms = began.elapsed().as_secs_f64() * 1e3;
-        SearchedPairs { pairs, coverage: stage.coverage, interruption }
+        let writers = stage.recording.requests.iter().filter(|recorded| !recorded.delta.is_empty());
+        let routes = writers.map(|recorded| recorded.route.clone()).collect();
+        SearchedPairs { pairs, routes, coverage: stage.coverage, interruption }
     }
 
     /// Restores the first state of the database, and removes all that is ours.

@@ -59,8 +59,8 @@ fn partners(candidates: &[Candidate<'_>], first: usize, nearby: usize) -> BTreeS
     partners
 }
 
-/// The pairs that the user has named: each request of one route with itself, or with those of the other route. These are the next
-/// one, and all that a whole search would have paired it with.
+/// The pairs that the user has named: each request of one route with itself, or with the next one of a second route. So that a fix
+/// is tried like its race, each request also gets those partners of the route that a whole search would have given it.
 pub(crate) fn named_pairs(
     candidates: &[Candidate<'_>],
     route: &str,
@@ -69,15 +69,14 @@ pub(crate) fn named_pairs(
 ) -> Vec<Pair> {
     let mut pairs = Vec::new();
     for (first, one) in candidates.iter().enumerate().filter(|(_, candidate)| candidate.has_written()) {
-        let Some(other_route) = other_route else {
-            pairs.push(Pair { first, second: first });
-            continue;
-        };
-
-        let wanted = if one.recorded.route == route { other_route } else { route };
+        let wanted = other_route.filter(|_| one.recorded.route == route).unwrap_or(route);
         let is_wanted = |at: &usize| candidates[*at].recorded.route == wanted;
+
         let mut seconds = partners(candidates, first, nearby);
-        seconds.extend((first + 1..candidates.len()).find(is_wanted));
+        seconds.extend(match other_route {
+            None => Some(first),
+            Some(_) => (first + 1..candidates.len()).find(is_wanted),
+        });
         pairs.extend(seconds.into_iter().filter(is_wanted).map(|second| Pair { first, second }));
     }
     pairs

@@ -29,6 +29,8 @@ pub(crate) struct Recording {
 /// A request with an unsafe method, such as POST, or one during which the database changed.
 pub(crate) struct Recorded {
     pub request: Request,
+    /// Its position among all requests, from 1.
+    pub number: u64,
     /// `POST /orders/{id}`.
     pub route: String,
     /// The state before it.
@@ -98,7 +100,7 @@ impl Recording {
                     if let Some(status) = status.filter(|status| may_have_written && *status != 101) {
                         database.wait_for_commits(ended.began)?;
                         self.note_changes(database)?;
-                        self.note_request(ended, status);
+                        self.note_request(id + 1, ended, status);
                     }
                 }
             }
@@ -121,7 +123,7 @@ impl Recording {
         Ok(self.timeline.last())
     }
 
-    fn note_request(&mut self, ended: InFlight, status: u16) {
+    fn note_request(&mut self, number: u64, ended: InFlight, status: u16) {
         let InFlight { mut request, moment, began, .. } = ended;
         let delta = Delta::sum(&self.timeline[moment..]);
         if delta.is_empty() && request.method.is_safe() {
@@ -132,7 +134,7 @@ impl Recording {
         self.body_bytes += request.body.as_ref().map_or(0, |body| body.len());
 
         let route = route_of(&request.name(false));
-        self.requests.push(Recorded { request, route, moment, delta, status, duration: began.elapsed() });
+        self.requests.push(Recorded { request, number, route, moment, delta, status, duration: began.elapsed() });
     }
 
     /// What leads from one state to another.

@@ -102,6 +102,7 @@ impl Describer<'_> {
 
         filled!(ProvokedPair {
             requests: [self.first, self.second].map(|recorded| recorded.request.name(self.shows_values)),
+            positions: [self.first.number, self.second.number],
             is_twice,
             outcome,
             fingerprint: fingerprint(&["pair", outcome.id(), routes.0.min(routes.1), partner, harmed]),
@@ -111,9 +112,12 @@ impl Describer<'_> {
     fn race(&self, trial: &Trial<'_>, race: &Race) -> ProvokedPair {
         let catalog = &self.knowledge.catalog;
         let held = race.schedule.held;
-        let mut differences: Vec<_> =
-            race.harm.differences().iter().map(|difference| difference.reported(catalog, self.shows_values)).collect();
-        differences.order_by(Ord::cmp);
+
+        // Entries in logs come after the harm that they record.
+        let mut differences: Vec<_> = race.harm.differences().iter().collect();
+        differences.order_by_key(|difference| (self.is_log(difference.kind.table()), difference.kind));
+        let differences =
+            differences.iter().map(|difference| difference.reported(catalog, self.shows_values)).collect();
 
         let steps_before_hold = trial.steps[&held].range(..=race.schedule.step);
         let reported = filled!(ProvokedRace {
@@ -140,6 +144,7 @@ impl Describer<'_> {
 
         filled!(ProvokedRequest {
             request: recorded.request.name(self.shows_values),
+            position: recorded.number,
             writes: writes
                 .map(|step| format!("{} {}", step.verb.id(), self.knowledge.catalog.tables[step.table].name))
                 .collect(),

@@ -160,7 +160,10 @@ fn picture(pair: &ProvokedPair, race: &ProvokedRace) -> Vec<String> {
     }
 
     if !pair.is_twice {
-        lines.push(format!("  A is {}, and B is {}", race.held.request, race.other.request));
+        let is_ambiguous = race.held.request == race.other.request;
+        let name =
+            |of: &ProvokedRequest| if is_ambiguous { format!("request {}", of.position) } else { of.request.clone() };
+        lines.push(format!("  A is {}, and B is {}", name(&race.held), name(&race.other)));
     }
     lines
 }

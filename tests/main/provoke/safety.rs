@@ -18,6 +18,7 @@ fn what_is_not_meant_for_tests_is_refused_before_any_connection() {
         "--database is not on",
     );
     refused(&[&local[..], &["--scratch=shop", "--listen=0.0.0.0:0"]].concat(), "--listen is not on loopback");
+    refused(&[&local[..], &["--scratch=shop", "--pair=/orders"]].concat(), "expected a method and a path");
     for other in ["sqlite:///shop.db", "mongodb://127.0.0.1/shop", "redis://127.0.0.1", "shop.db"] {
         refused(&[&local[..2], &["--scratch=shop", "--database", other]].concat(), "only PostgreSQL");
     }

@@ -38,6 +38,7 @@ const CASES: &[(&str, i64, &[&str])] = &[
     ("document_racy", 1, WRONG_DATA),
     ("document_locked", 1, SERIALIZABLE),
     ("renewal_racy", 2, WRONG_DATA),
+    ("renewal_from_now", 1, WRONG_DATA),
     ("finish_racy", 2, WRONG_DATA),
     ("job_later", 1, SERIALIZABLE),
     ("job_races", 1, NO_ALARM),
@@ -208,6 +209,14 @@ impl Handler<'_> {
                 }
                 let renewed = format!("TIMESTAMP '{paid_until}' + INTERVAL '30' DAY");
                 self.q(&format!("UPDATE @item SET at = {renewed} WHERE id = 1")).and(OK)
+            }
+            "renewal_from_now" => {
+                let paid_until = self
+                    .sql
+                    .rows("SELECT CAST(COALESCE(at, now()) AS CHAR(19)) FROM renewal_from_now_item WHERE id = 1")?
+                    .remove(0);
+                self.q(&format!("UPDATE @item SET at = TIMESTAMP '{paid_until}' + INTERVAL '30' DAY WHERE id = 1"))
+                    .and(OK)
             }
             // Whoever finishes the last task notes the time, and at once neither does.
             "finish_racy" => {

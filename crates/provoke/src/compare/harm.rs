@@ -2,9 +2,10 @@
 
 use super::masks::FRESH;
 use super::shape::Shape;
-use super::times::TIME;
+use super::times::{TIME, masked_days};
 use crate::rows::{Catalog, Column, ColumnId, Row, TableId, ValueKind};
 use causet_report::outcome::{RowDifference, RowDifferenceKind};
+use causet_report::units::counted;
 use std::collections::BTreeSet;
 
 /// How much of a text a report shows.
@@ -132,14 +133,14 @@ impl Difference {
     pub(crate) fn reported(&self, catalog: &Catalog, shows_values: bool) -> RowDifference {
         let table = &catalog.tables[self.row.table];
         let show = |column: &Column, value: &Option<String>| {
-            let is_harmless = column.kind != ValueKind::Other || matches!(value.as_deref(), None | Some(TIME | FRESH));
+            let is_harmless = column.kind != ValueKind::Other || is_placeholder(value.as_deref());
             (is_harmless || shows_values).then(|| shown(column, value.as_deref()))
         };
 
         // A value is found by the key of its row, and a whole row by its content.
         let cells = table.columns.iter().zip(&self.row.values);
         let cells = cells.filter(|(column, _)| column.is_key || self.kind.column().is_none());
-        let cells = cells.filter(|(_, value)| !matches!(value.as_deref(), None | Some(TIME | FRESH)));
+        let cells = cells.filter(|(_, value)| !is_placeholder(value.as_deref()));
         let cells: Vec<String> =
             cells.map(|(column, value)| format!("{} = {}", column.name, shown(column, value.as_deref()))).collect();
 
@@ -163,17 +164,27 @@ impl Difference {
     }
 }
 
+/// Whether a value is NULL or masked, and so says nothing private.
+fn is_placeholder(value: Option<&str>) -> bool {
+    value.is_none_or(|value| value == FRESH || masked_days(value).is_some())
+}
+
 fn shown(column: &Column, value: Option<&str>) -> String {
+    match value.and_then(masked_days) {
+        Some(0) => return "a time".to_owned(),
+        Some(days) => return format!("a time in {}", counted(days, "day")),
+        None => {}
+    }
+
     match (value, column.kind) {
         (None, _) => "NULL".to_owned(),
-        (Some(TIME), _) => "a time".to_owned(),
         (Some(FRESH), _) => "a new value".to_owned(),
         (Some(flag), ValueKind::Flag) => (flag == "t").to_string(),
         (Some(number), ValueKind::Number) => number.to_owned(),
         (Some(text), ValueKind::Other) => {
             let text = text.replace(TIME, "‹time›").replace(FRESH, "‹new›");
             let ellipsis = if text.chars().count() > MAX_VALUE_CHARS { "…" } else { "" };
-            format!("\"{text:.MAX_VALUE_CHARS$}{ellipsis}\"")
+            format!("`{text:.MAX_VALUE_CHARS$}{ellipsis}`")
         }
     }
 }

@@ -2,18 +2,28 @@
 //!
 //! Two runs within one second can't show that a column follows the clock, so times are masked unless the opposite is shown: a
 //! replay has written the same times as the recording, which is more than a second older. Then a lost update of `paid_until` is found.
+//!
+//! A masked time in the future keeps its distance in days, so that 30 days from now still differ from 60.
 
 use crate::rows::{ColumnId, Delta};
+use jiff::Timestamp;
+use jiff::civil::{Date, Time};
+use jiff::tz::Offset;
 use regex::{Captures, Regex};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// What stands for a time. Each placeholder begins with NUL, which PostgreSQL has in no text.
 pub(super) const TIME: &str = "\0time\0";
 /// A number counts as a time if it is this near to now: ten years.
-const MAX_DISTANCE_SECONDS: u64 = 10 * 365 * 86_400;
+const MAX_DISTANCE_SECONDS: i64 = 10 * 365 * DAY_SECONDS;
+const DAY_SECONDS: i64 = 86_400;
+/// A distance is rounded up to the next day from here on. This is beyond all time zones, and no round lifetime is near it.
+const ROUNDING_SECONDS: i64 = 14 * 3600 + 50 * 60;
+
+/// In seconds since 1970. It stands still, so that a time in the database keeps its distance.
+static NOW: LazyLock<i64> = LazyLock::new(|| Timestamp::now().as_second());
 
 /// ISO 8601; a time of day; or seconds, milliseconds, microseconds or nanoseconds since 1970.
 static PATTERN: LazyLock<Regex> = LazyLock::new(|| {
@@ -82,7 +92,7 @@ fn written_times(delta: &Delta) -> BTreeMap<ColumnId, BTreeSet<&str>> {
 
     let mut times: BTreeMap<ColumnId, BTreeSet<&str>> = BTreeMap::new();
     for (column, value) in delta.added().flat_map(|row| row.cells()).filter(|cell| !earlier.contains(cell)) {
-        for time in PATTERN.captures_iter(value).filter(is_time) {
+        for time in PATTERN.captures_iter(value).filter(|found| distance(found).is_some()) {
             times.entry(column).or_default().insert(time.get_match().as_str());
         }
     }
@@ -93,12 +103,31 @@ fn without_times(value: &str) -> Cow<'_, str> {
     if value.len() < "00:00:00".len() {
         return Cow::Borrowed(value);
     }
-    PATTERN
-        .replace_all(value, |found: &Captures<'_>| if is_time(found) { TIME.to_owned() } else { found[0].to_owned() })
+    PATTERN.replace_all(value, |found: &Captures<'_>| {
+        match distance(found).map(|seconds| (seconds + DAY_SECONDS - ROUNDING_SECONDS).div_euclid(DAY_SECONDS)) {
+            None => found[0].to_owned(),
+            Some(..=0) => TIME.to_owned(),
+            Some(days) => format!("{TIME}+{days}d"),
+        }
+    })
 }
 
-fn is_time(found: &Captures<'_>) -> bool {
-    let Some(seconds) = found.get(1).and_then(|digits| digits.as_str().parse::<u64>().ok()) else { return true };
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    seconds.abs_diff(now.as_secs()) < MAX_DISTANCE_SECONDS
+/// The seconds from now to a match, without regard to its time zone; `None` if it is no time.
+fn distance(found: &Captures<'_>) -> Option<i64> {
+    if let Some(digits) = found.get(1) {
+        let seconds = digits.as_str().parse::<i64>().ok()? - *NOW;
+        return Some(seconds).filter(|seconds| seconds.abs() < MAX_DISTANCE_SECONDS);
+    }
+
+    let Some(Ok(date)) = found[0].get(..10).map(str::parse::<Date>) else { return Some(0) };
+    let time = found[0].get(11..19).and_then(|time| time.parse().ok()).unwrap_or(Time::MIN);
+    Some(Offset::UTC.to_timestamp(date.to_datetime(time)).ok()?.as_second() - *NOW)
+}
+
+/// The days from now of a value that is one masked time.
+pub(super) fn masked_days(value: &str) -> Option<u64> {
+    match value.strip_prefix(TIME)? {
+        "" => Some(0),
+        days => days.strip_prefix('+')?.strip_suffix('d')?.parse().ok(),
+    }
 }

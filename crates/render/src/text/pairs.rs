@@ -4,6 +4,7 @@ use super::more;
 use crate::outcome::{Answer, FullReport, PairOutcome, ProvokedPair};
 use crate::style::{DIM, HEAD, ODD, mark};
 use crate::{Look, numbers, pairs};
+use std::collections::BTreeSet;
 
 /// How many undecided pairs are named without `-v`, and how many further pairs of one harm.
 const MAX_NAMED: usize = 3;
@@ -24,13 +25,13 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
         let (style, sign) =
             mark(if pair.outcome == PairOutcome::Serializable { Answer::Holds } else { Answer::Unknown });
         put!(out, "{style}{sign}{style:#} {}", pairs::headline(pair));
-        masks(out, pair, look);
     }
     if look.verbosity == 0 && doubtful.len() > MAX_NAMED {
         put!(out, "  {DIM}… and {} more (-v shows all){DIM:#}", doubtful.len() - MAX_NAMED);
     }
 
     if look.verbosity > 0 {
+        masks(out, report);
         effort(out, report);
     }
 }
@@ -58,10 +59,8 @@ fn race(out: &mut String, report: &FullReport, group: &[&ProvokedPair], look: &L
     }
 
     pairs::details(pair).iter().for_each(|line| put!(out, "  {line}"));
-    masks(out, pair, look);
     for other in group[1..].iter().take(named(look)) {
         put!(out, "    {DIM}the same: {}{DIM:#}", other.title());
-        masks(out, other, look);
     }
     if group.len() - 1 > named(look) {
         put!(out, "    {DIM}… and {} more (-v shows all){DIM:#}", group.len() - 1 - named(look));
@@ -69,9 +68,10 @@ fn race(out: &mut String, report: &FullReport, group: &[&ProvokedPair], look: &L
     put!(out);
 }
 
-fn masks(out: &mut String, pair: &ProvokedPair, look: &Look) {
-    for mask in pair.masks.iter().filter(|_| look.verbosity > 0) {
-        put!(out, "    {DIM}masked {mask}{DIM:#}");
+/// The masks of all pairs, each once.
+fn masks(out: &mut String, report: &FullReport) {
+    for mask in report.pairs.iter().flatten().flat_map(|pair| &pair.masks).collect::<BTreeSet<_>>() {
+        put!(out, "{DIM}masked {mask}{DIM:#}");
     }
 }
 

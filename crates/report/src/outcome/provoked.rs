@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 pub struct ProvokedPair {
     /// The method and the path of each request, in the order of the recording.
     pub requests: [String; 2],
+    /// The position of each among the recorded requests, from 1.
+    pub positions: [u64; 2],
     /// Whether it is one request, sent twice.
     pub is_twice: bool,
     /// The verdict.
@@ -84,6 +86,8 @@ pub struct ProvokedRace {
 pub struct ProvokedRequest {
     /// The method and the path.
     pub request: String,
+    /// Its position among the recorded requests.
+    pub position: u64,
     /// What it writes when it runs alone, such as `UPDATE user`.
     pub writes: Vec<String>,
     /// The status of its response; null if there was none.
@@ -149,6 +153,11 @@ impl ProvokedPair {
     #[doc(hidden)]
     pub fn title(&self) -> String {
         let [first, second] = &self.requests;
-        if self.is_twice { format!("{first}, twice at once") } else { format!("{first} with {second}") }
+        let [first_position, second_position] = self.positions;
+        match self.is_twice {
+            true => format!("{first}, twice at once"),
+            false if first == second => format!("{first}, as request {first_position} with request {second_position}"),
+            false => format!("{first} with {second}"),
+        }
     }
 }

@@ -48,8 +48,8 @@ pub(in crate::cli) struct Arguments {
     /// Pair each writing request with the next N requests, the next N that write, and the next N that write the same tables
     #[arg(long, value_name = "N", default_value_t = 3)]
     nearby: usize,
-    /// Try only this request with itself, such as 'POST /orders/7', or only these two; ids in paths may differ
-    #[arg(long, value_name = "REQUEST", num_args = 1..=2, action = clap::ArgAction::Set)]
+    /// Try only the requests of this route, such as 'POST /orders/7', or only those of two routes with each other; ids in paths may differ
+    #[arg(long, value_name = "REQUEST", num_args = 1..=2, action = clap::ArgAction::Set, value_parser = request_name)]
     pair: Vec<String>,
     /// With medium, an error of a request fails the run too; wrong data always does
     #[arg(long, value_name = "SEVERITY", value_parser = args::severity, default_value = "high")]
@@ -67,6 +67,12 @@ pub(in crate::cli) struct Arguments {
     configuration: args::Configuration,
     #[command(flatten)]
     reporting: args::Reporting,
+}
+
+fn request_name(text: &str) -> Result<String, &'static str> {
+    let (method, path) =
+        text.split_once(" /").ok_or("expected a method and a path in quotes, such as 'POST /orders/7'")?;
+    Ok(format!("{} /{}", method.to_ascii_uppercase(), path.split('?').next().unwrap_or(path)))
 }
 
 /// Without the URLs and the command, which may contain passwords.
@@ -106,7 +112,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             limits::end_with_sigterm(context)?;
             limits::end_with_sighup(context)?;
         }
-        let mut report = limits::to_its_end(|| provoke(args, &scratch, global.show_values, context))?;
+        let mut report = match limits::to_its_end(|| provoke(args, &scratch, global.show_values, context)) {
+            Ok(report) => report,
+            Err(error) => return Ok(Report { errors: vec![own_error(error.to_string())], ..Report::new(NAME) }.into()),
+        };
 
         if let Some(plan) = &mut plan {
             plan.excuse(&mut report, context);
@@ -121,14 +130,18 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 impl Arguments {
     fn database_url(&self) -> Result<DatabaseUrl, String> {
-        let scheme = self.database.split_once(':').map_or("", |(scheme, _)| scheme);
+        // SQLAlchemy names its driver in the scheme: `postgresql+psycopg://`.
+        let whole_scheme = self.database.split_once("://").map_or("", |(scheme, _)| scheme);
+        let scheme = whole_scheme.split('+').next().unwrap_or_default();
+        let url = self.database.replacen(whole_scheme, scheme, 1);
+
         let is_keyword_list = self.database.contains('=') && !self.database.contains("://");
         if !is_keyword_list && !["postgres", "postgresql", "mysql", "mariadb"].contains(&scheme) {
             return Err(ProvokeError::UnsupportedDatabase.to_string());
         }
 
         let variable = |name: &str| std::env::var(name).ok();
-        let servers = DatabaseUrl::parse_all(&self.database, variable("CAUSET_PASSWORD").as_deref(), &variable);
+        let servers = DatabaseUrl::parse_all(&url, variable("CAUSET_PASSWORD").as_deref(), &variable);
         let servers = servers.map_err(|error| format!("--database: {error}"))?;
         let [server] = servers.try_into().map_err(|_| "--database: expected one host")?;
         Ok(server)
@@ -158,13 +171,12 @@ fn provoke(
     scratch: &ScratchDatabase<'_>,
     shows_values: bool,
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<FullReport, ProvokeError> {
     let observer = ContextObserver(context);
     let listen = args.listen.unwrap_or((std::net::Ipv4Addr::LOCALHOST, 0).into());
-    let prepared = Provocation::prepare(args.app.as_deref().unwrap_or_default(), scratch, listen, &observer);
-    let mut provocation = prepared.map_err(|error| error.to_string())?;
+    let mut provocation = Provocation::prepare(args.app.as_deref().unwrap_or_default(), scratch, listen, &observer)?;
 
-    let omissions = provocation.omissions().map_err(|error| error.to_string())?;
+    let omissions = provocation.omissions()?;
     if !omissions.is_empty() {
         context.warn(&format!("changes to these can't be undone, and are not compared: {}", omissions.join(", ")));
     }
@@ -195,20 +207,25 @@ fn provoke(
     report.cause = report.cause.take().or(context.stopped());
 
     context.begin("restoring the database");
-    if let Err(error) = provocation.restore() {
+    let restored = provocation.restore();
+    if restored.is_ok() && (report.cause.is_some() || !report.errors.is_empty()) {
+        context.note("restored the database");
+    }
+    if let Err(error) = restored {
         report.errors.push(own_error(format!("the database is not restored; run again with --clean: {error}")));
     }
     Ok(report)
 }
 
 fn note_search(report: &mut FullReport, searched: SearchedPairs, args: &Arguments) {
-    let SearchedPairs { pairs, coverage, interruption } = searched;
+    let SearchedPairs { pairs, routes, coverage, interruption } = searched;
     match interruption {
         Some(error) => note_interruption(report, &error),
         None if pairs.is_empty() => {
             let message = match coverage.recorded_requests {
                 0 => "no request came through the proxy; the test must send its requests to BASE_URL, or to the port of --listen".to_owned(),
-                _ if coverage.writing_requests > 0 && !args.pair.is_empty() => "no writing requests match --pair".to_owned(),
+                _ if !routes.is_empty() && !args.pair.is_empty() => {
+ format!("no pair matches --pair; the routes that wrote are {}", Vec::from_iter(routes).join(", ")) }
                 requests => format!(
                     "none of {} wrote to this database; is it the one that the application uses?",
                     crate::units::counted(requests, "request")
