@@ -57,6 +57,12 @@ impl<'s> Blocks<'s> {
 
     /// Reads until the rest has this size. Returns whether the input ended before.
     pub(crate) fn fill(&mut self, size: usize) -> io::Result<bool> {
+        if self.buffer.len() < size / 2 {
+            // The allocator has zeros at no cost. Writing them would take longer than decoding a small input.
+            let mut larger = vec![0; size];
+            larger[..self.length].copy_from_slice(self.rest());
+            self.buffer = larger;
+        }
         self.buffer.resize(self.buffer.len().max(size), 0);
         while self.length < size && self.error.is_none() {
             match self.source.read(&mut self.buffer[self.length..size]) {
