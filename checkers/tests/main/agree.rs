@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 const ENGINES: [Engine; 5] = [Engine::Auto, Engine::Reference, Engine::DepthFirst, Engine::Frontier, Engine::Impatient];
 
 pub fn cases() -> usize {
-    std::env::var("CAUSET_ORACLE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(100_000)
+    std::env::var("CAUSET_ORACLE_CASES").ok().and_then(|text| text.parse().ok()).unwrap_or(crate::sized(5_000, 100_000))
 }
 
 /// The shapes in turn: many equal times; few equal times; many crashes; nothing unusual.
@@ -277,7 +277,7 @@ fn exact_methods_agree_with_the_search_on_longer_histories() {
         // The searches would take too long on a few of the queues, so a few verdicts may be unknown.
         let budget = Budget { steps: Some(200_000), ..Budget::default() };
         let (mut held, mut open) = (0, 0);
-        let count = cases() as u64 / 50;
+        let count = (cases() as u64 / 50).max(300);
         for seed in 0..count {
             let mut random = Random(seed ^ 0x7777);
             let shapes = [(10, 14), (12, 40), (14, 60), (12, 30)];
@@ -336,7 +336,7 @@ fn locks() {
 
 #[test]
 fn ids() {
-    agree("unique-ids", 40, &UniqueIds, &|_, _| answers("generate", (0..12).map(int)).collect());
+    agree("unique-ids", crate::sized(10, 40), &UniqueIds, &|_, _| answers("generate", (0..12).map(int)).collect());
 }
 
 pub fn log_uses(_: usize, _: usize) -> Vec<Use> {

@@ -113,14 +113,14 @@ fn registers_hold_if_some_clocks_allow_it() {
     let domain = |_: usize, _: usize| answers("read", or_nil(values(3))).chain(calls("write", values(3))).collect();
     let query = Query { model: Some("register"), start_is_known: true, ..Query::default() };
     let make = |random: &mut Random| history(random, &Register::default(), shape, &domain);
-    agree(800, &["linearizable", "regular", "safe"], &query, make);
+    agree(crate::sized(200, 800), &["linearizable", "regular", "safe"], &query, make);
 }
 
 #[test]
 fn transactions_hold_if_some_clocks_allow_it() {
     let shape = isolation::Shape { txns: 5, steps: 2, keys: 2, lists: true };
     let make = |random: &mut Random| isolation::history(&isolation::random(random, shape), |_| true);
-    agree(800, &["strict-serializable", "strong-snapshot-isolation"], &Query::default(), make);
+    agree(crate::sized(200, 800), &["strict-serializable", "strong-snapshot-isolation"], &Query::default(), make);
 }
 
 /// However much clocks differ, a process has done one operation after the other.

@@ -273,7 +273,7 @@ fn a_timed_out_change_of_a_set_counts_once() {
 /// Stops a check at random points from the first one at which it has its verdict without any minimizing.
 fn cut_off<M: Model>(name: &'static str, model: &M) {
     let mut shortened = 0;
-    for seed in 0..cases() as u64 / 250 {
+    for seed in 0..(cases() as u64 / 250).max(60) {
         let (history, mut random) = (small(name, seed).disturbed(seed), Random(seed));
         let whole = ask(name, &history, Shrink::Auto, Budget::default());
         if whole.id() != "violated" {

@@ -251,7 +251,7 @@ fn texts_that_nobody_read_can_be_one_state() {
             _ => answers("get", or_nil(texts.iter().map(|text| Value::str(text)).collect())).collect(),
         }
     };
-    let (count, mut held) = (cases() as u64 / 400, 0);
+    let (count, mut held) = ((cases() as u64 / 400).max(36), 0);
     for seed in 0..count {
         let model = Kv { initial: [NIL, Value::str(""), Value::str("a")][seed as usize % 3].clone() };
         let (crash, shortened) = ([0, 5][seed as usize / 3 % 2], [0, 4, 12][seed as usize / 6 % 3]);

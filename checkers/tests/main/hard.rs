@@ -109,8 +109,8 @@ fn with_a_stale_read(seed: u64, operations: usize, values: Option<usize>) -> cau
 #[test]
 fn one_stale_read_does_not_make_a_long_history_undecidable() {
     // With repeated values, the write that the stale read returned is a guess.
-    for (values, most_unknown) in [(None, 0), (Some(5), 2)] {
-        let verdicts: Vec<&str> = (1..=20)
+    for (values, most_unknown) in [(None, 0), (Some(5), crate::sized(0, 2))] {
+        let verdicts: Vec<&str> = (1..=crate::sized(2, 20))
             .map(|seed| {
                 let budget = Budget { steps: Some(1 << 20), ..Budget::default() };
                 let query = Query { model: Some("kv"), property: "sequential", budget, ..Query::default() };

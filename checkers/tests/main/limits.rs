@@ -48,23 +48,30 @@ fn cause(budget: Budget) -> CauseKind {
 #[test]
 fn limits_are_obeyed_and_named() {
     assert_eq!(cause(Budget { steps: Some(100_000), ..Budget::default() }), CauseKind::Steps);
-    assert_eq!(cause(Budget { bytes: Some(1 << 20), ..Budget::default() }), CauseKind::Memory);
-    assert_eq!(cause(Budget { bytes: Some(16), ..Budget::default() }), CauseKind::Memory);
     let stop = Stop::new();
     stop.raise(CauseKind::Timeout);
     assert_eq!(cause(Budget { stop, ..Budget::default() }), CauseKind::Timeout);
 }
 
+/// Without a limit on steps, the search for a subset with the sum first takes all the steps that it may.
+#[test]
+#[ignore = "slow"]
+fn the_limit_on_memory_is_obeyed_and_named() {
+    assert_eq!(cause(Budget { bytes: Some(1 << 20), ..Budget::default() }), CauseKind::Memory);
+    assert_eq!(cause(Budget { bytes: Some(16), ..Budget::default() }), CauseKind::Memory);
+}
+
 #[test]
 fn threads_change_nothing() {
-    let history = hard(12).finish();
+    let keys = crate::sized(4, 12);
+    let history = hard(keys as i64).finish();
     let budget = || Budget { steps: Some(50_000), ..Budget::default() };
     let with = |threads: usize| {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
         pool.install(|| ask(&history, budget()))
     };
     let one = with(1);
-    assert_eq!((one.partitions, one.unknown.len()), (12, 12));
+    assert_eq!((one.partitions, one.unknown.len()), (keys, keys));
     assert_eq!(one, with(4));
 }
 
@@ -92,6 +99,7 @@ fn the_first_violation_may_be_enough() {
 
 /// Without any limit from the caller.
 #[test]
+#[ignore = "slow"]
 fn an_easy_violation_is_found_beside_hard_keys() {
     let history = hard_and_easy(3);
     let with = |threads: usize| {

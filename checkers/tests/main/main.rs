@@ -26,3 +26,8 @@ mod stores;
 mod stream;
 mod timeouts;
 mod weak;
+
+/// How many cases a test takes: a sample, or all of them if `CAUSET_EXHAUSTIVE` is set, as in `.ci/full exhaustive`.
+fn sized<T>(sample: T, all: T) -> T {
+    if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { all } else { sample }
+}

@@ -149,7 +149,7 @@ fn check_slow<M: Model>(id: &str, model: &M, functions: &[Vec<Use>]) -> usize {
         assert!(last.is_none_or(Option::is_none), "{id}, case {seed}: {last:#?}");
         last.is_some()
     };
-    (0..8).filter(looked_wrong).count()
+    (0..crate::sized(3, 8)).filter(looked_wrong).count()
 }
 
 #[test]

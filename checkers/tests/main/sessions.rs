@@ -133,7 +133,7 @@ fn weak(random: &mut Random, distinct: bool) -> History {
 #[test]
 fn guarantees_agree_with_every_version_order() {
     let mut counts = [[0; 2]; 4];
-    for seed in 0..cases() as u64 / 10 {
+    for seed in 0..(cases() as u64 / 10).max(1_500) {
         let distinct = seed % 4 > 0;
         let history = weak(&mut Random(seed ^ 0x5E55), distinct);
         let query = Query { model: Some("kv"), ..Query::default() };
@@ -150,7 +150,10 @@ fn guarantees_agree_with_every_version_order() {
             counts[at][usize::from(expected)] += 1;
         }
     }
-    assert!(counts.iter().flatten().all(|&count| count > cases() / 2000), "too little is tested: {counts:?}");
+    assert!(
+        counts.iter().flatten().all(|&count| count > cases().max(15_000) / 2000),
+        "too little is tested: {counts:?}"
+    );
 }
 
 /// Linearizable histories of a model, and the share of them on which all four guarantees are decided.

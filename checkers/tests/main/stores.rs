@@ -111,11 +111,12 @@ fn judge<S: Store>(model: &str, new: impl Fn() -> S) {
         assert_eq!(outcome.model, model);
         outcome.verdict
     };
-    for seed in 0..40 {
+    for seed in 0..crate::sized(4, 40) {
         assert_eq!(verdict(seed, false).id(), "holds", "{model} {seed}: {:?}", verdict(seed, false));
     }
-    let found = (0..20).filter(|seed| verdict(*seed, true).id() == "violated").count();
-    assert!(found >= 18, "{model}: the bug was found in {found} of 20 runs");
+    let runs = crate::sized(10, 20);
+    let found = (0..runs).filter(|seed| verdict(*seed, true).id() == "violated").count() as u64;
+    assert!(10 * found >= 9 * runs, "{model}: the bug was found in {found} of {runs} runs");
 }
 
 fn part<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {

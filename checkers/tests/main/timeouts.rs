@@ -33,7 +33,7 @@ fn decide<M: Model>(model: &M, history: &History, engine: Engine, steps: u64) ->
 
 /// Small histories agree with the oracle, and each method finds some of them valid and some violated.
 fn small<M: Model>(name: &str, methods: &[&str], model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
-    let (count, mut found) = (cases() / 50, BTreeMap::<(&str, bool), usize>::new());
+    let (count, mut found) = ((cases() / 50).max(300), BTreeMap::<(&str, bool), usize>::new());
     for seed in 0..count {
         let shape = Shape { wrong: [15, 30, 45][seed % 3], ..crate::agree::SHAPES[[1, 2, 2, 0][seed % 4]] };
         let history = crate::generate::history(&mut Random(seed as u64 ^ 0x71AE_0075), model, shape, domain);
@@ -294,7 +294,7 @@ const OBJECTS: [Object; 8] = [
 #[test]
 fn longer_histories_agree_with_the_general_search() {
     for object in OBJECTS {
-        let (count, mut verdicts) = (cases() as u64 / 1000, BTreeMap::<&str, u64>::new());
+        let (count, mut verdicts) = ((cases() as u64 / 1000).max(12), BTreeMap::<&str, u64>::new());
         for seed in 0..count {
             let (clients, timeouts) = (2 + seed as usize % 4, [0, 5, 20][seed as usize % 3]);
             let mut rows = Workload { object, operations: 20 + seed as usize % 40, clients, timeouts }.rows(seed);
@@ -343,7 +343,7 @@ fn few_values_with_many_clients_and_timeouts_take_a_linear_number_of_steps() {
 
 #[test]
 fn few_values_agree_with_the_general_search() {
-    let (count, mut verdicts) = (cases() as u64 / 1000, BTreeMap::<(&str, &str), u64>::new());
+    let (count, mut verdicts) = ((cases() as u64 / 1000).max(10), BTreeMap::<(&str, &str), u64>::new());
     for seed in 0..count {
         let object = Object::Register(5, seed % 3 == 0);
         let mut rows = Workload { object, operations: 600, clients: 2 + seed as usize % 2, timeouts: 1 }.rows(seed);
@@ -402,7 +402,7 @@ fn many_clients_need_no_vector_clocks() {
     let options = [("initial".to_owned(), int(0))];
     let budget = Budget { bytes: Some(1 << 20), steps: Some(1 << 20), ..Budget::default() };
     let query = Query { model: Some("kv"), options: &options, budget, ..Query::default() };
-    for seed in 1..=3 {
+    for seed in 1..=crate::sized(1, 3) {
         let mut rows = Workload { object: Object::Store(10), operations: 5_000, clients: 200, timeouts: 0 }.rows(seed);
         make_stale(&mut rows, 25);
         let stale = history(&rows);

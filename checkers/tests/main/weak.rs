@@ -280,7 +280,7 @@ fn judge_sequential<M: Model>(id: &str, model: &M, domain: &dyn Fn(usize, usize)
             }
         }
     }
-    assert!(counts.iter().all(|&count| count > cases() / 20_000), "{id}: too little is tested: {counts:?}");
+    assert!(counts.iter().all(|&count| count > (cases() / 20_000).max(1)), "{id}: too little is tested: {counts:?}");
 }
 
 #[test]

@@ -67,7 +67,7 @@ fn serial_with_few_values(seed: u64, lists: bool) -> Vec<Txn> {
 #[test]
 fn twenty_transactions_with_three_values_are_decided() {
     let level = LEVELS.iter().find(|level| level.id == "serializable").unwrap();
-    for (seed, lists) in (0..20).flat_map(|seed| [(seed, false), (seed, true)]) {
+    for (seed, lists) in (0..crate::sized(4, 20)).flat_map(|seed| [(seed, false), (seed, true)]) {
         let mut txns = serial_with_few_values(seed, lists);
         let verdict = |txns: &[Txn]| {
             let history = generate::history(txns, |key| lists && key < 4);

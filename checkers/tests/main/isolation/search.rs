@@ -152,7 +152,7 @@ fn agree(txns: usize, seeds: usize, forbidden: Anomaly, oracle: impl Fn(&[Txn], 
 
 #[test]
 fn blind_writes_are_judged_as_by_enumeration() {
-    agree(5, cases() / 300, Anomaly::LostUpdate, |txns, level| {
+    agree(5, (cases() / 300).max(30), Anomaly::LostUpdate, |txns, level| {
         if !level.forbids.has(Anomaly::GNonadjacent) {
             return oracle::holds(txns, level) || is_held_by_another_twin(txns, level);
         }
@@ -170,8 +170,8 @@ fn is_held_by_another_twin(txns: &[Txn], level: &Level) -> bool {
 
 #[test]
 fn a_dozen_transactions_are_judged_as_by_trying_all_executions() {
-    agree(9, cases() / 1000, Anomaly::GNonadjacent, Executions::exist);
-    agree(13, cases() / 300, Anomaly::G2Item, Executions::exist);
+    agree(9, (cases() / 1000).max(20), Anomaly::GNonadjacent, Executions::exist);
+    agree(13, (cases() / 300).max(30), Anomaly::G2Item, Executions::exist);
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn long_valid_histories_need_linear_steps_and_memory() {
 
 #[test]
 fn times_that_say_nothing_do_not_hide_an_order() {
-    for seed in 0..cases() as u64 / 20_000 {
+    for seed in 0..(cases() as u64 / 20_000).max(1) {
         let database = Database { txns: 150, keys: 6, jitter: 10_000, ..SERIAL };
         for (lag, id) in [([0, 0], "serializable"), ([3, 3], "snapshot-isolation")] {
             let txns = Database { lag, ..database }.run(&mut Random(seed));
@@ -222,7 +222,7 @@ fn a_violation_in_a_long_history_has_a_minimal_counterexample() {
 #[test]
 fn a_counterexample_is_violated_by_itself() {
     let mut searched = 0;
-    for seed in 0..cases() as u64 / 2000 {
+    for seed in 0..(cases() as u64 / 2000).max(10) {
         let database =
             Database { txns: 60, keys: 5, lag: [3, 2], values: [0, 12][seed as usize % 2], jitter: 3, ..SERIAL };
         let txns = database.run(&mut Random(seed));
