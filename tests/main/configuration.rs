@@ -1,5 +1,7 @@
 //! The parser of causet.toml and its JSON Schema agree: they know the same keys and values, and accept the same files.
+//! The parser says where a mistake is.
 
+use causet::config::{Config, parse};
 use serde_json::{Map, Value, json};
 use std::path::Path;
 
@@ -9,7 +11,7 @@ fn schema() -> Value {
 
 /// The parser's message about a file, if it rejects the file.
 fn refusal(text: &str) -> Option<String> {
-    causet::config::parse(Path::new("causet.toml"), text.to_owned()).err().map(|error| error.message)
+    parse(Path::new("causet.toml"), text.to_owned()).err().map(|error| error.message)
 }
 
 /// The valid words according to the parser's message about an unknown word.
@@ -186,4 +188,74 @@ fn the_schema_and_the_reader_take_and_refuse_the_same_files() {
         let said = String::from_utf8_lossy(&shown.stderr);
         assert_eq!(shown.status.success(), wanted, "the reader on\n{text}{said}");
     }
+}
+
+fn refused(text: &str) -> String {
+    let error = parse(Path::new("causet.toml"), text.to_owned()).unwrap_err();
+    format!("{}: {}", error.position.unwrap_or_default(), error.message)
+}
+
+#[test]
+fn errors_have_a_position_and_a_suggestion() {
+    for (text, expected) in [
+        ("[[check]]\nmodle = \"kv\"\n", "line 2, column 1: unknown key `modle`; did you mean `model`?"),
+        ("unknown-fields = \"denny\"\n", "line 1, column 18: unknown value `denny`; did you mean `deny`?"),
+        ("unknown-field = 1\n", "line 1, column 1: unknown key `unknown-field`; did you mean `unknown-fields`?"),
+        ("[checks]\n", "line 1, column 2: unknown key `checks`; did you mean `check`?"),
+        ("[analyze]\nfail-on = \"hihg\"\n", "line 2, column 11: unknown value `hihg`; did you mean `high`?"),
+        ("[[check]]\ntimeout = \"soon\"\n", "line 2, column 11: expected a duration such as 500ms, 30s, 5m or 1h"),
+        ("[[expect]]\nname = \"x\"\n", "line 1, column 1: missing field `that`"),
+        (
+            "[traces]\ninputs = 1\n",
+            "line 2, column 10: expected a text in quotes, or a list such as [\"traces\"], found integer `1`",
+        ),
+        ("[[check]]\nproperty = [\"a\", 1]\n", "line 2, column 18: expected a text in quotes, found integer `1`"),
+        (
+            "[check]\n[check]\n",
+            "line 2, column 2: duplicate section; to repeat it, write it in double brackets, such as [[check]]",
+        ),
+        ("[check]\nmodle = \"kv\"\n", "line 2, column 1: unknown key `modle`; did you mean `model`?"),
+        ("[expect]\nname = \"x\"\n", "line 1, column 1: missing field `that`"),
+        ("[expect]\nthat = 1\n", "line 2, column 8: expected a text in quotes, found integer `1`"),
+        ("check = 1\n", "line 1, column 9: expected a table, or a list of tables such as [[check]], found integer `1`"),
+        ("check = \"a\"\n", "line 1, column 9: expected a table, such as { name = 1 }, found string \"a\""),
+        ("[[traces]]\ninputs = []\n", "line 1, column 1: this section can't be repeated; write it in single brackets"),
+        ("[[check]]\nmax-steps = -3\n", "line 2, column 13: expected a whole number, 0 or more, found integer `-3`"),
+        ("[[check]]\nlenient = \"yes\"\n", "line 2, column 11: expected true or false, found string \"yes\""),
+        ("[[expect]]\nthat = 1\n", "line 2, column 8: expected a text in quotes, found integer `1`"),
+    ] {
+        assert_eq!(refused(text), expected, "{text}");
+    }
+    assert!(refused("[[check]\n").starts_with("line 1, column "));
+    assert!(refused("[[check]]\nqwertz = 1\n").contains("there are name, inputs, model"));
+}
+
+#[test]
+fn a_single_text_is_a_list_of_one() {
+    let text = "[[check]]\nproperty = \"linearizable\"\n";
+    let loaded = parse(Path::new("causet.toml"), text.to_owned()).unwrap();
+    let [property] = &loaded.config.checks[0].property[..] else { panic!("expected one") };
+    assert_eq!(
+        (property.as_ref().as_str(), loaded.position(&property.span())),
+        ("linearizable", "line 2, column 12".to_owned())
+    );
+}
+
+#[test]
+fn a_single_table_is_a_list_of_one() {
+    let text = "[check]\nmodel = \"kv\"\n[expect]\nthat = \"unbroken()\"\n[extract.rule]\nf = \"get\"\n\
+                [suppress]\nrule = \"a\"\nreason = \"b\"\n";
+    let loaded = parse(Path::new("causet.toml"), text.to_owned()).unwrap();
+    let Config { checks, expectations, extract, suppressions, .. } = &loaded.config;
+    assert_eq!((checks.len(), expectations.len(), extract.rules.len(), suppressions.len()), (1, 1, 1, 1));
+    assert_eq!(checks[0].model.as_ref().map(|model| loaded.position(&model.span())).unwrap(), "line 2, column 9");
+    assert_eq!(loaded.position(&extract.rules[0].span()), "line 5, column 1");
+}
+
+#[test]
+fn positions_reach_into_texts() {
+    let text = "[[expect]]\nthat = 'errors.rte < 1'\n";
+    let loaded = parse(Path::new("causet.toml"), text.to_owned()).unwrap();
+    let that = &loaded.config.expectations[0].that;
+    assert_eq!(loaded.error_within(that, 7, "no").position.as_deref(), Some("line 2, column 16"));
 }

@@ -455,3 +455,24 @@ fn a_baseline_or_suppression_may_name_the_span_inside_a_process() {
         assert_eq!(gate(&folder, &config).0, expected, "{name}");
     }
 }
+
+#[test]
+fn joining_close_numbers_moves_no_percentile_across_the_limit() {
+    use causet_gate::{coarsened, statistic};
+    use causet_report::statistics::{mixed, sorted};
+
+    for seed in 0..20 {
+        let numbers = sorted((0..5000).map(|at| 1_000_000 + mixed(seed << 32 | at) % 50_000));
+        let exact: Vec<(f64, f64)> = numbers.into_iter().map(|number| (number as f64, 1.0)).collect();
+        for name in ["min", "p50", "p90", "p99", "max"] {
+            let value = statistic(name, &exact);
+            for limit in [value - 1.0, value, value + 1.0] {
+                let fewer = coarsened(&exact, limit);
+                let found = statistic(name, &fewer);
+                assert!(fewer.len() < 200 && (found / value - 1.0).abs() < 1e-3, "seed {seed}, {name}");
+                assert_eq!(found.partial_cmp(&limit), value.partial_cmp(&limit), "seed {seed}, {name}");
+                assert!((statistic("mean", &fewer) - statistic("mean", &exact)).abs() < 1e-3);
+            }
+        }
+    }
+}

@@ -138,6 +138,29 @@ fn every_dependency_is_used() {
     assert_eq!(unused, Vec::<String>::new(), "dependencies that no code names");
 }
 
+/// Without a binary of unit tests or a run of rustdoc, a crate builds faster, but a test in it would never run.
+#[test]
+fn no_test_is_in_a_target_that_is_not_tested() {
+    let mut breaches = Vec::new();
+    for package in inner_crates().into_iter().chain(["checkers".to_owned(), ".".to_owned()]) {
+        let manifest: toml::Value =
+            toml::from_str(&fs::read_to_string(format!("{package}/Cargo.toml")).unwrap()).unwrap();
+        let is_off = |key: &str| manifest.get("lib").and_then(|lib| lib.get(key)?.as_bool()) == Some(false);
+
+        for Source { path, text } in rust_files(&format!("{package}/src")) {
+            let has_test = text.contains("#[test]") || text.contains("::test]") || text.contains("cfg(test)");
+            let comments =
+                text.lines().filter_map(|line| line.trim().strip_prefix("///").or(line.trim().strip_prefix("//!")));
+            let mut openings = comments.filter_map(|line| line.trim().strip_prefix("```")).step_by(2);
+            let has_example = openings.any(|language| !["text", "toml", "json"].contains(&language));
+            if has_test && (is_off("test") || path.ends_with("src/main.rs")) || has_example && is_off("doctest") {
+                breaches.push(path);
+            }
+        }
+    }
+    assert_eq!(breaches, Vec::<PathBuf>::new(), "move these tests to tests/main, or change `[lib]` in the manifest");
+}
+
 #[test]
 fn entries_have_documentation_and_distinct_names() {
     let formats = causet::formats::ALL.iter().map(|format| format.entry);

@@ -34,6 +34,9 @@ pub use evidence::Evidence;
 pub use judge::{Expression, contradictions, judge, parse};
 #[doc(hidden)]
 pub use metrics::Results;
+// For a test, which would otherwise need a binary of its own.
+#[doc(hidden)]
+pub use {measure::statistic, tally::coarsened};
 
 use causet_analyses::detect;
 use causet_formats as formats;

@@ -216,7 +216,7 @@ fn entries(store: &SpanStore, family: &Family, spans: Vec<usize>) -> Vec<usize> 
 }
 
 /// Computes the statistic that a metric's name ends with, of sorted numbers with their weights; there must be at least one.
-pub(super) fn statistic(name: &str, ascending: &[(f64, f64)]) -> f64 {
+pub fn statistic(name: &str, ascending: &[(f64, f64)]) -> f64 {
     let rank = |share: f64| {
         let ranks: Vec<(u64, f64)> = (0..).zip(ascending).map(|(rank, (_, weight))| (rank, *weight)).collect();
         weighted_quantile(&ranks, share).map_or(0.0, |rank| ascending[rank as usize].0)

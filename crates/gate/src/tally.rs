@@ -121,7 +121,7 @@ impl Numbers {
 }
 
 /// Replaces close numbers by their mean. The extremes stay, and no number crosses the limit, so a verdict stays exact.
-fn coarsened(ascending: &[(f64, f64)], limit: f64) -> Vec<(f64, f64)> {
+pub fn coarsened(ascending: &[(f64, f64)], limit: f64) -> Vec<(f64, f64)> {
     let [first, inner @ .., last] = ascending else { return ascending.to_vec() };
     let class = |number: f64| (number.to_bits() >> FINE_BITS, number.partial_cmp(&limit));
     let joined = inner.chunk_by(|a, b| class(a.0) == class(b.0)).map(|close| {
@@ -130,29 +130,4 @@ fn coarsened(ascending: &[(f64, f64)], limit: f64) -> Vec<(f64, f64)> {
         (mean.max(close[0].0).min(close[close.len() - 1].0), weight)
     });
     [*first].into_iter().chain(joined).chain([*last]).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::statistic;
-    use crate::statistics::{mixed, sorted};
-
-    #[test]
-    fn joining_close_numbers_moves_no_percentile_across_the_limit() {
-        for seed in 0..20 {
-            let numbers = sorted((0..5000).map(|at| 1_000_000 + mixed(seed << 32 | at) % 50_000));
-            let exact: Vec<(f64, f64)> = numbers.into_iter().map(|number| (number as f64, 1.0)).collect();
-            for name in ["min", "p50", "p90", "p99", "max"] {
-                let value = statistic(name, &exact);
-                for limit in [value - 1.0, value, value + 1.0] {
-                    let fewer = coarsened(&exact, limit);
-                    let found = statistic(name, &fewer);
-                    assert!(fewer.len() < 200 && (found / value - 1.0).abs() < 1e-3, "seed {seed}, {name}");
-                    assert_eq!(found.partial_cmp(&limit), value.partial_cmp(&limit), "seed {seed}, {name}");
-                    assert!((statistic("mean", &fewer) - statistic("mean", &exact)).abs() < 1e-3);
-                }
-            }
-        }
-    }
 }
