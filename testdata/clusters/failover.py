@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Any
 
 LEADER = Path("leader")
+# Silence is counted in short waits, so that a machine that stalls as a whole causes no failover.
+PATIENCE = 40
 functions = ["read", "write"]
 
 
@@ -45,12 +47,16 @@ def serve(name: str) -> None:
 
     udp.recv(1)
     Path("ready").touch()
-    udp.settimeout(2)
+    udp.settimeout(0.05)
+    silences = 0
     while True:
         try:
             udp.recv(1)
+            silences = 0
         except OSError:
-            replace(LEADER, name)
+            silences += 1
+            if silences == PATIENCE:
+                replace(LEADER, name)
 
 
 if __name__ == "__main__":

@@ -62,6 +62,9 @@ pub(crate) fn run_blocks(text: &str) -> Vec<String> {
 
 #[test]
 fn the_action_fails_the_job_for_the_right_reason() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
     assert_eq!(blocks.len(), 3);
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
@@ -105,6 +108,9 @@ fn the_action_fails_the_job_for_the_right_reason() {
 #[test]
 #[cfg(all(target_os = "linux", feature = "collect"))]
 fn the_action_runs_a_command_without_a_configuration() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
     let folder = crate::gate_run::project("action");
     for (command, inputs, code) in
@@ -123,6 +129,9 @@ fn the_action_runs_a_command_without_a_configuration() {
 
 #[test]
 fn the_gitlab_job_runs() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let text = fs::read_to_string("examples/ci/gitlab-ci.yml").unwrap();
     let script = text.split_once("  script:\n").unwrap().1.split_once("  artifacts:").unwrap().0;
     let script = script.lines().map(|line| line.trim_start().trim_start_matches("- ")).collect::<Vec<_>>().join("\n");
@@ -138,6 +147,9 @@ fn the_gitlab_job_runs() {
 
 #[test]
 fn the_pre_commit_hook_runs() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let text = fs::read_to_string(".pre-commit-hooks.yaml").unwrap();
     let entry = text.lines().find_map(|line| line.trim().strip_prefix("entry: ")).unwrap();
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
@@ -159,6 +171,9 @@ fn the_gate_runs_the_test_command_of_the_readme() {
 
 #[test]
 fn a_misspelled_part_of_the_full_run_is_refused_before_any_part_runs() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let output = bash(Path::new("."), ".ci/full docs semvre", &[]);
     assert_eq!((output.status.code(), &*output.stdout), (Some(2), &b""[..]));
     assert!(

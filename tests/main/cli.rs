@@ -6,11 +6,11 @@ use std::process::{Command, Stdio};
 
 #[test]
 fn sessions_are_as_recorded() {
-    trycmd::TestCases::new()
-        .case("testdata/cli/*.trycmd")
-        .case("README.md")
-        .case("docs/*.md")
-        .case("docs/reference/*.md");
+    let sessions = trycmd::TestCases::new();
+    sessions.case("testdata/cli/*.trycmd").case("README.md").case("docs/*.md").case("docs/reference/*.md");
+    if crate::lacks(&["python3"]) {
+        sessions.skip("docs/models.md");
+    }
 }
 
 fn causet() -> Command {
@@ -45,8 +45,7 @@ fn an_interrupt_ends_with_a_report_and_130() {
     let mut stdin = child.stdin.take().unwrap();
     stdin.write_all(br#"{"resourceSpans":["#).unwrap();
     stdin.write_all(&vec![b' '; 1 << 20]).unwrap();
-    let interrupted = Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
-    assert!(interrupted.success());
+    crate::signal("INT", child.id());
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(130));
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

@@ -168,7 +168,7 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
         let findings = whole.judge(None, &settings);
         assert!(!findings.is_empty(), "{name}");
         let traces = store.traces().len();
-        for seed in 0..3usize {
+        for seed in (0..3usize).step_by(crate::sized(2, 1)) {
             // Random groups; in the last round groups by time, like the windows of a live stream.
             let random = |trace: usize| (trace + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15 ^ (seed << 7)) >> 40;
             let group = |trace: usize| if seed == 2 { trace * 10 / traces } else { random(trace) % 10 };

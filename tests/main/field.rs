@@ -33,7 +33,9 @@ pub(crate) fn run(topic: &str) {
     let cases: Vec<Case> = serde_json::from_slice(&fs::read(folder.join("cases.json")).unwrap()).unwrap();
     assert!(!cases.is_empty());
     let mut failures = Vec::new();
-    for mut case in cases {
+    let needs_python = |case: &Case| case.args.iter().any(|arg| arg == "python3" || arg.ends_with(".py"));
+    let lacks_python = cases.iter().any(needs_python) && crate::lacks(&["python3"]);
+    for mut case in cases.into_iter().filter(|case| !(lacks_python && needs_python(case))) {
         // The time limits are for optimized builds on an idle machine. A search that should not begin ends at the memory limit.
         if let Some(at) = case.args.iter().position(|arg| arg == "--timeout") {
             case.args[at + 1] = "10m".to_owned();

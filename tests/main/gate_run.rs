@@ -1,6 +1,7 @@
 //! `causet gate --run` with scripts as commands. `tests/clients/gate/run.sh` tests it with the real SDKs.
 
 use crate::processes::until;
+use crate::signal;
 use serde_json::json;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -73,12 +74,11 @@ fn is_running(id: &str) -> bool {
     fs::read_to_string(format!("/proc/{id}/stat")).is_ok_and(|stat| !stat.contains(") Z "))
 }
 
-fn signal(name: &str, id: &str) {
-    assert!(Command::new("kill").args(["-s", name, id]).status().unwrap().success());
-}
-
 #[test]
 fn each_run_is_gated_alone_and_keeps_its_traces() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let folder = project("alone");
     assert!(expect(1, &folder, &[], "./send bad").contains("violated requests.error_rate"));
 
@@ -93,6 +93,9 @@ fn each_run_is_gated_alone_and_keeps_its_traces() {
 
 #[test]
 fn a_run_that_shows_nothing_does_not_pass() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let folder = project("nothing");
     assert!(
         expect(1, &folder, &["--exit-zero"], "./send good; exit 7").contains("the command failed (exit status: 7)")
@@ -114,6 +117,9 @@ fn a_run_that_shows_nothing_does_not_pass() {
 
 #[test]
 fn histories_of_the_configuration_are_checked_too() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let folder = project("histories");
     fs::create_dir(folder.join("ci")).unwrap();
     fs::write(folder.join("ci/causet.toml"), "[expect]\nthat = 'none(failed)'\n[check]\ninputs = 'history.jsonl'")
@@ -126,6 +132,9 @@ fn histories_of_the_configuration_are_checked_too() {
 
 #[test]
 fn a_changed_call_is_in_the_markdown_with_the_command_that_accepts_it() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let folder = project("structure");
     for name in ["base", "dropped-call"] {
         let recording = fs::File::open(format!("testdata/field/comparisons/production-test-{name}.json.zst")).unwrap();
@@ -158,6 +167,9 @@ fn a_changed_call_is_in_the_markdown_with_the_command_that_accepts_it() {
 
 #[test]
 fn settings_that_would_lose_spans_are_replaced() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let script =
         "echo $OTEL_TRACES_SAMPLER ${OTEL_EXPORTER_OTLP_TRACES_ENDPOINT-unset} $OTEL_EXPORTER_OTLP_PROTOCOL $no_proxy";
     let mut command = gate(&project("settings"), &[], script);
@@ -168,6 +180,9 @@ fn settings_that_would_lose_spans_are_replaced() {
 
 #[test]
 fn late_spans_count_and_nothing_is_left_running() {
+    if crate::lacks(&["bash", "setsid"]) {
+        return;
+    }
     let folder = project("late");
     let script =
         "./send good; (sleep 2; ./send bad; exec sleep 600) & echo $! >server; setsid sleep 600 & echo $! >daemon";
@@ -177,6 +192,9 @@ fn late_spans_count_and_nothing_is_left_running() {
 
 #[test]
 fn a_service_that_was_started_earlier_is_waited_for_and_stays() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let folder = project("earlier");
     let script = r#"(until [ -s endpoint ]; do sleep 0.1; done; sleep 2; OTEL_EXPORTER_OTLP_ENDPOINT=$(cat endpoint) ./send bad; exec sleep 60) &>log &
         echo $! >service
@@ -192,6 +210,9 @@ fn a_service_that_was_started_earlier_is_waited_for_and_stays() {
 
 #[test]
 fn signals_reach_the_command() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     for name in ["INT", "TERM", "KILL"] {
         let folder = project(name);
         let script = "for s in INT TERM; do trap \"./send good; echo got $s; exit\" $s; done; echo $$ >id; while :; do sleep 0.1; done";
@@ -199,7 +220,7 @@ fn signals_reach_the_command() {
         let command = written(&folder, "id");
         assert!(expect(2, &folder, &[], "true").contains("another run is using this folder"));
 
-        signal(name, &process.id().to_string());
+        signal(name, process.id());
         if name == "KILL" {
             process.wait().unwrap();
         } else {
@@ -212,6 +233,9 @@ fn signals_reach_the_command() {
 
 #[test]
 fn a_port_or_a_folder_of_others_is_refused() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let folder = project("taken");
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = taken.local_addr().unwrap().port().to_string();

@@ -5,6 +5,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+/// What the scripts run, besides the utilities of POSIX.
+const PROGRAMS: &[&str] = &["bash", "curl", "gzip", "sha256sum", "tar"];
+
 /// It logs the arguments of an installation, and installs a script that says `built`.
 const CARGO: &str = r#"#!/bin/sh
 case $* in *" --root "*) echo "$*" >>cargo.log ;; *) exit ;; esac
@@ -83,6 +86,9 @@ const RELEASED: &str = r#"echo released "$@""#;
 
 #[test]
 fn a_release_of_the_same_source_is_downloaded_once() {
+    if crate::lacks(PROGRAMS) {
+        return;
+    }
     let machine = Machine::new("release", RELEASED);
     assert_eq!(machine.stdout(HOOK), "released gate -q\n");
     assert_eq!(machine.stdout(&format!("rm -r releases; {HOOK}")), "released gate -q\n");
@@ -91,6 +97,9 @@ fn a_release_of_the_same_source_is_downloaded_once() {
 
 #[test]
 fn a_licence_is_the_same_source_as_a_link_and_as_a_file() {
+    if crate::lacks(PROGRAMS) {
+        return;
+    }
     let (machine, digest) = (Machine::new("licence", RELEASED), "source/integrations/install.sh source");
     let linked = machine.stdout(&format!("ln -s ../LICENSE-MIT source/crates/LICENSE-MIT; {digest}"));
     let unzipped = "rm source/crates/LICENSE-MIT; printf ../LICENSE-MIT >source/crates/LICENSE-MIT";
@@ -99,6 +108,9 @@ fn a_licence_is_the_same_source_as_a_link_and_as_a_file() {
 
 #[test]
 fn without_a_release_that_fits_it_is_built_once() {
+    if crate::lacks(PROGRAMS) {
+        return;
+    }
     let cases = [
         ("none", RELEASED, "rm -r releases"),
         ("unset", RELEASED, "unset CAUSET_RELEASES"),
@@ -115,6 +127,9 @@ fn without_a_release_that_fits_it_is_built_once() {
 
 #[test]
 fn a_wrong_checksum_installs_nothing() {
+    if crate::lacks(PROGRAMS) {
+        return;
+    }
     let cases = [
         ("damaged", "echo >>$(echo releases/*/*.tar.gz)", "has the checksum"),
         ("pinned", "export CAUSET_SHA256=0123", "expected 0123"),
@@ -140,6 +155,9 @@ fn the_dockerfile_passes_the_release_and_its_checksum_to_the_script() {
 
 #[test]
 fn a_build_has_the_toolchain_of_causet() {
+    if crate::lacks(PROGRAMS) {
+        return;
+    }
     let machine = Machine::new("toolchain", RELEASED);
     machine.write("tools/rustc", "#!/bin/sh\necho rustc 1.70.0\n");
     machine.write("tools/rustup", "#!/bin/sh\n[ \"$1\" != run ] || exec cargo \"$@\"\n");
@@ -150,6 +168,9 @@ fn a_build_has_the_toolchain_of_causet() {
 
 #[test]
 fn the_action_puts_the_release_of_its_repository_on_the_path() {
+    if crate::lacks(PROGRAMS) {
+        return;
+    }
     let machine = Machine::new("action", RELEASED);
     let blocks = crate::ci::run_blocks(&fs::read_to_string("action.yml").unwrap());
     let runner = "mkdir -p ann/causet/releases; mv releases ann/causet/releases/download

@@ -344,7 +344,7 @@ fn losing_anything_never_makes_a_pass() {
     let number = |name: &str| std::env::var(name).ok().map(|text| text.parse::<usize>().expect("a number"));
     let cases = match number("CAUSET_LOSS") {
         Some(one) => one..one + 1,
-        None => 0..number("CAUSET_LOSSES").unwrap_or(300),
+        None => 0..number("CAUSET_LOSSES").unwrap_or(crate::sized(60, 300)),
     };
     let (next, passed) = (AtomicUsize::new(cases.start), Mutex::new(Vec::new()));
     let work = || {

@@ -55,10 +55,13 @@ fn error_of((code, report): (i32, Value)) -> String {
 
 #[test]
 fn verdicts_are_those_of_an_enumeration_of_all_orders() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let oracle = Command::new("python3")
         .args(["-B", "testdata/models/enumerate.py", env!("CARGO_BIN_EXE_causet")])
         .arg(folder("enumeration", &[("empty", "")]))
-        .arg((1000 / crate::stride()).to_string())
+        .arg(crate::sized(60, 1000).to_string())
         .output()
         .unwrap();
     let [out, errors] = [&oracle.stdout, &oracle.stderr].map(|bytes| String::from_utf8_lossy(bytes));
@@ -67,6 +70,9 @@ fn verdicts_are_those_of_an_enumeration_of_all_orders() {
 
 #[test]
 fn a_mistake_of_the_model_is_an_error_with_its_operation() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let cases = [
         ("raises", "return {}[op.output]", &["KeyError: 1", "model.py\", line 5, in step", "return {}[op.output]"][..]),
         ("prints", "print('hello')", &["it printed 'hello'", "line 5, in step"]),
@@ -74,8 +80,8 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
         ("exits", "sys.exit(0)", &["SystemExit", "line 5, in step"]),
         ("dies", "os._exit(7)", &["ended without an answer", "status: 7"]),
         ("crashes", "os.abort()", &["SIGABRT"]),
-        ("hangs", "\n        while True: pass", &["did not answer within 10s", "line 6, in step"]),
-        ("is-deaf", "signal.signal(2, signal.SIG_IGN); time.sleep(600)", &["did not answer within 10s"]),
+        ("hangs", "\n        while True: pass", &["did not answer within LIMIT", "line 6, in step"]),
+        ("is-deaf", "signal.signal(2, signal.SIG_IGN); time.sleep(600)", &["did not answer within LIMIT"]),
         ("mutates", "state.append(1)", &["changed its state in place", "model.py, line 4"]),
         ("mutates-input", "op.input.append(1)", &["changed a value of its operation"]),
         ("varies", "return [[next(calls)]]", &["answered one step in two ways"]),
@@ -92,12 +98,16 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
             "import itertools, os, signal, sys, time\ncalls = itertools.count()\ndef initial(): return []\n\
              def step(state, op):\n    if op.output == 1: {mistake}\n    return [state]\n"
         );
-        // The limit also applies to the start of Python, on a machine that other tests keep busy.
-        let timeout: &[&str] = if expected[0].contains("within") { &["--model-timeout", "10s"] } else { &[] };
-        let error = error_of(check(name, &model, &history, timeout));
-        for part in ["line 2: at `take [] → 1` of process a, the model model.py"].iter().chain(expected) {
-            assert!(error.contains(part), "{name}: {part:?} is not in: {error}");
-        }
+        let mismatch = |limit: &str| {
+            let timeout: &[&str] = if expected[0].contains("LIMIT") { &["--model-timeout", limit] } else { &[] };
+            let error = error_of(check(name, &model, &history, timeout));
+            let parts = ["line 2: at `take [] → 1` of process a, the model model.py"].iter().chain(expected);
+            let missing = parts.map(|part| part.replace("LIMIT", limit)).find(|part| !error.contains(part));
+            missing.map(|part| format!("{name}: {part:?} is not in: {error}"))
+        };
+        // The limit also applies to the start of Python, for which a busy machine needs a longer one.
+        let longer: &[&str] = if expected[0].contains("LIMIT") { &["10s", "50s"] } else { &[] };
+        assert_eq!(longer.iter().fold(mismatch("1s"), |wrong, limit| wrong.and_then(|_| mismatch(limit))), None);
     }
     for (name, model, expected) in [
         ("syntax", "def initial(:\n".to_owned(), "SyntaxError"),
@@ -114,14 +124,21 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
 #[cfg(target_os = "linux")]
 #[test]
 fn limits_end_a_model_and_what_it_started() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let model = "import os, subprocess, time\ndef initial(): return 0\ndef step(state, op):
     child = subprocess.Popen(['sleep', '600'])
     with open('pids', 'w') as file: file.write(f'{os.getpid()} {child.pid}')
     ballast = b'x' * (op.output << 20)
     time.sleep(600)\n";
-    for (mebibytes, limit, kind) in [(0, "--timeout=4s", "timeout"), (400, "--max-memory=300MiB", "memory")] {
+    // On a busy machine, a short limit ends Python before the model has started anything.
+    let timeouts = &["--timeout=1s", "--timeout=8s", "--timeout=60s"][..];
+    for (mebibytes, limits, kind) in [(0, timeouts, "timeout"), (400, &["--max-memory=300MiB"], "memory")] {
         let folder = folder(kind, &[("model.py", model), ("h", &tickets(&[mebibytes]))]);
-        let (code, report) = run(&folder, &["check", "h", "--model", "model.py", "--model-timeout=1h", limit]);
+        let limited = |limit: &&str| run(&folder, &["check", "h", "--model", "model.py", "--model-timeout=1h", limit]);
+        let has_started = || fs::metadata(folder.join("pids")).is_ok_and(|file| file.len() > 0);
+        let (code, report) = limits.iter().map(limited).find(|_| has_started()).expect("the model starts");
         assert_eq!(code, 3, "{report}");
         assert!(report["results"][0]["cause"]["kind"] == kind || report["cause"]["kind"] == kind, "{report}");
         for pid in fs::read_to_string(folder.join("pids")).unwrap().split(' ') {
@@ -134,6 +151,9 @@ fn limits_end_a_model_and_what_it_started() {
 
 #[test]
 fn a_model_sees_the_record_as_it_is() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let model = |condition: &str| {
         format!("def initial(): return 0\ndef step(state, op):\n    assert {condition}, op\n    return [state]\n")
     };
@@ -160,6 +180,9 @@ fn a_model_sees_the_record_as_it_is() {
 
 #[test]
 fn a_condition_that_the_model_never_reads_leaves_the_verdict_unknown() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let history = in_sequence([0, 1, 1].map(|version| json!({"f": "put", "input": 5, "if_version": version})));
     let model =
         |condition| format!("def initial(): return 0\ndef step(n, op): return [n + 1] if {condition} else []\n");
@@ -172,6 +195,9 @@ fn a_condition_that_the_model_never_reads_leaves_the_verdict_unknown() {
 
 #[test]
 fn each_field_counts_as_read_only_if_the_model_reads_it() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let history = in_sequence([json!({"f": "put", "input": 5, "cf": "a", "options": {"sync": true, "px": 9}})]);
     for (reads, unread) in [
         ("op.input", &["cf", "options.px", "options.sync"][..]),
@@ -192,6 +218,9 @@ fn each_field_counts_as_read_only_if_the_model_reads_it() {
 
 #[test]
 fn a_refusal_is_an_answer_for_the_model_to_judge() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let history = in_sequence([json!({"f": "put", "input": 1}), json!({"f": "get", "error": "ErrNoKey"})]);
     let model = |condition| format!("def initial(): return 0\ndef step(n, op): return [1] if {condition} else []\n");
     assert_eq!(check("refusal", &model("True"), &history, &[]).0, 3);
@@ -200,6 +229,9 @@ fn a_refusal_is_an_answer_for_the_model_to_judge() {
 
 #[test]
 fn a_model_that_forgets_unknown_outcomes_gets_a_hint() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let history = in_sequence([json!({"process": "b", "status": "info"}), json!({"output": 1})]);
     let (code, report) = check("forgets", &TICKETS.replace("op.unknown or", ""), &history, &[]);
     assert!(code == 1 && report["remarks"].to_string().contains("op.unknown"), "{report}");
@@ -209,6 +241,9 @@ fn a_model_that_forgets_unknown_outcomes_gets_a_hint() {
 
 #[test]
 fn operations_that_timed_out_alike_are_one_for_the_search() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let lost = (0..60).map(|at| json!({"process": at, "status": "info", "return": null, "node": at}));
     let history = in_sequence(lost.chain([json!({"output": 61})]));
     assert_eq!(check("alike", TICKETS, &history, &[]).0, 1);
@@ -217,6 +252,9 @@ fn operations_that_timed_out_alike_are_one_for_the_search() {
 
 #[test]
 fn keys_are_split_unless_the_model_says_otherwise() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let history = in_sequence([json!({"key": "x", "output": 0}), json!({"key": "y", "output": 0})]);
     let (code, report) = check("keys", TICKETS, &history, &[]);
     let result = &report["results"][0];
@@ -226,6 +264,9 @@ fn keys_are_split_unless_the_model_says_otherwise() {
 
 #[test]
 fn other_properties_and_uncertain_clocks_use_the_same_model() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let history = in_sequence([json!({"output": 1}), json!({"process": "b", "output": 0})]);
     for (options, code) in [
         (&[][..], 1),
@@ -242,6 +283,9 @@ fn other_properties_and_uncertain_clocks_use_the_same_model() {
 
 #[test]
 fn the_page_has_the_states_of_the_model() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let model = format!("{TICKETS}def describe(state): return f'ticket {{state}} is next'\n");
     let folder = folder("page", &[("model.py", &model), ("h", &tickets(&[0, 1, 2, 2]))]);
     assert_eq!(run(&folder, &["check", "h", "--model", "model.py", "--report", "html=page.html"]).0, 1);
@@ -280,6 +324,9 @@ fn any_program_can_speak_the_protocol() {
 
 #[test]
 fn a_gate_runs_the_models_of_its_configuration() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let config = "[[check]]\ninputs = 'h'\nmodel = 'Rules/Tickets.py'\nmodel-timeout = '30s'\n";
     let files = [("ci/causet.toml", config), ("ci/Rules/Tickets.py", TICKETS), ("ci/h", &tickets(&[0, 0]))];
     let folder = folder("gate", &[&files[..], &[("good", &tickets(&[0, 1]))]].concat());
@@ -299,6 +346,9 @@ fn a_gate_runs_the_models_of_its_configuration() {
 
 #[test]
 fn a_model_runs_only_if_it_is_named() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let config = "[[check]]\nmodel = 'telltale.py'\n";
     let files = [("causet.toml", config), ("telltale.py", TELLTALE), ("json.py", TELLTALE), ("model.py", TICKETS)];
     let folder = folder("named", &[&files[..], &[("h", &tickets(&[0]))]].concat());
@@ -316,6 +366,9 @@ fn a_model_runs_only_if_it_is_named() {
 
 #[test]
 fn a_run_is_checked_by_its_model_and_its_folder_runs_none() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let model = format!("{TELLTALE}def step(state, op): return [] if op.output == state else [op.output]\n");
     let folder = folder("run", &[("model.py", &model)]);
     let node = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/nodes/node.py");
@@ -348,6 +401,9 @@ def step(value, op):
 
 #[test]
 fn layers_of_steps_save_requests_and_change_no_verdict() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     for (last, expected) in [(2000, 0), (1999, 1)] {
         let pair = |value: i64| {
             [
@@ -366,6 +422,9 @@ fn layers_of_steps_save_requests_and_change_no_verdict() {
 
 #[test]
 fn an_operation_that_is_named_like_a_listing_keeps_its_input() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let model = "def initial():\n    return 0\ndef step(state, op):\n    return [state] if op.input == 5 else []\n";
     for (value, expected) in [(5, 0), (6, 1)] {
         let history = json!({"process": "a", "f": "range", "key": "x", "value": value, "call": 0, "return": 1});

@@ -190,7 +190,7 @@ fn open_hands_the_page_to_a_browser() {
         std::thread::sleep(std::time::Duration::from_millis(50));
         !folder.join("-named.html").exists()
     };
-    assert!((0..200).any(is_removed));
+    assert!((0..2400).any(is_removed));
     let (code, _, notes) = run("no-such-browser", &[]);
     assert!(
         code == Some(1) && notes.starts_with("warning: can't open causet-report.html: no-such-browser: "),

@@ -83,7 +83,13 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
     let stored = (vec![indexed(&bad, "same-input")], vec![]);
     let filtered =
         [(vec![bad], vec![]), stored].into_iter().flat_map(|paths| filters().map(|filter| (paths.clone(), filter)));
-    for ((paths, reference), filter) in whole.into_iter().map(|paths| (paths, Filter::default())).chain(filtered) {
+    for ((paths, reference), filter) in whole
+        .into_iter()
+        .map(|paths| (paths, Filter::default()))
+        .chain(filtered)
+        .skip(crate::sized(2, 0))
+        .step_by(crate::sized(3, 1))
+    {
         let (inputs, mut options) =
             (Inputs::new(&paths), AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() });
         let found =
@@ -201,7 +207,7 @@ fn a_gate_has_the_answers_from_memory() {
     let (folder, context) = (folder("gate"), Context::default());
     let expectations: String = EXPECTATIONS.iter().map(|that| format!("[[expect]]\nthat = '{that}'\n")).collect();
     let mut answers = std::collections::BTreeSet::new();
-    for seed in 0..24 {
+    for seed in 0..crate::sized(6, 24) {
         std::fs::write(folder.join("data"), damaged_traces(seed)).unwrap();
         let incomplete = ["fail", "warn"][seed as usize % 3 / 2];
         let text = format!(
@@ -304,7 +310,9 @@ fn a_diff_within_one_input_is_that_from_memory() {
     let nothing = Filter { since: Some(Moment::At(u64::MAX)), ..window.clone() };
     let unread = Filter { reference: None, ..nothing.clone() };
     let divided = [period, nothing.clone(), unread].map(|filter| (filter, Some(by.clone())));
-    for (filter, division) in [(window, None), (of_service, None), (nothing, None)].into_iter().chain(divided) {
+    for (filter, division) in
+        [(window, None), (of_service, None), (nothing, None)].into_iter().chain(divided).step_by(crate::sized(3, 1))
+    {
         let options = DiffOptions { filter, division, fail_on: Some(Severity::Medium) };
         let found = pipeline::diff_in_partitions((&inputs, &[]), &options, (SMALL, &folder), &context).unwrap();
         let (expected, mut all) = (pipeline::full_diff(&[&data], &options, &context), Vec::new());
@@ -356,7 +364,7 @@ fn logs_are_joined_in_partitions() {
 fn causes_come_from_all_selected_traces_and_survive_smaller_samples() {
     let (folder, context) = (folder("causes"), Context::default());
     let inputs = Inputs::new(["testdata/rides/locked-table.jsonl.zst"]);
-    for filter in [Filter::default(), filters()[2].clone()] {
+    for filter in [Filter::default(), filters()[2].clone()].into_iter().skip(crate::sized(1, 0)) {
         let options = AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() };
         let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap().analysis;
         for answer_bytes in [u64::MAX, 0] {

@@ -135,7 +135,7 @@ fn filter(dice: &mut Dice) -> Filter {
 }
 
 fn seeds() -> std::ops::Range<u64> {
-    0..std::env::var("CAUSET_SEEDS").map_or(10, |seeds| seeds.parse().unwrap())
+    0..std::env::var("CAUSET_SEEDS").map_or(crate::sized(2, 10), |seeds| seeds.parse().unwrap())
 }
 
 /// A report without what it says about the spans that were loaded.
@@ -242,7 +242,7 @@ fn damage_to_the_index_loses_nothing() {
     };
     let expected = answers(&whole);
     assert_eq!(expected.0, 1 + mixed(9) % 5);
-    for at in (0..whole.len()).step_by(whole.len() / 40) {
+    for at in (0..whole.len()).step_by(whole.len() / crate::sized(10, 40)) {
         let mut bytes = whole.clone();
         bytes[at] ^= 0xff;
         assert_eq!(answers(&bytes), expected, "byte {at}");

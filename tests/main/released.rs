@@ -167,7 +167,7 @@ fn collect_on(folder: &Path) -> &Path {
     let mut collector = command.stderr(std::process::Stdio::piped()).spawn().unwrap();
     let mut notes = BufReader::new(collector.stderr.take().unwrap()).lines().map(Result::unwrap);
     let has_started = notes.any(|line| line.contains("storing traces"));
-    Command::new("kill").args(["-TERM", &collector.id().to_string()]).status().unwrap();
+    crate::signal("TERM", collector.id());
     let notes: Vec<String> = notes.collect();
     assert_eq!((collector.wait().unwrap().code(), has_started), (Some(0), true), "{notes:?}");
     folder
@@ -339,7 +339,26 @@ fn verbs_flags_and_their_values_are_accepted() {
     let verbs = [("collect", cfg!(feature = "collect")), ("serve", cfg!(feature = "serve"))];
     let built =
         lines.par_iter().filter(|line| verbs.iter().all(|(verb, is_built)| *is_built || !line.starts_with(verb)));
-    assert_none_lost(built.filter(|line| !is_accepted(line)).collect::<Vec<_>>());
+
+    // The help comes from the parser, so a flag that it lists needs no process of its own.
+    let with_help: BTreeSet<&str> = lines.iter().filter_map(|line| line.strip_suffix("--help")).collect();
+    let listed: BTreeSet<String> = with_help.into_par_iter().flat_map(flags_in_help).collect();
+    assert!(listed.contains("check --model=?") && listed.contains("check -q") && !listed.contains("check --model"));
+    let tried = built.filter(|line| crate::sized(!listed.contains(*line), true));
+    assert_none_lost(tried.filter(|line| !is_accepted(line)).collect::<Vec<_>>());
+}
+
+/// The flags that the help lists, as lines of `command-line.txt`. `verb` is empty or ends with a space.
+fn flags_in_help(verb: &str) -> Vec<String> {
+    let help = causet(".", &format!("{verb}--help")).output().unwrap().stdout;
+    let entry = regex::Regex::new(r"(?m)^  (?:(-[a-zA-Z]), |    )(--[a-z0-9-]+)( <|\.\.\.|  |$)").unwrap();
+
+    let mut flags = Vec::new();
+    for found in entry.captures_iter(&String::from_utf8(help).unwrap()) {
+        let value = if &found[3] == " <" { "=?" } else { "" };
+        flags.extend([1, 2].into_iter().filter_map(|at| Some(format!("{verb}{}{value}", found.get(at)?.as_str()))));
+    }
+    flags
 }
 
 #[test]

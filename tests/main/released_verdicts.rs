@@ -114,7 +114,7 @@ fn recordings_keep_their_verdicts_unless_a_correction_says_why() {
         }
     }
 
-    let sample: Vec<_> = expected.iter().step_by(2 * crate::stride() - 1).collect();
+    let sample: Vec<_> = expected.iter().step_by(crate::sized(23, 1)).collect();
     let differences: String = sample.par_iter().filter_map(|(command, facts)| difference(command, facts)).collect();
     assert!(differences.is_empty(), "fix the code, or give the reason in corrections.toml:\n{differences}");
 }

@@ -76,16 +76,16 @@ fn junit_is_what_its_schema_says() {
     for arguments in RUNS {
         let text = report(arguments, "junit");
         assert!(text.starts_with("<?xml") && text.ends_with("</testsuites>\n"));
-        let Ok(mut child) = Command::new("xmllint")
+        if crate::lacks(&["xmllint"]) {
+            break;
+        }
+        let mut child = Command::new("xmllint")
             .args(schema.iter().flat_map(|schema| ["--schema".as_ref(), schema.as_os_str()]))
             .args(["--noout", "-"])
             .stdin(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn()
-        else {
-            public_data::skipped("there is no xmllint here to validate JUnit XML with");
-            return;
-        };
+            .unwrap();
         std::io::Write::write_all(&mut child.stdin.take().unwrap(), text.as_bytes()).unwrap();
         let output = child.wait_with_output().unwrap();
         assert!(output.status.success(), "{arguments:?}: {}\n{text}", String::from_utf8_lossy(&output.stderr));
@@ -141,6 +141,7 @@ fn open(page: &str, name: &str) -> Option<(String, String)> {
         assert!(dom.contains("</html>"), "{browser} opened nothing: {said}");
         return Some((dom, said));
     }
+    assert!(!crate::is_required("chromium"), "CAUSET_SERVERS has chromium, but it is not installed");
     None
 }
 
@@ -356,10 +357,10 @@ fn the_picture_is_xml() {
     for arguments in RUNS {
         let picture = report(arguments, "svg");
         assert!(picture.starts_with("<svg xmlns=") && picture.ends_with("</svg>\n"));
-        let Ok(mut child) = Command::new("xmllint").args(["--noout", "-"]).stdin(Stdio::piped()).spawn() else {
-            public_data::skipped("there is no xmllint here to parse the picture with");
+        if crate::lacks(&["xmllint"]) {
             return;
-        };
+        }
+        let mut child = Command::new("xmllint").args(["--noout", "-"]).stdin(Stdio::piped()).spawn().unwrap();
         std::io::Write::write_all(&mut child.stdin.take().unwrap(), picture.as_bytes()).unwrap();
         assert!(child.wait().unwrap().success(), "{arguments:?}");
     }

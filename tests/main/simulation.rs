@@ -47,13 +47,17 @@ fn only_a_server_that_does_not_wait_for_its_disk_is_seen_to_acknowledge_early() 
         let experiment = Experiment { operations: 60, active_ns: 2 * SECOND, ..Experiment::hard(system, seed, bug) };
         causet::pipeline::early_acknowledgment(system, &traces(&experiment, &record(&experiment)))
     };
-    let seeds = if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 200 } else { 4 };
+    let seeds = crate::sized(1, 200);
     algorithms::ALL.par_iter().for_each(|system| {
         let about = system.about();
         for seed in (1..=seeds).filter(|_| !system.acknowledgments().is_empty()) {
             assert_eq!(early(*system, seed, None), None, "{} seed {seed}", about.entry.id);
         }
-        for bug in about.mutants.iter().filter(|bug| bug.id.ends_with("-before-fsync") || bug.id == "diff-logged-late")
+        for bug in about
+            .mutants
+            .iter()
+            .filter(|bug| bug.id.ends_with("-before-fsync") || bug.id == "diff-logged-late")
+            .take(crate::sized(1, usize::MAX))
         {
             assert!((1..=40).any(|seed| early(*system, seed, Some(*bug)).is_some()), "{}/{}", about.entry.id, bug.id);
         }

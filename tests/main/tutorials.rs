@@ -187,6 +187,9 @@ fn from_a_serial_test_to_a_race_and_its_harm() {
 
 #[test]
 fn from_a_test_of_a_store_to_a_counterexample() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
 }
 

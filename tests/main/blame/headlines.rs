@@ -124,7 +124,7 @@ fn shop(request: &mut Request, fault: Option<Fault>, fails: bool) {
 fn the_spans_confirm_the_headline_of_any_fault() {
     let healthy = record(150, |request| shop(request, None, false));
     for (fault, seed) in [Fault::Server, Fault::Replica, Fault::Address, Fault::InnerSpan, Fault::Database]
-        .repeat(4)
+        .repeat(crate::sized(1, 4))
         .into_iter()
         .zip(0..)
     {

@@ -24,7 +24,7 @@ fn shop(requests: u64, incident: Range<u64>) -> Report {
 
 #[test]
 fn a_short_incident_is_found_in_any_amount_of_traffic() {
-    for requests in [200, 2_000, 8_000] {
+    for requests in [200, 2_000, 8_000].into_iter().take(crate::sized(2, 3)) {
         let report = shop(requests, requests / 2..requests / 2 + 60);
         assert_eq!(services(&report.analysis.root_causes).first(), Some(&"stock"), "{requests}");
     }
@@ -433,7 +433,7 @@ fn an_outage_stays_critical_if_another_service_fails_at_another_time() {
     let periods = [0..100, 0..280, 60..120, 200..300, 300..540, 320..600, 500..600];
 
     let mut wrong = Vec::new();
-    for outage in &periods {
+    for outage in periods.iter().skip(crate::sized(4, 0)).step_by(crate::stride()) {
         for other in periods.iter().filter(|other| other.end <= outage.start || outage.end <= other.start) {
             let data = with_incidents(&[
                 Incident { service: "pay", requests: outage.clone(), fault: Fault::FailsOneIn(1) },

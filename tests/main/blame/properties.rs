@@ -58,10 +58,9 @@ fn the_first_suspect_is_right_and_healthy_traffic_has_none() {
 
 /// One in so many recordings, chosen by a hash of the rewrite, each with a seed; all of them if `CAUSET_EXHAUSTIVE` is set.
 fn chosen(rewrite: Rewrite, one_in: u64) -> Vec<(&'static (Truth, SpanStore), u64)> {
-    let is_exhaustive = std::env::var_os("CAUSET_EXHAUSTIVE").is_some();
+    let one_in = crate::sized(one_in, 1);
     let first = format!("{rewrite:?}").bytes().fold(0, |hash, byte| mixed(hash ^ u64::from(byte))) % one_in;
-    let chosen: Vec<_> =
-        recordings()[1..].iter().zip(0..).filter(|(_, at)| is_exhaustive || at % one_in == first).collect();
+    let chosen: Vec<_> = recordings()[1..].iter().zip(0..).filter(|(_, at)| at % one_in == first).collect();
     assert!(!chosen.is_empty());
     chosen
 }
@@ -99,31 +98,31 @@ fn assert_keeps_the_suspect_of(rewrite: Rewrite, chosen: Vec<(&(Truth, SpanStore
 
 #[test]
 fn spans_inside_a_process_do_not_matter() {
-    assert_keeps_the_suspect(Rewrite::InsertInnerSpans, 4);
-    assert_keeps_the_suspect(Rewrite::RemoveInnerSpans, 4);
+    assert_keeps_the_suspect(Rewrite::InsertInnerSpans, 14);
+    assert_keeps_the_suspect(Rewrite::RemoveInnerSpans, 14);
 }
 
 #[test]
 fn names_do_not_matter() {
-    assert_keeps_the_suspect(Rewrite::Rename, 4);
+    assert_keeps_the_suspect(Rewrite::Rename, 14);
 }
 
 #[test]
 fn the_end_of_a_call_that_has_the_status_does_not_matter() {
-    assert_keeps_the_suspect(Rewrite::StatusAtClient, 3);
-    assert_keeps_the_suspect(Rewrite::StatusAtServer, 3);
+    assert_keeps_the_suspect(Rewrite::StatusAtClient, 14);
+    assert_keeps_the_suspect(Rewrite::StatusAtServer, 14);
 }
 
 #[test]
 fn the_clock_of_a_host_does_not_matter() {
-    assert_keeps_the_suspect(Rewrite::ShiftClock, 4);
+    assert_keeps_the_suspect(Rewrite::ShiftClock, 14);
 }
 
 #[test]
 fn ten_times_the_traffic_has_the_same_cause() {
     [Rewrite::Denser(10), Rewrite::Repeat(10), Rewrite::Surround(10)]
         .into_iter()
-        .for_each(|rewrite| assert_keeps_the_suspect(rewrite, 15));
+        .for_each(|rewrite| assert_keeps_the_suspect(rewrite, 28));
 }
 
 /// Copies of a cache miss come together, and a mild change of an operation with many such misses looks like one more of them.
@@ -136,7 +135,10 @@ fn more_traffic_neither_makes_cache_misses_a_cause_nor_hides_a_mild_one() {
         (Rewrite::Surround(100), "sequential"),
         (Rewrite::Surround(10), "redis-stalls"),
         (Rewrite::Repeat(100), "redis-stalls"),
-    ] {
+    ]
+    .into_iter()
+    .step_by(crate::sized(4, 1))
+    {
         let named: Vec<_> =
             recordings()[1..].iter().zip(0..).filter(|((truth, _), _)| truth.file.starts_with(name)).collect();
         assert_eq!(named.len(), 1);
@@ -152,7 +154,7 @@ fn diff_and_the_detectors_say_the_same_about_calls() {
         [Rewrite::OutcomeAtClient, Rewrite::OutcomeAtServer],
     ];
     for rewrites in pairs {
-        for ((truth, store), seed) in chosen(rewrites[1], 4) {
+        for ((truth, store), seed) in chosen(rewrites[1], 14) {
             let found = differences(rewrites, [store, &recordings()[0].1], seed);
             assert!(found.iter().all(Vec::is_empty), "{}, {rewrites:?}: {found:#?}", truth.file);
         }

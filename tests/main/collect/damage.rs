@@ -120,7 +120,7 @@ impl Segment {
 
 /// `CAUSET_DAMAGES` changes the number of cases.
 fn cases() -> u64 {
-    std::env::var("CAUSET_DAMAGES").map_or(40, |cases| cases.parse().unwrap())
+    std::env::var("CAUSET_DAMAGES").map_or(crate::sized(8, 40), |cases| cases.parse().unwrap())
 }
 
 #[test]
@@ -410,6 +410,9 @@ fn a_newer_version_is_refused() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_conversion_that_fills_the_disk_is_cleaned_up_and_readiness_tells_the_truth() {
+    if crate::lacks(&["bash", "prlimit"]) {
+        return;
+    }
     let store = folder("conversion");
     let collector = Collector::limited(&store, 8, &[]);
     assert!(collector.send(&request(1..=3)));
@@ -436,6 +439,9 @@ fn a_conversion_that_fills_the_disk_is_cleaned_up_and_readiness_tells_the_truth(
 #[cfg(target_os = "linux")]
 #[test]
 fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
+    if crate::lacks(&["bash", "prlimit"]) {
+        return;
+    }
     let store = folder("memory-full");
     let collector = Collector::limited(&store, 0, &["--durability", "memory"]);
     assert!(collector.send(&request([1])));
@@ -450,6 +456,9 @@ fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
 #[cfg(target_os = "linux")]
 #[test]
 fn losing_what_was_acknowledged_from_memory_is_an_error() {
+    if crate::lacks(&["bash"]) {
+        return;
+    }
     let collector = Collector::limited(&folder("memory-lost"), 0, &["--durability", "memory"]);
     assert!(collector.send(&request([1])));
     let said = collector.stop_with(2);

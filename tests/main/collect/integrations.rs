@@ -119,5 +119,8 @@ fn systemd_accepts_the_unit() {
     if let Ok(output) = Command::new("systemd-analyze").arg("verify").arg(&copy).output() {
         let said = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success() && said.is_empty(), "{said}");
+    } else {
+        assert!(!crate::is_required("systemd"), "CAUSET_SERVERS has systemd, but it is not installed");
+        crate::public_data::skipped("systemd-analyze is not installed");
     }
 }

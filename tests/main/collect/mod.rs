@@ -133,7 +133,7 @@ impl Collector {
     }
 
     fn signal(&self, name: &str) {
-        assert!(Command::new("kill").args([name, &self.process.id().to_string()]).status().unwrap().success());
+        crate::signal(name.trim_start_matches('-'), self.process.id());
     }
 
     /// Ends it as a service manager does; returns what it said.

@@ -137,6 +137,9 @@ fn a_power_failure_loses_nothing_that_was_acknowledged_from_the_disk() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_full_disk_throttles_and_recovers() {
+    if crate::lacks(&["bash", "prlimit"]) {
+        return;
+    }
     let store = folder("full");
     let collector = Collector::limited(&store, 64, &[]);
     let sent =

@@ -45,7 +45,7 @@ fn problem(data: &Data) -> String {
 
 #[test]
 fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
-    let seeds = if crate::stride() == 1 { 200 } else { 4 };
+    let seeds = crate::sized(4, 200);
     for (seed, kind) in (0..seeds).flat_map(|seed| Kind::ALL.map(|kind| (seed, kind))) {
         let mut random = random(seed * 5 + kind as u64);
         // Sparse traffic around the window, a burst, several traces at one moment, and traces at both edges.
@@ -81,7 +81,7 @@ fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
 
 #[test]
 fn a_window_is_whole_or_reported_whatever_the_server_limits() {
-    let (seeds, mut reported) = (if crate::stride() == 1 { 400 } else { 40 }, 0);
+    let (seeds, mut reported) = (crate::sized(20, 400), 0);
     // In the last one, a trace at the very end of a search fills its response.
     for seed in (0..seeds).chain([371]) {
         let mut random = random(seed);

@@ -45,6 +45,9 @@ fn a_compression_bomb_is_refused() {
 #[test]
 #[cfg(target_os = "linux")]
 fn the_default_memory_limit_respects_the_address_space() {
+    if crate::lacks(&["prlimit"]) {
+        return;
+    }
     let operations = zstd::encode_all(
         STALE.replace("\"input\":2", &format!("\"input\":\"{}\"", "x".repeat(3000))).repeat(1000).as_bytes(),
         1,

@@ -142,7 +142,7 @@ fn a_further_fault_never_lowers_a_verdict() {
     let mut breaches = Vec::new();
     let mut worst = BTreeMap::new();
 
-    for seed in 0..20 / crate::stride() as u64 {
+    for seed in 0..crate::sized(1, 20) {
         let all = faults(seed);
         let mut before = BTreeMap::new();
         for count in 1..=all.len() {
@@ -169,7 +169,7 @@ fn a_second_fault_of_one_route_never_lowers_a_verdict() {
     save(&folder.join("base"), &record(1000, &[], |_| true));
     let mut breaches = Vec::new();
 
-    for (seed, first) in (0..).zip(HARMS) {
+    for (seed, first) in (0..).zip(HARMS).step_by(crate::stride()) {
         let faults = |second| [first, second].map(|harm| Fault { route: 0, harm, requests: 280..REQUESTS });
         let before = verdicts(&folder, &record(seed, &faults(first)[..1], |_| true));
         for second in HARMS.into_iter().cycle().skip(seed as usize + 3).take(HARMS.len() / crate::stride()) {
@@ -203,7 +203,7 @@ fn a_dead_replica_stays_critical_while_its_peers_fail_too() {
 #[test]
 fn an_incident_is_no_regression_from_itself_or_from_its_other_half() {
     let folder = new_folder("itself");
-    let seeds = 35 / crate::stride() as u64;
+    let seeds: u64 = crate::sized(2, 35);
     let mut differing_halves = Vec::new();
 
     for seed in 0..seeds {

@@ -68,7 +68,7 @@ fn a_sample_of_a_correct_execution_is_not_violated() {
 #[test]
 fn a_recording_may_begin_at_any_time() {
     let desk = Desk::new("partial-late");
-    for (seed, model) in (0..18).zip(MODELS.into_iter().cycle()) {
+    for (seed, model) in (0..crate::sized(MODELS.len() as u64, 18)).zip(MODELS.into_iter().cycle()) {
         let mut random = Random::new(seed);
         let mut late = execution(model, &mut random).split_off(random.between(5, 25) as usize);
         assert_verdict(&desk, &late, model, &[0, 3], seed);

@@ -184,6 +184,8 @@ fn a_fault_of_the_writer_lasts_until_the_failover() {
         ("failover-timeout = 'soon'", 2, "failover-timeout: "),
     ] {
         let Some(project) = project("failover", &format!("{nodes}\n{setting}"), "failover.py", "") else { return };
+        // However long the harness takes to end a partition, the standby does not take over.
+        project.write("client.py", &project.read("client.py").replace("PATIENCE = 40", "PATIENCE = 40_000"));
         assert_says(&finish(&mut project.run(options), code), expected);
     }
 }

@@ -2,7 +2,8 @@
 
 mod nodes;
 
-use super::{causet, finish, folder, is_required, report, signal, until, verdicts};
+use super::{causet, finish, folder, report, signal, until, verdicts};
+use crate::is_required;
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,6 +17,9 @@ pub(super) struct Project(pub PathBuf);
 impl Project {
     /// `None` where namespaces are forbidden, unless `CAUSET_SERVERS` names them.
     pub(super) fn new(name: &str, cluster: &str, client: &str) -> Option<Self> {
+        if crate::lacks(&["python3", "unshare", "ip", "setsid"]) {
+            return None;
+        }
         let probe = Command::new("unshare").args(["--user", "--map-root-user", "--net", "--mount", "true"]).output();
         if !probe.is_ok_and(|probe| probe.status.success()) {
             assert!(!is_required("namespaces"), "CAUSET_SERVERS has namespaces, but they are forbidden");

@@ -28,6 +28,9 @@ fn constant(fields: &str) -> String {
 
 #[test]
 fn the_nemesis_kills_and_pauses_and_warns_of_a_partition_that_cut_nothing() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let home = folder("maelstrom-nemesis");
     let options = "-w unique-ids --node-count 2 --time-limit 3 --rate 100 --nemesis-interval 0.2 --nemesis";
     let run = |faults: &str, store: &str, code: i32| {
@@ -47,6 +50,9 @@ fn the_nemesis_kills_and_pauses_and_warns_of_a_partition_that_cut_nothing() {
 
 #[test]
 fn a_link_named_maelstrom_has_its_names_values_and_figures() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let home = folder("maelstrom-link");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_causet"), home.join("maelstrom")).unwrap();
     let mut command = Command::new(home.join("maelstrom"));
@@ -76,7 +82,10 @@ fn a_link_named_maelstrom_has_its_names_values_and_figures() {
 
 #[test]
 fn latency_includes_the_services() {
-    let options = "-w unique-ids --node-count 1 --time-limit 0.5 --rate 100 --latency 60";
+    if crate::lacks(&["python3"]) {
+        return;
+    }
+    let options = "-w unique-ids --node-count 1 --time-limit 2 --rate 100 --latency 60";
     let report = finish(&mut test(&folder("maelstrom-latency"), options, r#"python3 "$0" unique-ids lin-tso"#), 0);
     // A lower bound holds on any machine.
     assert!(report["run"]["p50_ns"].as_u64() >= Some(120_000_000), "{report}");
@@ -85,6 +94,9 @@ fn latency_includes_the_services() {
 
 #[test]
 fn logs_of_kafka_must_be_shared_and_readable() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let home = folder("maelstrom-kafka");
     let options = "-w kafka --node-count 2 --time-limit 0.5 --rate 200 --settle 500ms";
     let report = finish(&mut test(&home, options, r#"python3 "$0" kafka memory"#), 1);
@@ -114,6 +126,9 @@ fn availability_is_checked_in_addition_to_safety() {
 
 #[test]
 fn a_node_that_starts_slowly_gets_init_alone() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     // n1 fails if anything follows `init` before it has answered, and then waits for the message of n0.
     let script = r#"
 import json, os, select, time
@@ -133,6 +148,9 @@ time.sleep(60)
 
 #[test]
 fn unwritten_keys_may_be_read_as_zero_also_when_the_folder_is_checked_again() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let script = r#"
 import json, sys
 values = {}
@@ -153,6 +171,9 @@ for message in map(json.loads, sys.stdin):
 
 #[test]
 fn a_pass_names_the_nodes_and_flags_that_did_nothing() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let script = r#"
 import json, sys
 for message in map(json.loads, sys.stdin):

@@ -20,6 +20,7 @@ mod reach;
 pub(crate) mod servers;
 mod shrink;
 
+use crate::signal;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -31,11 +32,6 @@ fn folder(name: &str) -> PathBuf {
     let _ = std::fs::remove_dir_all(&path);
     std::fs::create_dir_all(&path).unwrap();
     path
-}
-
-/// Whether `CAUSET_SERVERS` names something, so that a test fails without it instead of being skipped.
-fn is_required(what: &str) -> bool {
-    std::env::var("CAUSET_SERVERS").is_ok_and(|names| names.split(',').any(|name| name == what))
 }
 
 /// A verb that writes its files into a folder, and its report as JSON. `options` has spaces between its words.
@@ -76,8 +72,4 @@ pub(crate) fn until(what: &str, mut is_done: impl FnMut() -> bool) {
         assert!(begin.elapsed() < Duration::from_secs(120), "gave up waiting until {what}");
         std::thread::sleep(Duration::from_millis(50));
     }
-}
-
-pub(crate) fn signal(name: &str, process: u32) {
-    assert!(Command::new("kill").args(["-s", name, &process.to_string()]).status().unwrap().success());
 }

@@ -54,6 +54,9 @@ fn events(out: &Path) -> BTreeMap<String, BTreeMap<String, String>> {
 
 #[test]
 fn each_workload_tells_a_correct_node_from_a_wrong_one() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     for (workload, correct, wrong, property) in [
         ("lin-kv", "lin-kv", "seq-kv", "linearizable"),
         ("txn-list-append", "lin-kv", "memory", "strict-serializable"),
@@ -61,7 +64,10 @@ fn each_workload_tells_a_correct_node_from_a_wrong_one() {
         ("g-counter", "seq-kv", "memory", "durable"),
         ("kafka", "lin-kv", "memory", "ordered-delivery"),
         ("unique-ids", "lin-tso", "memory", "linearizable"),
-    ] {
+    ]
+    .into_iter()
+    .step_by(crate::sized(2, 1))
+    {
         let out = folder(workload);
         let options = "--nodes 2 --duration 1500ms --settle 1s --op-timeout 20s";
         let holds = finish(&mut node(&out, workload, correct, options), 0);
@@ -75,6 +81,9 @@ fn each_workload_tells_a_correct_node_from_a_wrong_one() {
 
 #[test]
 fn a_crash_loses_memory_but_not_the_data_folder() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("crash");
     let options = "--nodes 1 --faults crash --duration 2s --op-timeout 300ms --settle 30s";
     let kept = finish(&mut node(&out, "lin-kv", "disk", options), 0);
@@ -98,6 +107,9 @@ fn a_crash_loses_memory_but_not_the_data_folder() {
 
 #[test]
 fn messages_are_causal_edges_and_none_crosses_a_partition() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("partition");
     let options = "--faults partition,pause --duration 2s --settle 2s --rate 50 --topology total";
     finish(&mut node(&out, "broadcast", "gossip", options), 0);
@@ -151,6 +163,9 @@ fn a_program_that_breaks_the_protocol_is_an_error() {
 
 #[test]
 fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("unwritten");
     for workload in ["lin-kv", "txn-list-append"] {
         // No operation is due so early, which leaves the final reads.
@@ -177,6 +192,9 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
 
 #[test]
 fn two_clients_both_write() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("two-clients");
     let report = finish(&mut node(&out, "lin-kv", "memory", "--nodes 1 --clients 2 --duration 1s --op-timeout 20s"), 0);
     assert!(report["run"]["coverage"]["overlapping"].as_u64() >= Some(5), "{report}");
@@ -188,6 +206,9 @@ fn two_clients_both_write() {
 
 #[test]
 fn a_fault_under_which_nothing_succeeds_has_tested_nothing() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     // A request passes all three nodes before it gets its reply.
     let script = r#"
 import json, sys
@@ -207,6 +228,9 @@ for line in sys.stdin:
 
 #[test]
 fn a_stopped_run_has_no_final_reads_and_its_folder_is_locked_until_then() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("locked");
     let first = node(&out, "broadcast", "memory", "--nodes 2 --duration 200ms --settle 10m").spawn().unwrap();
     until("the first run has its nodes", || out.join("nodes/n2.log").exists());
@@ -287,6 +311,9 @@ fn a_run_deletes_only_what_the_last_one_wrote() {
 
 #[test]
 fn every_report_says_what_was_covered_and_the_folder_knows_the_options_of_the_model() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let (out, reports) = (folder("reported"), folder("reported-files"));
     let formats = ["text", "html", "junit", "github", "sarif", "ndjson"];
     let files = formats.map(|format| format!("--report {format}={}", reports.join(format).display())).join(" ");
@@ -311,6 +338,9 @@ fn every_report_says_what_was_covered_and_the_folder_knows_the_options_of_the_mo
 
 #[test]
 fn a_fault_command_that_fails_ends_the_run() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("command");
     let mut command =
         causet("run", &out, "--bin python3 --workload lin-kv --nodes 1 --duration 100s --fault-interval 100ms");
@@ -333,6 +363,9 @@ fn a_fault_command_that_fails_ends_the_run() {
 
 #[test]
 fn no_process_outlives_a_run() {
+    if crate::lacks(&["ps"]) {
+        return;
+    }
     // The state of a process; `Z` if it has ended, whether or not its parent has taken note.
     let state = |id: &str| {
         let listed = Command::new("ps").args(["-o", "stat=", "-p", id]).output().unwrap();

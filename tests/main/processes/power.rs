@@ -16,6 +16,9 @@ fn durable(out: &Path, way: &str, options: &str) -> Command {
 
 /// Whether this machine can mount FUSE. If not, the run must be refused for the right reason.
 pub(super) fn has_fuse(name: &str) -> bool {
+    if crate::lacks(&["python3"]) || cfg!(target_os = "linux") && crate::lacks(&["unshare", "mount"]) {
+        return false;
+    }
     let can_mount = || {
         let mounts = |flags| Command::new("unshare").args([flags, "mount", "-t", "tmpfs", "none", "/dev"]).output();
         ["-m", "-Urm"].into_iter().any(|flags| mounts(flags).is_ok_and(|output| output.status.success()))
@@ -29,6 +32,7 @@ pub(super) fn has_fuse(name: &str) -> bool {
     };
     let refused = finish(&mut durable(&folder(name), "fsync", POWER_LOSS), 2);
     assert!(refused["errors"].to_string().contains(missing), "{refused}");
+    crate::public_data::skipped(&format!("power-loss: {missing}"));
     false
 }
 
@@ -43,7 +47,7 @@ fn a_power_loss_keeps_what_was_synced_in_any_way_and_nothing_else() {
         return;
     }
     std::thread::scope(|scope| {
-        for way in ["fsync", "dsync", "msync", "rename"] {
+        for way in ["fsync", "dsync", "msync", "rename"].into_iter().step_by(crate::sized(3, 1)) {
             scope.spawn(move || {
                 let out = folder(&format!("power-{way}"));
                 let held = finish(&mut durable(&out, way, POWER_LOSS), 0);
@@ -63,6 +67,9 @@ fn a_power_loss_keeps_what_was_synced_in_any_way_and_nothing_else() {
 
 #[test]
 fn a_crash_keeps_what_was_not_synced_and_a_disk_that_nobody_wrote_tests_nothing() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("power-crash");
     let crashed = finish(&mut durable(&out, "forgetful-msync", &POWER_LOSS.replace("power-loss", "crash")), 0);
     assert_eq!(effects(&crashed), [("crash", true)]);
@@ -171,6 +178,9 @@ fn a_power_loss_takes_the_one_kind_of_write_that_is_not_synced() {
 
 #[test]
 fn each_fault_of_the_network_is_seen_to_hit_messages() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let options = "--bin python3 --workload broadcast --topology total --faults one-way,bridge,drop,delay,pause \
                    --duration 2s --settle 2s --rate 50 --op-timeout 20s";
     let mut command = causet("run", &folder("shapes"), options);

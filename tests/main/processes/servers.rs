@@ -24,7 +24,7 @@ pub(crate) struct Server {
 
 /// Whether a test of this server should run. Those that are slow to start only run on request.
 pub(crate) fn program(server: &str, name: &str) -> Option<PathBuf> {
-    let is_required = super::is_required(server);
+    let is_required = crate::is_required(server);
     let debian =
         fs::read_dir("/usr/lib/postgresql").into_iter().flatten().map(|version| version.unwrap().path().join("bin"));
     let path = std::env::var_os("PATH").unwrap_or_default();

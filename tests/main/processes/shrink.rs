@@ -28,6 +28,9 @@ fn replay(out: &Path, file: &Path) -> Command {
 
 #[test]
 fn a_replay_keeps_the_order_of_its_steps_and_passes_with_a_corrected_node() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("replay");
     let file = out.join("lost.toml");
     fs::write(&file, [HEAD, LOST_WRITE].concat()).unwrap();
@@ -41,6 +44,9 @@ fn a_replay_keeps_the_order_of_its_steps_and_passes_with_a_corrected_node() {
 
 #[test]
 fn shrinking_leaves_the_fault_and_the_operations_that_are_needed() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let out = folder("shrink");
     let file = out.join("padded.toml");
     let padded = r#"

@@ -187,7 +187,7 @@ fn styled(span: Span, instruction: Instruction, transaction: Option<u64>, style:
 
 fn runs() -> impl Iterator<Item = (u64, Run)> {
     let styles = [Style::Node, Style::Python, Style::SetupLine];
-    (0..7_500 / crate::stride() as u64)
+    (0..crate::sized(400, 7_500))
         .filter_map(move |seed| Some((seed, Run::new(&mut Random::new(seed), styles[seed as usize % 3])?)))
 }
 
@@ -225,7 +225,7 @@ fn nothing_is_observed_where_a_serial_order_exists() {
 
 #[test]
 fn partitions_do_not_matter() {
-    for (seed, run) in runs().take(300) {
+    for (seed, run) in runs().take(crate::sized(60, 300)) {
         let (first, rest): (Vec<Span>, Vec<Span>) = run.spans.iter().cloned().partition(|span| span.trace == 0);
         assert_eq!(search(&[&rest, &first], None), search(&[&run.spans], None), "seed {seed}");
     }

@@ -56,18 +56,24 @@ fn plain_sql_redis_and_rabbitmq() {
 
 #[test]
 fn django_oscar() {
-    assert_score("oscar", 21, 0, 1);
+    if crate::sized(false, true) {
+        assert_score("oscar", 21, 0, 1);
+    }
     assert_score("oscar-setup", 21, 16, 1);
 }
 
 #[test]
 fn five_libraries() {
-    assert_score("orms", 23, 8, 2);
+    if crate::sized(false, true) {
+        assert_score("orms", 23, 8, 2);
+    }
     assert_score("orms-setup", 23, 17, 1);
 }
 
 #[test]
 fn flaskbb() {
-    assert_score("flaskbb", 9, 0, 0);
+    if crate::sized(false, true) {
+        assert_score("flaskbb", 9, 0, 0);
+    }
     assert_score("flaskbb-setup", 11, 8, 0);
 }

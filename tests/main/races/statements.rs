@@ -95,7 +95,7 @@ fn each_damaged_statement_is_counted() {
         head.chain(tail.chars().skip(random.below(80) as usize)).collect::<String>()
     };
 
-    let mut texts: Vec<String> = (0..3_000).map(|_| splice(1, &mut random)).collect();
+    let mut texts: Vec<String> = (0..crate::sized(600, 3_000)).map(|_| splice(1, &mut random)).collect();
     for depth in [1_900, 30_000] {
         texts.extend(
             [" OR a = 1", " + 1", " AND (", " UNION SELECT 1", "::int"]

@@ -129,7 +129,7 @@ fn files_of_others_and_chunks_without_their_log_stay() {
 /// Each server loses its folder in turn, so that in the end all data has come from rebuilt servers.
 #[test]
 fn lost_servers_are_refused_until_they_are_rebuilt() {
-    for system in ["raft", "cache", "spanner", "zab", "multi-paxos", "chain"] {
+    for system in ["raft", "cache", "spanner", "zab", "multi-paxos", "chain"].into_iter().step_by(crate::stride()) {
         let mut team = Team::new(system, &format!("rebuild-{system}"));
         // On a busy machine, a chain would shrink to the one server that is lost next.
         let options: &[&str] = if system == "chain" { &["--option=silence=10s"] } else { &[] };

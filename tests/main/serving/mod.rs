@@ -79,7 +79,7 @@ impl Server {
 
     /// Returns what it said.
     fn terminate(self) -> String {
-        assert!(Command::new("kill").arg(self.child.id().to_string()).status().unwrap().success());
+        crate::signal("TERM", self.child.id());
         let (code, said) = self.ended();
         assert_eq!(code, Some(0), "{said}");
         said

@@ -177,6 +177,9 @@ fn the_method_knows_no_system_and_no_bug() {
 
 #[test]
 fn a_run_of_real_processes_is_explained() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
     let folder = folder("processes");
     fs::copy("testdata/nodes/node.py", folder.join("node.py")).unwrap();
     // Each node keeps its values to itself.

@@ -210,8 +210,9 @@ fn beat(node: usize) -> raft::eraftpb::Message {
 
 #[test]
 fn another_raft_commits_the_same() {
+    let seeds = if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 200 } else { 40 };
     let mut all = 0;
-    for seed in 1..=200 {
+    for seed in 1..=seeds {
         let mut random = Random::new(seed);
         let (mut ours, mut theirs) = (Ours::new(), Theirs::new());
         let mut next = 0;
@@ -275,7 +276,7 @@ fn another_raft_commits_the_same() {
         }
         all += ours.committed.iter().map(Vec::len).sum::<usize>();
     }
-    assert!(all > 10_000, "only {all} commits were compared");
+    assert!(all as u64 > 50 * seeds, "only {all} commits were compared");
 }
 
 #[test]

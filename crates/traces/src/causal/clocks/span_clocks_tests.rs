@@ -159,7 +159,8 @@ fn found(seed: u64, breaks: Breaks, written: Written, spelling: Spelling) -> Vec
 
 #[test]
 fn right_clocks_are_never_accused() {
-    for seed in 0..200 {
+    let seeds = if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 200 } else { 40 };
+    for seed in 0..seeds {
         for written in [Written::AtStart, Written::AtEnd] {
             for spelling in [Spelling::Object, Spelling::Texts, Spelling::Numbers] {
                 let pairs = found(seed, Breaks::Nothing, written, spelling);
