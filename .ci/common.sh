@@ -30,3 +30,17 @@ expect() { # expect CODE COMMAND…
         exit 1
     fi
 }
+
+# What `cargo test --workspace` runs besides Rust, a C compiler and a shell. With the word `programs` in CAUSET_SERVERS, a test
+# fails without its program, where it would be skipped.
+need_test_programs() {
+    need cc build-essential
+    need curl curl
+    need ip iproute2
+    need ps procps
+    need prlimit util-linux
+    need xmllint libxml2-utils
+    need_python
+    need redis-server redis-server
+    compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need initdb postgresql
+}

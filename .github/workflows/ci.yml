@@ -24,6 +24,13 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v5
+        with:
+          # .ci/common.sh chooses the target folder.
+          path: |
+            /usr/local/cargo/registry
+            ~/.cache/causet-target
+          key: gate-${{ hashFiles('Cargo.lock', 'Cargo.toml') }}
       - run: .ci/run
 
   portable:
@@ -42,5 +49,11 @@ jobs:
           toolchain=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
           rustup toolchain install "$toolchain" --profile minimal --no-self-update
           rustup default "$toolchain"
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/.cargo/registry
+            target
+          key: ${{ matrix.runner }}-${{ hashFiles('Cargo.lock', 'Cargo.toml') }}
       - run: cargo test --locked -p causet-checkers
       - run: cargo run --locked -- demo

@@ -36,4 +36,17 @@ jobs:
       - name: Allow user namespaces without root, which Ubuntu 24.04 restricts
         if: matrix.part == 'clusters'
         run: sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+      # A cache for each part would exceed the quota, so all read that of the gate, and share one for optimized builds.
+      - uses: actions/cache/restore@v5
+        with:
+          # .ci/common.sh chooses the target folder.
+          path: |
+            /usr/local/cargo/registry
+            ~/.cache/causet-target
+          key: gate-${{ hashFiles('Cargo.lock', 'Cargo.toml') }}
+      - uses: actions/cache@v5
+        if: contains(fromJSON('["exhaustive", "speed", "findings", "power", "backends", "application", "orms", "spark"]'), matrix.part)
+        with:
+          path: ~/.cache/causet-target/installs
+          key: optimized-${{ hashFiles('Cargo.lock', 'Cargo.toml') }}
       - run: .ci/full ${{ matrix.part }}
