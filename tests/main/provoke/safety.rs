@@ -2,7 +2,8 @@
 
 use super::application::{Application, Reply, Workers};
 use super::{Database, Dialect, Ending, Recorder, causet, twins};
-use crate::processes::{signal, until};
+use crate::processes::until;
+use crate::signal;
 use std::io::Write;
 
 #[test]

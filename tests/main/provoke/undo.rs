@@ -149,7 +149,7 @@ fn random_writes_are_undone(database: &Database) {
     for statement in if database.dialect == Dialect::Postgres { POSTGRES_SCHEMA } else { MYSQL_SCHEMA } {
         sql.run(statement);
     }
-    (1..=10).step_by(crate::stride() * 2 - 1).for_each(|seed| each_moment_is_restored(database, seed));
+    (1..=crate::sized(2, 20)).for_each(|seed| each_moment_is_restored(database, seed));
 }
 
 #[test]
