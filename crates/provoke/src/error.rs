@@ -25,8 +25,8 @@ pub enum ProvokeError {
     Obstacles(Vec<String>),
     /// The tables that the command has created, altered or dropped.
     SchemaChanged(Vec<String>),
-    /// The command has changed more than the log holds.
-    LogFull,
+    /// The command has changed more than this number of bytes.
+    LogFull(u64),
     /// A statement of ours has failed.
     Database(SqlFailure),
     /// Why no connection to the application could be made.
@@ -71,10 +71,10 @@ impl fmt::Display for ProvokeError {
                  were disabled: {}; run migrations before `causet provoke`",
                 tables.join(", ")
             ),
-            Self::LogFull => write!(
+            Self::LogFull(limit) => write!(
                 to,
                 "the command has changed more than {} of rows; load large fixtures before `causet provoke`",
-                show_size(crate::database::MAX_LOG_BYTES)
+                show_size(*limit)
             ),
             Self::Database(failure) => write!(to, "the database: {failure}"),
             Self::Unreachable(reason) => write!(to, "the application does not answer: {reason}"),

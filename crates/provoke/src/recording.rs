@@ -1,12 +1,14 @@
 //! The recording: the requests that may write, and each state of the database before one of them.
 
-use crate::database::{MAX_LOG_BYTES, Scratch};
+use crate::database::Scratch;
 use crate::error::{ProvokeError, Result};
 use crate::http::{Proxy, ProxyEvent, Request, route_of};
 use crate::rows::{Delta, TableId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+/// How much the command may change. The recording is in memory too.
+const MAX_LOG_BYTES: u64 = 256 << 20;
 /// The bodies of all recorded requests together. Later requests are not sent again.
 pub(crate) const MAX_RECORDED_BYTES: usize = 256 << 20;
 const LAST_REQUEST_WAIT: Duration = Duration::from_secs(10);
@@ -95,7 +97,7 @@ impl Recording {
                 ProxyEvent::Ends { id, status } => {
                     let Some(ended) = in_flight.remove(&id) else { continue };
 
-                    // What changes while an image loads beside a POST is the work of the POST.
+                    // What changes during a long poll beside a POST is the work of the POST.
                     let may_have_written = !(ended.request.method.is_safe() && ended.has_unsafe_neighbor);
                     if let Some(status) = status.filter(|status| may_have_written && *status != 101) {
                         database.wait_for_commits(ended.began)?;
@@ -112,7 +114,7 @@ impl Recording {
     pub(crate) fn note_changes(&mut self, database: &mut dyn Scratch) -> Result<Option<&Delta>> {
         self.log_bytes += database.pending_bytes()?;
         if self.log_bytes > MAX_LOG_BYTES {
-            return Err(ProvokeError::LogFull);
+            return Err(ProvokeError::LogFull(MAX_LOG_BYTES));
         }
 
         let delta = database.advance_base()?;

@@ -2,8 +2,10 @@
 
 use super::application::{Application, Reply, Workers};
 use super::{Database, Recorder};
+use crate::processes::until;
 use std::io::{Read, Write};
 use std::net::TcpStream;
+use std::time::{Duration, Instant};
 
 fn read_until(stream: &mut TcpStream, end: &str) -> String {
     let mut text = String::new();
@@ -13,6 +15,33 @@ fn read_until(stream: &mut TcpStream, end: &str) -> String {
         text.push(byte[0].into());
     }
     text
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the proxy's wait has a limit")]
+fn a_beacon_is_not_credited_with_the_writes_of_a_page() {
+    let Some(database) = Database::postgres() else { return };
+    database.connect().run("CREATE TABLE visit (n int)");
+    let application = Application::start(&database, Workers::Many, |sql, request, _| {
+        let statement = if request.line == "GET /page" { "INSERT INTO visit VALUES (1)" } else { "SELECT" };
+        sql.rows("SELECT pg_sleep(0.1)").and(sql.rows(statement)).and(Ok(Reply::Status(200)))
+    });
+
+    let recorder = Recorder::start(database.provoke(&application).arg("--json"));
+    let mut page = recorder.connect();
+    page.write_all(b"GET /page HTTP/1.1\r\nHost: shop\r\n\r\n").unwrap();
+    until("the page is loading", || !application.seen().is_empty());
+
+    let sent = Instant::now();
+    recorder.send("POST /beacon", "");
+    // On a very slow machine, the page counts as a long poll.
+    let has_stopped_waiting = sent.elapsed() >= Duration::from_millis(500);
+    read_until(&mut page, "\r\n\r\n");
+
+    let pairs = recorder.finish().pairs();
+    let is_page_twice =
+        |pair: &serde_json::Value| pair["requests"][1] == "GET /page" && pair["outcome"] == "serializable";
+    assert!(has_stopped_waiting || matches!(&pairs[..], [pair] if is_page_twice(pair)), "{pairs:#?}");
 }
 
 #[test]

@@ -17,9 +17,6 @@ use causet_harness::probe::connection::{SqlConnection, SqlFailure, SqlProduct, T
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-/// How much the command may change. The recording is in memory too.
-pub(crate) const MAX_LOG_BYTES: u64 = 256 << 20;
-
 /// For any statement. A restore of the whole log may take minutes.
 const STATEMENT_TIMEOUT: Duration = Duration::from_secs(900);
 /// How long a statement of ours is repeated while it conflicts with those of the application.

@@ -1,7 +1,8 @@
 //! The reverse proxy between the user's test and the application.
 //!
 //! It tells the recorder when a request begins and when its response has come, and waits for the recorder each time. So each
-//! change of the database lies between two such events. Requests that may write take turns, and the others pass side by side.
+//! change of the database lies between two such events. Requests with an unsafe method take turns, and the others pass
+//! side by side in between, so that each change has one author.
 
 use super::{Application, MAX_BODY_BYTES, Request};
 use crate::error::{ProvokeError, Result};
@@ -22,10 +23,13 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
-use tokio::sync::{Mutex, oneshot};
+use tokio::sync::{Mutex, RwLock, oneshot};
+use tokio::time::timeout;
 
 /// How long a request waits for its turn. The one before it may be a long poll that waits for this one.
 const TURN_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long safe and unsafe requests wait for each other. It is short, because a page may poll all the time.
+const PHASE_TIMEOUT: Duration = Duration::from_millis(500);
 /// After these times, a body counts as a stream, and passes through as it comes.
 const UPLOAD_WAIT: Duration = Duration::from_secs(30);
 const RESPONSE_WAIT: Duration = Duration::from_secs(1);
@@ -62,6 +66,8 @@ struct Forwarder {
     events: mpsc::Sender<(ProxyEvent, oneshot::Sender<()>)>,
     next_id: AtomicU64,
     turn: Mutex<()>,
+    /// Safe requests share it, and an unsafe one has it alone.
+    phase: RwLock<()>,
 }
 
 impl Proxy {
@@ -83,6 +89,7 @@ impl Proxy {
             events: sender,
             next_id: AtomicU64::new(0),
             turn: Mutex::new(()),
+            phase: RwLock::new(()),
         });
         Ok(Self { base_url, events, accepting: runtime.spawn(accept(listener, forwarder)) })
     }
@@ -140,10 +147,14 @@ impl Forwarder {
             head.headers.insert(header::CONTENT_LENGTH, bytes.len().into());
         }
 
-        let _turn = match head.method.is_safe() {
-            true => None,
-            false => tokio::time::timeout(TURN_TIMEOUT, self.turn.lock()).await.ok(),
-        };
+        let (_turn, _alone, _shared);
+        if head.method.is_safe() {
+            _shared = timeout(PHASE_TIMEOUT, self.phase.read()).await;
+        } else {
+            _turn = timeout(TURN_TIMEOUT, self.turn.lock()).await;
+            _alone = timeout(PHASE_TIMEOUT, self.phase.write()).await;
+        }
+
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
         let (method, target, headers) = (head.method.clone(), head.uri.clone(), head.headers.clone());
         self.notify_recorder_and_wait(ProxyEvent::Begins {

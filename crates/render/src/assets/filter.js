@@ -68,7 +68,7 @@ const extended = new Set();
 /** Shows only the first items of long lists; the style sheet has their number. */
 export function shortenLists() {
   for (const list of all(".cards, #changes .scroll, #checks .scroll")) {
-    const [length, id] = [all(".card, table:not(.race) tbody tr", list).length, list.closest("[id]")?.id];
+    const [length, id] = [all(".card, tbody tr:not(.race tr, .provoked tr)", list).length, list.closest("[id]")?.id];
     if (length <= 15 || extended.has(id)) continue;
     const more = button(`Show all ${length}`, () => {
       extended.add(id);
