@@ -309,8 +309,8 @@ fn races_are_found_and_correct_twins_pass(database: &Database) {
         let is_expected = |pair: &&&serde_json::Value| expected.contains(&pair["outcome"].as_str().unwrap());
 
         // The worst pair comes first. A correct case must have no other outcome at all.
-        assert!(of_case.first().is_some_and(|pair| is_expected(pair)), "{case}: {of_case:#?}");
-        assert!(expected != SERIALIZABLE || of_case.iter().all(|pair| is_expected(pair)), "{case}: {of_case:#?}");
+        assert!(of_case.first().is_some_and(is_expected), "{case}: {of_case:#?}");
+        assert!(expected != SERIALIZABLE || of_case.iter().all(is_expected), "{case}: {of_case:#?}");
     }
 
     let stock = own.iter().find(|pair| pair["requests"][0] == "POST /stock_racy/1").unwrap();
