@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs `causet provoke` on an unchanged Gitea, and compares its races with those that Gitea's source confirms.
+"""Runs `causet provoke` on an unchanged Gitea, and compares its races with the expected ones.
 
     gitea.py CAUSET GITEA [--queues immediate|default] [OPTION OF PROVOKE ...]
 

@@ -59,12 +59,14 @@ impl fmt::Display for ProvokeError {
             Self::NotScratch(name) => {
                 write!(to, "--scratch does not repeat the name of the database, which is \"{name}\"")
             }
+
             Self::Busy => write!(to, "another `causet provoke` is using this database; wait for it to end"),
             Self::Leftovers => write!(
                 to,
                 "an earlier run has not restored this database; add --clean to undo all changes since its start"
             ),
             Self::Obstacles(obstacles) => write!(to, "nothing was changed, because {}", obstacles.join("; and ")),
+
             Self::SchemaChanged(tables) => write!(
                 to,
                 "changes to these tables can't be undone, because they were created, altered or dropped, or their triggers \
@@ -76,6 +78,7 @@ impl fmt::Display for ProvokeError {
                 "the command has changed more than {} of rows; load large fixtures before `causet provoke`",
                 show_size(*limit)
             ),
+
             Self::Database(failure) => write!(to, "the database: {failure}"),
             Self::Unreachable(reason) => write!(to, "the application does not answer: {reason}"),
             Self::Listen(error) => write!(to, "the proxy can't listen: {error}"),

@@ -157,6 +157,7 @@ impl Handler<'_> {
             "stock_racy" => self.buy(1, ""),
             "stock_locked" => self.buy(1, "FOR UPDATE"),
             "stock_plenty" => self.buy(3, ""),
+
             "counter_racy" | "counter_beside_heartbeat" => self.increment(),
             "counter_mutex" => {
                 let _turn = self.memory.mutex.lock();
@@ -184,15 +185,18 @@ impl Handler<'_> {
                     1000 + self.memory.counter.fetch_add(1, Ordering::Relaxed)
                 ))
                 .and(OK),
+
             "join_racy" => self.join("name"),
             "join_crash" => self.join("email"),
             "join_caught" => self.join("email").or(CONFLICT),
+
             "duty_racy" => match self.q("SELECT count(*) FROM @item WHERE n = 1")? {
                 2 => self.q(&format!("UPDATE @item SET n = 0 WHERE id = {number}")).and(OK),
                 _ => CONFLICT,
             },
             "move_deadlock" => self.transfer([number, 3 - number]),
             "move_sorted" => self.transfer([1, 2]),
+
             "line_of_latest_order" => {
                 self.q("INSERT INTO @log (name) VALUES ('order')")?;
                 let latest = self.q("SELECT max(id) FROM @log WHERE name = 'order'")?;
@@ -224,6 +228,7 @@ impl Handler<'_> {
                 self.q(&format!("UPDATE @item SET n = 0 WHERE id = {number}"))?;
                 if is_last { self.q("UPDATE @item SET at = now() WHERE id = 3").and(OK) } else { OK }
             }
+
             "job_later" => {
                 self.later(&["UPDATE @item SET n = n + 1 WHERE id = 1"]);
                 self.order()

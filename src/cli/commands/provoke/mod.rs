@@ -222,22 +222,27 @@ fn note_search(report: &mut FullReport, searched: SearchedPairs, args: &Argument
     match interruption {
         Some(error) => note_interruption(report, &error),
         None if pairs.is_empty() => {
-            let message = match coverage.recorded_requests {
-                0 => "no request came through the proxy; the test must send its requests to BASE_URL, or to the port of --listen".to_owned(),
-                _ if !routes.is_empty() && !args.pair.is_empty() => {
- format!("no pair matches --pair; the routes that wrote are {}", Vec::from_iter(routes).join(", ")) }
-                requests => format!(
-                    "none of {} wrote to this database; is it the one that the application uses?",
-                    crate::units::counted(requests, "request")
-                ),
-            };
-            add_gap(report, Answer::Empty, NAME, message);
+            let routes = if args.pair.is_empty() { Vec::new() } else { Vec::from_iter(routes) };
+            add_gap(report, Answer::Empty, NAME, why_no_pair(coverage.recorded_requests, &routes));
         }
         None => {}
     }
 
     causet_provoke::add_pairs(report, pairs, args.fail_on);
     report.pair_coverage = Some(coverage);
+}
+
+/// `routes` are those that `--pair` could have named.
+fn why_no_pair(requests: u64, routes: &[String]) -> String {
+    if requests == 0 {
+        return "no request came through the proxy; the test must use BASE_URL, or the port of --listen".to_owned();
+    }
+    if !routes.is_empty() {
+        return format!("no pair matches --pair; the routes that wrote are {}", routes.join(", "));
+    }
+
+    let requests = crate::units::counted(requests, "request");
+    format!("none of {requests} wrote to this database; is it the one that the application uses?")
 }
 
 fn note_interruption(report: &mut FullReport, error: &ProvokeError) {
