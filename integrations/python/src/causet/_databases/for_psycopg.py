@@ -5,10 +5,9 @@ are wrapped: `_execute_gen` runs the application's statements, and `_exec_comman
 but no public method sees the savepoints of `transaction()`, or keeps apart the tasks that share a connection.
 """
 
-from collections.abc import Callable, Generator, Sequence
-from contextlib import AbstractContextManager, nullcontext
-from functools import wraps
-from inspect import iscoroutinefunction, isgeneratorfunction
+from collections.abc import Sequence
+from contextlib import nullcontext
+from inspect import isgeneratorfunction
 from typing import Any
 
 import psycopg
@@ -16,9 +15,9 @@ from opentelemetry.trace import Tracer
 from psycopg.adapt import Transformer
 from psycopg.pq import Format
 
-from causet._databases.observer import Observer, Status, Transaction, isolation_in
-
-Scope = AbstractContextManager[None]
+from causet._databases.observer import Observer, Status, Transaction
+from causet._tap.patching import Scope, surround
+from causet._tap.sql import isolation_in
 
 
 class Psycopg:
@@ -68,26 +67,6 @@ class Hooks:
 
 def in_pipeline(connection: Any) -> bool:
     return not connection.closed and bool(connection.pgconn.pipeline_status)
-
-
-def surround(owner: type, name: str, hook: Callable[..., Scope]) -> None:
-    """Makes a method run in the scope that the hook returns."""
-    original = getattr(owner, name)
-
-    def generator(*args: Any, **kwargs: Any) -> Generator[Any, Any, Any]:
-        with hook(*args, **kwargs):
-            return (yield from original(*args, **kwargs))
-
-    async def coroutine(*args: Any, **kwargs: Any) -> Any:
-        with hook(*args, **kwargs):
-            return await original(*args, **kwargs)
-
-    def function(*args: Any, **kwargs: Any) -> Any:
-        with hook(*args, **kwargs):
-            return original(*args, **kwargs)
-
-    wrapper = generator if isgeneratorfunction(original) else coroutine if iscoroutinefunction(original) else function
-    setattr(owner, name, wraps(original)(wrapper))
 
 
 def install(tracer: Tracer) -> None:

@@ -6,7 +6,6 @@ right whether the driver, an ORM or the application began the transaction. Nothi
 
 import logging
 import re
-import secrets
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -17,13 +16,12 @@ from weakref import WeakKeyDictionary
 
 from opentelemetry import trace
 
+from causet._tap import sql
+from causet._tap.failures import Contained
+from causet._tap.sql import isolation_in
+
 MAX_IDS = 100
 
-ISOLATION = re.compile(
-    r"(?:^|;|\*/)\s*(?:begin|start\s+transaction|set\s+transaction)\b[\w\s,]*?"
-    r"\bisolation\s+level\s+(serializable|repeatable\s+read|read\s+(?:un)?committed)",
-    re.IGNORECASE,
-)
 # These end a transaction and begin the next, which the server's status does not show.
 CHAIN = re.compile(r"\s*(?:commit|end|rollback|abort)\b[\w\s]*?(?:\band\s+chain|;\s*(?:begin|start))\b", re.IGNORECASE)
 
@@ -64,20 +62,10 @@ class Driver(Protocol):
         """The values of a column of the result. The cursor stays before the first row."""
 
 
-@dataclass
-class Transaction:
-    isolation: str | None = None
-    # A counter would repeat in forked workers.
-    id: str = field(default_factory=lambda: secrets.token_hex(8))
+class Transaction(sql.Transaction):
     is_recorded: bool = False
     # The parent of the last statement's span.
     parent: trace.SpanContext | None = None
-
-    def attributes(self) -> dict[str, str]:
-        attributes = {"causet.db.transaction": self.id}
-        if self.isolation:
-            attributes["causet.db.isolation"] = self.isolation
-        return attributes
 
 
 @dataclass
@@ -86,19 +74,14 @@ class ConnectionState:
     server: dict[str, Any] = field(default_factory=dict)
 
 
-@contextmanager
-def contained() -> Iterator[None]:
-    """Keeps a failure to record away from the application."""
-    try:
-        yield
-    except Exception:
-        logging.getLogger("causet").debug("could not record a statement", exc_info=True)
+class Logged(Contained):
+    """The setup line also runs without a gate to report to."""
+
+    def report(self, error: Exception) -> None:
+        logging.getLogger("causet").debug("could not %s", self.task, exc_info=error)
 
 
-def isolation_in(text: str) -> str | None:
-    match = ISOLATION.search(text)
-    # PostgreSQL runs READ UNCOMMITTED as READ COMMITTED.
-    return " ".join(match[1].lower().split()).replace("uncommitted", "committed") if match else None
+contained = Logged("record a statement")
 
 
 def id_column(names: list[str]) -> int | None:
@@ -145,11 +128,11 @@ class Observer:
         try:
             yield
         finally:
-            with contained():
+            with contained:
                 self._record_transaction(cursor.connection, span, text)
 
         if text:
-            with contained():
+            with contained:
                 self._record_result(cursor, span, text, is_batch)
 
     def _record_transaction(self, connection: Any, span: trace.Span, text: str) -> None:
@@ -174,7 +157,7 @@ class Observer:
             transaction.parent = getattr(span, "parent", None)
             span.set_attributes(transaction.attributes())
         elif status == Status.IDLE:
-            span.set_attribute("causet.db.transaction", "autocommit")
+            span.set_attributes(sql.AUTOCOMMIT)
 
     def _record_result(self, cursor: Any, span: trace.Span, text: str, is_batch: bool) -> None:
         # ROLLBACK TO SAVEPOINT gets the same response, and leaves the transaction open.
@@ -183,8 +166,7 @@ class Observer:
             span.set_attribute("causet.db.rolled_back", True)
 
         # The count of a script is that of only one of its statements, and a named cursor has fetched nothing yet.
-        may_be_script = ";" in text.rstrip("; \t\r\n")
-        if may_be_script or getattr(cursor, "name", None) or cursor.rowcount < 0:
+        if sql.may_be_script(text) or getattr(cursor, "name", None) or cursor.rowcount < 0:
             return
         span.set_attribute("db.response.returned_rows", cursor.rowcount)
 
@@ -209,14 +191,11 @@ class Observer:
         try:
             yield
         except BaseException as error:
-            # The message is omitted, since it quotes the values of rows.
-            failure["error.type"] = type(error).__name__
-            if code := getattr(error, "sqlstate", None) or getattr(error, "pgcode", None):
-                failure["db.response.status_code"] = code
+            failure = sql.failure_attributes(error)
             raise
         finally:
             if before in OPEN:
-                with contained():
+                with contained:
                     self._record_command(connection, text, start_time, failure)
 
     def _record_command(self, connection: Any, text: str, start_time: int, failure: dict[str, str]) -> None:

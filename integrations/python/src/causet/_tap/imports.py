@@ -1,0 +1,87 @@
+"""Installs the hooks of a library when the project imports it, so other processes pay almost nothing."""
+
+from __future__ import annotations
+
+import sys
+from importlib import import_module
+
+from .failures import Contained
+
+# Importing `typing` would slow down the start of every interpreter.
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from importlib.machinery import ModuleSpec
+    from types import ModuleType
+    from typing import Any
+
+# Each function is called with the module, after the module's code has run.
+HOOKS = {
+    "_pytest.config": "for_tests.install_pytest",
+    "asgiref.sync": "for_django.install_asgiref",
+    "django.core.handlers.base": "for_django.install_handler",
+    "django.db.backends.base.base": "for_django_orm.install_connections",
+    "django.db.transaction": "for_django_orm.install_atomic",
+    "fastapi.routing": "for_starlette.install_fastapi",
+    "flask": "for_flask.install",
+    "sqlalchemy": "for_sqlalchemy.install_engine",
+    "sqlalchemy.orm": "for_sqlalchemy.install_sessions",
+    "starlette.applications": "for_starlette.install_application",
+    "starlette.routing": "for_starlette.install_routing",
+    "unittest.case": "for_tests.install_unittest",
+}
+
+
+def run_hook(name: str, module: ModuleType) -> None:
+    with Contained(f"install its hooks in {name}"):
+        file, function = HOOKS[name].split(".")
+        getattr(import_module(f".{file}", __package__), function)(module)
+
+
+class Loader:
+    """Stands in for the loader of one module. The real one can't be patched, as it may load other modules too."""
+
+    def __init__(self, spec: ModuleSpec) -> None:
+        self._spec = spec
+        self._loader: Any = spec.loader
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._loader, name)
+
+    def exec_module(self, module: ModuleType) -> None:
+        self._spec.loader = self._loader
+        module.__loader__ = self._loader
+        self._loader.exec_module(module)
+        run_hook(self._spec.name, module)
+
+
+class Finder:
+    def __init__(self) -> None:
+        # Other import hooks, such as wrapt's, also ask all finders in turn.
+        self._searching: set[str] = set()
+
+    def find_spec(self, name: str, path: Any = None, target: ModuleType | None = None) -> Any:
+        if name not in HOOKS or name in self._searching:
+            return None
+
+        self._searching.add(name)
+        try:
+            specs = (finder.find_spec(name, path, target) for finder in sys.meta_path if hasattr(finder, "find_spec"))
+            spec: Any = next(filter(None, specs), None)
+        finally:
+            self._searching.discard(name)
+
+        if spec and hasattr(spec.loader, "exec_module"):
+            spec.loader = Loader(spec)
+        return spec
+
+
+def install() -> None:
+    # A gate that runs inside another one has two copies of `sitecustomize` on its path.
+    if any(isinstance(finder, Finder) for finder in sys.meta_path):
+        return
+
+    # `.pth` files run before `sitecustomize`, and may import anything.
+    imported = [name for name in HOOKS if name in sys.modules]
+    sys.meta_path.insert(0, Finder())
+    for name in imported:
+        run_hook(name, sys.modules[name])

@@ -1,0 +1,107 @@
+"""Finds the line in the project that sent a statement, or that defines a view."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+from contextvars import ContextVar
+from enum import Enum, auto
+from functools import lru_cache, partial
+from types import FrameType, FunctionType, MethodType
+
+from . import system
+
+Location = dict[str, object]
+
+MAX_DECORATORS = 32
+
+# The line that awaits `sync_to_async`, whose function runs on the stack of another thread.
+awaiting: ContextVar[Location | None] = ContextVar("causet.awaiting", default=None)
+
+
+class Boundary(Enum):
+    # Frames further out belong to the test, or to middleware that only passes the request on.
+    REQUEST = auto()
+    # Frames further out belong to whatever started the thread or the event loop.
+    TASK = auto()
+
+
+def normalized(path: str) -> str:
+    return system.Real.realpath(path).replace("\\", "/").rstrip("/")
+
+
+ROOT = normalized(system.PROJECT_FOLDER) + "/"
+RECORDER = normalized(__file__).rpartition("/")[0] + "/"
+ENTRY_POINTS = [RECORDER + name for name in ("for_flask.py", "for_starlette.py", "request.py")]
+INSTALLATIONS = [RECORDER, normalized(sys.prefix) + "/", normalized(sys.base_prefix) + "/"]
+# A project in /usr/src/app is no part of the Python in /usr.
+FOREIGN_FOLDERS = tuple(folder for folder in INSTALLATIONS if not ROOT.startswith(folder))
+
+
+@lru_cache(maxsize=4096)
+def classify(file_name: str) -> str | Boundary | None:
+    """For a file of the project, returns its relative path."""
+    # Compiled templates have the name of their source, but not its line numbers.
+    if not file_name.endswith(".py"):
+        return None
+
+    path = normalized(file_name)
+    if "/django/core/handlers/" in path or path in ENTRY_POINTS:
+        return Boundary.REQUEST
+    if path.endswith(("/asgiref/sync.py", "/asyncio/events.py", "/asyncio/runners.py")):
+        return Boundary.TASK
+    if not path.startswith(ROOT) or path.startswith(FOREIGN_FOLDERS):
+        return None
+
+    relative = path[len(ROOT) :]
+    return None if "site-packages/" in relative or "dist-packages/" in relative else relative
+
+
+def stacks() -> Iterator[FrameType | None]:
+    """The innermost frame of each stack. With asyncio, SQLAlchemy runs in a greenlet whose parent has the caller."""
+    yield sys._getframe(2)
+
+    if module := sys.modules.get("greenlet"):
+        greenlet = module.getcurrent()
+        while (greenlet := greenlet.parent) is not None:
+            yield greenlet.gr_frame
+
+
+def of_caller() -> Location:
+    for frame in stacks():
+        while frame is not None:
+            place = classify(frame.f_code.co_filename)
+            if place is None:
+                frame = frame.f_back
+            elif place is Boundary.REQUEST:
+                return {}
+            elif place is Boundary.TASK:
+                return awaiting.get() or {}
+            else:
+                return {"code.file.path": place, "code.line.number": frame.f_lineno}
+    return {}
+
+
+def of_view(view: object, method: str) -> Location:
+    """Looks through decorators and class-based views for the innermost function in the project."""
+    location: Location = {}
+    for _ in range(MAX_DECORATORS):
+        if isinstance(view, partial):
+            view = view.func
+        elif isinstance(view, MethodType):
+            view = view.__func__
+        elif isinstance(view, type):
+            view = getattr(view, method.lower(), None)
+        elif isinstance(view, FunctionType):
+            path = classify(view.__code__.co_filename)
+            if isinstance(path, str):
+                location = {"code.file.path": path, "code.line.number": view.__code__.co_firstlineno}
+
+            # The view sets of Django REST framework have `cls`, and map each HTTP method to an action.
+            fields = vars(view)
+            if isinstance(fields.get("actions"), dict):
+                method = fields["actions"].get(method.lower(), method)
+            view = fields.get("view_class") or fields.get("cls") or fields.get("__wrapped__")
+        else:
+            break
+    return location

@@ -1,0 +1,148 @@
+"""The request that is being handled, and its root span."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Generator
+from contextvars import ContextVar
+from typing import Any
+from weakref import WeakKeyDictionary, finalize
+
+from . import for_tests, locations, output, system
+from .failures import Contained
+from .output import Span, SpanContext
+
+contained = Contained("record a request")
+
+_current: ContextVar[Request | None] = ContextVar("causet.request", default=None)
+
+
+class Request:
+    def __init__(self, method: str) -> None:
+        self.context = SpanContext(system.random_id(16), system.random_id())
+        self.start_ns = system.now_ns()
+        self.test = for_tests.running.name()
+        self.method = method
+        # The handler holds the request open, and so does a streamed body.
+        self.holders = 1
+
+        self.route: str | None = None
+        self.view: locations.Location = {}
+        self.mount_path = ""
+        self.is_entering_mount = False
+
+        self.status: int | None = None
+        self.error_type: str | None = None
+        self.link: SpanContext | None = None
+        self.statements: list[Span] = []
+        # Weak, because dropping a connection must still return it to its pool.
+        self.connections: WeakKeyDictionary[Any, Any] = WeakKeyDictionary()
+
+    def set_route(self, template: str, view: object) -> None:
+        self.is_entering_mount = False
+        self.route = self.mount_path + template
+        self.view = locations.of_view(view, self.method)
+
+    def link_to_sdk(self) -> None:
+        """Notes the current span of OpenTelemetry, so that the gate does not count the request twice."""
+        get_current_span = getattr(sys.modules.get("opentelemetry.trace"), "get_current_span", None)
+        if self.link or get_current_span is None:
+            return
+
+        with contained:
+            context = get_current_span().get_span_context()
+            # Tests may have put a mock here.
+            if context.is_valid is True:
+                self.link = SpanContext(f"{context.trace_id:032x}", f"{context.span_id:016x}")
+
+    def release(self) -> None:
+        self.holders -= 1
+        if self.holders:
+            return
+
+        # A test client gets the exception where a server would respond with 500.
+        status = self.status or (500 if self.error_type else None)
+        attributes = {
+            "http.request.method": self.method,
+            "http.route": self.route,
+            "http.response.status_code": status,
+            "error.type": self.error_type or (str(status) if status and status >= 500 else None),
+            "test.case.name": self.test,
+            **self.view,
+        }
+
+        name = f"{self.method} {self.route}" if self.route else self.method
+        root = Span(self.context, name, output.KIND_SERVER, self.start_ns, system.now_ns(), attributes, link=self.link)
+        output.write([root, *self.statements])
+
+
+def current() -> Request | None:
+    request = _current.get()
+    # A task inherits the context of the request that started it, and may outlive the request.
+    return request if request and request.holders else None
+
+
+class Handling:
+    """Surrounds an application while it handles a request. A mounted application continues the outer request."""
+
+    def __init__(self, method: str) -> None:
+        self._outer = current()
+        self._request = self._outer if self._outer and self._outer.is_entering_mount else Request(method)
+
+    def __enter__(self) -> Request:
+        self._request.is_entering_mount = False
+        _current.set(self._request)
+        return self._request
+
+    def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
+        if self._request is self._outer:
+            return
+
+        # `reset` would raise if the garbage collector closes an abandoned coroutine in another context.
+        if _current.get() is self._request:
+            _current.set(self._outer)
+        with contained:
+            if isinstance(error, Exception):
+                self._request.error_type = type(error).__name__
+            self._request.release()
+
+
+class StreamedBody:
+    """Continues a request in the generator of its body, which runs after the handler has returned."""
+
+    def __init__(self, request: Request, chunks: Generator[Any, None, None]) -> None:
+        self._request = request
+        self._chunks = chunks
+
+        # A test need not read or close the response.
+        request.holders += 1
+        self._release = finalize(self, release, request)
+        for_tests.running.call_at_end(self._release)
+
+    def __iter__(self) -> StreamedBody:
+        return self
+
+    def __next__(self) -> Any:
+        token = _current.set(self._request)
+        try:
+            return next(self._chunks)
+        except Exception as error:
+            if not isinstance(error, StopIteration):
+                self._request.error_type = type(error).__name__
+            self._release()
+            raise
+        finally:
+            _current.reset(token)
+
+    def close(self) -> None:
+        token = _current.set(self._request)
+        try:
+            self._chunks.close()
+        finally:
+            _current.reset(token)
+            self._release()
+
+
+def release(request: Request) -> None:
+    with contained:
+        request.release()

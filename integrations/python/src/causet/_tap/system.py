@@ -1,0 +1,46 @@
+"""The clock, files and environment as they were when the interpreter started, before a test could replace them."""
+
+import os
+import sys
+import time
+
+OUTPUT_FOLDER = os.environ.get("CAUSET_RECORDER_DIR", "")
+PROJECT_FOLDER = os.environ.get("CAUSET_RECORDER_ROOT", "")
+SERVICE_NAME = os.environ.get("OTEL_SERVICE_NAME") or "app"
+HOST_NAME = os.environ.get("COMPUTERNAME", "") if sys.platform == "win32" else os.uname().nodename
+
+APPEND_FLAGS = os.O_WRONLY | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0)
+COUNTER_EPOCH_NS = time.time_ns() - time.perf_counter_ns()
+
+
+class Real:
+    """freezegun and pyfakefs replace these functions in the globals of every module, but don't look into classes."""
+
+    close = os.close
+    getpid = os.getpid
+    open = os.open
+    perf_counter_ns = time.perf_counter_ns
+    realpath = os.path.realpath
+    urandom = os.urandom
+    write = os.write
+
+
+def now_ns() -> int:
+    # time-machine patches the wall clock in C, so a saved reference to it would not help.
+    return COUNTER_EPOCH_NS + Real.perf_counter_ns()
+
+
+def random_id(byte_count: int = 8) -> str:
+    # A counter would repeat in forked workers, and `random` belongs to the tests, which may have seeded it.
+    return Real.urandom(byte_count).hex()
+
+
+def append(file_name: str, line: str) -> None:
+    """No descriptor stays open, since tests may close or count them."""
+    data = f"{line}\n".encode(errors="replace")
+    descriptor = Real.open(f"{OUTPUT_FOLDER}/{file_name}", APPEND_FLAGS, 0o666)
+    try:
+        if Real.write(descriptor, data) < len(data):
+            raise OSError("incomplete write")
+    finally:
+        Real.close(descriptor)
