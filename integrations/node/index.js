@@ -5,29 +5,15 @@
 
 "use strict";
 
-const { observe } = require("./observer.js");
+const { observeClients } = require("./observer.js");
 
-/** @import { Statement } from "./observer.js" */
+/** @import { Client, Query, Statement } from "./observer.js" */
 /** @import { Instrumentation } from "./types.js" */
-
-/**
- * The private parts of a pg.Client that are used. Older versions of pg 8 have the names without an underscore.
- * @typedef {object} Client
- * @property {import("node:events").EventEmitter} connection
- * @property {{text?: unknown}[]} [_queryQueue]
- * @property {{text?: unknown}[]} queryQueue
- * @property {object | null} [_activeQuery]
- * @property {object | null} activeQuery
- * @property {(this: Client) => void} _pulseQueryQueue
- */
 
 const INSTRUMENTATION = "@opentelemetry/instrumentation-pg";
 
-/** The instrumentations, prototypes and clients that have their hooks. */
+/** The instrumentations and prototypes that have their hooks. */
 const hooked = new WeakSet();
-
-/** @type {WeakMap<object, Statement>} */
-const statementOfQuery = new WeakMap();
 
 /** @type {Statement | undefined} */
 let announced;
@@ -65,35 +51,18 @@ function hookInstrumentation(instrumentation) {
 /** @param {Client} prototype */
 function hookQueue(prototype) {
   hooked.add(prototype);
-  const pulse = prototype._pulseQueryQueue;
-
-  prototype._pulseQueryQueue = function () {
-    // The client of pg-native has no connection that emits the server's messages.
-    if (this.connection && !hooked.has(this)) {
-      hooked.add(this);
-      observe(this.connection, () => activeStatement(this));
-    }
-    pairNewestQuery(this);
-    return pulse.call(this);
-  };
+  observeClients(prototype, takeAnnounced);
 }
 
-/** @param {Client} client */
-function pairNewestQuery(client) {
-  const query = (client._queryQueue ?? client.queryQueue)?.at(-1);
-  if (!announced || typeof query?.text !== "string" || statementOfQuery.has(query)) return;
+/** @param {Query} query */
+function takeAnnounced(query) {
+  const statement = announced;
+  if (!statement || typeof query.text !== "string") return undefined;
 
   // The instrumentation may queue a statement of its own first, and may put a comment before the last semicolon.
-  if (query.text.startsWith(announced.text.split(";", 1)[0].trimEnd())) {
-    statementOfQuery.set(query, announced);
-    announced = undefined;
-  }
-}
-
-/** @param {Client} client */
-function activeStatement(client) {
-  const query = "_activeQuery" in client ? client._activeQuery : client.activeQuery;
-  return query ? statementOfQuery.get(query) : undefined;
+  if (!query.text.startsWith(statement.text.split(";", 1)[0].trimEnd())) return undefined;
+  announced = undefined;
+  return statement;
 }
 
 module.exports = { instrumentDatabases };

@@ -7,7 +7,26 @@
 
 const { randomBytes } = require("node:crypto");
 
-/** @typedef {{span: import("@opentelemetry/api").Span, text: string}} Statement */
+/**
+ * The private parts of a pg.Client that are used. Older versions of pg 8 have the names without an underscore.
+ * @typedef {object} Client
+ * @property {import("node:events").EventEmitter} connection
+ * @property {Query[]} [_queryQueue]
+ * @property {Query[]} queryQueue
+ * @property {object | null} [_activeQuery]
+ * @property {object | null} activeQuery
+ * @property {(this: Client) => void} _pulseQueryQueue
+ */
+
+/**
+ * What a span of OpenTelemetry and a span of the recorder have in common.
+ * @typedef {object} Span
+ * @property {() => boolean} isRecording
+ * @property {(key: string, value: string | number | boolean | string[]) => unknown} setAttribute
+ */
+
+/** @typedef {{text?: unknown}} Query */
+/** @typedef {{span: Span, text: string}} Statement */
 /** @typedef {{id: string, isolation?: string}} Transaction */
 /** @typedef {{name: string, index: number, values: string[]}} IdColumn */
 
@@ -104,7 +123,8 @@ class Observer {
 
     span.setAttribute("db.response.returned_rows", count);
     if (this.#ids && count <= MAX_IDS) {
-      span.setAttributes({ "causet.db.ids": this.#ids.values, "causet.db.id_column": this.#ids.name });
+      span.setAttribute("causet.db.ids", this.#ids.values);
+      span.setAttribute("causet.db.id_column", this.#ids.name);
     }
   }
 
@@ -129,4 +149,34 @@ function observe(connection, activeStatement) {
   connection.prependListener("readyForQuery", (message) => observer.readyForQuery(message.status, activeStatement()));
 }
 
-module.exports = { observe };
+/**
+ * Observes every client of a class.
+ * @param {Client} prototype
+ * @param {(query: Query, client: Client) => Statement | undefined} statementFor Called when a query has been queued.
+ */
+function observeClients(prototype, statementFor) {
+  /** @type {WeakMap<object, Statement>} */
+  const statements = new WeakMap();
+  const observed = new WeakSet();
+  const pulse = prototype._pulseQueryQueue;
+
+  prototype._pulseQueryQueue = function () {
+    // The client of pg-native has no connection that emits the server's messages.
+    if (this.connection && !observed.has(this)) {
+      observed.add(this);
+      observe(this.connection, () => {
+        const active = "_activeQuery" in this ? this._activeQuery : this.activeQuery;
+        return active ? statements.get(active) : undefined;
+      });
+    }
+
+    const newest = (this._queryQueue ?? this.queryQueue)?.at(-1);
+    if (newest && !statements.has(newest)) {
+      const statement = statementFor(newest, this);
+      if (statement) statements.set(newest, statement);
+    }
+    return pulse.call(this);
+  };
+}
+
+module.exports = { newTransaction, observeClients };

@@ -1,4 +1,4 @@
-// The lints for the applications here, and for integrations/node.
+// The lints for the applications here, for integrations/node and for tests/suites/node.
 
 import js from "@eslint/js";
 import globals from "globals";
@@ -9,4 +9,5 @@ export default [
     languageOptions: { sourceType: "commonjs", globals: globals.node },
     rules: { eqeqeq: "error", "prefer-const": "error", "no-var": "error" },
   },
+  { files: ["**/*.mjs"], languageOptions: { sourceType: "module" } },
 ];

@@ -30,11 +30,11 @@ lint)
     use_node
     # Both tools look for modules above the files that they check.
     rm -rf "$cache/sources" && mkdir "$cache/sources"
-    (cd "$root" && cp -r --parents integrations/node tests/races/apps "$cache/sources")
+    (cd "$root" && cp -r --parents integrations/node tests/races/apps tests/suites/node "$cache/sources")
     cp "$here/eslint.config.mjs" "$cache"
     cd "$cache"
     node_modules/.bin/eslint --max-warnings 0 sources
-    find sources -name '*.js' -exec node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module node16 --target es2023 {} +
+    find sources/integrations sources/tests/races -name '*.js' -exec node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module node16 --target es2023 {} +
     ;;
 drivers)
     use_node

@@ -1,0 +1,14 @@
+// The entry of the recorder, which `causet gate --run` loads into every Node.js process with `--require`.
+//
+// It writes each HTTP request, with its test and its SQL statements, as OTLP JSON to the folder CAUSET_RECORDER_DIR.
+// Paths are relative to CAUSET_RECORDER_ROOT. Versions of Node.js that are too old must still be able to parse this file.
+
+"use strict";
+
+if (process.env.CAUSET_RECORDER_DIR && parseInt(process.versions.node, 10) >= 18) {
+  require("./output.js").guard("starting the recorder", function () {
+    require("./modules.js").hookModules();
+    require("./http.js").hookServers();
+    require("./runners.js").hookNodeTest();
+  });
+}

@@ -1,0 +1,85 @@
+// `node hostile.js CONDITION` serves one request with one statement, under a condition that could disturb a recorder.
+
+"use strict";
+
+const assert = require("node:assert/strict");
+const { once } = require("node:events");
+const fs = require("node:fs");
+const pg = require("pg");
+
+const client = new pg.Client(process.env.DATABASE_URL);
+
+function request(respond = (response) => response.end()) {
+  // OpenTelemetry patches node:http when it is required.
+  return require("./serve.js")("/plain", (incoming, response) => {
+    incoming.resume().on("end", () => client.query("SELECT 1", () => respond(response)));
+  });
+}
+
+const conditions = {
+  async "fake timers"() {
+    const clock = require("@sinonjs/fake-timers").install({ toNotFake: ["nextTick", "queueMicrotask"] });
+    await request();
+    assert.equal(clock.countTimers(), 0);
+    clock.uninstall();
+  },
+
+  async "blocked sockets"() {
+    const nock = require("nock");
+    nock.disableNetConnect();
+    nock.enableNetConnect("127.0.0.1");
+    await request();
+  },
+
+  async "stubbed fs"() {
+    for (const name of ["openSync", "writeSync", "appendFileSync"]) fs[name] = () => process.exit(9);
+    await request();
+  },
+
+  async "mock-fs"() {
+    const mockFs = require("mock-fs");
+    await request((response) => {
+      mockFs({});
+      response.end();
+    });
+    mockFs.restore();
+  },
+
+  async "an unhandled rejection"() {
+    const rejection = once(process, "unhandledRejection");
+    await request((response) => {
+      client.query("SELECT 1 / 0");
+      response.end();
+    });
+    assert.equal((await rejection)[0].code, "22012");
+  },
+
+  "process.exit": () => request(() => process.exit(0)),
+
+  SIGKILL: () => request().then(() => process.kill(process.pid, "SIGKILL")),
+
+  "a server error": () => request((response) => response.writeHead(500).end()),
+
+  async "a failing hook"() {
+    Object.freeze(Error);
+    await request();
+  },
+
+  async OpenTelemetry() {
+    const { SpanKind } = require("@opentelemetry/api");
+    const { HttpInstrumentation } = require("@opentelemetry/instrumentation-http");
+    const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+    const exporter = new InMemorySpanExporter();
+    new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+    new HttpInstrumentation().enable();
+
+    await request();
+    const server = exporter.getFinishedSpans().find((span) => span.kind === SpanKind.SERVER);
+    console.log(`traced as ${server.spanContext().traceId}`);
+  },
+};
+
+client
+  .connect()
+  .then(conditions[process.argv[2]])
+  .then(() => client.end());

@@ -1,0 +1,4 @@
+import { it } from "vitest";
+import serve from "./serve.js";
+
+it("serves", () => serve("/plain"));
