@@ -4,8 +4,9 @@
 //! - What changes *late*, after a response, is the work of a job. A table that only jobs write is not compared. If requests write
 //!   it too, each run waits for the job. A difference in what jobs write is never a race: they can't be held, so their order is chance.
 
+use crate::database::Heartbeats;
 use crate::recording::Action;
-use crate::rows::{Catalog, ColumnId, Delta, Row, RowChange, TableId};
+use crate::rows::{Catalog, ColumnId, Delta, RowChange, TableId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -13,8 +14,7 @@ use std::time::Duration;
 pub(crate) struct Background {
     /// The tables in which rows come and go while the application is idle.
     idle_tables: BTreeSet<TableId>,
-    /// By the key of a row: the positions of its columns that change then.
-    idle_cells: BTreeMap<Row, BTreeSet<usize>>,
+    idle_cells: Heartbeats,
     /// The tables that a request writes before its response.
     prompt_tables: BTreeSet<TableId>,
     /// The tables in which jobs insert or delete, and the columns that they update.
@@ -75,8 +75,10 @@ impl Background {
         self.late_rows.contains(&table) || column.is_some_and(|column| self.late_columns.contains(&column))
     }
 
-    pub(crate) fn has_idle_cells(&self, table: TableId) -> bool {
-        self.idle_cells.keys().any(|key| key.table == table)
+    pub(crate) fn heartbeats(&self, table: TableId) -> Heartbeats {
+        let mut heartbeats = self.idle_cells.clone();
+        heartbeats.retain(|key, _| key.table == table);
+        heartbeats
     }
 
     pub(crate) fn is_only_late(&self, table: TableId) -> bool {

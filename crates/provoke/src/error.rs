@@ -25,6 +25,8 @@ pub enum ProvokeError {
     Obstacles(Vec<String>),
     /// The tables that the command has created, altered or dropped.
     SchemaChanged(Vec<String>),
+    /// What the last restore had to leave as it was.
+    NotRestored(Vec<String>),
     /// The command has changed more than this number of bytes.
     LogFull(u64),
     /// A statement of ours has failed.
@@ -69,10 +71,13 @@ impl fmt::Display for ProvokeError {
 
             Self::SchemaChanged(tables) => write!(
                 to,
-                "changes to these tables can't be undone, because they were created, altered or dropped, or their triggers \
+                "no request was sent again, because these tables were created, altered or dropped, or their triggers \
                  were disabled: {}; run migrations before `causet provoke`",
                 tables.join(", ")
             ),
+            Self::NotRestored(names) => {
+                write!(to, "the database is restored, except for changes to: {}", names.join(", "))
+            }
             Self::LogFull(limit) => write!(
                 to,
                 "the command has changed more than {} of rows; load large fixtures before `causet provoke`",

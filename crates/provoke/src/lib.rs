@@ -109,17 +109,19 @@ impl ScratchDatabase<'_> {
         database::open(self.url, self.name)
     }
 
-    /// Restores what a killed run has left. Returns the tables that could not be restored; `None` if nothing was left.
-    pub fn clean(&self) -> Result<Option<Vec<String>>> {
+    /// Restores what a killed run has left, and returns whether there was anything.
+    pub fn clean(&self) -> Result<bool> {
         let mut database = self.open()?;
         if !database.has_log()? {
-            return Ok(None);
+            return Ok(false);
         }
-
-        let changed = database.changed_tables()?;
-        database.remove_log()?;
-        Ok(Some(changed))
+        restore_first_state(database.as_mut()).map(|()| true)
     }
+}
+
+fn restore_first_state(database: &mut dyn Scratch) -> Result<()> {
+    let left = database.remove_log()?;
+    if left.is_empty() { Ok(()) } else { Err(ProvokeError::NotRestored(left)) }
 }
 
 /// One run: [`record`](Self::record), then [`search`](Self::search), and in any case [`restore`](Self::restore).
@@ -239,7 +241,7 @@ impl<'a> Provocation<'a> {
             knowledge: &mut self.knowledge,
             observer,
             flights: BTreeMap::new(),
-            gated: BTreeSet::new(),
+            gated: BTreeMap::new(),
             most_sessions: 0,
         }
     }
@@ -269,7 +271,7 @@ impl<'a> Provocation<'a> {
         if self.recording.all_requests > 0 {
             let _ = self.stage(&Unstoppable).calm_down();
         }
-        self.database.remove_log()
+        restore_first_state(self.database.as_mut())
     }
 }
 

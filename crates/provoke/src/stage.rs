@@ -1,14 +1,14 @@
 //! Runs: each restores a moment of the recording, sends one or two requests, and reads what they have changed.
 
 use crate::compare::{Knowledge, Order, Role, Run, Times};
-use crate::database::{GateState, Pending, Scratch, Step};
+use crate::database::{GateState, Heartbeats, Pending, Scratch, Step};
 use crate::error::{ProvokeError, Result};
 use crate::http::{Application, Flight, Request, Response};
 use crate::recording::{Action, Moment, Recording};
 use crate::rows::{Delta, TableId};
 use crate::{Observer, POLL_PERIOD};
 use causet_report::outcome::PairCoverage;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
@@ -101,8 +101,8 @@ pub(crate) struct Stage<'a> {
     pub moment: Moment,
     /// The requests of the present run. They are here so that they can be awaited after an error.
     pub flights: BTreeMap<Role, Flight>,
-    /// The tables at whose writes a request can be held.
-    pub gated: BTreeSet<TableId>,
+    /// The tables at whose writes a request can be held, with the heartbeats that their gates let pass.
+    pub gated: BTreeMap<TableId, Heartbeats>,
     /// The most sessions that the application had while a request seemed to wait for a held one.
     pub most_sessions: i64,
     pub coverage: PairCoverage,
@@ -166,17 +166,21 @@ impl Stage<'_> {
         Ok(meanwhile.map(|meanwhile| ConcurrentRun { run, meanwhile }))
     }
 
-    /// Gives steps to the tables that requests are known to write, and returns whether any are new. Others have none, so that the
-    /// statements of jobs and heartbeats draw no ticks.
+    /// Gives steps to the tables that requests are known to write, and returns whether that has changed any. Other tables have
+    /// none, so that the statements of jobs draw no ticks.
     pub(crate) fn extend_gate(&mut self) -> Result<bool> {
-        let mut tables = self.knowledge.background.prompt_tables() - &self.gated;
-        if tables.is_empty() {
-            return Ok(false);
-        }
+        let background = &self.knowledge.background;
+        let mut has_changed = false;
 
-        self.database.install_gate(&tables)?;
-        self.gated.append(&mut tables);
-        Ok(true)
+        for &table in background.prompt_tables() {
+            let heartbeats = background.heartbeats(table);
+            if self.gated.get(&table) != Some(&heartbeats) {
+                self.database.install_gate(table, &heartbeats)?;
+                self.gated.insert(table, heartbeats);
+                has_changed = true;
+            }
+        }
+        Ok(has_changed)
     }
 
     /// Waits until the jobs of earlier runs are done.

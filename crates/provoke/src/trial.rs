@@ -16,8 +16,6 @@ const MAX_DOUBTS: usize = 3;
 /// A request with more steps has a loop, which is held in its first rounds and in its last.
 const MAX_STEPS: i64 = 64;
 const ROUNDS_OF_A_LOOP: usize = 2;
-/// How often each schedule runs if a heartbeat writes a gated table, and may draw the tick that was meant for the request.
-const RUNS_BESIDE_HEARTBEAT: usize = 3;
 /// How long a request may take beyond its usual time, on a busy machine.
 const MIN_PATIENCE: Duration = Duration::from_millis(500);
 /// The further patience with a request that shows whether the application has a second worker. It is spent once.
@@ -117,37 +115,35 @@ impl<'a> Trial<'a> {
 
         let mut suspects = Vec::new();
         for schedule in self.all_schedules() {
-            let runs = self.run_schedule(stage, schedule)?;
-            self.schedules += u64::from(!runs.is_empty());
+            let Some(concurrent) = self.run_schedule(stage, schedule)? else { continue };
+            self.schedules += 1;
 
-            for concurrent in runs {
-                if concurrent.meanwhile != Meanwhile::Nothing {
-                    *workers = Workers::Several;
-                } else if *workers == Workers::Unknown {
-                    *workers = self.count_workers(stage, schedule, bystanders)?;
-                }
-                if *workers == Workers::One {
-                    return Ok(TrialResult::Undecided(Undecided::OneWorker));
-                }
+            if concurrent.meanwhile != Meanwhile::Nothing {
+                *workers = Workers::Several;
+            } else if *workers == Workers::Unknown {
+                *workers = self.count_workers(stage, schedule, bystanders)?;
+            }
+            if *workers == Workers::One {
+                return Ok(TrialResult::Undecided(Undecided::OneWorker));
+            }
 
-                let harm = match Specification::learn(&self.serial, stage.knowledge) {
-                    Ok(specification) => specification.judge(&concurrent.run),
-                    Err(disagreement) => {
-                        return Ok(TrialResult::Undecided(Undecided::SerialRunsDisagree(disagreement)));
-                    }
-                };
-                let Some(harm) = harm else {
-                    self.has_double_success |= self.serial.is_double_success(&concurrent.run);
-                    continue;
-                };
-
-                // A later schedule may show the same harm without chance, or a worse one than an error.
-                let suspect = Race { schedule, concurrent, harm, repeated: 0 };
-                if suspect.harm == Harm::Error || suspect.is_by_chance() {
-                    suspects.push(suspect);
-                } else if let Some(result) = self.confirm(stage, suspect)? {
-                    return Ok(result);
+            let harm = match Specification::learn(&self.serial, stage.knowledge) {
+                Ok(specification) => specification.judge(&concurrent.run),
+                Err(disagreement) => {
+                    return Ok(TrialResult::Undecided(Undecided::SerialRunsDisagree(disagreement)));
                 }
+            };
+            let Some(harm) = harm else {
+                self.has_double_success |= self.serial.is_double_success(&concurrent.run);
+                continue;
+            };
+
+            // A later schedule may show the same harm without chance, or a worse one than an error.
+            let suspect = Race { schedule, concurrent, harm, repeated: 0 };
+            if suspect.harm == Harm::Error || suspect.is_by_chance() {
+                suspects.push(suspect);
+            } else if let Some(result) = self.confirm(stage, suspect)? {
+                return Ok(result);
             }
         }
 
@@ -231,18 +227,12 @@ impl<'a> Trial<'a> {
         self.roles().iter().flat_map(of_role).collect()
     }
 
-    /// The runs in which the hold has worked. One more is tried if the request was not held, since a job may have shifted the ticks.
-    fn run_schedule(&self, stage: &mut Stage<'_>, schedule: Schedule) -> Result<Vec<ConcurrentRun>> {
-        let has_heartbeat = stage.gated.iter().any(|table| stage.knowledge.background.has_idle_cells(*table));
-        let wanted = if has_heartbeat { RUNS_BESIDE_HEARTBEAT } else { 1 };
-
-        let mut runs = Vec::new();
-        for _ in 0..=wanted {
-            if runs.len() < wanted {
-                runs.extend(stage.concurrent(self.scene, schedule, Settling::AsKnown)?);
-            }
+    /// A run in which the hold has worked. A second one is tried if it has not, since a job may have shifted the ticks.
+    fn run_schedule(&self, stage: &mut Stage<'_>, schedule: Schedule) -> Result<Option<ConcurrentRun>> {
+        match stage.concurrent(self.scene, schedule, Settling::AsKnown)? {
+            None => stage.concurrent(self.scene, schedule, Settling::AsKnown),
+            held => Ok(held),
         }
-        Ok(runs)
     }
 
     /// Sends an unrelated request during the same hold.

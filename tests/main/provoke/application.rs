@@ -43,10 +43,15 @@ impl Sql {
                 "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_'",
                 "SELECT oid::regclass FROM pg_class WHERE oid > 16383",
                 "SELECT pg_get_triggerdef(oid), tgenabled FROM pg_trigger WHERE NOT tgisinternal",
+                "SELECT viewname, definition FROM pg_views WHERE schemaname = 'public'",
+                "SELECT pg_get_functiondef(oid) FROM pg_proc WHERE oid > 16383",
+                "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE oid > 16383",
                 "SELECT evtname FROM pg_event_trigger",
             ],
             Dialect::Mysql => &[
                 "SHOW DATABASES",
+                "SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, COLUMN_KEY FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = 'test'",
+                "SELECT ROUTINE_NAME, ROUTINE_DEFINITION, SQL_MODE FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'test'",
                 "SELECT TRIGGER_NAME, ACTION_STATEMENT, ACTION_ORDER, SQL_MODE, DEFINER FROM information_schema.TRIGGERS
                 WHERE TRIGGER_SCHEMA = 'test'",
             ],

@@ -153,3 +153,88 @@ fn the_owner_of_the_tables_needs_only_one_grant() {
     recorder.finish().expect(1, "counter_racy_item.n is 2; one after the other it is 3");
     assert_eq!(superuser.dump(), first_state);
 }
+
+/// Runs `migration` during a recording, and expects the ending with `message`, and the first state.
+fn migration_is_undone(database: &Database, migration: &[&str], code: i32, message: &str) {
+    let mut sql = database.connect();
+    let first_state = sql.dump();
+    let application = Application::start(database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
+
+    let recorder = Recorder::start(&mut database.provoke(&application));
+    for statement in migration {
+        sql.run(statement);
+    }
+
+    let ending = recorder.finish().expect(code, message);
+    assert!(!format!("{}{}", ending.out, ending.notes).contains("except for"), "{}{}", ending.out, ending.notes);
+    assert_eq!(sql.dump(), first_state);
+}
+
+const OLD_SCHEMA: [&str; 5] = [
+    "CREATE TABLE item (id int PRIMARY KEY, n int, CONSTRAINT positive CHECK (n > 0))",
+    "INSERT INTO item VALUES (1, 5), (2, 5)",
+    "CREATE VIEW small AS SELECT id FROM item WHERE n < 9",
+    "CREATE VIEW of_small AS SELECT id FROM small",
+    "CREATE VIEW large AS SELECT id FROM item WHERE n > 9",
+];
+const NEW_VIEWS: [&str; 4] = [
+    "DROP VIEW of_small, small",
+    "CREATE VIEW added AS SELECT id FROM item",
+    "CREATE VIEW of_added AS SELECT id FROM added",
+    "CREATE OR REPLACE VIEW large AS SELECT id FROM of_added",
+];
+const NEW_TABLES: [&str; 4] = [
+    "ALTER TABLE item DROP CONSTRAINT positive",
+    "UPDATE item SET n = -id",
+    "CREATE UNIQUE INDEX distinct_n ON item (n)",
+    "CREATE TABLE part (id serial PRIMARY KEY, item int REFERENCES item (id))",
+];
+
+#[test]
+fn the_schema_is_restored_on_postgres() {
+    let Some(mut database) = Database::postgres() else { return };
+    let mut superuser = database.connect();
+    if superuser.number("SELECT current_setting('server_version_num')").unwrap() < 150_000 {
+        return crate::public_data::skipped("the grant for session_replication_role needs PostgreSQL 15");
+    }
+    superuser.run("ALTER DATABASE postgres OWNER TO app; GRANT SET ON PARAMETER session_replication_role TO app");
+    database.url = database.restricted_url.clone();
+    let mut sql = database.connect();
+    sql.run(&OLD_SCHEMA.join(";"));
+    sql.run("CREATE FUNCTION fee() RETURNS int LANGUAGE sql AS 'SELECT 1'");
+
+    let routines = "CREATE OR REPLACE FUNCTION fee() RETURNS int LANGUAGE sql AS 'SELECT 2';
+        CREATE SCHEMA more; CREATE TYPE more.pair AS (a int, b int); CREATE SEQUENCE more.numbers;
+        CREATE FUNCTION more.audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+        CREATE TRIGGER audit AFTER UPDATE ON item EXECUTE FUNCTION more.audit()";
+    migration_is_undone(&database, &[&NEW_VIEWS[..], &[routines]].concat(), 4, "no request");
+    migration_is_undone(&database, &NEW_TABLES, 2, "were disabled: part;");
+
+    // The only copy of the rows stays.
+    let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
+    let recorder = Recorder::start(&mut database.provoke(&application));
+    sql.run("CREATE TABLE copy AS SELECT * FROM item; DROP TABLE item CASCADE");
+    recorder.finish().expect(2, "except for changes to: the rows of item, ");
+    assert_eq!(sql.run("SELECT count(*) FROM copy"), ["2"]);
+}
+
+#[test]
+fn the_schema_is_restored_on_mysql() {
+    let Some(database) = Database::mysql() else { return };
+    let mut sql = database.connect();
+    for statement in OLD_SCHEMA {
+        sql.run(statement);
+    }
+    sql.run("CREATE FUNCTION fee() RETURNS int DETERMINISTIC RETURN 1");
+    sql.run("CREATE TRIGGER doubling BEFORE INSERT ON item FOR EACH ROW SET NEW.n = 2 * NEW.n");
+
+    let routines = [
+        "DROP FUNCTION fee",
+        "CREATE PROCEDURE nothing() DO 1",
+        "CREATE TRIGGER tripling BEFORE INSERT ON item FOR EACH ROW SET NEW.n = 3 * NEW.n",
+        "DELETE FROM item",
+    ];
+    migration_is_undone(&database, &[NEW_VIEWS, routines].concat(), 4, "no request");
+    migration_is_undone(&database, &NEW_TABLES, 2, "were disabled: part;");
+    migration_is_undone(&database, &["ALTER TABLE item ADD m int", "RENAME TABLE item TO other"], 2, "item, other");
+}

@@ -399,3 +399,43 @@ fn a_race_is_in_each_report_and_can_be_accepted() {
     std::fs::write(folder.join("causet.toml"), suppression).unwrap();
     run(&["--nearby=0", "--fail-on=medium"]).expect(0, "2 accepted");
 }
+
+/// The heartbeat is much faster than the request, and differs from its write only in the row or the column.
+fn a_heartbeat_is_never_held(database: &Database) {
+    let mut sql = database.connect();
+    sql.run("CREATE TABLE item (name varchar(9) PRIMARY KEY, n int, beats int)");
+    sql.run("INSERT INTO item VALUES ('shared', 0, 0), ('it''s own', 0, 0)");
+    let application = Application::start(database, Workers::Many, |sql, _, _| {
+        let n = sql.number("SELECT n FROM item WHERE name = 'shared'")?;
+        std::thread::sleep(Duration::from_millis(60));
+        sql.rows(&format!("UPDATE item SET n = {n} + 1 WHERE name = 'shared'")).and(OK)
+    });
+
+    let upsert = match database.dialect {
+        Dialect::Postgres => "ON CONFLICT (name) DO UPDATE SET",
+        Dialect::Mysql => "ON DUPLICATE KEY UPDATE",
+    };
+    spawn(move || {
+        // It ends with the database.
+        while sql.rows("SELECT 1").is_ok() {
+            let _ = sql.rows(&format!("INSERT INTO item VALUES ('it''s own', 0, 0) {upsert} n = item.n + 1"));
+            let _ = sql.rows("UPDATE item SET beats = beats + 1 WHERE name = 'shared'");
+            std::thread::sleep(Duration::from_millis(30));
+        }
+    });
+
+    let recorder = Recorder::start(database.provoke(&application).arg("--json"));
+    recorder.send("POST /count", "");
+    let pairs = recorder.finish().expect(1, "").pairs();
+    assert!(pairs[0]["outcome"] == "wrong-data" && pairs[0]["schedules"] == 2, "{pairs:#?}");
+}
+
+#[test]
+fn heartbeats_on_postgres() {
+    Database::postgres().iter().for_each(a_heartbeat_is_never_held);
+}
+
+#[test]
+fn heartbeats_on_mysql() {
+    Database::mysql().iter().for_each(a_heartbeat_is_never_held);
+}

@@ -11,7 +11,7 @@ mod mysql;
 mod postgres;
 
 use crate::error::{ProvokeError, Result};
-use crate::rows::{Catalog, Delta, TableId};
+use crate::rows::{Catalog, Delta, Row, TableId};
 use causet_harness::probe::DatabaseUrl;
 use causet_harness::probe::connection::{SqlConnection, SqlFailure, SqlProduct, TextRow};
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,6 +46,9 @@ impl Verb {
         Self::ALL.into_iter().find(|verb| verb.id() == word).ok_or_else(damaged_log)
     }
 }
+
+/// By the key of a row: the positions of its columns that change while the application is idle.
+pub(crate) type Heartbeats = BTreeMap<Row, BTreeSet<usize>>;
 
 /// The committed part of the pending log.
 #[derive(Default)]
@@ -98,8 +101,8 @@ pub(crate) trait Scratch: Send {
     /// The sessions of this database beside ours, as far as we may see them.
     fn other_sessions(&mut self) -> Result<i64>;
 
-    /// Gives these tables their steps.
-    fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()>;
+    /// Gives a table its steps, in place of earlier ones. A write of nothing but its heartbeats is no step.
+    fn install_gate(&mut self, table: TableId, heartbeats: &Heartbeats) -> Result<()>;
 
     fn draw_tick(&mut self) -> Result<i64>;
 
@@ -111,8 +114,8 @@ pub(crate) trait Scratch: Send {
     /// Releases the session that is held, if there is one.
     fn open_gate(&mut self) -> Result<()>;
 
-    /// Restores the first state of all tables that the log still covers, and removes the log and the gate.
-    fn remove_log(&mut self) -> Result<()>;
+    /// Restores the first state of rows and schema, and removes the log and the gate. Names what could not be restored.
+    fn remove_log(&mut self) -> Result<Vec<String>>;
 }
 
 impl dyn Scratch {

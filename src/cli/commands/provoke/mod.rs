@@ -159,9 +159,8 @@ impl Arguments {
 fn clean(args: &Arguments) -> Result<u8, String> {
     let url = args.database_url()?;
     match args.scratch(&url)?.clean().map_err(|error| error.to_string())? {
-        None => Ok(output::print("no run has left anything in this database\n")),
-        Some(changed) if changed.is_empty() => Ok(output::print("restored the database, and removed the undo log\n")),
-        Some(changed) => Err(format!("restored the other tables, but {}", ProvokeError::SchemaChanged(changed))),
+        false => Ok(output::print("no run has left anything in this database\n")),
+        true => Ok(output::print("restored the database, and removed the undo log\n")),
     }
 }
 
@@ -211,9 +210,10 @@ fn provoke(
     if restored.is_ok() && (report.cause.is_some() || !report.errors.is_empty()) {
         context.note("restored the database");
     }
-    if let Err(error) = restored {
-        report.errors.push(own_error(format!("the database is not restored; run again with --clean: {error}")));
-    }
+    report.errors.extend(restored.err().map(|error| match error {
+        ProvokeError::NotRestored(_) => own_error(error.to_string()),
+        _ => own_error(format!("the database is not restored; run again with --clean: {error}")),
+    }));
     Ok(report)
 }
 

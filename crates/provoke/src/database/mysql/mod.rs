@@ -5,10 +5,11 @@
 //!
 //! There are only triggers for rows, so the steps of a request are before and after each row that it writes.
 
+mod objects;
 mod schema;
 mod triggers;
 
-use super::{GateState, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
+use super::{GateState, Heartbeats, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Delta, TableId};
 use causet_harness::probe::connection::SqlFailure;
@@ -340,13 +341,14 @@ impl Scratch for Mysql {
             ),
             format!("CREATE TABLE {own}.tables ({name} PRIMARY KEY, shape TEXT) ENGINE = InnoDB"),
             format!(
-                "CREATE TABLE {own}.triggers (position INT PRIMARY KEY, {name}, on_table TEXT, mode TEXT, collation TEXT,
+                "CREATE TABLE {own}.triggers (position INT PRIMARY KEY, {name}, mode TEXT, collation TEXT,
                 definition LONGTEXT)
                 ENGINE = InnoDB"
             ),
         ] {
             self.session.execute(&statement)?;
         }
+        objects::save(&mut self.session, &own)?;
         triggers::guard(&mut self.session, &own)?;
         self.truncates = self.status("Com_truncate")?;
 
@@ -446,12 +448,16 @@ impl Scratch for Mysql {
         self.sessions("TRUE")
     }
 
-    fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()> {
+    fn install_gate(&mut self, table: TableId, heartbeats: &Heartbeats) -> Result<()> {
+        triggers::drop_beginning_with(&mut self.session, &format!("{OWN_PREFIX}gate_{table}_"))?;
+
         let own = self.own.clone();
         // The server gives LAST_INSERT_ID() its earlier value when a trigger ends.
         let lock = format!("CONCAT('{own}_', LAST_INSERT_ID())");
 
-        for (&table, verb) in tables.iter().flat_map(|table| Verb::ALL.map(|verb| (table, verb.id()))) {
+        for verb in Verb::ALL {
+            let is_heartbeat = self.schema.is_heartbeat(verb, heartbeats);
+            let verb = verb.id();
             for (timing, is_after) in [("BEFORE", false), ("AFTER", true)] {
                 let body = format!(
                     "INSERT INTO {own}.steps (gated, verb, is_after) VALUES ({table}, '{verb}', {is_after});
@@ -461,6 +467,7 @@ impl Scratch for Mysql {
                         DO RELEASE_LOCK({lock}), RELEASE_LOCK('{own}_held');
                     END IF;"
                 );
+                let body = format!("IF NOT ({is_heartbeat}) THEN {body} END IF;");
                 self.create_trigger("gate", table, &format!("{timing} {verb}"), &body)?;
             }
         }
@@ -492,10 +499,17 @@ impl Scratch for Mysql {
         self.session.execute(&format!("DO RELEASE_LOCK('{}_{}')", self.own, gate.tick))
     }
 
-    fn remove_log(&mut self) -> Result<()> {
+    fn remove_log(&mut self) -> Result<Vec<String>> {
+        let mut left = Vec::new();
         if self.has_own_tables()? {
-            let mut restorable = self.shapes()?;
             let copied = self.copied_shapes()?;
+            if copied.contains_key(IS_COMPLETE) {
+                // Those of the application are saved, and those of the command must not fire in the restore.
+                triggers::drop_beginning_with(&mut self.session, "")?;
+                left = objects::restore(&mut self.session, &self.own)?;
+            }
+
+            let mut restorable = self.shapes()?;
             restorable.retain(|name, shape| copied.get(name) == Some(shape));
             self.schema = Schema::read(&mut self.session)?;
 
@@ -509,10 +523,10 @@ impl Scratch for Mysql {
                 }
                 this.apply(&undoing)
             })?;
-
-            self.session.execute(&format!("DELETE FROM {}.tables WHERE name = '{IS_COMPLETE}'", self.own))?;
-            triggers::put_back(&mut self.session, &self.own, &|table| restorable.contains_key(table))?;
+            triggers::put_back(&mut self.session, &self.own)?;
         }
-        self.session.execute(&format!("DROP DATABASE {}", self.own))
+
+        self.session.execute(&format!("DROP DATABASE {}", self.own))?;
+        Ok(left)
     }
 }

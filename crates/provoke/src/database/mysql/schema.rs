@@ -3,7 +3,7 @@
 //! The *image* of a row has each value in hexadecimal, or `-` for NULL, with commas between them. So it does not depend on the
 //! character set or the time zone of the session that has written it.
 
-use crate::database::{Session, damaged_log};
+use crate::database::{Heartbeats, Session, Verb, damaged_log};
 use crate::error::Result;
 use crate::rows::{Catalog, Column, ColumnId, Row, Table, TableId, ValueKind};
 
@@ -45,6 +45,12 @@ impl Encoding {
             Self::Timestamp => format!("UNIX_TIMESTAMP({column})"),
             Self::Bytes => format!("HEX({column})"),
         }
+    }
+
+    /// An expression for one field of an image.
+    fn field(self, prefix: &str, column: &Column) -> String {
+        let text = self.text_of(&format!("{prefix}{}", identifier(&column.name)));
+        format!("IFNULL(HEX(CONVERT({text} USING utf8mb4)), '-')")
     }
 
     /// An expression for the value that has this text. The session's time zone is UTC.
@@ -168,10 +174,7 @@ impl Schema {
 
     /// An expression for the image of a row, whose columns have this prefix: `NEW.`, `OLD.` or none.
     pub(super) fn image_of(&self, table: TableId, prefix: &str) -> String {
-        let field = |(column, encoding): (&Column, Encoding)| {
-            let text = encoding.text_of(&format!("{prefix}{}", identifier(&column.name)));
-            format!("IFNULL(HEX(CONVERT({text} USING utf8mb4)), '-')")
-        };
+        let field = |(column, encoding): (&Column, Encoding)| encoding.field(prefix, column);
         format!(
             "CONVERT(CONCAT_WS(',', {}) USING ascii)",
             self.columns(table).map(field).collect::<Vec<_>>().join(", ")
@@ -185,6 +188,25 @@ impl Schema {
         names.fold("FALSE".to_owned(), |condition, name| {
             format!("{condition} OR NOT (BINARY OLD.{name} <=> BINARY NEW.{name})")
         })
+    }
+
+    /// A condition for a trigger: whether it fires for one of these heartbeats. An upsert begins as an insert.
+    pub(super) fn is_heartbeat(&self, verb: Verb, heartbeats: &Heartbeats) -> String {
+        let mut alternatives = vec!["FALSE".to_owned()];
+
+        for (key, positions) in heartbeats.iter().filter(|_| verb != Verb::Delete) {
+            let mut key_fields = Vec::new();
+            let mut unchanged = String::new();
+            for (position, (column, encoding)) in self.columns(key.table).enumerate() {
+                let new = encoding.field("NEW.", column);
+                if verb == Verb::Update && !positions.contains(&position) {
+                    unchanged += &format!(" AND {new} = {}", encoding.field("OLD.", column));
+                }
+                key_fields.extend(column.is_key.then_some(new));
+            }
+            alternatives.push(format!("CONCAT_WS(',', {}) = '{}'{unchanged}", key_fields.join(", "), image(key)));
+        }
+        alternatives.join(" OR ")
     }
 
     pub(super) fn row(&self, table: TableId, image: &str) -> Result<Row> {

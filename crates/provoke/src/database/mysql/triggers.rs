@@ -3,6 +3,7 @@
 //! A session of MySQL can't switch triggers off. So each is replaced by a copy that asks for a variable first, and its definition
 //! waits in the table `triggers` until the end. Every step can be repeated after `kill -9`.
 
+use super::objects::Definition;
 use super::schema::{identifier, literal};
 use super::{OWN_PREFIX, RESTORING};
 use crate::database::{Session, damaged_log};
@@ -32,7 +33,7 @@ pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
         let (user, host) = definer.rsplit_once('@').ok_or_else(damaged_log)?;
         let body = &definition[body_begins.find(&definition).ok_or_else(damaged_log)?.end()..];
 
-        let saved = [name, &table, &sql_mode, &collation, &definition].map(|text| literal(text)).join(", ");
+        let saved = [name, &sql_mode, &collation, &definition].map(|text| literal(text)).join(", ");
         session.execute(&format!("INSERT INTO {own}.triggers VALUES ({position}, {saved})"))?;
 
         // The copy comes first: it shows that we have the right to create the original again.
@@ -43,35 +44,30 @@ pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
             identifier(host),
             identifier(&table)
         );
-        create(session, &copy, &sql_mode, &collation)?;
+        Definition { sql_mode, collation, statement: copy }.create(session)?;
         session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
     }
     Ok(())
 }
 
-/// Drops all triggers of ours, and creates those of the application again. One that fails does not keep the others from it, and
-/// is no error if a migration has changed its table.
-pub(super) fn put_back(session: &mut Session, own: &str, is_unchanged: &dyn Fn(&str) -> bool) -> Result<()> {
-    let present = names(session)?;
-    for name in present.iter().filter(|name| name.starts_with(OWN_PREFIX)) {
+pub(super) fn drop_beginning_with(session: &mut Session, prefix: &str) -> Result<()> {
+    for name in names(session)?.iter().filter(|name| name.starts_with(prefix)) {
         session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
     }
+    Ok(())
+}
+
+/// Drops our triggers, and creates those of the application again. One that fails does not keep the others from it.
+pub(super) fn put_back(session: &mut Session, own: &str) -> Result<()> {
+    drop_beginning_with(session, OWN_PREFIX)?;
+    let present = names(session)?;
 
     let mut result = Ok(());
-    let saved = format!("SELECT name, on_table, mode, collation, definition FROM {own}.triggers ORDER BY position");
-    for [name, table, sql_mode, collation, definition] in session.records(&saved)? {
+    let saved = format!("SELECT name, mode, collation, definition FROM {own}.triggers ORDER BY position");
+    for [name, sql_mode, collation, statement] in session.records(&saved)? {
         if !present.contains(&name) {
-            let created = create(session, &definition, &sql_mode, &collation);
-            result = if is_unchanged(&table) { result.and(created) } else { result };
+            result = result.and(Definition { sql_mode, collation, statement }.create(session));
         }
     }
     result
-}
-
-/// A trigger keeps the SQL mode and the collation of the session that has created it.
-fn create(session: &mut Session, definition: &str, sql_mode: &str, collation: &str) -> Result<()> {
-    session.execute(&format!("SET sql_mode = {}, collation_connection = {}", literal(sql_mode), literal(collation)))?;
-    let created = session.execute(definition);
-    session.execute(super::OWN_SETTINGS)?;
-    created
 }

@@ -67,32 +67,53 @@ BEGIN
     RETURN NULL;
 END $$;
 
+-- TG_ARGV[0] is the root, and TG_ARGV[1] lists its heartbeats: each has the `key` of a row, and the `columns` that change.
 -- The application's `lock_timeout` must not turn a hold into an error.
 CREATE FUNCTION causet_provoke.gate() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET lock_timeout = 0
 AS $$
 DECLARE
-    drawn integer := setval('causet_provoke.tick', coalesce(pg_sequence_last_value('causet_provoke.tick'), 0) + 1);
+    drawn integer;
 BEGIN
+    -- An upsert begins as an insert. Generated columns have no value before the write.
+    IF TG_LEVEL = 'ROW' THEN
+        PERFORM FROM jsonb_to_recordset(TG_ARGV[1]::jsonb) AS beat (key jsonb, columns text[]), LATERAL (
+            SELECT beat.columns || ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = TG_RELID AND attgenerated <> '')
+        ) AS ignored (columns)
+        WHERE jsonb_populate_record(NEW, beat.key)::text = NEW::text
+            AND (TG_OP = 'INSERT' OR to_jsonb(NEW) - ignored.columns = to_jsonb(OLD) - ignored.columns);
+        IF FOUND THEN
+            RETURN NEW;
+        END IF;
+    END IF;
+
+    drawn := setval('causet_provoke.tick', coalesce(pg_sequence_last_value('causet_provoke.tick'), 0) + 1);
     INSERT INTO causet_provoke.steps VALUES (drawn, TG_ARGV[0]::oid, TG_OP, TG_WHEN = 'AFTER');
     PERFORM pg_advisory_lock_shared(1667331443, drawn);
     PERFORM pg_advisory_unlock_shared(1667331443, drawn);
-    RETURN NULL;
+    RETURN NEW;
 END $$;
 
--- A statement fires the triggers of the table that it names, which may be the root or a partition.
-CREATE FUNCTION causet_provoke.install_gate(roots oid[]) RETURNS void LANGUAGE plpgsql AS $$
+-- A statement fires the triggers of the table that it names, which may be the root or a partition. A heartbeat may use the same
+-- statement as a request, so only a trigger for rows can tell them apart.
+CREATE FUNCTION causet_provoke.install_gate(gated_root oid, heartbeats jsonb[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     gated record;
 BEGIN
     FOR gated IN
-        SELECT relation, root, moment FROM causet_provoke.tables, unnest(ARRAY['before', 'after']) AS moment
-        WHERE root = ANY (roots)
+        SELECT relation, moment, level, events
+        FROM causet_provoke.tables, unnest(ARRAY['before', 'after']) AS moment, LATERAL (VALUES
+            ('statement', 'INSERT OR UPDATE OR DELETE', heartbeats = '{}'),
+            ('statement', 'DELETE', heartbeats <> '{}'),
+            ('row', 'INSERT OR UPDATE', heartbeats <> '{}' AND has_rows)
+        ) AS triggers (level, events, is_needed)
+        WHERE root = gated_root AND is_needed
     LOOP
         EXECUTE format(
-            'CREATE TRIGGER causet_provoke_%1$s %1$s INSERT OR UPDATE OR DELETE ON %2$s '
-            'EXECUTE FUNCTION causet_provoke.gate(%3$L)',
-            gated.moment, gated.relation::regclass, gated.root
+            'DROP TRIGGER IF EXISTS causet_provoke_%1$s_%2$s ON %4$s;'
+            'CREATE TRIGGER causet_provoke_%1$s_%2$s %1$s %3$s ON %4$s FOR EACH %2$s '
+            'EXECUTE FUNCTION causet_provoke.gate(%5$L, %6$L)',
+            gated.moment, gated.level, gated.events, gated.relation::regclass, gated_root, to_jsonb(heartbeats)
         );
     END LOOP;
 END $$;
@@ -156,6 +177,33 @@ BEGIN
         SELECT unnest(array_agg(ctid)) FROM causet_provoke.pending GROUP BY root, image HAVING sum(count) = 0
     ));
     DELETE FROM causet_provoke.steps;
+END $$;
+
+-- The last restore. It names what it had to leave.
+CREATE FUNCTION causet_provoke.restore_first_state() RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+    logged regclass;
+    has_lost_tables boolean;
+BEGIN
+    -- `undo` passes over what is not in `tables`.
+    RETURN QUERY DELETE FROM causet_provoke.tables
+    WHERE relation IN (SELECT relation FROM causet_provoke.changed_tables) RETURNING 'the rows of ' || name;
+    has_lost_tables := FOUND;
+
+    -- No write may come between this restore and the end of the log.
+    FOR logged IN SELECT relation FROM causet_provoke.tables LOOP
+        EXECUTE format('LOCK TABLE ONLY %s', logged);
+    END LOOP;
+    WITH moved AS (DELETE FROM causet_provoke.kept RETURNING *)
+    INSERT INTO causet_provoke.pending (root, image, count, place) SELECT root, image, count, place FROM moved;
+
+    -- A new constraint may refuse the old rows, and an old one the new rows. After half a migration, nothing is dropped: a new
+    -- table may have the only copy of a lost one.
+    PERFORM causet_provoke.restore_objects() WHERE NOT has_lost_tables;
+    PERFORM causet_provoke.undo(), causet_provoke.catch_up_sequences();
+    PERFORM causet_provoke.restore_objects() WHERE NOT has_lost_tables;
+
+    RETURN QUERY SELECT 'the ' || name FROM causet_provoke.changed_objects ORDER BY name;
 END $$;
 
 -- Fixtures that empty all tables of all schemas would leave no way back.
@@ -242,7 +290,7 @@ BEGIN
         );
     END LOOP;
 
-    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences'] LOOP
+    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences', 'objects'] LOOP
         EXECUTE format(
             'CREATE TRIGGER protect BEFORE DELETE OR TRUNCATE ON causet_provoke.%1$I '
             'EXECUTE FUNCTION causet_provoke.protect_log();'

@@ -1,13 +1,13 @@
 //! PostgreSQL 12 and later. The log and the gate are in the schema `causet_provoke`, which `install.sql` explains.
+//! `objects.sql` restores the schema.
 //!
 //! Names of tables never pass through here into SQL: statements take oids, and the server quotes the names.
 
 mod record;
 
-use super::{GateState, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
+use super::{GateState, Heartbeats, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Column, ColumnId, Delta, Row, Table, TableId, ValueKind};
-use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 const TABLES: &str = include_str!("tables.sql");
@@ -34,7 +34,28 @@ pub(super) struct Postgres {
 /// A table that is no partition.
 struct Root {
     oid: String,
-    columns: usize,
+    columns: Vec<Column>,
+}
+
+impl Root {
+    /// An expression for an argument of `causet_provoke.gate()`.
+    fn heartbeat(&self, key: &Row, positions: impl Iterator<Item = usize>) -> String {
+        let key_names = self.columns.iter().filter(|column| column.is_key).map(|column| &column.name);
+        format!(
+            "jsonb_build_object('key', jsonb_object({}, {}), 'columns', {})",
+            text_array(key_names),
+            text_array(key.values.iter().flatten()),
+            text_array(positions.map(|position| &self.columns[position].name))
+        )
+    }
+}
+
+fn literal(text: &str) -> String {
+    format!("'{}'", text.replace('\'', "''"))
+}
+
+fn text_array<'a>(texts: impl Iterator<Item = &'a String>) -> String {
+    format!("ARRAY[{}]::text[]", texts.map(|text| literal(text)).collect::<Vec<_>>().join(", "))
 }
 
 /// A row of `columns.sql`. The target is that of a foreign key.
@@ -74,9 +95,13 @@ impl Postgres {
 
     /// Runs statements as one transaction, and again while the application is in their way.
     fn insist(&mut self, sql: &str) -> Result<()> {
+        self.insist_on_values(sql).map(drop)
+    }
+
+    fn insist_on_values(&mut self, sql: &str) -> Result<Vec<String>> {
         let began = Instant::now();
         loop {
-            let result = self.session.execute(sql);
+            let result = self.session.values(sql);
             if !may_retry(&result, &CONFLICTS, began) {
                 return result;
             }
@@ -102,7 +127,7 @@ impl Postgres {
     fn delta(&self, entries: Vec<[String; 3]>) -> Result<Delta> {
         let entry = |[root, image, count]: [String; 3]| {
             let table = self.table(&root)?;
-            let values = record::parse(&image).filter(|values| values.len() == self.roots[table].columns);
+            let values = record::parse(&image).filter(|values| values.len() == self.roots[table].columns.len());
             Ok((Row { table, values: values.ok_or_else(damaged_log)? }, number(&count)?))
         };
         entries.into_iter().map(entry).collect()
@@ -122,14 +147,10 @@ impl Postgres {
 
         let mut catalog = Catalog::default();
         for columns in &by_table {
-            self.roots.push(Root { oid: columns[0].table_oid.clone(), columns: columns.len() });
-            catalog.tables.push(Table {
-                name: columns[0].table_name.clone(),
-                columns: columns
-                    .iter()
-                    .map(|each| Column { references: target(each), ..each.column.clone() })
-                    .collect(),
-            });
+            let linked: Vec<Column> =
+                columns.iter().map(|each| Column { references: target(each), ..each.column.clone() }).collect();
+            self.roots.push(Root { oid: columns[0].table_oid.clone(), columns: linked.clone() });
+            catalog.tables.push(Table { name: columns[0].table_name.clone(), columns: linked });
         }
         Ok(catalog)
     }
@@ -160,12 +181,14 @@ impl Scratch for Postgres {
             FROM pg_class WHERE relkind IN ('m', 'f')
             UNION ALL SELECT format('the table %s of an extension', objid::regclass) FROM pg_depend JOIN pg_class ON oid = objid
             WHERE classid = 'pg_class'::regclass AND deptype = 'e' AND relkind = 'r'
-            UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)",
+            UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
+            UNION ALL SELECT 'tables that the command alters or drops, which only a superuser can prevent'
+            WHERE current_setting('is_superuser') = 'off'",
         )
     }
 
     fn install_log(&mut self) -> Result<Catalog> {
-        let install = include_str!("install.sql");
+        let install = concat!(include_str!("objects.sql"), include_str!("install.sql"));
         self.insist(&format!(
             "CREATE SCHEMA causet_provoke; CREATE VIEW causet_provoke.current_tables AS\n{TABLES};\n{install}"
         ))?;
@@ -210,8 +233,8 @@ impl Scratch for Postgres {
 
     fn restore(&mut self, shift: &Delta) -> Result<()> {
         let entry = |(row, count): (&Row, i64)| {
-            let image = record::image(&row.values).replace('\'', "''");
-            format!("({}::oid, '{image}', {count})", self.roots[row.table].oid)
+            let image = literal(&record::image(&row.values));
+            format!("({}::oid, {image}, {count})", self.roots[row.table].oid)
         };
         // The shift is kept, and its inverse is pending. Their sum is zero, and undoing the inverse carries out the shift.
         let move_base = match shift.iter().map(entry).collect::<Vec<_>>().join(", ") {
@@ -243,9 +266,12 @@ impl Scratch for Postgres {
         )
     }
 
-    fn install_gate(&mut self, tables: &BTreeSet<TableId>) -> Result<()> {
-        let roots: Vec<&str> = tables.iter().map(|table| self.roots[*table].oid.as_str()).collect();
-        self.insist(&format!("SELECT causet_provoke.install_gate('{{{}}}')", roots.join(",")))
+    fn install_gate(&mut self, table: TableId, heartbeats: &Heartbeats) -> Result<()> {
+        let root = &self.roots[table];
+        let heartbeats: Vec<String> =
+            heartbeats.iter().map(|(key, positions)| root.heartbeat(key, positions.iter().copied())).collect();
+        let arguments = format!("{}::oid, ARRAY[{}]::jsonb[]", root.oid, heartbeats.join(", "));
+        self.insist(&format!("SELECT causet_provoke.install_gate({arguments})"))
     }
 
     fn draw_tick(&mut self) -> Result<i64> {
@@ -275,21 +301,12 @@ impl Scratch for Postgres {
         self.session.execute(&format!("SELECT pg_advisory_unlock({LOCK_CLASS}, {tick})"))
     }
 
-    fn remove_log(&mut self) -> Result<()> {
-        // No write may come between the last restore and the end of the log. `undo` passes over what is not in `tables`.
-        self.insist(&format!(
+    fn remove_log(&mut self) -> Result<Vec<String>> {
+        self.insist_on_values(&format!(
             "{AS_REPLICA};
-            DELETE FROM causet_provoke.tables WHERE relation IN (SELECT relation FROM causet_provoke.changed_tables);
-            DO $$ DECLARE logged regclass; BEGIN
-                FOR logged IN SELECT relation FROM causet_provoke.tables LOOP
-                    EXECUTE format('LOCK TABLE ONLY %s', logged);
-                END LOOP;
-            END $$;
-            WITH moved AS (DELETE FROM causet_provoke.kept RETURNING *)
-            INSERT INTO causet_provoke.pending (root, image, count, place) SELECT root, image, count, place FROM moved;
-            SELECT causet_provoke.undo(), causet_provoke.catch_up_sequences();
             SET LOCAL synchronous_commit = on;
             DROP EVENT TRIGGER IF EXISTS causet_provoke;
+            SELECT causet_provoke.restore_first_state();
             DROP SCHEMA causet_provoke CASCADE"
         ))
     }
