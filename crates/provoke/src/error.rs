@@ -65,7 +65,7 @@ impl fmt::Display for ProvokeError {
             Self::Busy => write!(to, "another `causet provoke` is using this database; wait for it to end"),
             Self::Leftovers => write!(
                 to,
-                "an earlier run has not restored this database; add --clean to undo all changes since its start"
+                "an earlier run has not restored this database; add --clean to undo all changes since its start, also new tables"
             ),
             Self::Obstacles(obstacles) => write!(to, "nothing was changed, because {}", obstacles.join("; and ")),
 

@@ -511,6 +511,11 @@ impl Scratch for Mysql {
 
             let mut restorable = self.shapes()?;
             restorable.retain(|name, shape| copied.get(name) == Some(shape));
+            let is_lost = |name: &String| name != IS_COMPLETE && !restorable.contains_key(name);
+            if copied.contains_key(IS_COMPLETE) && copied.keys().any(is_lost) {
+                // The log stays, since it may have the only copy of these rows.
+                return Err(damaged_log());
+            }
             self.schema = Schema::read(&mut self.session)?;
 
             // The copy is the measure here, so even changes that no trigger has seen are undone.

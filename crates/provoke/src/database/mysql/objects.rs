@@ -33,15 +33,17 @@ impl Definition {
     }
 
     /// The statement is empty if we may not see it, or if a view has lost its table.
-    fn read(session: &mut Session, kind: &str, name: &str) -> Self {
+    fn read(session: &mut Session, kind: &str, name: &str) -> Result<Self> {
         let shown = session.records(&format!("SHOW CREATE {kind} {}", identifier(name)));
-        match (kind, shown.ok().and_then(|mut rows| rows.pop()).unwrap_or_default()) {
+        let mut rows = if kind == "TABLE" { shown? } else { shown.unwrap_or_default() };
+
+        Ok(match (kind, rows.pop().unwrap_or_default()) {
             ("EVENT", [_, sql_mode, _, statement, _, collation])
             | ("FUNCTION" | "PROCEDURE", [_, sql_mode, statement, _, collation, _]) => {
                 Self { sql_mode, collation, statement }
             }
             (_, [_, statement, _, collation, _, _]) => Self { sql_mode: String::new(), collation, statement },
-        }
+        })
     }
 }
 
@@ -52,8 +54,9 @@ fn present(session: &mut Session) -> Result<Vec<Object>> {
         UNION ALL SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = DATABASE()
         UNION ALL SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = DATABASE()",
     )?;
-    let object = |[kind, name]: [String; 2]| Object { definition: Definition::read(session, &kind, &name), kind, name };
-    Ok(names.into_iter().map(object).collect())
+    let object =
+        |[kind, name]: [String; 2]| Ok(Object { definition: Definition::read(session, &kind, &name)?, kind, name });
+    names.into_iter().map(object).collect()
 }
 
 /// Saves the definitions in our database `own`.
@@ -86,7 +89,9 @@ pub(super) fn restore(session: &mut Session, own: &str) -> Result<Vec<String>> {
     let mut left = Vec::new();
     for object in present(session)? {
         let first = missing.iter().position(|first| first.kind == object.kind && first.name == object.name);
-        if let Some(unchanged) = first.filter(|at| lasting(&missing[*at]) == lasting(&object)) {
+        // What we could not see, we could not create again.
+        let stays = |first: &Object| first.definition.statement.is_empty() || lasting(first) == lasting(&object);
+        if let Some(unchanged) = first.filter(|at| stays(&missing[*at])) {
             missing.remove(unchanged);
         } else if session.execute(&format!("DROP {} {}", object.kind, identifier(&object.name))).is_err() {
             left.extend(first.is_none().then_some(object));
