@@ -50,6 +50,15 @@ fn main() {
         println!("cargo::rustc-link-arg-bins={fold}");
     }
 
+    // The tests start a debug build thousands of times, and relocating it takes much of each start.
+    if !is_release
+        && is("CARGO_CFG_TARGET_OS", "linux")
+        && is("CARGO_CFG_TARGET_ENV", "gnu")
+        && links_with("-no-pie") == Some(true)
+    {
+        println!("cargo::rustc-link-arg-bins=-no-pie");
+    }
+
     println!("cargo::rerun-if-env-changed=CAUSET_COMMIT");
     let stated = std::env::var("CAUSET_COMMIT").ok().filter(|commit| !commit.is_empty());
     // A debug build does not watch the checkout: each commit would compile the largest crate again.
