@@ -78,6 +78,15 @@ pub(super) struct Inputs {
     pub ignored: Ignored,
 }
 
+/// Makes the traces of the last `gate --run` the default of the inputs, if there are any.
+pub(super) fn or_last_run(inputs: clap::Arg) -> clap::Arg {
+    static LAST_RUN: std::sync::LazyLock<Option<String>> = std::sync::LazyLock::new(pipeline::kept::last_run);
+    match LAST_RUN.as_deref() {
+        Some(store) => inputs.required(false).default_value(store),
+        None => inputs,
+    }
+}
+
 /// Files that are not inputs.
 #[derive(Clone, Debug, Args)]
 pub(super) struct Ignored {

@@ -15,6 +15,7 @@ macro_rules! topic {
 pub(super) static ALL: &[Topic] = &[
     topic!("backends"),
     topic!("blame"),
+    topic!("by-test"),
     topic!("causal-order"),
     topic!("cause-search"),
     topic!("client-file"),

@@ -18,6 +18,7 @@ mod any_size;
 mod attempt;
 #[cfg(feature = "backends")]
 mod backend;
+pub(crate) mod by_test;
 mod check;
 pub(crate) mod cluster;
 mod context;
@@ -27,6 +28,7 @@ pub(crate) mod explorer;
 mod filter;
 mod gate;
 mod inputs;
+pub(crate) mod kept;
 mod memory;
 mod output_file;
 mod races;

@@ -57,6 +57,7 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
     if let Some(gate) = gate {
         let lost = inputs.iter().filter_map(|input| Some((input.path.clone(), input.lost()?)));
         gate.gaps.extend(lost.map(|(place, message)| Gap { answer: Answer::Unknown, place, message }));
+        gate.gaps.extend(super::kept::losses(inputs));
     }
     *cause = context.stopped().or(cause.take());
     report

@@ -189,3 +189,10 @@ fn explanations_of_wrong_nodes() {
 fn runs_of_wrong_nodes() {
     run("trial");
 }
+
+#[test]
+#[cfg(all(unix, feature = "collect"))]
+fn runs_of_test_suites() {
+    run("suites");
+    run("snapshots");
+}

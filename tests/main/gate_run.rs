@@ -175,7 +175,7 @@ fn settings_that_would_lose_spans_are_replaced() {
     let mut command = gate(&project("settings"), &[], script);
     command.env("OTEL_TRACES_SAMPLER", "always_off").env("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "elsewhere");
     command.env("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc").env_remove("no_proxy").env("NO_PROXY", "db");
-    assert!(ends_with(4, command.spawn().unwrap()).starts_with("always_on unset grpc db,127.0.0.1\n"));
+    assert!(ends_with(4, command.spawn().unwrap()).starts_with("parentbased_always_on unset grpc db,127.0.0.1\n"));
 }
 
 #[test]
@@ -247,4 +247,33 @@ fn a_port_or_a_folder_of_others_is_refused() {
     fs::write(folder.join(".gitignore"), "*\n").unwrap();
     expect(2, &folder, &["--out", "."], "true");
     assert!(folder.join("traces/mine").exists());
+}
+
+#[test]
+fn the_recorder_counts_only_where_it_is_wanted_and_never_twice() {
+    let folder = project("recorder");
+    let own = crate::by_test::request(10, 1, "200;SELECT a FROM t");
+    let mut doubled = crate::by_test::request(11, 2, "200;SELECT a FROM t");
+    doubled["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["links"] =
+        json!([{"traceId": format!("{:032x}", 1), "spanId": format!("{:016x}", 1)}]);
+    fs::write(folder.join("recorded"), format!("{own}\n{doubled}\n")).unwrap();
+    let record = r#"cp recorded "$CAUSET_RECORDER_DIR/1.jsonl""#;
+    let both = format!("{record}; ./send good");
+
+    assert!(expect(0, &folder, &[], record).contains("kept 4 spans"));
+    for verb in [&["analyze"][..], &["races"], &["baseline", "write"], &["baseline", "structure"]] {
+        ends_with(0, causet(&folder).args(verb).spawn().unwrap());
+    }
+    assert!(expect(0, &folder, &[], record).contains("compared 2 requests of 2 tests"));
+    let lossy = format!(r#"{record}; echo no hook >"$CAUSET_RECORDER_DIR/1.lost""#);
+    assert!(expect(3, &folder, &[], &lossy).contains("no hook"));
+    assert!(ends_with(2, causet(&folder).args(["baseline", "structure"]).spawn().unwrap()).contains("no hook"));
+    fs::remove_file(folder.join("causet-structure.txt")).unwrap();
+
+    assert!(expect(0, &folder, &[], &both).contains("kept 1 span;"));
+    ends_with(0, causet(&folder).arg("init").spawn().unwrap());
+    assert!(expect(0, &folder, &[], &both).contains("kept 3 spans"));
+
+    fs::write(folder.join("causet.toml"), "[analyze]").unwrap();
+    expect(0, &folder, &[], r#"test -z "$CAUSET_RECORDER_DIR" && ./send good"#);
 }

@@ -3,6 +3,7 @@
 mod acknowledgments;
 mod blame;
 mod bounded_reads;
+mod by_test;
 mod calls;
 mod ci;
 mod circles;

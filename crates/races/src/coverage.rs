@@ -67,8 +67,15 @@ impl Tally {
         unparsed.order_by_key(|each| Reverse(each.count));
 
         filled!(RaceCoverage {
-            requests: requests.iter().filter(|request| objects_of(request).next().is_some()).count() as u64,
-            overlapping_requests: overlaps.iter().filter(|overlaps| **overlaps).count() as u64,
+            requests: requests
+                .iter()
+                .filter(|request| !request.is_lone_statement && objects_of(request).next().is_some())
+                .count() as u64,
+            overlapping_requests: requests
+                .iter()
+                .zip(overlaps)
+                .filter(|(request, overlaps)| *overlaps && !request.is_lone_statement)
+                .count() as u64,
             statements: self.statements,
             shared_objects: objects.values().filter(|visitors| visitors.is_shared).count() as u64,
             writes_without_parameters: blind.filter(|write| !write.is_key_value()).count() as u64,

@@ -3,6 +3,7 @@
 use crate::value::{Scalar, Value};
 use causet_traces::causal::before::{ClockId, Moment};
 use causet_traces::statements::{SqlIsolation, SqlVerb, TableUse, Template};
+pub(crate) use causet_traces::transactions::WriteFate as Fate;
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -39,6 +40,8 @@ pub(crate) struct Request {
     /// A hash of the variables that it set in the database.
     pub session: u64,
     pub chose_schema: bool,
+    /// Whether it is only a statement without a parent, as those of fixtures are. It can still be the rival of a request.
+    pub is_lone_statement: bool,
     pub is_sampled: bool,
 }
 
@@ -108,22 +111,6 @@ pub(crate) struct Site {
     pub object: String,
     /// `file:line`.
     pub code: Option<String>,
-}
-
-/// What became of a write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
-    Committed,
-    NotRecorded,
-    RolledBack,
-    /// Its transaction has no spans, but an error or a retry followed it.
-    PresumedRolledBack,
-}
-
-impl Fate {
-    pub(crate) fn may_survive(self) -> bool {
-        matches!(self, Self::Committed | Self::NotRecorded)
-    }
 }
 
 /// What few spans record, or few reports need.

@@ -8,8 +8,8 @@ use super::pairs;
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use crate::outcome::{
     Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
-    OperationValue, PairOutcome, ProvokedPair, Race, Report, Severity, SpanRef, Unknown, ViolatingOperation, Violation,
-    fingerprint,
+    OperationValue, PairOutcome, ProvokedPair, Race, Report, Severity, SpanRef, TestChange, Unknown,
+    ViolatingOperation, Violation, fingerprint,
 };
 use causet_checkers::order::Sort;
 
@@ -166,9 +166,11 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
     }
     all.extend(report.races.iter().flatten().map(|race| of_race(report, race)));
     all.extend(report.pairs.iter().flatten().map(|pair| of_pair(report, pair)));
+    all.extend(report.test_changes.iter().flatten().map(of_test_change));
     if let Some(gate) = &report.gate {
         let is_listed = |each: &&Expectation| {
-            each.is_race() && (report.pairs.is_some() || report.races.is_some() && each.answer != Answer::Holds)
+            each.is_of_tests() && each.answer != Answer::Holds
+                || each.is_race() && (report.pairs.is_some() || report.races.is_some() && each.answer != Answer::Holds)
         };
         all.extend(
             gate.expectations
@@ -488,6 +490,34 @@ fn of_pair<'a>(report: &'a FullReport, pair: &'a ProvokedPair) -> Case<'a> {
         pair: Some(pair),
         fingerprint: pair.fingerprint.clone(),
         ..plain("races", pair.outcome.id(), pair.title(), answer, why.unwrap_or_default())
+    }
+}
+
+/// `test_shows_loan and 3 more`.
+pub(super) fn tests_of(change: &TestChange) -> String {
+    match &change.tests[..] {
+        [first, others @ ..] if !others.is_empty() => format!("{first} and {} more", count(others.len() as u64)),
+        only => only.concat(),
+    }
+}
+
+fn of_test_change(change: &TestChange) -> Case<'_> {
+    let code = change.code.as_deref().unwrap_or_default();
+    let (path, line) = code.rsplit_once(':').unwrap_or((code, "1"));
+    let severity = change.kind.severity();
+    let is_tolerated = severity.is_some() && change.answer == Answer::Holds;
+    let answer = if is_tolerated { Answer::Violated } else { change.answer };
+
+    Case {
+        weight: if is_tolerated { Weight::Tolerated } else { Weight::Counts },
+        severity: severity.unwrap_or(Severity::Low),
+        headline: format!("{}, in {}", change.title, tests_of(change)),
+        text: change.code.iter().map(|code| format!("at {code}\n")).collect(),
+        path: path.to_owned(),
+        line: line.parse().unwrap_or(1),
+        spans: vec![change.example.clone()],
+        fingerprint: change.fingerprint.clone(),
+        ..plain("changes", "change", change.title.clone(), answer, format!("in {}", tests_of(change)))
     }
 }
 

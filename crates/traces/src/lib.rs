@@ -20,5 +20,7 @@ pub mod private;
 pub mod statements;
 pub mod store;
 pub mod trace_context;
+#[doc(hidden)]
+pub mod transactions;
 
 use causet_report::{outcome, registry, statistics, units};

@@ -18,6 +18,7 @@ use crate::pipeline::{self, AnalyzeOptions, Context, Moment};
   causet analyze traces.jsonl --service checkout --since -1h
   causet analyze traces.jsonl --reference-window 2026-01-31T11:00:00Z..2026-01-31T12:00:00Z
   causet analyze traces/ --report json=report.json --fail-on high")]
+#[command(mut_arg("inputs", args::or_last_run))]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     pub(super) inputs: args::Inputs,

@@ -1,13 +1,15 @@
 //! `causet baseline`: manages the known violations and findings, so that only new ones fail the gate.
 
+use crate::calls::Family;
 use crate::cli::args::{Configuration, Fields, Global, Reporting};
 use crate::cli::notes::note_formatted;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::config;
+use crate::compare::structure::{Structure, StructureFile, StructureSnapshot, TestRuns};
 use crate::outcome::InputError;
-use crate::pipeline::{self, Inputs, OutputFile, Plan};
+use crate::pipeline::{self, Inputs, OutputFile, Plan, kept};
 use crate::report::{self, Look};
+use crate::units::counted;
 use clap::Subcommand;
 
 #[derive(Clone, Debug, Subcommand)]
@@ -24,11 +26,11 @@ pub(in crate::cli) enum What {
     },
     /// Remove entries that are fixed
     Prune(Common),
-    /// Write the calls of each handler to causet-structure.txt, or accept their changes
+    /// Write the calls of each test or handler to causet-structure.txt, or accept their changes
     Structure {
         #[command(flatten)]
         common: Common,
-        /// Remove the handlers that these traces do not visit
+        /// Remove the tests or handlers that these traces do not have
         #[arg(long)]
         prune: bool,
     },
@@ -36,13 +38,33 @@ pub(in crate::cli) enum What {
 
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Common {
-    /// Traces and histories to use instead of the inputs in causet.toml
+    /// Traces and histories to use instead of the inputs in causet.toml; without those, the traces of the last `gate --run`
     #[arg(value_name = "INPUT")]
     inputs: Vec<String>,
     #[command(flatten)]
     configuration: Configuration,
     #[command(flatten)]
     fields: Fields,
+}
+
+impl Common {
+    /// The traces of the last run stand in for a configuration, or for traces that it names and that do not exist.
+    fn plan(&self) -> Result<Plan, Vec<InputError>> {
+        let last_run = kept::last_run();
+        let mut plan = match (self.configuration.load(), self.inputs.first().or(last_run.as_ref())) {
+            (Ok(None), Some(traces)) => super::init::default_plan(traces)?,
+            _ => self.configuration.plan()?,
+        };
+
+        if let Some(store) =
+            last_run.filter(|_| self.inputs.is_empty() && plan.wants_traces() && !plan.has_own_traces())
+        {
+            crate::cli::notes::note(&format!("the inputs of [traces] do not exist; using {store}"));
+            plan.use_traces(&store);
+        }
+        self.fields.apply(&mut plan.loaded);
+        Ok(plan)
+    }
 }
 
 pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
@@ -57,14 +79,13 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
             }));
         }
     };
-    let mut plan = match common.configuration.plan() {
+    let plan = match common.plan() {
         Ok(plan) => plan,
         Err(errors) => {
             errors.iter().for_each(|error| complain(&error.to_string()));
             return Ok(exit::USAGE);
         }
     };
-    common.fields.apply(&mut plan.loaded);
     let path = plan.baseline_path().display().to_string();
     match (what, &plan.baseline) {
         (What::Write(_), Some(_)) => return Err(format!("{path} already exists; use `causet baseline update`")),
@@ -111,25 +132,34 @@ fn emergency(_kind: &str, detail: &str) -> u8 {
 }
 
 fn accept_structure(common: &Common, prunes: bool, global: &Global) -> Result<u8, Vec<InputError>> {
-    // `gate --run` needs no configuration either.
-    let mut plan = match common.configuration.load() {
-        Ok(None) if !common.inputs.is_empty() => Plan::new(
-            config::parse(config::FILE_NAME.as_ref(), config::TEMPLATE.to_owned()).map_err(|error| vec![error])?,
-        )?,
-        _ => common.configuration.plan()?,
-    };
-    common.fields.apply(&mut plan.loaded);
+    let plan = common.plan()?;
     let path = plan.structure_path().display().to_string();
+    let committed = plan.structure().map_err(|error| vec![error])?;
 
-    let mut snapshot = plan.structure().map_err(|error| vec![error])?.unwrap_or_default();
-    let run = limits::within(global, emergency, |context| plan.count_structure(&common.inputs, context))?;
-    let lines = snapshot.accept(&run, prunes);
-    let unvisited = snapshot.unvisited(&run);
-    if unvisited.len() == snapshot.handlers() {
-        complain(&format!("{path} is unchanged, because the traces have no successful request"));
-        return Ok(4);
-    }
-    if let Err(error) = OutputFile::write(&plan.structure_path(), snapshot.to_string().as_bytes()) {
+    let accepted = limits::within(global, emergency, |context| {
+        plan.read_whole(&common.inputs, context).map(|spans| {
+            let store = &*spans.repaired().store;
+            let family = &Family::new(store);
+            let by_handler = |snapshot| accept_handlers(snapshot, &Structure::new(store, family), prunes);
+            match committed {
+                Some(StructureFile::ByHandler(snapshot)) => by_handler(snapshot),
+                Some(StructureFile::ByTest(known)) => accept_tests(known, TestRuns::new(store, family), prunes),
+                None => match TestRuns::new(store, family) {
+                    run if run.tests() > 0 => accept_tests(TestRuns::default(), run, prunes),
+                    _ => by_handler(StructureSnapshot::default()),
+                },
+            }
+        })
+    })?;
+
+    let Accepted { file, lines, contents } = match accepted {
+        Ok(accepted) => accepted,
+        Err(Refusal { code, reason }) => {
+            complain(&format!("{path} is unchanged, because {reason}"));
+            return Ok(code);
+        }
+    };
+    if let Err(error) = OutputFile::write(&plan.structure_path(), file.to_string().as_bytes()) {
         return Err(vec![InputError { path, position: None, message: error.to_string() }]);
     }
 
@@ -137,9 +167,54 @@ fn accept_structure(common: &Common, prunes: bool, global: &Global) -> Result<u8
     for line in lines {
         put!(text, "{line}");
     }
-    if !unvisited.is_empty() {
-        put!(text, "not visited, and kept without --prune: {}", unvisited.join(", "));
-    }
-    put!(text, "{path}: {}", crate::units::counted(snapshot.handlers() as u64, "handler"));
+    put!(text, "{path}: {contents}");
     Ok(print(&text))
+}
+
+/// A file that agrees with a run.
+struct Accepted {
+    file: StructureFile,
+    /// What has changed.
+    lines: Vec<String>,
+    /// `12 handlers`.
+    contents: String,
+}
+
+struct Refusal {
+    code: u8,
+    reason: String,
+}
+
+fn accept_handlers(mut snapshot: StructureSnapshot, run: &Structure, prunes: bool) -> Result<Accepted, Refusal> {
+    let mut lines = snapshot.accept(run, prunes);
+    let unvisited = snapshot.unvisited(run);
+    if unvisited.len() == snapshot.handlers() {
+        return Err(Refusal { code: 4, reason: "the traces have no successful request".to_owned() });
+    }
+    if !unvisited.is_empty() {
+        lines.push(format!("not visited, and kept without --prune: {}", unvisited.join(", ")));
+    }
+
+    let contents = counted(snapshot.handlers() as u64, "handler");
+    Ok(Accepted { file: StructureFile::ByHandler(snapshot), lines, contents })
+}
+
+fn accept_tests(mut known: TestRuns, run: TestRuns, prunes: bool) -> Result<Accepted, Refusal> {
+    if run.tests() == 0 {
+        return Err(Refusal { code: 4, reason: "no request names its test".to_owned() });
+    }
+    if let Some(test) = run.incomplete_test() {
+        return Err(Refusal { code: exit::INCONCLUSIVE, reason: format!("a trace of {test} lacks a span") });
+    }
+
+    let comparison = known.compare(&run);
+    let mut lines: Vec<String> =
+        comparison.changes.iter().map(|change| format!("accepted: {}", change.title)).collect();
+    if comparison.absent_tests > 0 {
+        let fate = if prunes { "removed" } else { "kept without --prune" };
+        lines.push(format!("not run, and {fate}: {}", counted(comparison.absent_tests, "test")));
+    }
+
+    known.accept(run, prunes);
+    Ok(Accepted { contents: counted(known.tests() as u64, "test"), file: StructureFile::ByTest(known), lines })
 }

@@ -64,7 +64,7 @@ fn with_later_keys(text: &str, loaded: &Loaded) -> String {
         format!("{CHECK}{later}{rest}")
     };
     let mappings = [loaded.history.to_toml(), loaded.spans.to_toml(), loaded.private.to_toml()].into_iter();
-    let mappings = mappings.chain(loaded.races.as_ref().map(|races| races.to_toml()));
+    let mappings = mappings.chain(loaded.races.as_ref().map(|races| races.to_toml())).chain(loaded.run.to_toml());
     let mappings = mappings.filter(|section| !section.is_empty()).map(|section| format!("\n{section}"));
     std::iter::once(first).chain(parts.enumerate().map(check)).chain(mappings).collect()
 }

@@ -21,6 +21,7 @@ Only changes beyond chance count. If everything is slower alike, the timing is i
 Examples:
   causet diff yesterday.jsonl today.jsonl
   causet diff main.jsonl branch.jsonl --fail-on medium
+  causet diff main/ causet-gate/traces --by-test --fail-on medium
   causet diff traces/ --reference-window -2h..-1h --since -10m
   causet diff traces/ --by service.version --base 1.4.0 --head 1.5.0
   causet diff before/ after/ --report html=diff.html --report json=diff.json")]
@@ -34,6 +35,9 @@ pub(in crate::cli) struct Arguments {
     /// Exit with 1 if a call became worse by at least this severity: low, medium, high, critical
     #[arg(long, value_name = "SEVERITY", value_parser = severity)]
     fail_on: Option<Severity>,
+    /// Compare the requests of each test with those of the same test, and ignore timing (`causet explain by-test`)
+    #[arg(long, conflicts_with_all = ["by", "reference_window", "conditions", "trace_id", "service", "operation", "since", "until"])]
+    by_test: bool,
     /// The traces that start in this window are the base; the others, from --since to --until, are the head
     #[arg(long, value_name = "START..END", value_parser = args::window, conflicts_with = "by", allow_hyphen_values = true)]
     reference_window: Option<(Moment, Moment)>,
@@ -95,6 +99,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             .searching(&mut options.filter, &inputs.paths);
         let head = Inputs { paths: groups[groups.len() - 1].to_vec(), ..inputs };
         let base = groups[..groups.len() - 1].concat();
+        if args.by_test {
+            return pipeline::by_test::diff(&Inputs { paths: base, ..head.clone() }, &head, args.fail_on, context);
+        }
         pipeline::diff_paths(&base, &head, &options, &|report| known.replace(report), context)
     })
 }

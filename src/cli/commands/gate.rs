@@ -2,8 +2,8 @@
 
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
-use crate::outcome::{Report, Severity};
-use crate::pipeline::{Inputs, Plan};
+use crate::outcome::{Expectation, InputError, Report, Severity};
+use crate::pipeline::{Inputs, Plan, kept};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -37,6 +37,16 @@ pub(in crate::cli) struct Arguments {
 }
 
 impl Arguments {
+    /// Given traces need no configuration if there is a structure to compare them with, or if they are those of a run.
+    fn plan(&self) -> Result<Plan, Vec<InputError>> {
+        let has_defaults =
+            |input: &&String| std::path::Path::new(Expectation::STRUCTURE).exists() || kept::is_of_run(input);
+        match (self.configuration.load(), self.inputs.first().filter(has_defaults)) {
+            (Ok(None), Some(traces)) => super::init::default_plan(traces),
+            _ => self.configuration.plan(),
+        }
+    }
+
     /// Lets the options override the configuration, and returns the inputs.
     fn apply(&self, plan: &mut Plan) -> Result<Inputs, String> {
         self.fields.apply(&mut plan.loaded);
@@ -52,7 +62,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     }
 
     limits::report("gate", &args.reporting, global, |context, _| {
-        let mut plan = match args.configuration.plan() {
+        let mut plan = match args.plan() {
             Ok(plan) => plan,
             Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
         };
@@ -73,6 +83,11 @@ fn run_command(args: &Arguments, global: &Global) -> Result<u8, String> {
         let inputs = args.apply(&mut plan)?;
         let gated = args.running.gate(plan, inputs, context)?;
         has_failed = gated.has_failed;
+
+        // An annotation must begin a line, and the output of the command may not have ended its last one.
+        if args.reporting.reports().iter().any(|report| report == "github") {
+            let _ = crate::cli::output::print("\n");
+        }
         Ok(gated.report)
     })?;
 

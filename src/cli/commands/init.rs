@@ -1,8 +1,10 @@
 //! `causet init`: a commented causet.toml.
 
 use crate::cli::output::print;
-use crate::config::{FILE_NAME, TEMPLATE};
+use crate::config::{self, FILE_NAME, TEMPLATE};
 use crate::formats::proposed_mapping;
+use crate::outcome::{Gate, InputError};
+use crate::pipeline::Plan;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 
@@ -52,13 +54,20 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
 }
 
 fn text(args: &Arguments, has_spans: bool) -> String {
-    let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans));
+    // After `gate --run`, the file begins as the defaults of that run.
+    let last_run = crate::pipeline::kept::last_run().filter(|_| args.histories.is_none() && args.from.is_none());
+    let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans)).or(last_run.as_deref());
     let histories = args.histories.as_deref().or(args.from.as_deref().filter(|_| !has_spans));
     template(traces, histories)
 }
 
+/// The plan of a gate without a configuration.
+pub(super) fn default_plan(traces: &str) -> Result<Plan, Vec<InputError>> {
+    Plan::new(config::parse(Path::new(Gate::DEFAULTS), template(Some(traces), None)).map_err(|error| vec![error])?)
+}
+
 /// The template with the given inputs; sections that are not needed are commented out.
-pub(super) fn template(traces: Option<&str>, histories: Option<&str>) -> String {
+fn template(traces: Option<&str>, histories: Option<&str>) -> String {
     let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
     let mut out = String::new();
     let mut wanted = true;

@@ -17,6 +17,7 @@ Examples:
   causet races traces/
   causet races traces/ --open
   causet races traces/ --predict --schema schema.sql")]
+#[command(mut_arg("inputs", args::or_last_run))]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,

@@ -15,6 +15,7 @@ Examples:
   causet view store/ --port 8080"
 )]
 #[command(mut_arg("inputs", |inputs| inputs.help(serving::INPUTS)))]
+#[command(mut_arg("inputs", args::or_last_run))]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,

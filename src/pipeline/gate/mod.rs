@@ -106,6 +106,14 @@ impl Run<'_> {
         self.report.gate.get_or_insert_default().warnings.push(Warning { place, message });
     }
 
+    /// Missing spans make the gate inconclusive, unless the configuration accepts them.
+    fn note_incomplete(&mut self, place: &str, message: String) {
+        match self.plan.loaded.config.traces.incomplete {
+            Incomplete::Fail => self.gap(Answer::Unknown, place.to_owned(), message),
+            Incomplete::Warn => self.warn(place.to_owned(), message),
+        }
+    }
+
     /// `strongest` only fails if no level at all holds.
     fn warn_of_weak_checks(&mut self) {
         let loaded = &self.plan.loaded;
@@ -152,6 +160,9 @@ impl Run<'_> {
     fn read(&mut self, data: &Data) {
         self.report.errors.extend(data.errors.iter().cloned());
         self.report.inputs.extend(data.inputs.iter().cloned());
+        for Gap { place, message, .. } in super::kept::losses(&data.inputs) {
+            self.note_incomplete(&place, message);
+        }
         let is_read = |input: &&InputAccount| input.state == InputState::Read;
         for input in data.inputs.iter().filter(|input| input.spans > 0 || self.inputs.paths.is_empty()).filter(is_read)
         {

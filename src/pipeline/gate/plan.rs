@@ -105,6 +105,22 @@ impl Plan {
         self.baseline.as_ref().map(|known| known.excuse(report)).unwrap_or_default()
     }
 
+    /// Replaces the inputs of `[traces]` by the traces of a run. As an input of the gate, they would also replace the histories,
+    /// and fingerprints would depend on the names of their files.
+    pub(crate) fn use_traces(&mut self, store: &str) {
+        let store = crate::outcome::path_from(&absolute(self.loaded.folder()), &absolute(Path::new(store)));
+        self.loaded.config.traces.inputs = vec![Spanned::new(0..0, store)];
+    }
+
+    /// Whether an input of `[traces]` is a backend, a glob, or a file or folder that exists.
+    pub(crate) fn has_own_traces(&self) -> bool {
+        let mut paths =
+            self.loaded.config.traces.inputs.iter().map(|input| beside(self.loaded.folder(), input.as_ref()));
+        paths.any(|path| {
+            path == "-" || input::is_backend(&path) || path.contains(['*', '?', '[', '{']) || Path::new(&path).exists()
+        })
+    }
+
     /// Path of the baseline, beside the configuration.
     pub fn baseline_path(&self) -> PathBuf {
         self.loaded.folder().join(baseline::FILE_NAME)

@@ -3,24 +3,39 @@
 use super::Run;
 use super::plan::beside;
 use crate::calls::Family;
-use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureSnapshot};
-use crate::config::Incomplete;
-use crate::outcome::{Answer, Expectation, InputError, fingerprint};
-use crate::pipeline::{Context, Inputs, Plan, quoted};
+use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureFile, StructureSnapshot, TestRuns};
+use crate::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
+use crate::pipeline::{Context, Inputs, Plan, by_test, kept, quoted};
+use crate::store::SpanStore;
 use crate::units::counted;
 use std::io::ErrorKind;
 use std::path::PathBuf;
+
+/// The committed file, and what the traces so far show in its terms.
+pub(super) enum StructureCheck {
+    ByHandler { committed: StructureSnapshot, run: Structure },
+    ByTest { committed: TestRuns, run: TestRuns },
+}
+
+impl StructureCheck {
+    pub(super) fn add(&mut self, store: &SpanStore, family: &Family) {
+        match self {
+            Self::ByHandler { run, .. } => run.merge(Structure::new(store, family)),
+            Self::ByTest { run, .. } => run.merge(TestRuns::new(store, family)),
+        }
+    }
+}
 
 impl Plan {
     pub(crate) fn structure_path(&self) -> PathBuf {
         self.loaded.folder().join(Expectation::STRUCTURE)
     }
 
-    /// The structure of the traces in `paths`, or else of those in `[traces]`.
+    /// The traces in `paths`, or else those in `[traces]`.
     ///
     /// # Errors
     /// If not all of them can be read: the file would lack their calls.
-    pub(crate) fn count_structure(&self, paths: &[String], context: &Context) -> Result<Structure, Vec<InputError>> {
+    pub(crate) fn read_whole(&self, paths: &[String], context: &Context) -> Result<SpanStore, Vec<InputError>> {
         let configured =
             self.loaded.config.traces.inputs.iter().map(|input| beside(self.loaded.folder(), input.as_ref()));
         let paths = if paths.is_empty() { configured.collect() } else { paths.to_vec() };
@@ -31,19 +46,20 @@ impl Plan {
         let stopped =
             context.stopped().map(|cause| InputError { path: paths.join(", "), position: None, message: cause.detail });
         data.errors.extend(stopped);
+        let losses = kept::losses(&data.inputs).into_iter();
+        data.errors.extend(losses.map(|gap| InputError { path: gap.place, position: None, message: gap.message }));
         if !data.errors.is_empty() {
             return Err(data.errors);
         }
 
-        let store = data.spans.repaired().store;
-        Ok(Structure::new(&store, &Family::new(&store)))
+        Ok(data.spans)
     }
 
     /// The committed structure, if there is one.
-    pub(crate) fn structure(&self) -> Result<Option<StructureSnapshot>, InputError> {
+    pub(crate) fn structure(&self) -> Result<Option<StructureFile>, InputError> {
         let path = self.structure_path().display().to_string();
         match std::fs::read_to_string(self.structure_path()) {
-            Ok(text) => text.parse::<StructureSnapshot>().map(Some).map_err(|SnapshotError { line, expected }| {
+            Ok(text) => text.parse::<StructureFile>().map(Some).map_err(|SnapshotError { line, expected }| {
                 InputError { path, position: Some(format!("line {line}")), message: format!("expected {expected}") }
             }),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -53,23 +69,36 @@ impl Plan {
 }
 
 impl Run<'_> {
-    /// Adds an expectation for each handler that has changed, or one that holds.
-    pub(super) fn compare_structure(&mut self, run: &Structure) {
-        let snapshot = match self.plan.structure() {
-            Ok(Some(snapshot)) => snapshot,
-            Ok(None) => return,
-            Err(error) => return self.report.errors.push(error),
-        };
-        let path = self.plan.structure_path().display().to_string();
+    pub(super) fn structure_check(&mut self) -> Option<StructureCheck> {
+        Some(match self.plan.structure().map_err(|error| self.report.errors.push(error)).ok()?? {
+            StructureFile::ByHandler(committed) => StructureCheck::ByHandler { committed, run: Structure::default() },
+            StructureFile::ByTest(committed) => StructureCheck::ByTest { committed, run: TestRuns::default() },
+        })
+    }
 
+    pub(super) fn compare_structure(&mut self, check: &StructureCheck) {
+        let path = self.plan.structure_path().display().to_string();
+        match check {
+            StructureCheck::ByHandler { committed, run } => self.compare_handlers(committed, run, path),
+            StructureCheck::ByTest { committed, run } => {
+                by_test::incompleteness(run).into_iter().for_each(|message| self.note_incomplete(&path, message));
+                if by_test::compare(committed, run, Some(Severity::Low), &path, &mut self.report) {
+                    self.suggest_accepting(path);
+                }
+            }
+        }
+    }
+
+    /// Adds an expectation for each handler that has changed, or one that holds.
+    fn compare_handlers(&mut self, snapshot: &StructureSnapshot, run: &Structure, path: String) {
         let (incomplete, unvisited): (Vec<&str>, Vec<&str>) =
             snapshot.unvisited(run).into_iter().partition(|handler| run.is_incomplete(handler));
         if !incomplete.is_empty() {
             let message = format!("not checked, because each of their traces lacks a span: {}", incomplete.join(", "));
-            match self.plan.loaded.config.traces.incomplete {
-                Incomplete::Fail => self.gap(Answer::Unknown, path.clone(), message),
-                Incomplete::Warn => self.warn(path.clone(), message),
-            }
+            self.note_incomplete(&path, message);
+        }
+        for handler in snapshot.doubtful(run) {
+            self.note_incomplete(&path, format!("many visits of {handler} differ, but their traces lack a span"));
         }
 
         let visited = snapshot.handlers() - unvisited.len() - incomplete.len();
@@ -86,7 +115,7 @@ impl Run<'_> {
         let diffs = snapshot.compare(run);
         let is_outdated = !diffs.is_empty() || !unknown.is_empty();
         let mut expectations = Vec::new();
-        for HandlerDiff { handler, answer, mut lines, example } in diffs {
+        for HandlerDiff { handler, answer, mut lines, origin, example } in diffs {
             if answer == Answer::Holds {
                 self.warn(
                     path.clone(),
@@ -98,7 +127,9 @@ impl Run<'_> {
                 lines.push("the spans of the called service may be missing".to_owned());
             }
             let name = format!("{handler} makes the calls in {}", Expectation::STRUCTURE);
-            expectations.push(Expectation { exemplars: vec![example], ..expectation(name, answer, &lines) });
+            let mut changed = Expectation { exemplars: vec![example], ..expectation(name, answer, &lines) };
+            changed.detail.extend(origin.map(|origin| format!("{}{origin}", Expectation::LINE_SEPARATOR)));
+            expectations.push(changed);
         }
         if expectations.is_empty() {
             let name = format!("the handlers make the calls in {}", Expectation::STRUCTURE);
@@ -107,12 +138,11 @@ impl Run<'_> {
         self.report.gate.get_or_insert_default().expectations.extend(expectations);
 
         if is_outdated {
-            let command = self.accepting_command();
-            self.warn(path, format!("if the changes are intended, `{command}` accepts them"));
+            self.suggest_accepting(path);
         }
     }
 
-    fn accepting_command(&self) -> String {
+    fn suggest_accepting(&mut self, path: String) {
         let mut words = vec!["causet baseline structure".to_owned()];
         words.extend(self.inputs.paths.iter().map(|path| quoted(path)));
 
@@ -124,7 +154,7 @@ impl Run<'_> {
         if self.plan.loaded.path.is_file() && self.config() != crate::config::FILE_NAME {
             words.push(format!("--config {}", quoted(&self.config())));
         }
-        words.join(" ")
+        self.warn(path, format!("if the changes are intended, `{}` accepts them", words.join(" ")));
     }
 }
 

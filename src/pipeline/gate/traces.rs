@@ -3,22 +3,22 @@
 use super::Run;
 use super::selection;
 use super::survey::Survey;
+use crate::calls::Family;
 use crate::calls::undecided::is_outcome_key;
 use crate::causal::CausalOutline;
-use crate::compare::structure::Structure;
 use crate::config::Incomplete;
 use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::json_value;
 use crate::gate::judge::Judged;
 use crate::gate::{self, Results, baseline, rules};
-use crate::outcome::{Answer, Expectation, Finding, InputAccount, fingerprint, path_from};
-use crate::pipeline::Data;
+use crate::outcome::{Answer, Certainty, Expectation, Finding, InputAccount, fingerprint, path_from};
 use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
 use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
 use crate::pipeline::races::{self, RaceOptions};
+use crate::pipeline::{Data, kept};
 use crate::store::SpanStore;
 use causet_races::RecordedRequests;
 use std::collections::BTreeSet;
@@ -30,13 +30,18 @@ impl Run<'_> {
         let (context, mut carriers) = (self.context, 0);
         let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
         let mut totals = self.partitions.is_some().then(Totals::default);
-        let mut structure = self.plan.structure_path().exists().then(Structure::default);
+        let mut structure = self.structure_check();
+        let is_of_run = data.inputs.iter().all(|input| kept::is_of_run(&input.path));
         let race_options = RaceOptions::configured(&self.plan.loaded);
         let mut recording = RecordedRequests::default();
         let is_whole = self.each_group(data, |run, read| {
             // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();
-            let (store, graph) = (&*repaired.store, &CausalOutline::new(&repaired.store));
+            let judged = (is_of_run && run.plan.loaded.run.intended_4xx)
+                .then(|| repaired.store.without_intended_errors())
+                .flatten();
+            let store = judged.as_ref().unwrap_or(&repaired.store);
+            let graph = &CausalOutline::new(store);
             if run.plan.wants_traces() {
                 repairs.extend(repairs_of(&repaired));
                 match &mut totals {
@@ -45,12 +50,17 @@ impl Run<'_> {
                     None => overview = Some(crate::overview::totals(store)),
                 }
             }
+
+            // A statement that failed has had no effect, intended or not.
+            let recorded_family = judged.is_some().then(|| Family::new(&repaired.store));
+            let family = recorded_family.as_ref().unwrap_or(graph.family());
             if let Some(structure) = &mut structure {
-                structure.merge(Structure::new(store, graph.family()));
+                structure.add(&repaired.store, family);
             }
             if race_options.is_some() {
-                recording.merge(races::record(store, graph.family(), context));
+                recording.merge(races::record(&repaired.store, family, context));
             }
+
             carriers += run.unchecked_carriers(read);
             let seen = Survey::of(run.plan, store, graph, totals.is_none());
             match &mut survey {
@@ -63,12 +73,14 @@ impl Run<'_> {
             self.report.analysis = overview.unwrap_or_default();
             totals.into_iter().for_each(|totals| totals.replace_in(&mut self.report));
             self.report.add_repairs(repairs);
-            self.missing(&survey);
+            survey.incomplete.describe().into_iter().for_each(|message| self.note_incomplete("traces", message));
         }
         self.unchecked_operations(carriers);
         self.operations(data);
         if let Some(options) = race_options {
             options.search(recording, context, &mut self.report);
+        } else if is_of_run || causet_races::has_overlapping_writes(&data.spans) {
+            self.warn_of_races(&data.spans);
         }
         if context.stopped().is_some() {
             return;
@@ -127,13 +139,15 @@ impl Run<'_> {
         named.join(", ")
     }
 
-    fn missing(&mut self, survey: &Survey) {
-        if let Some(message) = survey.incomplete.describe() {
-            let place = "traces".to_owned();
-            match self.plan.loaded.config.traces.incomplete {
-                Incomplete::Fail => self.gap(Answer::Unknown, place, message),
-                Incomplete::Warn => self.warn(place, message),
-            }
+    /// Without `[races]`, an observed race is shown, and does not fail the gate.
+    fn warn_of_races(&mut self, spans: &SpanStore) {
+        let mut found = races::races_in(spans, self.context);
+        self.plan.excuse(&mut found, self.context);
+
+        let observed = found.races.iter().flatten().filter(|race| race.certainty == Certainty::Observed);
+        for race in observed.filter(|race| found.excuse(&race.fingerprint).is_none()) {
+            let advice = "`causet races` explains it, and with [races] in causet.toml it fails the gate";
+            self.warn("races".to_owned(), format!("{}; {advice}", race.title()));
         }
     }
 

@@ -123,6 +123,10 @@ pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Fi
     let unvisited = (!unvisited.is_empty()).then(|| format!("not visited, so not compared: {}", unvisited.join(", ")));
     report.remark("HEAD", RemarkKind::Warning, unvisited);
 
+    let names_tests = base.structure.names_tests() && head.structure.names_tests();
+    let hint = "the spans name their tests; --by-test compares each test with itself, and also finds lost conditions and locks";
+    report.remark("HEAD", RemarkKind::Warning, names_tests.then(|| hint.to_owned()));
+
     // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
     let shown = changes.calls.iter().filter_map(|call| call.severity).max();
     let causes = root_cause::findings_above(&report.analysis.root_causes, shown);

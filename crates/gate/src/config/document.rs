@@ -6,6 +6,7 @@
 use super::Config;
 use super::private::PrivateSection;
 use super::races::RacesSection;
+use super::run::RunSection;
 use crate::external::ModelProgram;
 use crate::formats::{HistoryMapping, SpanMapping, UnknownFields};
 use crate::units::Duration;
@@ -20,6 +21,7 @@ pub(super) const LATER_KEYS: &[(&str, &str)] = &[
     ("extract", "history"),
     ("extract", "spans"),
     ("extract", "races"),
+    ("extract", "run"),
     ("reason", "object"),
     ("property", "at-least"),
     ("property", "merge"),
@@ -46,6 +48,7 @@ pub(super) struct Document {
     pub(super) spans: SpanMapping,
     pub(super) unknown_fields: UnknownFields,
     pub(super) races: Option<RacesSection>,
+    pub(super) run: RunSection,
     /// By suppression: its `object`.
     pub(super) suppressed_objects: Vec<Option<String>>,
     /// By check.
@@ -97,6 +100,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         None => Vec::new(),
     };
     let races = document.get_mut().remove("races").map(value).transpose()?;
+    let run = document.get_mut().remove("run").map(value).transpose()?.unwrap_or_default();
     let suppressed_objects = match document.get_mut().get_mut("suppress").map(Spanned::get_mut) {
         Some(DeValue::Array(all)) => {
             all.iter_mut().map(|each| take_object(each.get_mut())).collect::<Result<_, _>>()?
@@ -114,7 +118,7 @@ pub(super) fn parse(text: &str) -> Result<Document, Error> {
         }
         check.property.push(level);
     }
-    Ok(Document { config, private, races, suppressed_objects, history, spans, unknown_fields, later })
+    Ok(Document { config, private, races, run, suppressed_objects, history, spans, unknown_fields, later })
 }
 
 fn take_object(suppression: &mut DeValue<'_>) -> Result<Option<String>, Error> {

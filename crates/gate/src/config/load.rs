@@ -38,6 +38,9 @@ pub struct Loaded {
     /// `[races]`.
     #[doc(hidden)]
     pub races: Option<super::races::RacesSection>,
+    /// `[run]`.
+    #[doc(hidden)]
+    pub run: super::run::RunSection,
     /// By suppression: its `object`.
     #[doc(hidden)]
     pub suppressed_objects: Vec<Option<String>>,
@@ -77,8 +80,19 @@ pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
     match document::parse(&loaded.text) {
-        Ok(Document { config, private, races, suppressed_objects, history, spans, unknown_fields, later }) => {
-            Ok(Loaded { config, private, races, suppressed_objects, history, spans, unknown_fields, later, ..loaded })
+        Ok(Document { config, private, races, run, suppressed_objects, history, spans, unknown_fields, later }) => {
+            Ok(Loaded {
+                config,
+                private,
+                races,
+                run,
+                suppressed_objects,
+                history,
+                spans,
+                unknown_fields,
+                later,
+                ..loaded
+            })
         }
         Err(error) => {
             let span = error.span().unwrap_or(0..0);

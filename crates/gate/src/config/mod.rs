@@ -8,6 +8,7 @@ mod lists;
 mod load;
 mod private;
 mod races;
+mod run;
 
 #[doc(hidden)]
 pub use causet_report::units;

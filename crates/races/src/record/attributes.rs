@@ -1,94 +1,38 @@
 //! The attributes that races depend on, by their names in OpenTelemetry's conventions, their older names, and ours.
 
-use super::layers::Layers;
 use crate::request::{Http, Message, ReturnedIds};
 use crate::value::{Scalar, digest};
-use causet_traces::statements::{SqlIsolation, TableUse};
+use causet_traces::statements::TableUse;
 use causet_traces::store::repair::without_ids;
-use causet_traces::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
-use std::borrow::Cow;
-
-/// The names of one attribute, as symbols of a store.
-struct Names(Vec<Sym>);
-
-impl Names {
-    fn new(store: &SpanStore, names: &[&str]) -> Self {
-        Self(names.iter().filter_map(|name| store.key(name)).collect())
-    }
-
-    fn text<'a>(&self, span: StoredSpan<'a>) -> Option<Cow<'a, str>> {
-        self.0.iter().find_map(|key| as_text(span.store(), span.attribute(*key)?).filter(|text| !text.is_empty()))
-    }
-
-    fn in_layers<'a>(&self, layers: &Layers<'a>) -> Option<Cow<'a, str>> {
-        layers.spans.iter().find_map(|span| self.text(*span))
-    }
-}
-
-/// Of a list, as for a header, the first item.
-fn as_text(store: &SpanStore, value: Any) -> Option<Cow<'_, str>> {
-    match value {
-        Any::Str(text) => Some(store.text(text).into()),
-        Any::Int(number) => Some(number.to_string().into()),
-        Any::Double(number) => Some(number.to_string().into()),
-        Any::Bool(value) => Some(value.to_string().into()),
-        Any::List(rows) => as_text(store, store.attributes().pairs(rows).next()?.1),
-        _ => None,
-    }
-}
-
-/// The transaction that a span says it belongs to.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Declared {
-    Nothing,
-    Autocommit,
-    Transaction(u64),
-}
+use causet_traces::store::{Any, SpanKind, SpanStore, StoredSpan};
+use causet_traces::transactions::{AttributeNames, CodePlaces, Layers, as_text};
 
 pub(super) struct Attributes {
-    system: Names,
-    host: Names,
-    port: Names,
-    database: Names,
-    row_count: Names,
-    ids: Names,
-    id_column: Names,
-    transaction: Names,
-    isolation: Names,
-    rolled_back: Names,
-    node_values: Names,
-    file: Names,
-    line: Names,
-    route: Names,
-    method: Names,
-    status: Names,
-    url: Names,
-    location: Names,
-    destination: Names,
-    routing_key: Names,
-    partition: Names,
-    message_id: Names,
-    offset: Names,
-    group: Names,
+    pub places: CodePlaces,
+    system: AttributeNames,
+    ids: AttributeNames,
+    id_column: AttributeNames,
+    route: AttributeNames,
+    method: AttributeNames,
+    status: AttributeNames,
+    url: AttributeNames,
+    location: AttributeNames,
+    destination: AttributeNames,
+    routing_key: AttributeNames,
+    partition: AttributeNames,
+    message_id: AttributeNames,
+    offset: AttributeNames,
+    group: AttributeNames,
 }
 
 impl Attributes {
     pub(super) fn new(store: &SpanStore) -> Self {
-        let names = |names: &[&str]| Names::new(store, names);
+        let names = |names: &[&str]| AttributeNames::new(store, names);
         Self {
+            places: CodePlaces::new(store),
             system: names(&["db.system.name", "db.system"]),
-            host: names(&["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"]),
-            port: names(&["server.port", "net.peer.port", "network.peer.port"]),
-            database: names(&["db.namespace", "db.name", "db.redis.database_index"]),
-            row_count: names(&["db.response.returned_rows"]),
             ids: names(&["causet.db.ids"]),
             id_column: names(&["causet.db.id_column"]),
-            transaction: names(&["causet.db.transaction"]),
-            isolation: names(&["causet.db.isolation"]),
-            rolled_back: names(&["causet.db.rolled_back"]),
-            node_values: names(&["db.postgresql.values", "db.mysql.values"]),
-            file: names(&["code.file.path", "code.filepath"]),
-            line: names(&["code.line.number", "code.lineno"]),
             route: names(&["graphql.operation.name", "http.route"]),
             method: names(&["http.request.method", "http.method"]),
             status: names(&["http.response.status_code", "http.status_code"]),
@@ -115,64 +59,9 @@ impl Attributes {
         self.system.text(span).is_some()
     }
 
-    /// Whether an error aborts the whole transaction, and not only the statement.
-    pub(super) fn is_postgres(&self, layers: &Layers<'_>) -> bool {
-        self.system.in_layers(layers).is_some_and(|system| system.starts_with("postgres"))
-    }
-
-    /// A hash of the server and the database. Without an address, only one service is known to mean one server.
-    pub(super) fn database(&self, layers: &Layers<'_>) -> u64 {
-        let host = self.host.in_layers(layers);
-        let host = match host.as_deref() {
-            Some("127.0.0.1" | "::1") => "localhost",
-            host => host.unwrap_or(layers.driver().service_text()),
-        };
-        let port = self.port.in_layers(layers).filter(|port| !["5432", "3306", "6379"].contains(&&**port));
-        digest((
-            host,
-            port,
-            self.database.in_layers(layers).filter(|name| name != "0"),
-            layers.statement.template.is_key_value,
-        ))
-    }
-
-    /// Whether `BEGIN` would have a span. Drivers for Node.js have no implicit transactions, while those of most other
-    /// languages begin and commit without a statement.
-    pub(super) fn shows_transactions(&self, layers: &Layers<'_>) -> bool {
-        layers.spans.iter().any(|span| {
-            let library = span.store().text(span.scope().name).strip_prefix("@opentelemetry/instrumentation-");
-            matches!(library, Some("pg" | "mysql" | "mysql2"))
-                || self.node_values.0.iter().any(|key| span.attribute(*key).is_some())
-        })
-    }
-
-    pub(super) fn transaction(&self, layers: &Layers<'_>) -> Declared {
-        match self.transaction.in_layers(layers).as_deref() {
-            None => Declared::Nothing,
-            Some("autocommit") => Declared::Autocommit,
-            Some(id) => Declared::Transaction(digest(id)),
-        }
-    }
-
-    pub(super) fn isolation(&self, layers: &Layers<'_>) -> Option<SqlIsolation> {
-        match &*self.isolation.in_layers(layers)?.to_lowercase() {
-            "serializable" => Some(SqlIsolation::Serializable),
-            "repeatable read" => Some(SqlIsolation::RepeatableRead),
-            _ => None,
-        }
-    }
-
-    pub(super) fn is_rolled_back(&self, layers: &Layers<'_>) -> bool {
-        self.rolled_back.in_layers(layers).is_some_and(|value| value == "true")
-    }
-
-    pub(super) fn row_count(&self, layers: &Layers<'_>) -> Option<u64> {
-        self.row_count.in_layers(layers)?.parse().ok()
-    }
-
     pub(super) fn returned_ids(&self, layers: &Layers<'_>, used: &TableUse) -> Option<ReturnedIds> {
         let store = layers.driver().store();
-        let Any::List(rows) = layers.spans.iter().find_map(|span| span.attribute(*self.ids.0.first()?))? else {
+        let Any::List(rows) = layers.spans.iter().find_map(|span| self.ids.value(*span))? else {
             return None;
         };
 
@@ -182,14 +71,6 @@ impl Attributes {
         let is_alias = |name: &String| !used.projected.contains(name) && used.projected.contains("id");
         let column = name.filter(|name| !is_alias(name)).unwrap_or_else(|| "id".to_owned());
         Some(ReturnedIds { column, values: values.collect::<Option<_>>()? })
-    }
-
-    /// `file:line` of the first span that has it.
-    pub(super) fn code<'a>(&self, mut spans: impl Iterator<Item = StoredSpan<'a>>) -> Option<String> {
-        spans.find_map(|span| {
-            let file = self.file.text(span)?;
-            Some(self.line.text(span).map_or_else(|| file.to_string(), |line| format!("{file}:{line}")))
-        })
     }
 
     pub(super) fn route(&self, span: StoredSpan<'_>) -> String {

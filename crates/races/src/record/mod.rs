@@ -1,12 +1,9 @@
 //! Turns spans into requests with their accesses.
 //!
-//! These outlive the store, and hold only hashes of values. `layers` merges the spans of an ORM and its driver, and
-//! `transactions` finds the fate of each write.
+//! These outlive the store, and hold only hashes of values.
 
 mod accesses;
 mod attributes;
-mod layers;
-mod transactions;
 
 use crate::coverage::Tally;
 use crate::request::{Handler, Outgoing, Request, SpanKey};
@@ -14,10 +11,9 @@ use accesses::AccessReader;
 use attributes::Attributes;
 use causet_traces::calls::{Family, Sampling};
 use causet_traces::causal::before::{ClockEvidence, SpanTimes};
-use causet_traces::statements::Statements;
 use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
+use causet_traces::transactions::{RequestSpans, TransactionReader, requests_of};
 use foldhash::HashSet;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What some whole traces did to shared objects. It outlives their store, and the recordings of several stores merge.
@@ -36,7 +32,7 @@ impl RecordedRequests {
             family,
             times: SpanTimes::new(store, family),
             sampling: Sampling::new(store),
-            statements: Statements::new(store),
+            transactions: TransactionReader::new(store, family),
             accesses: AccessReader::new(&attributes, shows_values),
             attributes: &attributes,
             handlers: HashSet::default(),
@@ -45,7 +41,7 @@ impl RecordedRequests {
         let mut requests = Vec::new();
         for trace in family.by_trace().iter().take_while(|_| !is_stopped()) {
             let spans = trace.iter().map(|&span| store.span(span as usize));
-            requests.extend(divide(spans, family).into_iter().filter_map(|members| reader.request(&members)));
+            requests.extend(requests_of(spans, family).into_iter().filter_map(|members| reader.request(&members)));
         }
         Self { requests, clocks: reader.times.evidence(), tally: reader.accesses.tally }
     }
@@ -58,49 +54,11 @@ impl RecordedRequests {
     }
 }
 
-/// The spans of one request.
-struct Members<'a> {
-    /// `None` if that span is missing.
-    head: Option<StoredSpan<'a>>,
-    /// In the order of their starts, with the head.
-    spans: Vec<StoredSpan<'a>>,
-}
-
-fn is_entry(span: StoredSpan<'_>) -> bool {
-    matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
-}
-
-fn begins_request(span: StoredSpan<'_>, family: &Family) -> bool {
-    is_entry(span)
-        || family.parent(span.index()).is_none_or(|parent| span.store().span(parent).process() != span.process())
-}
-
-/// The requests of a trace. The children of a missing span are one request.
-fn divide<'a>(trace: impl Iterator<Item = StoredSpan<'a>>, family: &Family) -> Vec<Members<'a>> {
-    let mut requests: BTreeMap<u64, Members<'a>> = BTreeMap::new();
-    for top in trace.filter(|span| begins_request(*span, family)) {
-        let is_orphan = top.parent() != 0 && family.parent(top.index()).is_none() && !is_entry(top);
-        let members = requests.entry(if is_orphan { top.parent() } else { top.id() });
-        let members = members.or_insert(Members { head: (!is_orphan).then_some(top), spans: Vec::new() });
-
-        let mut pending = vec![top];
-        while let Some(span) = pending.pop() {
-            let children = family.children(span.index()).iter().map(|&child| span.store().span(child as usize));
-            pending.extend(children.filter(|child| !begins_request(*child, family)));
-            members.spans.push(span);
-        }
-    }
-
-    // Where starts are whole milliseconds, the order of export tells which statement ended first.
-    requests.values_mut().for_each(|members| members.spans.sort_by_key(|span| (span.start(), span.index())));
-    requests.into_values().collect()
-}
-
 struct Reader<'a> {
     family: &'a Family,
     times: SpanTimes<'a>,
     sampling: Sampling,
-    statements: Statements,
+    transactions: TransactionReader<'a>,
     accesses: AccessReader<'a>,
     attributes: &'a Attributes,
     handlers: HashSet<Arc<Handler>>,
@@ -108,17 +66,17 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// `None` if the request can't be part of any race.
-    fn request(&mut self, members: &Members<'a>) -> Option<Request> {
-        let Members { head, spans } = members;
+    fn request(&mut self, members: &RequestSpans<'a>) -> Option<Request> {
+        let RequestSpans { head, spans } = members;
         let first = head.or(spans.first().copied())?;
 
-        let statements = layers::merged(spans, self.family, &mut self.statements);
-        let work = self.accesses.read(*head, &statements);
+        let work = self.transactions.read(members);
+        let accesses = self.accesses.read(*head, &work);
         let calls: Box<[Outgoing]> = spans.iter().filter_map(|span| self.outgoing(*span)).collect();
         let http = self.attributes.http(first);
         let delivery = (first.kind() == SpanKind::Consumer).then(|| Box::new(self.attributes.message(first)));
         let concerns_resource = http.is_some_and(|http| !http.is_get || http.status == 404);
-        if work.accesses.is_empty() && calls.is_empty() && delivery.is_none() && !concerns_resource {
+        if accesses.is_empty() && calls.is_empty() && delivery.is_none() && !concerns_resource {
             return None;
         }
 
@@ -132,13 +90,14 @@ impl<'a> Reader<'a> {
             lateness_ns: starts.map(|start| start.latest - start.earliest).max()?,
             start: start.earliest,
             end: spans.iter().map(|span| span.end().max(span.start())).max()?,
-            accesses: work.accesses.into(),
+            accesses: accesses.into(),
             calls,
             causes: self.causes(first),
             http,
             delivery,
             session: work.session,
             chose_schema: work.chose_schema,
+            is_lone_statement: work.is_outside_request,
             is_sampled: self.sampling.weight(first) > 1.0,
         })
     }
@@ -164,8 +123,9 @@ impl<'a> Reader<'a> {
 
     fn outgoing(&self, span: StoredSpan<'a>) -> Option<Outgoing> {
         let is_send = span.kind() == SpanKind::Producer && self.outer_send(span).is_none();
-        let is_call =
-            span.kind() == SpanKind::Client && !self.attributes.is_of_database(span) && !self.statements.has_text(span);
+        let is_call = span.kind() == SpanKind::Client
+            && !self.attributes.is_of_database(span)
+            && !self.transactions.statements.has_text(span);
         (span.is_timed() && (is_send || is_call)).then(|| Outgoing {
             span_id: span.id(),
             start: span.start(),

@@ -3,7 +3,7 @@
 use crate::cases::{Case, Level, by_severity, cases};
 use crate::headline::{coverage, warnings};
 use crate::markdown::summary;
-use crate::outcome::FullReport;
+use crate::outcome::{Expectation, FullReport, Gate};
 use crate::printable::is_wild;
 use crate::{Look, Renderer, Syntax};
 
@@ -21,7 +21,7 @@ fn render(report: &FullReport, _: &Look) -> String {
     for level in [Level::Error, Level::Warning] {
         let of_level = by_severity(all.iter().filter(|case| case.level() == level));
         for case in of_level.iter().take(ANNOTATIONS) {
-            annotation(&mut out, case);
+            annotation(&mut out, case, names_file(report, case));
         }
         if of_level.len() > ANNOTATIONS {
             put!(out, "{ANNOTATIONS} of {} {} annotations; the summary has more", of_level.len(), level.id());
@@ -34,12 +34,17 @@ fn render(report: &FullReport, _: &Look) -> String {
     out
 }
 
-fn annotation(out: &mut String, case: &Case<'_>) {
+/// The place of missing data may also be a command, or all traces.
+fn names_file(report: &FullReport, case: &Case<'_>) -> bool {
+    let is_known = report.inputs.iter().any(|input| input.path == case.path)
+        || report.gate.as_ref().is_some_and(|gate| gate.config == case.path)
+        || case.path.ends_with(Expectation::STRUCTURE);
+    !["", "-", Gate::DEFAULTS].contains(&&*case.path) && (is_known || case.rule != "completeness")
+}
+
+fn annotation(out: &mut String, case: &Case<'_>, names_file: bool) {
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
-    let file = match case.path.as_str() {
-        "" | "-" => String::new(),
-        path => format!("file={},line={},", property(path), case.line),
-    };
+    let file = if names_file { format!("file={},line={},", property(&case.path), case.line) } else { String::new() };
     let text = case.story(4000);
     let title = property(&format!("causet: {}", case.rule));
     put!(out, "::{} {file}title={title}::{}", case.level().id(), data(text.trim_end()));

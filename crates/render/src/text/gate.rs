@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 /// Everything except the results of checks.
 pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Look) {
-    for expectation in gate.expectations.iter().filter(|each| !each.is_race()) {
+    for expectation in gate.expectations.iter().filter(|each| !each.is_race() && !each.is_of_tests()) {
         let excuse = report.excuse(&expectation.fingerprint).filter(|_| expectation.answer == Answer::Violated);
         if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
             continue;
@@ -41,7 +41,7 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
         }
     }
     match &*report.command {
-        "races" => super::laboratory::afterwards(out, &[], &report.next, look),
+        "races" | "diff" => super::laboratory::afterwards(out, &[], &report.next, look),
         "provoke" => {
             crate::pairs::totals(report).into_iter().for_each(|totals| put!(out, "{totals}"));
             for option in report.next.iter().filter(|_| look.verbosity >= 0) {

@@ -13,6 +13,7 @@ mod pairs;
 mod query;
 mod races;
 pub(super) mod root_causes;
+mod test_changes;
 pub(super) mod waterfall;
 pub(super) mod why;
 
@@ -47,6 +48,7 @@ fn render(report: &FullReport, look: &Look) -> String {
         repairs(&mut out, report, look);
         races::text(&mut out, report, look);
         pairs::text(&mut out, report, look);
+        test_changes::text(&mut out, report, look);
         gate::gate(&mut out, report, gate, look);
         cause(&mut out, report);
         return out;

@@ -37,6 +37,9 @@ pub struct FullReport {
     /// How much that search has done.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pair_coverage: Option<super::PairCoverage>,
+    /// How the requests of each test have changed, the worst first; absent if no tests were compared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub test_changes: Option<Vec<super::TestChange>>,
     /// Whether an analysis has seen a reason to suggest a search for races.
     #[serde(skip)]
     #[doc(hidden)]

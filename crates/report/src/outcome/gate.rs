@@ -20,6 +20,10 @@ pub struct Gate {
 }
 
 impl Gate {
+    /// The name of the configuration if there is no file.
+    #[doc(hidden)]
+    pub const DEFAULTS: &str = "defaults";
+
     /// Why something does not fail the gate, by its fingerprint.
     pub fn excuse(&self, key: &str) -> Option<&Excuse> {
         let found = self.excuses.binary_search_by(|excuse| excuse.key.as_str().cmp(key));

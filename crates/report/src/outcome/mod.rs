@@ -25,6 +25,7 @@ mod race_verdict;
 mod root_cause;
 mod simulation;
 mod span;
+mod test_change;
 mod unread;
 mod value;
 mod waterfall;
@@ -70,6 +71,7 @@ pub use simulation::{
     Simulation, StoryLine, Sweep, SweepRow, Unjudged,
 };
 pub use span::{Place, Position, SpanRef};
+pub use test_change::{TestChange, TestChangeKind};
 pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
 pub use waterfall::PathStep;

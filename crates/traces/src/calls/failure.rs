@@ -179,7 +179,9 @@ impl Failures {
         said.map_or(Ending::Error, |(ending, _)| *ending)
     }
 
-    fn http_codes(&self, span: StoredSpan<'_>) -> impl Iterator<Item = i64> {
+    /// The HTTP status of a span, under each name that it has.
+    #[doc(hidden)]
+    pub fn http_codes(&self, span: StoredSpan<'_>) -> impl Iterator<Item = i64> {
         self.codes.of(span, Protocol::Http).filter_map(move |code| span.store().integer(code))
     }
 

@@ -26,6 +26,7 @@ mod family;
 mod identity;
 mod idle;
 mod inner_errors;
+mod intended;
 mod operation;
 mod protocols;
 mod reduction;

@@ -202,6 +202,11 @@ impl Privacy {
     }
 }
 
+/// A name for a file that is committed. Unlike a stand-in, the mask is the same in every run.
+pub fn masked_name(name: &str) -> String {
+    urls::conceal_urls_in(name, &|_| "***".to_owned())
+}
+
 /// The end of a span's name, from where it has the first two words of its statement.
 fn quoted_statement<'a>(name: &'a str, statement: &str) -> Option<&'a str> {
     let mut words = statement.split_whitespace();

@@ -8,6 +8,7 @@ use sqlparser::ast::{
     SelectItemQualifiedWildcardKind, SetExpr, SqliteOnConflict, Statement, TableFactor, TableObject, TableWithJoins,
     Update, UpdateTableFromKind,
 };
+use std::collections::BTreeSet;
 
 /// The reads and writes of a statement, subqueries first. `None` if it has a form that is not supported.
 pub(super) fn uses(statement: &Statement) -> Option<Vec<TableUse>> {
@@ -30,6 +31,8 @@ struct Relation {
     alias: String,
     used: TableUse,
     is_outer_joined: bool,
+    /// Whether nothing relates it to the first relation, so that a condition on it narrows nothing.
+    is_cross_joined: bool,
 }
 
 /// The relations that the columns of one query can belong to.
@@ -64,6 +67,22 @@ impl Scope<'_> {
             let owner = self.owners(qualifier.as_deref()).next();
             owner.map(|owner| owner.used.conditions.push(condition)).is_some()
         })
+    }
+
+    /// Notes a term as a filter of the relation of its first column, unless it is a join.
+    fn note_filter(&mut self, term: &Expr, columns: &[Qualified]) {
+        let Some(first) = columns.first() else { return };
+        if columns.iter().any(|column| column.qualifier.is_none() || column.qualifier != first.qualifier) {
+            for column in columns {
+                self.owners(column.qualifier.as_deref()).for_each(|owner| owner.is_cross_joined = false);
+            }
+        }
+
+        let is_join = columns.len() == 2 && matches!(term, Expr::BinaryOp { op: BinaryOperator::Eq, .. });
+        if !is_join && let Some(owner) = self.owners(first.qualifier.as_deref()).next() {
+            let names: BTreeSet<&str> = columns.iter().map(|column| &*column.name).collect();
+            owner.used.filters.insert(Vec::from_iter(names).join("|"));
+        }
     }
 
     /// With `a.id = 7` and the term `a.id = b.a_id`, also `b.a_id = 7`.
@@ -140,6 +159,7 @@ impl Walk {
     }
 
     fn select(&mut self, select: &Select, mut context: Context) -> Option<()> {
+        let known_uses = self.uses.len();
         let mut projected = Vec::new();
         for item in &select.projection {
             let all_of = |qualifier| Qualified { qualifier, name: "*".to_owned() };
@@ -157,6 +177,7 @@ impl Walk {
             }
         }
         context.is_summary |= projected.is_empty();
+        self.forget_filters(known_uses);
 
         let mut scope = self.scope(select.from.iter(), select.selection.as_ref(), context)?;
         for Qualified { qualifier, name } in &projected {
@@ -177,6 +198,11 @@ impl Walk {
         Some(())
     }
 
+    /// For the subqueries from this position on, which only add columns to the result.
+    fn forget_filters(&mut self, first_use: usize) {
+        self.uses[first_use..].iter_mut().for_each(|used| used.filters.clear());
+    }
+
     fn finish(&mut self, scope: Scope<'_>) {
         let uses = scope.relations.into_iter().map(|relation| relation.used);
         self.uses.extend(uses.filter(|used| !used.table.is_empty()));
@@ -191,7 +217,9 @@ impl Walk {
     ) -> Option<Scope<'a>> {
         let mut scope = Scope { filters: selection.into_iter().collect(), ..Scope::default() };
         for tables in from {
+            let first = scope.relations.len();
             self.add_joins(&mut scope, tables, context)?;
+            scope.relations[first].is_cross_joined = first > 0;
         }
         let [terms, outer_terms] = [&scope.filters, &scope.outer_filters]
             .map(|filters| filters.iter().flat_map(|filter| chain(filter, &BinaryOperator::And)).collect::<Vec<_>>());
@@ -201,6 +229,7 @@ impl Walk {
         for term in &terms {
             let mentions = self.expression(term)?;
             has_subquery |= !mentions.subqueries.is_empty();
+            scope.note_filter(term, &mentions.columns);
             // Query builders add terms such as `1 = 1`.
             is_exact &= scope.restrict(term) || mentions.columns.is_empty() && mentions.subqueries.is_empty();
             for Qualified { qualifier, name } in mentions.columns {
@@ -220,6 +249,9 @@ impl Walk {
         for relation in &mut scope.relations {
             relation.used.has_other_conditions = !is_exact || relation.is_outer_joined;
             relation.used.has_subquery = has_subquery;
+            if relation.is_cross_joined {
+                relation.used.filters.clear();
+            }
         }
         Some(scope)
     }
@@ -229,12 +261,14 @@ impl Walk {
 
         for join in &tables.joins {
             let first = scope.relations.len();
+            let known_uses = self.uses.len();
             self.add_relation(scope, &join.relation, context)?;
             match &join.join_operator {
                 JoinOperator::Join(JoinConstraint::On(on)) | JoinOperator::Inner(JoinConstraint::On(on)) => {
                     scope.filters.push(on);
                 }
                 JoinOperator::Left(JoinConstraint::On(on)) | JoinOperator::LeftOuter(JoinConstraint::On(on)) => {
+                    self.forget_filters(known_uses);
                     scope.outer_filters.push(on);
                     scope.relations[first..].iter_mut().for_each(|relation| relation.is_outer_joined = true);
                 }
@@ -266,7 +300,7 @@ impl Walk {
         if self.common_tables.contains(&used.table) {
             used.table.clear();
         }
-        scope.relations.push(Relation { alias, used, is_outer_joined: false });
+        scope.relations.push(Relation { alias, used, is_outer_joined: false, is_cross_joined: false });
         Some(())
     }
 

@@ -150,6 +150,8 @@ pub struct TableUse {
     pub projected: ColumnSet,
     /// The columns that select the rows.
     pub tested: BTreeSet<String>,
+    /// The terms that narrow the result of the whole statement, apart from joins. Each is named by its columns: `owner|shared`.
+    pub filters: BTreeSet<String>,
     /// Conditions that each selected row meets.
     pub conditions: Vec<RowCondition>,
     /// Whether something else also selects the rows, such as a join, a disjunction or a function.

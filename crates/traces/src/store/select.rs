@@ -86,3 +86,18 @@ impl SpanStore {
 fn pick<T: Copy>(column: &[T], rows: &[usize]) -> Vec<T> {
     rows.iter().map(|&row| column[row]).collect()
 }
+
+impl SpanStore {
+    /// A copy in which only some of the failed spans have failed. The others get the status `ok`, and so classes of their own.
+    pub(crate) fn with_failed_spans(&self, failed: fixedbitset::FixedBitSet) -> Self {
+        let mut copy = self.clone();
+        for span in self.failed.get().into_iter().flat_map(|all| all.difference(&failed)) {
+            let traits = copy.traits[copy.spans.traits[span] as usize];
+            copy.spans.traits[span] = copy.traits.len() as u32;
+            copy.traits.push(super::spans::SpanTraits { status_code: super::StatusCode::Ok as i32, ..traits });
+        }
+        copy.classes.take();
+        copy.failed = failed.into();
+        copy
+    }
+}

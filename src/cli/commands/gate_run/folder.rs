@@ -1,13 +1,9 @@
 //! The folder in which a run keeps its traces.
 
+use crate::pipeline::kept::{GITIGNORE, LOSSES, STORE};
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
-
-pub(super) const STORE: &str = "traces";
-
-/// Traces have private values, and must not be committed. The file also marks the folder as ours.
-const GITIGNORE: &str = "# Written by `causet gate --run`, which replaces traces/ in each run.\n*\n";
 
 /// A folder without traces that no other run can claim.
 pub(super) struct RunFolder {
@@ -38,6 +34,9 @@ impl RunFolder {
         let store = folder.join(STORE);
         if store.exists() {
             fs::remove_dir_all(&store)?;
+        }
+        if folder.join(LOSSES).exists() {
+            fs::remove_file(folder.join(LOSSES))?;
         }
         Ok(Self { store, _lock: lock })
     }

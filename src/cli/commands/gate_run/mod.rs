@@ -2,31 +2,31 @@
 
 mod environment;
 mod folder;
+mod recorder;
 mod recording;
 
 use super::analyze::quoted;
 use super::init;
 use crate::cli::args::Configuration;
 use crate::collect::Arrivals;
-use crate::config;
-use crate::outcome::{Answer, FullReport, Gap, InputError, path_from};
-use crate::pipeline::{Context, Inputs, Plan};
+use crate::outcome::{Answer, FullReport, Gap, Gate, InputError};
+use crate::pipeline::{Context, Inputs, Plan, kept};
 use crate::report::counted;
 use crate::units::duration;
 use folder::RunFolder;
+use recorder::Recorder;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use toml::Spanned;
 
-const NO_SPANS: &str = "no span arrived; switch on OpenTelemetry with its OTLP exporter: for Python, put `opentelemetry-instrument` \
-    before the command; for Node.js, set `NODE_OPTIONS='--require @opentelemetry/auto-instrumentations-node/register'`. An endpoint \
+const NO_SPANS: &str = "no span arrived. The recorder sees requests to Django, Flask, FastAPI and node:http; a causet.toml needs \
+    `recorder = true` in [run]. Otherwise switch on OpenTelemetry with its OTLP exporter, as `opentelemetry-instrument` does. An endpoint \
     in the code overrides OTEL_EXPORTER_OTLP_ENDPOINT, and a service that runs elsewhere needs --listen (`causet explain gate-run`)";
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(next_help_heading = "Running a command")]
 pub(super) struct RunArguments {
-    /// Run the command after --, and gate the spans that it exports; if the command fails, so does the gate
+    /// Run the command after --, and gate its requests, which Python and Node.js record without any setup; if the command fails, so does the gate
     #[arg(long, conflicts_with_all = ["since", "until"])]
     pub run: bool,
     /// Receive OTLP (HTTP and gRPC) on this port, for services that were started elsewhere [default: a free port of 127.0.0.1]
@@ -36,7 +36,7 @@ pub(super) struct RunArguments {
     #[arg(long, value_name = "DURATION", requires = "run", value_parser = duration)]
     wait: Option<Duration>,
     /// Keep the spans in FOLDER/traces, in place of those of the last run
-    #[arg(long, value_name = "FOLDER", requires = "run", default_value = "causet-gate")]
+    #[arg(long, value_name = "FOLDER", requires = "run", default_value = kept::DEFAULT_FOLDER)]
     out: PathBuf,
 }
 
@@ -48,7 +48,7 @@ pub(super) struct GatedCommand {
 
 impl RunArguments {
     fn store(&self) -> String {
-        self.out.join(folder::STORE).display().to_string()
+        self.out.join(kept::STORE).display().to_string()
     }
 
     /// The configuration, or else the one that `init` would write.
@@ -59,8 +59,7 @@ impl RunArguments {
 
         let store = self.store();
         context.note(&format!("no causet.toml; using what `causet init --traces {}` would write", quoted(&store)));
-        let text = init::template(Some(&store), None);
-        Plan::new(config::parse(Path::new("defaults"), text).map_err(|error| vec![error])?)
+        init::default_plan(&store)
     }
 
     /// Runs the command, which is in the paths of `inputs`, and then the plan.
@@ -72,13 +71,29 @@ impl RunArguments {
 
         // The folder stays locked until the gate has read it.
         let folder = RunFolder::claim(&self.out).map_err(|error| format!("{}: {error}", self.out.display()))?;
-        let recording = recording::record(&command, &folder.store, self, context)?;
-        if recording.arrivals.spans > 0 {
-            let spans = counted(recording.arrivals.spans, "span");
-            context.note(&format!("kept {spans}; look closer: causet analyze {}", quoted(&self.store())));
+        let recorder = plan.loaded.run.recorder.then(Recorder::install).transpose().map_err(recorder_error)?;
+        let recording = recording::record(&command, &folder.store, recorder.as_ref(), self, context)?;
+
+        // A job without a configuration has not asked for the recorder, and keeps the result of its SDK.
+        let yields = plan.loaded.path == Path::new(Gate::DEFAULTS) && recording.arrivals.spans > 0;
+        let recorded = match recorder.filter(|_| !yields) {
+            Some(recorder) => recorder.keep(&folder.store, context).map_err(recorder_error)?,
+            None => 0,
+        };
+        let spans = recording.arrivals.spans + recorded;
+        if spans > 0 {
+            context.note(&format!(
+                "kept {}; look closer: causet analyze {}",
+                counted(spans, "span"),
+                quoted(&self.store())
+            ));
+        }
+        if recorded > 0 && recording.failure.is_none() && !plan.structure_path().exists() {
+            let command = format!("causet baseline structure {}", quoted(&self.store()));
+            context.note(&format!("to compare later runs with this one: {command}"));
         }
 
-        self.replace_traces(&mut plan).map_err(|error| format!("the working folder: {error}"))?;
+        plan.use_traces(&self.store());
         let mut report = plan.run(&inputs, context);
 
         // Only the program is named: its arguments may be private.
@@ -90,22 +105,20 @@ impl RunArguments {
             gaps.extend(report.errors.drain(..).map(|error| gap(Answer::Unknown, error.to_string())));
         }
         gaps.extend(losses(recording.arrivals).map(|message| gap(Answer::Unknown, message)));
+        // Without any file of spans, the plan has not looked for them.
+        gaps.extend(kept::losses_in(&self.out).into_iter().filter(|_| report.inputs.is_empty()));
 
         let gate = report.gate.get_or_insert_default();
-        if recording.arrivals.spans == 0 && context.stopped().is_none() {
+        if spans == 0 && context.stopped().is_none() {
             gaps.push(gap(Answer::Empty, NO_SPANS.to_owned()));
         }
         gate.gaps.splice(0..0, gaps);
         Ok(GatedCommand { report, has_failed: recording.failure.is_some() })
     }
+}
 
-    /// As an input, the store would also replace the histories, and fingerprints would depend on the names of its files.
-    fn replace_traces(&self, plan: &mut Plan) -> std::io::Result<()> {
-        let here = std::env::current_dir()?;
-        let store = path_from(&here.join(plan.loaded.folder()), &here.join(self.store()));
-        plan.loaded.config.traces.inputs = vec![Spanned::new(0..0, store)];
-        Ok(())
-    }
+fn recorder_error(error: impl std::fmt::Display) -> String {
+    format!("the files of the recorder in {}: {error}", std::env::temp_dir().display())
 }
 
 /// What was sent but not stored may be what violates an expectation.

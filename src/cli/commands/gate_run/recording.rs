@@ -1,5 +1,6 @@
 //! Runs the command, and receives spans until the last batches have arrived.
 
+use super::recorder::Recorder;
 use super::{RunArguments, environment};
 use crate::cli::job::{self, POLL_PERIOD, WaitedJob};
 use crate::cli::limits;
@@ -30,6 +31,7 @@ pub(super) struct CommandRecording {
 pub(super) fn record(
     words: &[String],
     store: &Path,
+    recorder: Option<&Recorder>,
     args: &RunArguments,
     context: &Context,
 ) -> Result<CommandRecording, String> {
@@ -47,7 +49,8 @@ pub(super) fn record(
         let mut collector = BackgroundCollector::start(addresses, store, warnings)?;
 
         let mut command = Command::new(&words[0]);
-        environment::export_to(collector.addresses.http, command.args(&words[1..]));
+        environment::export_to(collector.addresses.http, recorder.is_some(), command.args(&words[1..]));
+        recorder.map_or(Ok(()), |recorder| recorder.load_into(&mut command)).map_err(super::recorder_error)?;
         let WaitedJob { mut job, failure } = job::run(&mut command, &|| context.stopped().is_some())?;
 
         wait_for_late_spans(&mut job, &collector, args, context);

@@ -1,12 +1,14 @@
 //! Counts the calls of each visit. Names are numbers until all visits are counted.
 
-use super::names::{Name, Names};
+use super::by_test::{TestNames, TestRuns};
+use super::names::{Name, Names, incomplete_traces, is_served};
 use super::{Handler, Structure, Target};
 use crate::calls::waiting::{is_leaked, precedes};
 use crate::calls::{Classes, Failures, Family};
 use crate::causal::resolution::Resolutions;
 use crate::causal::span_ref;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
+use causet_traces::transactions::CodePlaces;
 use foldhash::HashMap;
 use foldhash::fast::RandomState;
 use indexmap::{IndexMap, IndexSet};
@@ -61,6 +63,7 @@ impl Numbering<'_> {
 enum Observation {
     Made { times: usize, target: Target, unanswered: Option<usize> },
     Failed { is_ignored: bool },
+    InFailure,
     Before(usize),
     Parallel(usize),
 }
@@ -71,6 +74,8 @@ struct Counted<'a> {
     handler: Handler,
     /// By the name of a call: the numbers of visits.
     observations: IndexMap<(usize, Observation), u64, RandomState>,
+    /// By the name of a call: `file:line`.
+    codes: HashMap<usize, Option<String>>,
     example: StoredSpan<'a>,
     last_trace: Option<usize>,
 }
@@ -98,43 +103,41 @@ impl Structure {
             handlers: vec![None; classes.count()],
             calls: HashMap::default(),
         };
-        let mut structure = Self::default();
+        let mut structure = Self { names_tests: store.key(TestRuns::NAME_KEY).is_some(), ..Self::default() };
+        let tests = TestNames::new(store, family);
+        let places = CodePlaces::new(store);
 
-        // A call whose parent is lost would be missing from its visit.
-        let mut is_incomplete = vec![false; store.traces().len()];
-        for orphan in family.orphans(store).filter(|span| !is_served(*span)) {
-            is_incomplete[orphan.trace()] |= family.roots()[orphan.trace()] != Some(orphan.index() as u32);
-        }
-
+        let is_incomplete = incomplete_traces(store, family);
         let is_idle = family.idle_polls(store);
-        let mut handlers: IndexMap<usize, Counted<'_>, RandomState> = IndexMap::default();
+        let mut handlers: IndexMap<(usize, bool), Counted<'_>, RandomState> = IndexMap::default();
         let mut listing = Listing::default();
         let spans = calls.by_trace().items().iter().map(|span| store.span(*span as usize));
         for span in spans.filter(|span| !is_idle[span.trace()]) {
             let names = &mut numbering.names;
-            if is_incomplete[span.trace()] {
-                structure.incomplete.extend(is_visit(span, calls).then(|| names.of_handler(span).text.to_string()));
-            } else if names.is_call(span) {
-                structure.detached.extend((span.parent() == 0).then(|| names.of_call(span).text.to_string()));
+            let is_incomplete = is_incomplete[span.trace()];
+            if names.is_call(span) {
+                let is_detached = span.parent() == 0 && !is_incomplete;
+                structure.detached.extend(is_detached.then(|| names.of_call(span).text.to_string()));
             } else if is_visit(span, calls) && span.is_timed() && !family.account(store).is_interrupted(span) {
                 let made = listing.calls_of(span, family, &mut numbering);
-                let counted = handlers.entry(numbering.of_handler(span)).or_insert_with(|| Counted::new(span));
+                let counted =
+                    handlers.entry((numbering.of_handler(span), is_incomplete)).or_insert_with(|| Counted::new(span));
                 counted.add_visit(span, made, has_succeeded[span], calls);
                 if has_succeeded[span] {
                     counted.add_calls(span, made, &clocks);
+                    if let Some(test) = tests.of(span) {
+                        counted.add_origin(test, made, &places);
+                    }
                 }
             }
         }
 
-        for (name, counted) in handlers {
-            structure.handlers.insert(numbering.texts[name].to_string(), counted.named(&numbering.texts));
+        for ((name, is_incomplete), counted) in handlers {
+            let all = if is_incomplete { &mut structure.incomplete } else { &mut structure.handlers };
+            all.insert(numbering.texts[name].to_string(), counted.named(&numbering.texts));
         }
         structure
     }
-}
-
-fn is_served(span: StoredSpan<'_>) -> bool {
-    matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
 }
 
 fn is_visit(span: StoredSpan<'_>, calls: &Family) -> bool {
@@ -208,7 +211,13 @@ fn overlaps(
 
 impl<'a> Counted<'a> {
     fn new(example: StoredSpan<'a>) -> Self {
-        Self { handler: Handler::default(), observations: IndexMap::default(), example, last_trace: None }
+        Self {
+            handler: Handler::default(),
+            observations: IndexMap::default(),
+            codes: HashMap::default(),
+            example,
+            last_trace: None,
+        }
     }
 
     fn observe(&mut self, call: usize, observation: Observation) {
@@ -228,9 +237,21 @@ impl<'a> Counted<'a> {
         self.example = std::cmp::min_by_key(self.example, visit, |span| (span.trace_id(), span.id()));
 
         for repeated in made.chunk_by(have_one_name) {
+            if !has_succeeded {
+                self.observe(repeated[0].name.text, Observation::InFailure);
+            }
             if repeated.iter().any(|call| calls.has_failed(call.span)) {
                 self.observe(repeated[0].name.text, Observation::Failed { is_ignored: has_succeeded });
             }
+        }
+    }
+
+    /// The greatest names are kept, so that they do not depend on the order of the traces.
+    fn add_origin(&mut self, test: String, made: &[Made<'_>], places: &CodePlaces) {
+        self.handler.test = self.handler.test.take().max(Some(test));
+        for repeated in made.chunk_by(have_one_name) {
+            let code = self.codes.entry(repeated[0].name.text).or_default();
+            *code = code.take().max(places.first(repeated.iter().rev().map(|call| call.span)));
         }
     }
 
@@ -269,6 +290,7 @@ impl<'a> Counted<'a> {
             match observation {
                 Observation::Made { times, target, unanswered } => {
                     *counts.times.entry(times as u64).or_default() += visits;
+                    counts.code = self.codes.get(&call).cloned().flatten();
                     counts.target = counts.target.max(target);
                     counts.unanswered_names.extend(unanswered.map(|name| texts[name].to_string()));
                 }
@@ -276,6 +298,7 @@ impl<'a> Counted<'a> {
                     counts.failed += visits;
                     counts.ignored += if is_ignored { visits } else { 0 };
                 }
+                Observation::InFailure => counts.in_failures += visits,
                 Observation::Before(other) => _ = counts.before.insert(texts[other].to_string(), visits),
                 Observation::Parallel(other) => _ = counts.parallel.insert(texts[other].to_string(), visits),
             }

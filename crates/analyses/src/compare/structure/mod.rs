@@ -2,17 +2,19 @@
 //!
 //! Six visits of `POST /orders` may give: `POST /permit` once in 6, `SELECT users` once in 2, `INSERT orders` once in 6, and
 //! `POST /permit` before `INSERT orders` in 6. `count` makes such counts with the `names` of spans, `changes` compares those of two
-//! runs, and `snapshot` keeps them in a file, whose syntax is in `text`.
+//! runs, and `snapshot` keeps them in a file, whose syntax is in `text`. Spans that name their tests are compared `by_test`.
 
+mod by_test;
 mod changes;
 mod count;
 mod names;
 mod snapshot;
 mod text;
 
+pub use by_test::{TestComparison, TestRuns};
 pub use changes::STRUCTURE_CHANGE;
 pub use snapshot::{HandlerDiff, StructureSnapshot};
-pub use text::SnapshotError;
+pub use text::{SnapshotError, StructureFile};
 
 use crate::change::CHANCE;
 use crate::outcome::SpanRef;
@@ -26,8 +28,9 @@ pub struct Structure {
     handlers: BTreeMap<String, Handler>,
     /// The calls that begin a trace of their own.
     detached: BTreeSet<String>,
-    /// The handlers with a visit that was not counted, because its trace lacks a span.
-    incomplete: BTreeSet<String>,
+    /// The visits whose trace lacks a span. Calls may be missing from them, so they show no change for certain.
+    incomplete: BTreeMap<String, Handler>,
+    names_tests: bool,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -41,6 +44,8 @@ struct Handler {
     roots: u64,
     calls: BTreeMap<String, CallCounts>,
     example: SpanRef,
+    /// The name of a test that visits it.
+    test: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -54,6 +59,10 @@ struct CallCounts {
     before: BTreeMap<String, u64>,
     /// The visits in which they overlapped. In both maps, a repeated call also has an entry for itself.
     parallel: BTreeMap<String, u64>,
+    /// The failed visits that made it.
+    in_failures: u64,
+    /// `file:line` of one of these calls.
+    code: Option<String>,
     target: Target,
     /// The names that it would have without the span of its handler.
     unanswered_names: BTreeSet<String>,
@@ -148,6 +157,28 @@ impl Handler {
         Orders { before, after, parallel }
     }
 
+    fn merge(&mut self, other: Self) {
+        self.visits += other.visits;
+        self.failures += other.failures;
+        self.traces += other.traces;
+        self.roots += other.roots;
+        self.test = self.test.take().max(other.test);
+        self.offer_example(other.example);
+
+        for (name, theirs) in other.calls {
+            let ours = self.calls.entry(name).or_default();
+            ours.failed += theirs.failed;
+            ours.ignored += theirs.ignored;
+            ours.in_failures += theirs.in_failures;
+            ours.code = ours.code.take().max(theirs.code);
+            ours.target = ours.target.max(theirs.target);
+            ours.unanswered_names.extend(theirs.unanswered_names);
+            add_counts(&mut ours.times, theirs.times);
+            add_counts(&mut ours.before, theirs.before);
+            add_counts(&mut ours.parallel, theirs.parallel);
+        }
+    }
+
     /// The example does not depend on the order of the traces.
     fn offer_example(&mut self, other: SpanRef) {
         let own = &self.example;
@@ -161,26 +192,15 @@ impl Structure {
     /// Adds the counts of other traces.
     pub fn merge(&mut self, other: Self) {
         self.detached.extend(other.detached);
-        self.incomplete.extend(other.incomplete);
-        for (name, theirs) in other.handlers {
-            let ours = self.handlers.entry(name).or_default();
-            ours.visits += theirs.visits;
-            ours.failures += theirs.failures;
-            ours.traces += theirs.traces;
-            ours.roots += theirs.roots;
-            ours.offer_example(theirs.example);
-
-            for (name, theirs) in theirs.calls {
-                let ours = ours.calls.entry(name).or_default();
-                ours.failed += theirs.failed;
-                ours.ignored += theirs.ignored;
-                ours.target = ours.target.max(theirs.target);
-                ours.unanswered_names.extend(theirs.unanswered_names);
-                add_counts(&mut ours.times, theirs.times);
-                add_counts(&mut ours.before, theirs.before);
-                add_counts(&mut ours.parallel, theirs.parallel);
-            }
+        self.names_tests |= other.names_tests;
+        for (ours, theirs) in [(&mut self.handlers, other.handlers), (&mut self.incomplete, other.incomplete)] {
+            theirs.into_iter().for_each(|(name, handler)| ours.entry(name).or_default().merge(handler));
         }
+    }
+
+    /// Whether spans have the names of their tests.
+    pub fn names_tests(&self) -> bool {
+        self.names_tests
     }
 
     /// The handlers that had a successful visit.
@@ -190,7 +210,7 @@ impl Structure {
 
     /// Whether a visit of a handler was not counted, because its trace lacks a span.
     pub fn is_incomplete(&self, handler: &str) -> bool {
-        self.incomplete.contains(handler)
+        self.incomplete.contains_key(handler)
     }
 
     fn begins_traces(&self, name: &str) -> bool {

@@ -112,6 +112,24 @@ impl<'a> Names<'a> {
     }
 }
 
+pub(super) fn is_served(span: StoredSpan<'_>) -> bool {
+    matches!(span.kind(), SpanKind::Server | SpanKind::Consumer)
+}
+
+/// By trace: whether a span has lost its parent. A call would then be missing from its visit.
+pub(super) fn incomplete_traces(store: &SpanStore, family: &Family) -> Vec<bool> {
+    let mut is_incomplete = vec![false; store.traces().len()];
+    for orphan in family.orphans(store).filter(|span| !is_served(*span)) {
+        is_incomplete[orphan.trace()] |= family.roots()[orphan.trace()] != Some(orphan.index() as u32);
+    }
+    is_incomplete
+}
+
+/// What all spellings of a statement's name have in common.
+pub(super) fn canonical(name: &str) -> String {
+    name.to_lowercase().replace(&format!(" {}.", causet_traces::transactions::DEFAULT_SCHEMA), " ")
+}
+
 /// What SQL and HTTP define a verb to do. A `POST` may do anything.
 fn access(operation: &str) -> Access {
     match operation.split(' ').next() {
@@ -122,7 +140,7 @@ fn access(operation: &str) -> Access {
 }
 
 /// A name without the query of a URL, and with a placeholder for each UUID, number and long word with digits.
-fn without_ids(name: &str) -> String {
+pub(super) fn without_ids(name: &str) -> String {
     let mut rest = name.split_once('?').filter(|(_, query)| query.contains('=')).map_or(name, |(path, _)| path);
     let mut masked = String::new();
     while let Some(start) = rest.find(|letter: char| letter.is_ascii_alphanumeric()) {
@@ -150,8 +168,9 @@ fn host_name(address: &str) -> String {
     if is_address || host == "localhost" { "{host}".to_owned() } else { without_ids(host) }
 }
 
-/// Without what has a meaning in a snapshot: line ends, and the separators of names.
-fn one_line(name: &str) -> String {
+/// Without the private parts of URLs, and without what has a meaning in a snapshot: line ends, and the separators of names.
+pub(super) fn one_line(name: &str) -> String {
+    let name = causet_traces::private::masked_name(name);
     let words = name.split(|letter: char| letter.is_whitespace() || letter.is_control());
     let words: Vec<&str> = words.filter(|word| !["", "->", "&", "|"].contains(word)).collect();
     if words.is_empty() { "{unnamed}".to_owned() } else { words.join(" ") }

@@ -4,6 +4,7 @@
 //! accepting one change leaves the other lines alone.
 
 use super::changes::MIN_VISITS_OF_TEST;
+use super::names::canonical;
 use super::{Handler, Structure, Visits};
 use crate::outcome::{Answer, SpanRef};
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,6 +64,8 @@ pub struct HandlerDiff {
     pub answer: Answer,
     /// Each begins with `-` or `+`.
     pub lines: Vec<String>,
+    /// Where the changed calls are made, and by which test.
+    pub origin: Option<String>,
     /// One of its visits.
     pub example: SpanRef,
 }
@@ -88,6 +91,7 @@ impl StructureSnapshot {
         let mut diffs = Vec::new();
         for (name, known) in &self.handlers {
             let Some(handler) = run.handlers.get(name) else { continue };
+            let known = &respelled(known, handler);
             let (facts, deviation) = revised(known, handler);
             let mut lines = changed_lines(known, &facts);
             let answer = match deviation {
@@ -100,9 +104,23 @@ impl StructureSnapshot {
                 Deviation::Contradiction if self.lacks_only_spans(known, &facts, handler, run) => Answer::Unknown,
                 Deviation::Contradiction => Answer::Violated,
             };
-            diffs.push(HandlerDiff { handler: name.clone(), answer, lines, example: handler.example.clone() });
+            let origin = origin(handler, &(&facts - known));
+            diffs.push(HandlerDiff { handler: name.clone(), answer, lines, origin, example: handler.example.clone() });
         }
         diffs
+    }
+
+    /// The handlers that agree with the file, but would not with the visits whose traces lack a span.
+    pub fn doubtful<'a>(&self, run: &'a Structure) -> Vec<&'a str> {
+        let is_doubtful = |name: &str, mut all: Handler| {
+            let (known, complete) = (self.handlers.get(name)?, run.handlers.get(name)?);
+            all.merge(complete.clone());
+            let [without, with] = [complete, &all].map(|handler| revised(&respelled(known, handler), handler).1);
+            Some(without < with && with == Deviation::Contradiction)
+        };
+        let doubtful =
+            run.incomplete.iter().filter(|(name, visits)| is_doubtful(name, (*visits).clone()) == Some(true));
+        doubtful.map(|(name, _)| &**name).collect()
     }
 
     /// Whether the only change is that calls to other handlers are unanswered, and these begin no traces of their own.
@@ -144,10 +162,14 @@ impl StructureSnapshot {
 
         for (name, handler) in run.visited() {
             let known = self.handlers.get(name);
-            let facts = match known {
-                Some(known) => revised(known, handler).0,
+            let mut facts = match known {
+                Some(known) => revised(&respelled(known, handler), handler).0,
                 None => call_facts(handler).chain(order_facts(handler)).collect(),
             };
+            // A swap that is rare in all these traces may be all that one of their runs has.
+            facts.retain(
+                |fact| !matches!(fact, Fact::Order { first, second } if handler.orders(first, second).after.some > 0),
+            );
             if known != Some(&facts) {
                 lines.push(format!("{} handler {name}", if known.is_some() { ' ' } else { '+' }));
                 lines.extend(changed_lines(known.unwrap_or(&BTreeSet::new()), &facts));
@@ -156,6 +178,42 @@ impl StructureSnapshot {
         }
         lines
     }
+}
+
+/// `at views.py:41, in test_shows_readers`.
+fn origin(handler: &Handler, new_facts: &BTreeSet<Fact>) -> Option<String> {
+    let code = listed_calls(new_facts).iter().find_map(|call| handler.calls.get(call)?.code.as_ref());
+    Some(format!("{}in {}", code.map(|code| format!("at {code}, ")).unwrap_or_default(), handler.test.as_ref()?))
+}
+
+/// The facts with the names of calls as a run spells them.
+fn respelled(known: &BTreeSet<Fact>, handler: &Handler) -> BTreeSet<Fact> {
+    let listed = listed_calls(known);
+    let unlisted = handler.calls.keys().filter(|call| !listed.contains(*call));
+    let spellings: BTreeMap<String, &String> = unlisted.map(|call| (canonical(call), call)).collect();
+
+    let respell = |mut fact: Fact| {
+        let names = match &mut fact {
+            Fact::Calls { call, .. } | Fact::IgnoresErrors { call } => vec![call],
+            Fact::Order { first: one, second: other } | Fact::Parallel { one, other } => vec![one, other],
+            Fact::MostlyFails => Vec::new(),
+        };
+        for name in names.into_iter().filter(|name| !handler.calls.contains_key(&**name)) {
+            spellings.get(&canonical(name)).into_iter().for_each(|spelling| name.clone_from(spelling));
+        }
+        fact
+    };
+    known.iter().cloned().map(respell).collect()
+}
+
+/// Whether many failed visits make a call without the one that comes before it. Ending early does not explain that.
+fn failures_skip_calls(known: &BTreeSet<Fact>, handler: &Handler) -> bool {
+    let in_failures = |call: &String| handler.calls.get(call).map_or(0, |call| call.in_failures);
+    known.iter().any(|fact| {
+        let Fact::Order { first, second } = fact else { return false };
+        let skipping = Visits { some: in_failures(second).saturating_sub(in_failures(first)), ..handler.failing() };
+        is_without_exception(handler.making(first)) && Deviation::of(skipping) == Deviation::Contradiction
+    })
 }
 
 fn changed_lines(old: &BTreeSet<Fact>, new: &BTreeSet<Fact>) -> Vec<String> {
@@ -188,7 +246,7 @@ fn revised(known: &BTreeSet<Fact>, handler: &Handler) -> (BTreeSet<Fact>, Deviat
             }
             // The calls of failed visits are not counted, so the few others would hide that the handler is broken.
             Fact::MostlyFails if !known.contains(&fact) => {
-                if handler.failing().is_usual() {
+                if handler.failing().is_usual() || failures_skip_calls(known, handler) {
                     Deviation::Contradiction
                 } else {
                     Deviation::Slight

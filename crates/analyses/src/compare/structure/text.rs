@@ -1,6 +1,8 @@
 //! The syntax of `causet-structure.txt`.
 
+use super::by_test::TestRuns;
 use super::snapshot::{Fact, Presence, StructureSnapshot};
+use causet_traces::private::masked_name;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
@@ -9,6 +11,14 @@ const COMMENT: &str =
     "# The calls of each handler. `causet gate` checks them, and `causet baseline structure` accepts changes.";
 const VERSION: &str = "version 1";
 
+/// What the file has. It stays in the version in which it was first written.
+pub enum StructureFile {
+    /// Version 1.
+    ByHandler(StructureSnapshot),
+    /// Version 2.
+    ByTest(TestRuns),
+}
+
 /// A line that can't be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotError {
@@ -16,6 +26,15 @@ pub struct SnapshotError {
     pub line: usize,
     /// What should be there.
     pub expected: &'static str,
+}
+
+impl fmt::Display for StructureFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::ByHandler(snapshot) => snapshot.fmt(f),
+            Self::ByTest(runs) => runs.fmt(f),
+        }
+    }
 }
 
 impl fmt::Display for StructureSnapshot {
@@ -52,19 +71,24 @@ impl fmt::Display for Fact {
     }
 }
 
-impl FromStr for StructureSnapshot {
+impl FromStr for StructureFile {
     type Err = SnapshotError;
 
     fn from_str(text: &str) -> Result<Self, SnapshotError> {
-        let lines =
-            text.trim_start_matches('\u{feff}').lines().map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
+        let lines = text
+            .trim_start_matches('\u{feff}')
+            .lines()
+            .map(|line| masked_name(&Vec::from_iter(line.split_whitespace()).join(" ")));
         let mut lines = lines.zip(1..).filter(|(text, _)| !text.is_empty() && !text.starts_with('#'));
         let (first, line) = lines.next().unwrap_or((String::new(), 1));
+        if first == TestRuns::VERSION {
+            return TestRuns::parse(lines).map(Self::ByTest);
+        }
         if first != VERSION {
-            return Err(SnapshotError { line, expected: "`version 1`" });
+            return Err(SnapshotError { line, expected: "`version 1` or `version 2`" });
         }
 
-        let mut snapshot = Self::default();
+        let mut snapshot = StructureSnapshot::default();
         let mut facts: Option<&mut BTreeSet<Fact>> = None;
         for (text, line) in lines {
             if let Some(name) = text.strip_prefix("handler ") {
@@ -74,7 +98,7 @@ impl FromStr for StructureSnapshot {
             let facts = facts.as_mut().ok_or(SnapshotError { line, expected: "`handler SERVICE ROUTE`" })?;
             facts.insert(fact(&text).map_err(|expected| SnapshotError { line, expected })?);
         }
-        Ok(snapshot)
+        Ok(Self::ByHandler(snapshot))
     }
 }
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from importlib import import_module
 
@@ -75,7 +76,16 @@ class Finder:
         return spec
 
 
+def has_exporter(protocol: str) -> bool:
+    folder = os.path.join("opentelemetry", "exporter", "otlp", "proto", protocol)
+    return any(os.path.isdir(os.path.join(entry, folder)) for entry in sys.path)
+
+
 def install() -> None:
+    # The gate asks for HTTP, which stops an SDK that has only the other exporter. Its port takes both.
+    if has_exporter("grpc") and not has_exporter("http"):
+        os.environ["OTEL_EXPORTER_OTLP_PROTOCOL"] = "grpc"
+
     # A gate that runs inside another one has two copies of `sitecustomize` on its path.
     if any(isinstance(finder, Finder) for finder in sys.meta_path):
         return

@@ -1,7 +1,7 @@
 //! Follows the transactions of one connection, to learn when each write became visible and whether it survived.
 
-use crate::request::{Access, Fate};
-use causet_traces::statements::SqlIsolation;
+use super::{TableAccess, WriteFate};
+use crate::statements::SqlIsolation;
 
 /// How much the spans show of the current transaction.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -36,16 +36,17 @@ pub(super) struct Transaction {
 }
 
 impl Transaction {
-    pub(super) fn add(&mut self, mut access: Access, all: &mut Vec<Access>) {
+    pub(super) fn add(&mut self, mut access: TableAccess, all: &mut Vec<TableAccess>) {
         access.isolation = self.isolation;
-        access.is_locked |= self.holds_lock || access.used().locks;
+        access.is_in_transaction = self.mode == Mode::Open;
+        access.is_locked |= self.holds_lock || access.used.locks;
 
         let first = self.accesses.first().copied().filter(|_| self.mode != Mode::Autocommit);
         access.transaction = first.unwrap_or(all.len()) as u32;
         let has_snapshot =
             self.mode == Mode::Open && self.isolation >= SqlIsolation::RepeatableRead && !self.is_ambiguous;
         // MySQL takes the snapshot at the first plain read, and PostgreSQL no later.
-        let is_plain_read = |access: &Access| !access.is_write() && !access.used().locks;
+        let is_plain_read = |access: &TableAccess| !access.is_write() && !access.used.locks;
         if has_snapshot
             && is_plain_read(&access)
             && let Some(&read) = self.accesses.iter().find(|&&at| is_plain_read(&all[at]))
@@ -54,10 +55,10 @@ impl Transaction {
         }
 
         if self.mode == Mode::Autocommit && !self.is_ambiguous {
-            access.fate = Fate::Committed;
+            access.fate = WriteFate::Committed;
         } else {
             // A locking read that finds no row locks nothing.
-            self.holds_lock |= access.used().locks && access.has_rows != Some(false);
+            self.holds_lock |= access.used.locks && access.has_rows != Some(false);
         }
         self.accesses.push(all.len());
         all.push(access);
@@ -78,7 +79,7 @@ impl Transaction {
     }
 
     /// `start` is that of the `COMMIT`.
-    pub(super) fn commit(&mut self, start: u64, all: &mut [Access]) {
+    pub(super) fn commit(&mut self, start: u64, all: &mut [TableAccess]) {
         if self.is_aborted {
             return self.roll_back(all);
         }
@@ -87,20 +88,20 @@ impl Transaction {
             if self.mode == Mode::Open {
                 self.hide_until(0, start, all);
             }
-            self.set_fate(0, Fate::Committed, all);
+            self.set_fate(0, WriteFate::Committed, all);
         }
         self.end();
     }
 
-    pub(super) fn roll_back(&mut self, all: &mut [Access]) {
+    pub(super) fn roll_back(&mut self, all: &mut [TableAccess]) {
         // Without a `BEGIN`, either that span is lost or a pool has reset an idle connection.
         let is_certain = self.mode != Mode::Autocommit && !self.is_ambiguous;
-        self.set_fate(0, if is_certain { Fate::RolledBack } else { Fate::NotRecorded }, all);
+        self.set_fate(0, if is_certain { WriteFate::RolledBack } else { WriteFate::NotRecorded }, all);
         self.end();
     }
 
     /// A statement failed. Where transactions have no spans, the application is taken to roll back, as frameworks do.
-    pub(super) fn fail(&mut self, aborts: bool, all: &mut [Access]) {
+    pub(super) fn fail(&mut self, aborts: bool, all: &mut [TableAccess]) {
         match self.mode {
             Mode::Unknown if self.savepoints.is_empty() => self.abandon(true, all),
             Mode::Autocommit => {}
@@ -109,9 +110,9 @@ impl Transaction {
     }
 
     /// The request has ended. If it failed, its framework is taken to have rolled back what has no recorded commit.
-    pub(super) fn abandon(&mut self, has_failed: bool, all: &mut [Access]) {
+    pub(super) fn abandon(&mut self, has_failed: bool, all: &mut [TableAccess]) {
         if self.mode != Mode::Autocommit && (has_failed || self.is_aborted) {
-            self.set_fate(0, Fate::PresumedRolledBack, all);
+            self.set_fate(0, WriteFate::PresumedRolledBack, all);
             self.end();
         }
     }
@@ -121,7 +122,7 @@ impl Transaction {
     }
 
     /// A transaction was open from the savepoint until its release, even if it has no spans of its own.
-    pub(super) fn release(&mut self, name: &str, start: u64, all: &mut [Access]) {
+    pub(super) fn release(&mut self, name: &str, start: u64, all: &mut [TableAccess]) {
         if let Some(at) = self.savepoints.iter().rposition(|savepoint| savepoint.name == name) {
             if !self.is_ambiguous {
                 self.hide_until(self.savepoints[at].position, start, all);
@@ -130,9 +131,9 @@ impl Transaction {
         }
     }
 
-    pub(super) fn roll_back_to(&mut self, name: &str, all: &mut [Access]) {
+    pub(super) fn roll_back_to(&mut self, name: &str, all: &mut [TableAccess]) {
         let savepoint = self.savepoints.iter().rfind(|savepoint| savepoint.name == name);
-        self.set_fate(savepoint.map_or(0, |savepoint| savepoint.position), Fate::RolledBack, all);
+        self.set_fate(savepoint.map_or(0, |savepoint| savepoint.position), WriteFate::RolledBack, all);
         self.is_aborted = false;
     }
 
@@ -140,7 +141,7 @@ impl Transaction {
         *self = Self { is_ambiguous: self.is_ambiguous, ..Self::default() };
     }
 
-    fn hide_until(&self, position: usize, time: u64, all: &mut [Access]) {
+    fn hide_until(&self, position: usize, time: u64, all: &mut [TableAccess]) {
         for &at in &self.accesses[position..] {
             if all[at].is_write() {
                 all[at].horizon = time;
@@ -148,7 +149,7 @@ impl Transaction {
         }
     }
 
-    fn set_fate(&self, position: usize, fate: Fate, all: &mut [Access]) {
+    fn set_fate(&self, position: usize, fate: WriteFate, all: &mut [TableAccess]) {
         for &at in &self.accesses[position..] {
             if all[at].fate.may_survive() {
                 all[at].fate = fate;

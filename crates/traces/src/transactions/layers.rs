@@ -2,27 +2,28 @@
 //!
 //! Sequelize's span is the parent of the driver's. SQLAlchemy's is a sibling that encloses it.
 
-use causet_traces::calls::Family;
-use causet_traces::statements::{BoundStatement, SlotValue, Statements};
-use causet_traces::store::StoredSpan;
+use crate::calls::Family;
+use crate::statements::{BoundStatement, SlotValue, Statements};
+use crate::store::StoredSpan;
 
 /// The driver may set up a new connection between the start of the ORM's span and its statement.
 const MAX_STATEMENTS_BETWEEN: usize = 16;
 
 /// One statement, with all its spans.
-pub(super) struct Layers<'a> {
+pub struct Layers<'a> {
     /// The innermost first.
     pub spans: Vec<StoredSpan<'a>>,
     pub statement: BoundStatement,
 }
 
 impl<'a> Layers<'a> {
-    pub(super) fn driver(&self) -> StoredSpan<'a> {
+    /// The innermost span.
+    pub fn driver(&self) -> StoredSpan<'a> {
         self.spans[0]
     }
 
     /// An ORM may fail where its driver does not, if it catches an error inside the database.
-    pub(super) fn has_failed(&self) -> bool {
+    pub fn has_failed(&self) -> bool {
         self.spans.iter().any(|span| span.has_failed())
     }
 

@@ -1,0 +1,171 @@
+//! Finds the earlier visit of each visit of a test.
+
+use super::causes::{Sighting, changes};
+use super::rules::{Difference, Pair};
+use super::{Behavior, Statement, TestRun, TestRuns, Visit, is_incomplete};
+use crate::outcome::TestChange;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How the tests of a run differ from earlier ones.
+#[derive(Default)]
+pub struct TestComparison {
+    /// The worst first.
+    pub changes: Vec<TestChange>,
+    /// The numbers of tests and requests that were compared.
+    pub tests: u64,
+    pub requests: u64,
+    /// The numbers of tests that only this run has, and only the earlier one.
+    pub new_tests: u64,
+    pub absent_tests: u64,
+    /// The tests that make further requests, so that their later requests may rightly differ.
+    pub edited_tests: Vec<String>,
+    /// The number of requests that belong to no test.
+    pub unnamed_requests: u64,
+}
+
+impl TestRuns {
+    /// Compares the tests of a later run with these.
+    pub fn compare(&self, head: &Self) -> TestComparison {
+        let mut comparison = TestComparison {
+            absent_tests: self.tests.keys().filter(|test| !head.tests.contains_key(*test)).count() as u64,
+            unnamed_requests: head.unnamed,
+            ..TestComparison::default()
+        };
+        let cache_fills = self.cache_fills(head);
+
+        let mut sightings = Vec::new();
+        for (test, now) in &head.tests {
+            let Some(before) = self.tests.get(test) else {
+                comparison.new_tests += 1;
+                continue;
+            };
+            if is_incomplete(before) || is_incomplete(now) {
+                continue;
+            }
+            let divergence = first_further_request(before, now);
+            comparison.edited_tests.extend(divergence.map(|_| test.clone()));
+
+            let known_requests = comparison.requests;
+            for (handler, visits) in now {
+                let Some(mut earlier) = before.get(handler).map(Vec::as_slice) else { continue };
+                let visits =
+                    &visits[..visits.partition_point(|visit| divergence.is_none_or(|start| visit.start < start))];
+                if divergence.is_some() {
+                    earlier = earlier.get(..visits.len()).unwrap_or(earlier);
+                }
+
+                comparison.requests += visits.len() as u64;
+                let is_get = handler.split(' ').any(|word| word == "GET");
+                for Changed { visit, candidates } in changed_visits(earlier, visits) {
+                    let pairs = candidates.iter().map(|before| Pair {
+                        before,
+                        now: &visit.behavior,
+                        is_get,
+                        cache_fills: &cache_fills,
+                    });
+                    let mildest = pairs.map(|pair| pair.differences()).min_by_key(|found| gravity(found));
+                    sightings.extend(mildest.into_iter().flatten().map(|difference| Sighting {
+                        test,
+                        handler,
+                        visit,
+                        difference,
+                    }));
+                }
+            }
+            comparison.tests += u64::from(comparison.requests > known_requests);
+        }
+
+        TestComparison { changes: changes(sightings), ..comparison }
+    }
+
+    /// The reads that no handler makes as a rule, and that the run makes no more often in all. They have only moved to the
+    /// test that now comes first.
+    fn cache_fills(&self, head: &Self) -> BTreeMap<&Statement, u64> {
+        let mut by_handler: BTreeMap<&String, Vec<&Behavior>> = BTreeMap::new();
+        for (handler, visits) in self.tests.values().flatten() {
+            by_handler.entry(handler).or_default().extend(visits.iter().map(|visit| &visit.behavior));
+        }
+
+        let mut totals = self.totals();
+        for behaviors in by_handler.values() {
+            let mut visits: BTreeMap<&Statement, usize> = BTreeMap::new();
+            for statement in behaviors.iter().flat_map(|behavior| BTreeSet::from_iter(behavior.statements())) {
+                let making = visits.entry(statement).or_default();
+                *making += 1;
+                if *making > 1 && 2 * *making > behaviors.len() {
+                    totals.remove(statement);
+                }
+            }
+        }
+
+        let now = head.totals();
+        totals.retain(|statement, before| !statement.is_write() && now.get(statement).is_some_and(|now| now <= before));
+
+        let mut fills = BTreeMap::new();
+        let calls = by_handler.into_values().flatten().flat_map(|behavior| &behavior.calls);
+        for call in calls.filter(|call| totals.contains_key(&*call.statement)) {
+            let most = fills.entry(&*call.statement).or_default();
+            *most = call.times.max(*most);
+        }
+        fills
+    }
+
+    fn totals(&self) -> BTreeMap<&Statement, u64> {
+        let mut totals = BTreeMap::new();
+        let visits = self.tests.values().flat_map(BTreeMap::values).flatten();
+        for call in visits.flat_map(|visit| &visit.behavior.calls) {
+            *totals.entry(&*call.statement).or_default() += call.times;
+        }
+        totals
+    }
+}
+
+/// When a test first visits a handler to which it makes further requests. One that polls, or has run twice, only repeats them.
+fn first_further_request(before: &TestRun, now: &TestRun) -> Option<u64> {
+    let extended = now.iter().filter(|(handler, visits)| {
+        let Some(earlier) = before.get(*handler) else { return true };
+        visits.len() > earlier.len() && behaviors(visits).len() > behaviors(earlier).len()
+    });
+    extended.filter_map(|(_, visits)| Some(visits.first()?.start)).min()
+}
+
+fn behaviors(visits: &[Visit]) -> BTreeSet<&Behavior> {
+    visits.iter().map(|visit| &visit.behavior).collect()
+}
+
+/// A visit, and what it may have been before.
+struct Changed<'a> {
+    visit: &'a Visit,
+    candidates: Vec<&'a Behavior>,
+}
+
+/// Equal visits cancel each other, since concurrent requests come in any order. If the test makes as many as before, the rest
+/// are paired in their order. Otherwise any earlier visit may be the partner.
+fn changed_visits<'a>(before: &'a [Visit], now: &'a [Visit]) -> Vec<Changed<'a>> {
+    let changed = unmatched(now, before);
+    if before.len() == now.len() {
+        let pairs = changed.zip(unmatched(before, now));
+        return pairs.map(|(visit, earlier)| Changed { visit, candidates: vec![&earlier.behavior] }).collect();
+    }
+
+    let known = behaviors(before);
+    let changed = changed.filter(|visit| !known.contains(&visit.behavior));
+    changed.map(|visit| Changed { visit, candidates: known.iter().copied().collect() }).collect()
+}
+
+fn unmatched<'a>(visits: &'a [Visit], others: &'a [Visit]) -> impl Iterator<Item = &'a Visit> {
+    let mut available: BTreeMap<&Behavior, isize> = BTreeMap::new();
+    for other in others {
+        *available.entry(&other.behavior).or_default() += 1;
+    }
+
+    visits.iter().filter(move |visit| {
+        let left = available.entry(&visit.behavior).or_default();
+        *left -= 1;
+        *left < 0
+    })
+}
+
+fn gravity(differences: &[Difference<'_>]) -> impl Ord + use<> {
+    (differences.iter().map(|difference| difference.kind.severity()).max(), differences.len())
+}

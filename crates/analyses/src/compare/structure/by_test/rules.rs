@@ -1,0 +1,239 @@
+//! How a visit differs from the same visit of an earlier run, and which of that is for the worse.
+
+use super::{Behavior, Extent, Statement};
+use crate::outcome::TestChangeKind;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// One difference between two visits.
+#[derive(Clone)]
+pub(super) struct Difference<'a> {
+    pub kind: TestChangeKind,
+    /// What it is about. It has no counts, so it is the same in all tests.
+    pub subject: String,
+    /// What the handler now does.
+    pub text: String,
+    /// The statement of the present visit that shows it.
+    pub statement: Option<&'a Statement>,
+    /// By how much a statement is repeated more often.
+    pub rise: u64,
+}
+
+impl<'a> Difference<'a> {
+    fn new(kind: TestChangeKind, text: String, statement: Option<&'a Statement>) -> Self {
+        Self { kind, subject: text.clone(), text, statement, rise: 0 }
+    }
+}
+
+/// The same visit in two runs.
+pub(super) struct Pair<'a> {
+    pub before: &'a Behavior,
+    pub now: &'a Behavior,
+    pub is_get: bool,
+    /// The statements that fill a cache in whichever test comes first, each with the most times that a visit has run it.
+    pub cache_fills: &'a BTreeMap<&'a Statement, u64>,
+}
+
+impl<'a> Pair<'a> {
+    /// The differences for the worse. Without any, the others.
+    pub(super) fn differences(&self) -> Vec<Difference<'a>> {
+        let mut found: Vec<_> = self.now.statements().filter_map(|statement| self.weakened(statement)).collect();
+
+        // The lost condition is why the request is no longer refused.
+        if found.iter().all(|difference| difference.kind != TestChangeKind::LostCondition) {
+            found.extend(self.lost_refusal());
+        }
+        if !self.has_become_atomic() {
+            found.extend(self.lost_locks());
+            found.extend(self.lost_transactions());
+        }
+        found.extend(self.repetitions());
+
+        if found.is_empty() { self.others() } else { found }
+    }
+
+    /// How many times more a statement runs now.
+    fn rise(&self, statement: &Statement) -> i128 {
+        i128::from(self.now.times(|other| other == statement))
+            - i128::from(self.before.times(|other| other == statement))
+    }
+
+    /// The earlier statements whose place a new one may have taken.
+    fn replaced_by(&self, new: &Statement) -> impl Iterator<Item = &'a Statement> + Clone {
+        let is_new = self.rise(new) > 0;
+        self.before
+            .statements()
+            .filter(move |old| is_new && old.name.eq_ignore_ascii_case(&new.name) && self.rise(old) < 0)
+    }
+
+    /// What a statement lacks of the one that it replaces.
+    fn weakened(&self, new: &'a Statement) -> Option<Difference<'a>> {
+        let replaced = self.replaced_by(new);
+        let difference = |kind, text| Some(Difference::new(kind, text, Some(new)));
+        if replaced.clone().any(|old| old.unparsed.is_some() || new.unparsed.is_some()) {
+            return difference(
+                TestChangeKind::NotUnderstood,
+                format!("has changed {}, which can't be parsed", new.name),
+            );
+        }
+
+        // A loop that has become one statement needs no key. Other conditions in place of the old ones may be as strict.
+        let stricter = replaced.clone().filter(|old| {
+            new.filters.is_subset(&old.filters) && self.rise(new) >= -self.rise(old) && !self.keeps_filters_of(old)
+        });
+        if let Some(old) = stricter.min_by_key(|old| old.filters.len()) {
+            let lost = list(old.filters.difference(&new.filters));
+            return difference(TestChangeKind::LostCondition, format!("no longer filters {} by {lost}", new.table()));
+        }
+
+        let old = replaced.max_by_key(|old| old.sets.len()).filter(|old| has_become_whole(old, new))?;
+        let text = format!("writes all {} columns of {}, before only {}", new.sets.len(), new.table(), list(&old.sets));
+        difference(TestChangeKind::WholeRow, text)
+    }
+
+    fn keeps_filters_of(&self, old: &Statement) -> bool {
+        self.now
+            .statements()
+            .any(|new| new.name == old.name && new.filters.is_superset(&old.filters) && self.rise(new) > 0)
+    }
+
+    /// A redirect is either: it leads to the login, or follows a successful form.
+    fn lost_refusal(&self) -> Option<Difference<'a>> {
+        let Self { before, now, is_get, .. } = *self;
+        let has_begun_to_write = now.writes() && !before.writes();
+        let is_lost = match (before.status, now.status) {
+            (400..500, 200..300) => true,
+            (302 | 303 | 307 | 400..500, 300..400) => has_begun_to_write && !is_get,
+            (302 | 303 | 307, 200..300) => is_get || has_begun_to_write,
+            _ => false,
+        };
+        let effect = if has_begun_to_write { "writes and " } else { "" };
+        let text = format!("{effect}answers {}, before it refused with {}", now.status, before.status);
+        is_lost.then(|| Difference::new(TestChangeKind::LostRefusal, text, None))
+    }
+
+    /// Whether the only write is a new atomic update.
+    fn has_become_atomic(&self) -> bool {
+        self.now.times(Statement::is_write) == 1
+            && self.now.statements().any(|update| update.is_atomic && self.rise(update) > 0)
+    }
+
+    fn lost_locks(&self) -> impl Iterator<Item = Difference<'a>> {
+        let locks_of = |behavior: &'a Behavior| -> BTreeSet<&'a str> {
+            behavior.statements().filter(|statement| statement.locks).map(Statement::table).collect()
+        };
+        let (before, now) = (locks_of(self.before), locks_of(self.now));
+        let has_other_lock = !now.is_subset(&before);
+
+        (&before - &now).into_iter().filter(move |_| !has_other_lock).filter_map(|table| {
+            let on_table = self.now.statements().filter(|statement| statement.table() == table);
+            let reads = on_table.clone().filter(|statement| !statement.is_write());
+            let read = reads.max_by_key(|read| self.rise(read));
+            let write = self.now.statements().find(|statement| statement.is_write());
+
+            // Without any read, a write of the table locks the row itself. Without any write, there is nothing to protect.
+            let is_atomic = read.is_none() && on_table.count() > 0;
+            let statement = read.filter(|read| self.rise(read) > 0).or(write).filter(|_| !is_atomic)?;
+            let text = if table.is_empty() {
+                "no longer takes its lock".to_owned()
+            } else {
+                format!("no longer locks {table}")
+            };
+            Some(Difference::new(TestChangeKind::LostLock, text, Some(statement)))
+        })
+    }
+
+    fn lost_transactions(&self) -> impl Iterator<Item = Difference<'a>> {
+        self.before.transactions.iter().filter_map(|members| {
+            let remaining =
+                self.now.statements().filter(|each| (each.is_write() || each.locks) && members.contains(&each.name));
+            let names: BTreeSet<String> = remaining.clone().map(|statement| statement.name.clone()).collect();
+            if self.now.transactions.iter().any(|together| together.is_superset(&names)) {
+                return None;
+            }
+
+            // If statements are gone and one is left, it may be all that is left of the transaction.
+            let has_shrunk = self.now.times(|_| true) < self.before.times(|_| true);
+            let statement = remaining.last().filter(|_| names.len() > 1 || !has_shrunk)?;
+            let article = if names.len() > 1 { "one" } else { "a" };
+            let text = format!("no longer runs {} in {article} transaction", list(&names));
+            Some(Difference::new(TestChangeKind::LostTransaction, text, Some(statement)))
+        })
+    }
+
+    fn repetitions(&self) -> impl Iterator<Item = Difference<'a>> {
+        // A request that has been repaired gets further.
+        let is_repaired = self.before.status >= 500 && self.now.status < 500;
+
+        self.now.calls.iter().filter(move |call| call.times > 1 && !is_repaired).filter_map(|call| {
+            let statement = &*call.statement;
+            let mut predecessors: Vec<&Statement> = self.replaced_by(statement).collect();
+            predecessors.push(statement);
+            let earlier = self.before.calls.iter().filter(|old| predecessors.contains(&&*old.statement));
+            let before = earlier.map(|old| old.times).max().unwrap_or(0);
+
+            let has_name = |other: &Statement| other.name == statement.name;
+            let is_more = call.times > before && self.now.times(has_name) > self.before.times(has_name);
+            let fills_cache = self.cache_fills.get(statement).is_some_and(|most| call.times <= *most);
+            (is_more && !fills_cache).then(|| Difference {
+                rise: call.times - before,
+                ..counted(TestChangeKind::Repeated, &statement.name, call.times, before, Some(statement))
+            })
+        })
+    }
+
+    fn others(&self) -> Vec<Difference<'a>> {
+        let Self { before, now, .. } = *self;
+        let other = |text, statement| Difference::new(TestChangeKind::Other, text, statement);
+        if before.status != now.status {
+            return vec![other(format!("answers {}, before {}", now.status, before.status), None)];
+        }
+
+        let changed = before.statements().chain(now.statements()).filter(|statement| self.rise(statement) != 0);
+        let names: BTreeSet<&String> = changed.map(|statement| &statement.name).collect();
+        if names.is_empty() && before.transactions != now.transactions {
+            return vec![other("has other transactions".to_owned(), None)];
+        }
+
+        let differences = names.into_iter().map(|name| {
+            let statement = now.statements().find(|new| new.name == *name && self.rise(new) != 0);
+            match [now, before].map(|behavior| behavior.times(|statement| statement.name == *name)) {
+                [now, before] if now == before => other(format!("has changed {name}"), statement),
+                [0, _] => other(format!("no longer runs {name}"), None),
+                [now, before] => counted(TestChangeKind::Other, name, now, before, statement),
+            }
+        });
+        differences.collect()
+    }
+}
+
+/// One further column, such as the time of the change, is a change of the feature.
+fn has_become_whole(old: &Statement, new: &Statement) -> bool {
+    let has_grown = match new.extent {
+        Extent::Part => false,
+        Extent::Whole => new.sets.len() > old.sets.len() + 1,
+        Extent::Unknown => new.sets.len() > 2 * old.sets.len() + 1,
+    };
+    has_grown && old.extent != Extent::Whole && old.sets.is_subset(&new.sets)
+}
+
+fn counted<'a>(
+    kind: TestChangeKind,
+    name: &str,
+    now: u64,
+    before: u64,
+    statement: Option<&'a Statement>,
+) -> Difference<'a> {
+    let [now, before] = [now, before].map(|times| match times {
+        0 => "never".to_owned(),
+        1 => "once".to_owned(),
+        _ => format!("{times} times"),
+    });
+    Difference {
+        subject: name.to_owned(),
+        ..Difference::new(kind, format!("runs {name} {now}, before {before}"), statement)
+    }
+}
+
+pub(super) fn list<'a>(names: impl IntoIterator<Item = &'a String>) -> String {
+    names.into_iter().map(String::as_str).collect::<Vec<_>>().join(", ")
+}

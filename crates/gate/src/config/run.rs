@@ -1,0 +1,20 @@
+//! `[run]`: how `causet gate --run` records a command, and how the traces that it keeps are judged.
+
+use serde::{Deserialize, Serialize};
+
+/// Both keys are off unless the file sets them, so that older configurations keep their results.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
+#[doc(hidden)]
+pub struct RunSection {
+    pub recorder: bool,
+    pub intended_4xx: bool,
+}
+
+impl RunSection {
+    /// The section as it is written in the file, if it sets anything.
+    #[doc(hidden)]
+    pub fn to_toml(self) -> Option<String> {
+        (self != Self::default()).then(|| format!("[run]\n{}", toml::to_string(&self).expect("it has only flags")))
+    }
+}

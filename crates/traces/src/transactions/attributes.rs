@@ -1,0 +1,164 @@
+//! The attributes of statements, by their names in OpenTelemetry's conventions, their older names, and ours.
+
+use super::digest;
+use super::layers::Layers;
+use crate::statements::SqlIsolation;
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use std::borrow::Cow;
+
+/// The names of one attribute, as symbols of a store.
+pub struct AttributeNames(Vec<Sym>);
+
+impl AttributeNames {
+    /// Those that occur in the store.
+    pub fn new(store: &SpanStore, names: &[&str]) -> Self {
+        Self(names.iter().filter_map(|name| store.key(name)).collect())
+    }
+
+    /// Whether no span has the attribute.
+    pub fn is_absent(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The value under the first name that a span has.
+    pub fn value(&self, span: StoredSpan<'_>) -> Option<Any> {
+        self.0.iter().find_map(|key| span.attribute(*key))
+    }
+
+    /// The first value that is not empty, as text.
+    pub fn text<'a>(&self, span: StoredSpan<'a>) -> Option<Cow<'a, str>> {
+        self.0.iter().find_map(|key| as_text(span.store(), span.attribute(*key)?).filter(|text| !text.is_empty()))
+    }
+
+    /// The text in the innermost span of a statement that has one.
+    pub fn in_layers<'a>(&self, layers: &Layers<'a>) -> Option<Cow<'a, str>> {
+        layers.spans.iter().find_map(|span| self.text(*span))
+    }
+}
+
+/// A value as text. Of a list, as for a header, the first item.
+pub fn as_text(store: &SpanStore, value: Any) -> Option<Cow<'_, str>> {
+    match value {
+        Any::Str(text) => Some(store.text(text).into()),
+        Any::Int(number) => Some(number.to_string().into()),
+        Any::Double(number) => Some(number.to_string().into()),
+        Any::Bool(value) => Some(value.to_string().into()),
+        Any::List(rows) => as_text(store, store.attributes().pairs(rows).next()?.1),
+        _ => None,
+    }
+}
+
+/// Where in the source code spans were made.
+pub struct CodePlaces {
+    file: AttributeNames,
+    line: AttributeNames,
+}
+
+impl CodePlaces {
+    /// Finds the attributes in a store.
+    pub fn new(store: &SpanStore) -> Self {
+        Self {
+            file: AttributeNames::new(store, &["code.file.path", "code.filepath"]),
+            line: AttributeNames::new(store, &["code.line.number", "code.lineno"]),
+        }
+    }
+
+    /// `file:line` of the first span that has it.
+    pub fn first<'a>(&self, mut spans: impl Iterator<Item = StoredSpan<'a>>) -> Option<String> {
+        spans.find_map(|span| {
+            let file = self.file.text(span)?;
+            Some(self.line.text(span).map_or_else(|| file.to_string(), |line| format!("{file}:{line}")))
+        })
+    }
+}
+
+/// The transaction that a span says it belongs to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Declared {
+    Nothing,
+    Autocommit,
+    Transaction(u64),
+}
+
+pub(super) struct Attributes {
+    system: AttributeNames,
+    host: AttributeNames,
+    port: AttributeNames,
+    database: AttributeNames,
+    row_count: AttributeNames,
+    transaction: AttributeNames,
+    isolation: AttributeNames,
+    rolled_back: AttributeNames,
+    node_values: AttributeNames,
+}
+
+impl Attributes {
+    pub(super) fn new(store: &SpanStore) -> Self {
+        let names = |names: &[&str]| AttributeNames::new(store, names);
+        Self {
+            system: names(&["db.system.name", "db.system"]),
+            host: names(&["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"]),
+            port: names(&["server.port", "net.peer.port", "network.peer.port"]),
+            database: names(&["db.namespace", "db.name", "db.redis.database_index"]),
+            row_count: names(&["db.response.returned_rows"]),
+            transaction: names(&["causet.db.transaction"]),
+            isolation: names(&["causet.db.isolation"]),
+            rolled_back: names(&["causet.db.rolled_back"]),
+            node_values: names(&["db.postgresql.values", "db.mysql.values"]),
+        }
+    }
+
+    /// Whether an error aborts the whole transaction, and not only the statement.
+    pub(super) fn is_postgres(&self, layers: &Layers<'_>) -> bool {
+        self.system.in_layers(layers).is_some_and(|system| system.starts_with("postgres"))
+    }
+
+    /// A hash of the server and the database. Without an address, only one service is known to mean one server.
+    pub(super) fn database(&self, layers: &Layers<'_>) -> u64 {
+        let host = self.host.in_layers(layers);
+        let host = match host.as_deref() {
+            Some("127.0.0.1" | "::1") => "localhost",
+            host => host.unwrap_or(layers.driver().service_text()),
+        };
+        let port = self.port.in_layers(layers).filter(|port| !["5432", "3306", "6379"].contains(&&**port));
+        digest((
+            host,
+            port,
+            self.database.in_layers(layers).filter(|name| name != "0"),
+            layers.statement.template.is_key_value,
+        ))
+    }
+
+    /// Whether `BEGIN` would have a span. Drivers for Node.js have no implicit transactions, while those of most other
+    /// languages begin and commit without a statement.
+    pub(super) fn shows_transactions(&self, layers: &Layers<'_>) -> bool {
+        layers.spans.iter().any(|span| {
+            let library = span.store().text(span.scope().name).strip_prefix("@opentelemetry/instrumentation-");
+            matches!(library, Some("pg" | "mysql" | "mysql2")) || self.node_values.value(*span).is_some()
+        })
+    }
+
+    pub(super) fn transaction(&self, layers: &Layers<'_>) -> Declared {
+        match self.transaction.in_layers(layers).as_deref() {
+            None => Declared::Nothing,
+            Some("autocommit") => Declared::Autocommit,
+            Some(id) => Declared::Transaction(digest(id)),
+        }
+    }
+
+    pub(super) fn isolation(&self, layers: &Layers<'_>) -> Option<SqlIsolation> {
+        match &*self.isolation.in_layers(layers)?.to_lowercase() {
+            "serializable" => Some(SqlIsolation::Serializable),
+            "repeatable read" => Some(SqlIsolation::RepeatableRead),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_rolled_back(&self, layers: &Layers<'_>) -> bool {
+        self.rolled_back.in_layers(layers).is_some_and(|value| value == "true")
+    }
+
+    pub(super) fn row_count(&self, layers: &Layers<'_>) -> Option<u64> {
+        self.row_count.in_layers(layers)?.parse().ok()
+    }
+}

@@ -1,0 +1,176 @@
+//! Goes through the statements of a request, and keeps the state of its connections.
+
+use super::attributes::{Attributes, Declared};
+use super::layers::Layers;
+use super::transaction::{Mode, Transaction};
+use super::{DEFAULT_SCHEMA, DatabaseWork, TableAccess, digest};
+use crate::statements::{IfPresent, SqlVerb, StatementStep, TableUse};
+use crate::store::StoredSpan;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+#[derive(Default)]
+struct Connections {
+    work: DatabaseWork<'static>,
+    /// By declared transaction, or else by database.
+    transactions: BTreeMap<u64, Transaction>,
+    /// By database: the schema of unqualified names.
+    schemas: BTreeMap<u64, String>,
+    holds_lock: bool,
+    watch: Watch,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Watch {
+    #[default]
+    Off,
+    On,
+    /// Until the next read, because the spans of queued commands may start together with that of their `EXEC`.
+    Ending,
+}
+
+/// What the spans of a statement say. It is read once, since a statement may have many thousands of steps.
+struct Call<'a> {
+    position: usize,
+    layers: &'a Layers<'a>,
+    attributes: &'a Attributes,
+    database: u64,
+    declared: Declared,
+    /// Without the request's own span, others may be missing too, such as its `ROLLBACK`.
+    has_head: bool,
+    has_one_result: bool,
+}
+
+/// The work of a request, without its statements. `head` is its own span.
+pub(super) fn follow(
+    statements: &[Layers<'_>],
+    head: Option<StoredSpan<'_>>,
+    attributes: &Attributes,
+) -> DatabaseWork<'static> {
+    let mut connections = Connections::default();
+    for (position, layers) in statements.iter().enumerate() {
+        let statement = &layers.statement;
+        let results = statement.template.table_uses().filter(|used| used.is_result).count();
+        let call = Call {
+            position,
+            layers,
+            attributes,
+            database: attributes.database(layers),
+            declared: attributes.transaction(layers),
+            has_head: head.is_some(),
+            has_one_result: results * statement.executions.len() == 1,
+        };
+
+        for execution in 0..statement.executions.len() {
+            statement.template.steps.iter().for_each(|step| call.apply(step, execution, &mut connections));
+        }
+    }
+
+    let Connections { mut work, transactions, .. } = connections;
+    for mut transaction in transactions.into_values() {
+        transaction.abandon(head.is_some_and(StoredSpan::has_failed), &mut work.accesses);
+    }
+    work
+}
+
+impl Call<'_> {
+    /// The transaction that the statement belongs to.
+    fn transaction<'t>(&self, all: &'t mut BTreeMap<u64, Transaction>) -> &'t mut Transaction {
+        let Self { layers, database, .. } = *self;
+        let (key, mode) = match self.declared {
+            Declared::Transaction(id) => (id, Mode::Open),
+            Declared::Autocommit => (layers.driver().id(), Mode::Autocommit),
+            Declared::Nothing if layers.statement.template.is_key_value => (database, Mode::Autocommit),
+            Declared::Nothing if self.has_head && self.attributes.shows_transactions(layers) => {
+                (database, Mode::Autocommit)
+            }
+            Declared::Nothing => (database, Mode::Unknown),
+        };
+
+        let transaction = all.entry(key).or_default();
+        if transaction.mode == Mode::Unknown {
+            transaction.mode = mode;
+        }
+        transaction.isolation = self.attributes.isolation(layers).unwrap_or(transaction.isolation);
+        transaction
+    }
+
+    fn apply(&self, step: &StatementStep, execution: usize, connections: &mut Connections) {
+        let Self { layers, database, .. } = *self;
+        let Connections { work, transactions, schemas, holds_lock, watch } = connections;
+        let transaction = self.transaction(transactions);
+        let slots = &layers.statement.executions[execution];
+        let span = layers.driver();
+        let has_failed = layers.has_failed() || !span.is_timed();
+
+        match step {
+            StatementStep::Rollback => transaction.roll_back(&mut work.accesses),
+            StatementStep::Commit if has_failed || self.attributes.is_rolled_back(layers) => {
+                transaction.roll_back(&mut work.accesses);
+            }
+            _ if has_failed => {
+                transaction.fail(span.has_failed() && self.attributes.is_postgres(layers), &mut work.accesses);
+            }
+
+            StatementStep::Use(used) => {
+                let is_command = layers.statement.template.is_key_value;
+                let mut access = self.access(used, execution, schemas.get(&database));
+                if *watch == Watch::Ending && !access.is_write() {
+                    *watch = Watch::Off;
+                }
+                access.is_watched = is_command && *watch != Watch::Off;
+                access.is_locked = *holds_lock || access.is_watched;
+                *holds_lock |= is_command && used.if_present != IfPresent::Unspecified;
+                transaction.add(access, &mut work.accesses);
+            }
+
+            StatementStep::Begin if self.declared == Declared::Nothing => transaction.begin(),
+            StatementStep::Commit => transaction.commit(span.start(), &mut work.accesses),
+            StatementStep::Isolate(isolation) => transaction.isolation = *isolation,
+            StatementStep::Savepoint(name) => transaction.set_savepoint(name),
+            StatementStep::Release(name) => transaction.release(name, span.start(), &mut work.accesses),
+            StatementStep::RollbackTo(name) => transaction.roll_back_to(name, &mut work.accesses),
+
+            StatementStep::Lock { is_of_session: true } => *holds_lock = true,
+            StatementStep::Lock { is_of_session: false } => {
+                transaction.holds_lock = transaction.mode != Mode::Autocommit;
+            }
+            StatementStep::Unlock => *holds_lock = false,
+            StatementStep::Watch => *watch = Watch::On,
+            StatementStep::Unwatch if *watch == Watch::On => *watch = Watch::Ending,
+
+            // A value that is not recorded is taken to differ from that of every other request.
+            StatementStep::UseSchema(path) => {
+                let first = path.text(slots).and_then(|path| path.split(',').next());
+                schemas.insert(database, first.unwrap_or("?").trim_matches([' ', '"']).to_lowercase());
+                work.session = if first.is_some() { work.session } else { span.id() };
+                work.chose_schema |= !layers.statement.template.is_key_value && schemas[&database] != DEFAULT_SCHEMA;
+            }
+            StatementStep::SetVariable(value) => {
+                work.session = digest((work.session, value.text(slots).ok_or(span.id())));
+            }
+            StatementStep::Begin | StatementStep::Unwatch | StatementStep::Unreadable { .. } => {}
+        }
+    }
+
+    fn access(&self, used: &Arc<TableUse>, execution: usize, schema: Option<&String>) -> TableAccess {
+        let span = self.layers.driver();
+        let is_write = used.verb != SqlVerb::Select;
+        let schema = used.schema.as_ref().or(schema).filter(|schema| *schema != DEFAULT_SCHEMA);
+
+        // The conventions count returned rows; only our own attributes promise the changed ones.
+        let owns_result = used.is_result && self.has_one_result;
+        let is_telling = |count: &u64| owns_result && (*count > 0 || !is_write || self.declared != Declared::Nothing);
+        TableAccess {
+            statement: self.position,
+            execution,
+            used: Arc::clone(used),
+            table: digest((self.database, schema, &used.table)),
+            end: span.end(),
+            horizon: if is_write { span.start() } else { span.end() },
+            owns_result,
+            has_rows: self.attributes.row_count(self.layers).filter(is_telling).map(|count| count > 0),
+            ..TableAccess::default()
+        }
+    }
+}

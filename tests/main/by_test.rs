@@ -1,0 +1,183 @@
+//! Each test is compared with itself: changes for the worse fail, and nothing else does.
+
+use crate::inputs::random;
+use serde_json::{Value, json};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The kinds of changes, and a request before and after: its status, and its statements.
+const EDITS: &[(&str, &str, &str)] = &[
+    ("lost-condition", "404;SELECT a FROM t WHERE id = 1 AND org = 2", "200;SELECT a FROM public.t WHERE id = 1"),
+    ("lost-condition", "200;DELETE FROM t WHERE id = 1 AND (org = 2 OR open)", "500;DELETE FROM t WHERE id = 1"),
+    ("lost-condition", "200;SELECT t.a FROM t JOIN o ON o.id = t.o WHERE o.owner = 1", "200;SELECT t.a FROM t"),
+    ("lost-condition", "200;SELECT t.a FROM t WHERE t.o = 1", "200;SELECT t.a FROM t, o WHERE o.id = 1"),
+    ("lost-refusal", "403", "200;SELECT a FROM t"),
+    ("lost-refusal", "302", "200"),
+    ("lost-lock", "200;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1", "200;SELECT a FROM t;UPDATE t SET a = 1"),
+    ("lost-lock", "200;SELECT pg_advisory_xact_lock(1);UPDATE t SET a = 1", "200;UPDATE t SET a = 1"),
+    ("lost-transaction", "200;BEGIN;DELETE FROM t;DELETE FROM u;COMMIT", "200;DELETE FROM t;DELETE FROM u"),
+    (
+        "lost-transaction",
+        "200;BEGIN;DELETE FROM t;DELETE FROM u;COMMIT",
+        "200;BEGIN;DELETE FROM t;COMMIT;BEGIN;DELETE FROM u;COMMIT",
+    ),
+    (
+        "whole-row",
+        "200;SELECT id, a, b, c FROM t;UPDATE t SET a = 1 WHERE id = 1",
+        "200;SELECT id, a, b, c FROM t;UPDATE t SET a = 1, b = 1, c = 1 WHERE id = 1",
+    ),
+    (
+        "repeated",
+        "200;SELECT a FROM l WHERE id IN (1, 2)",
+        "200;SELECT a FROM l WHERE id = 1;SELECT a FROM l WHERE id = 2",
+    ),
+    ("not-understood", "200;CALL list(1, 2)", "200;CALL list(1)"),
+    ("other", "200;SELECT a FROM t WHERE id = 1;SELECT a FROM t WHERE id = 2", "200;SELECT a FROM t"),
+    ("other", "200;SELECT a FROM t WHERE id = 1", "200;SELECT a FROM t WHERE slug = 1"),
+    ("other", "200;SELECT a FROM t", "200;SELECT a FROM t;SELECT count(*) FROM t"),
+    ("other", "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;COMMIT", "200;UPDATE t SET a = a + 1"),
+    (
+        "other",
+        "200;SELECT id, a FROM t;UPDATE t SET a = 1 WHERE id = 1",
+        "200;SELECT id, a, b, c FROM t;UPDATE t SET a = 1, b = 1, c = 1 WHERE id = 1",
+    ),
+    ("other", "200;UPDATE t SET a = 1", "200;UPDATE t SET a = 1, changed = now()"),
+    (
+        "other",
+        "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;COMMIT",
+        "200;UPDATE t SET a = a + 1;SELECT a FROM t",
+    ),
+    ("other", "500", "200;SELECT a FROM t;SELECT a FROM t"),
+    ("", "200;SELECT t.a, (SELECT 1 FROM u WHERE u.b = 1) FROM t JOIN o ON o.id = t.o", "200;SELECT t.a FROM t"),
+];
+
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("by-test").join(name);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    folder
+}
+
+/// One line of OTLP. Each test has a route and a line of code of its own.
+pub(crate) fn request(position: usize, test: usize, request: &str) -> Value {
+    let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
+    let spans = request.split(';').enumerate().map(|(at, part)| {
+        let start = 1_700_000_000_000_000_000 + position * 1_000_000 + at * 1_000;
+        let mut span = json!({
+            "traceId": format!("{:032x}", position + 1), "spanId": format!("{:016x}", at + 1), "name": format!("GET /r{test}"),
+            "kind": 2, "startTimeUnixNano": start, "endTimeUnixNano": start + 900_000,
+            "attributes": [text("test.case.name", &format!("test_{test}")), text("http.response.status_code", part)],
+        });
+        if at > 0 {
+            span["kind"] = json!(3);
+            span["name"] = json!("query");
+            span["parentSpanId"] = json!(format!("{:016x}", 1));
+            span["endTimeUnixNano"] = json!(start + 500);
+            span["attributes"] = json!([
+                text("db.system", "postgresql"), text("db.statement", part),
+                text("code.file.path", "views.py"), text("code.line.number", &(test + 1).to_string()),
+            ]);
+        }
+        span
+    });
+    json!({"resourceSpans": [{"resource": {"attributes": [text("service.name", "app")]}, "scopeSpans": [{"spans": Vec::from_iter(spans)}]}]})
+}
+
+fn write<'a>(path: PathBuf, tests: impl IntoIterator<Item = (usize, &'a str)>) {
+    let lines =
+        tests.into_iter().enumerate().map(|(position, (test, text))| request(position, test, text).to_string() + "\n");
+    fs::write(path, lines.collect::<String>()).unwrap();
+}
+
+#[track_caller]
+fn causet(code: i32, folder: &Path, words: &str) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    let output = command.args(words.split(' ')).current_dir(folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
+    let text = String::from_utf8(output.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(code), "{words}: {text}{}", String::from_utf8_lossy(&output.stderr));
+    text
+}
+
+fn kinds_of(report: &str, test: usize) -> String {
+    let report: Value = serde_json::from_str(report).unwrap();
+    let changes = report["test_changes"].as_array().unwrap().iter();
+    let own = changes.filter(|change| change["tests"].as_array().unwrap().contains(&json!(format!("test_{test}"))));
+    let mut kinds: Vec<&str> = own.map(|change| change["kind"].as_str().unwrap()).collect();
+    kinds.dedup();
+    kinds.join(" ")
+}
+
+#[test]
+fn each_edit_has_its_kind_in_any_selection_and_order_also_through_the_file() {
+    let folder = &folder("edits");
+    fs::write(folder.join("causet.toml"), "").unwrap();
+    write(folder.join("base"), EDITS.iter().map(|edit| edit.1).enumerate());
+    causet(0, folder, "baseline structure base --no-config");
+
+    for seed in 0..crate::sized(6, 200) {
+        let mut random = random(seed + 1);
+        let mut tests: Vec<usize> = (0..EDITS.len()).filter(|test| seed == 0 || *test == 0 || random(3) > 0).collect();
+        tests.sort_by_cached_key(|_| random(1000));
+        let is_edited: Vec<bool> =
+            EDITS.iter().map(|edit| seed == 0 || (seed % 2 == 0 || edit.0 == "other") && random(2) == 0).collect();
+        let requests = tests.iter().map(|&test| (test, if is_edited[test] { EDITS[test].2 } else { EDITS[test].1 }));
+        write(folder.join("head"), requests.chain([(99, "200;SELECT a FROM n;SELECT a FROM n")]));
+
+        let expected: Vec<&str> = tests.iter().map(|&test| if is_edited[test] { EDITS[test].0 } else { "" }).collect();
+        let is_worse = expected.iter().any(|kind| !["", "other", "not-understood"].contains(kind));
+        let code = if is_worse { 1 } else { 3 * i32::from(expected.contains(&"not-understood")) };
+        for command in ["diff base head --by-test --fail-on medium --json", "gate head --json"] {
+            let report = causet(code, folder, command);
+            for (&test, kind) in tests.iter().zip(&expected) {
+                assert_eq!(kinds_of(&report, test), *kind, "{command}, seed {seed}: {:?}", EDITS[test]);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_change_is_annotated_and_can_be_accepted_without_a_configuration() {
+    let folder = &folder("accept");
+    write(folder.join("base"), [(40, EDITS[0].1)]);
+    write(folder.join("head"), [(40, EDITS[0].2)]);
+    write(folder.join("other"), [(7, "200")]);
+    causet(0, folder, "baseline structure base");
+
+    assert!(causet(1, folder, "gate head").contains("✗ views.py:41  GET /r40 no longer filters t by org  test_40\n"));
+    let annotations = causet(1, folder, "gate head --report github");
+    assert!(annotations.starts_with("::error file=views.py,line=41,") && annotations.matches("::error").count() == 1);
+    assert!(causet(3, folder, "gate other").contains("nothing could be compared"));
+    assert!(causet(0, folder, "diff base head").contains("--by-test"));
+    assert!(causet(0, folder, "diff base head --by-test").contains("! views.py:41"));
+
+    causet(0, folder, "baseline structure head");
+    causet(0, folder, "gate head");
+}
+
+#[test]
+fn a_cache_is_filled_by_whichever_test_comes_first() {
+    let folder = &folder("cache");
+    let filling = "200;SELECT a FROM types WHERE id = 1;SELECT a FROM types WHERE id = 2";
+    write(folder.join("base"), [(1, filling), (2, "200")]);
+    write(folder.join("alone"), [(2, filling)]);
+    write(folder.join("uncached"), [(1, filling), (2, filling)]);
+
+    causet(0, folder, "diff base alone --by-test --fail-on low");
+    causet(1, folder, "diff base uncached --by-test --fail-on low");
+
+    // What the tests that did not run have read is no allowance for a loop.
+    write(folder.join("lookups"), (1..5).map(|test| (test, "200;SELECT a FROM types WHERE id = 1")));
+    causet(1, folder, "diff lookups alone --by-test --fail-on low");
+}
+
+#[test]
+fn a_form_that_is_no_longer_refused_fails_although_its_test_follows_another_redirect() {
+    let folder = &folder("redirect");
+    for (file, form, target) in [("base", "302", "GET /login"), ("head", "302;DELETE FROM t", "GET /list")] {
+        let form = request(0, 1, form).to_string().replace("GET", "POST");
+        let page = request(1, 1, "200").to_string().replace("GET /r1", target);
+        fs::write(folder.join(file), format!("{form}\n{page}\n")).unwrap();
+    }
+    assert_eq!(kinds_of(&causet(1, folder, "diff base head --by-test --fail-on high --json"), 1), "lost-refusal");
+}
