@@ -47,18 +47,27 @@ impl<'a> Cause<'a> {
         &self.sightings[0].difference
     }
 
-    /// One lost prefetch repeats several statements, and one lost transaction had other members in each branch.
     fn explains(&self, other: &Self) -> bool {
-        let kind = self.first().kind;
-        matches!(kind, TestChangeKind::Repeated | TestChangeKind::LostTransaction)
-            && kind == other.first().kind
-            && other.handlers.is_subset(&self.handlers)
+        use TestChangeKind::{LostLock, LostTransaction, Other, Repeated};
+        let shares_handler = !other.handlers.is_disjoint(&self.handlers);
+        let shares_subject = self.first().subject == other.first().subject;
+
+        match (self.first().kind, other.first().kind) {
+            // One lost prefetch repeats several statements. In a test with one row, it only adds one.
+            (Repeated, Repeated) => other.handlers.is_subset(&self.handlers),
+            (Repeated, Other) => shares_handler && shares_subject,
+            // Each branch of a handler had other statements under its lock, or in its transaction.
+            (LostLock, LostLock) => shares_handler && shares_subject,
+            (LostTransaction, LostTransaction) => shares_handler,
+            _ => false,
+        }
     }
 
     fn absorb(&mut self, mut other: Self) {
         if self.first().kind == TestChangeKind::Repeated && other.first().subject != self.first().subject {
             self.also.insert(other.first().subject.clone());
         }
+        self.handlers.append(&mut other.handlers);
         self.sightings.append(&mut other.sightings);
     }
 

@@ -128,7 +128,7 @@ impl<'a> Pair<'a> {
             let on_table = self.now.statements().filter(|statement| statement.table() == table);
             let reads = on_table.clone().filter(|statement| !statement.is_write());
             let read = reads.max_by_key(|read| self.rise(read));
-            let write = self.now.statements().find(|statement| statement.is_write());
+            let write = on_table.clone().chain(self.now.statements()).find(|statement| statement.is_write());
 
             // Without any read, a write of the table locks the row itself. Without any write, there is nothing to protect.
             let is_atomic = read.is_none() && on_table.count() > 0;

@@ -122,7 +122,7 @@ impl TestRuns {
             match (text.split_once(' ').unwrap_or_default(), entries.last_mut()) {
                 (("handler", name), _) => entries.push(Entry { line, handler: name.to_owned(), ..Entry::default() }),
                 ((keyword, rest), Some(entry)) => {
-                    entry.add(keyword, rest).map_err(|expected| SnapshotError { line, expected })?
+                    entry.add(keyword, rest).map_err(|expected| SnapshotError { line, expected })?;
                 }
                 (_, None) => return Err(SnapshotError { line, expected: "`handler SERVICE ROUTE`" }),
             }
