@@ -8,7 +8,7 @@ use crate::formats::Source;
 use crate::outcome::{Answer, FullReport, Gap, InputError, Report};
 use crate::store::SpanStore;
 use causet_races::{RaceSearch, RecordedRequests};
-use causet_traces::statements::{SchemaError, UniqueKeys};
+use causet_traces::statements::{SchemaError, SqlIsolation, UniqueKeys};
 use std::io::Read;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -23,6 +23,8 @@ pub struct RaceOptions {
     pub schema: Option<PathBuf>,
     /// By how much the clocks of any two processes differ at most.
     pub clock_uncertainty: Option<Duration>,
+    /// The level of the transactions that record none.
+    pub(crate) isolation: Option<SqlIsolation>,
 }
 
 /// Reads traces, and finds the races between their requests. The verdict is violated if one is observed, and unknown if one is
@@ -32,7 +34,7 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
         fold_traces(inputs, context, <(RecordedRequests, Vec<_>)>::default, |(recording, repairs), spans| {
             let repaired = spans.repaired();
             repairs.extend(repairs_of(&repaired));
-            recording.merge(record(&repaired.store, &Family::new(&repaired.store), context));
+            recording.merge(options.record(&repaired.store, &Family::new(&repaired.store), context));
             Ok(())
         });
     let (recording, mut report) = match recorded {
@@ -67,20 +69,24 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
 pub(crate) fn races_in(spans: &SpanStore, context: &Context) -> FullReport {
     let store = &*spans.repaired().store;
     let mut report = FullReport::from(Report::new("races"));
-    RaceOptions::default().search(record(store, &Family::new(store), context), context, &mut report);
+    let options = RaceOptions::default();
+    options.search(options.record(store, &Family::new(store), context), context, &mut report);
     report
 }
 
-/// What the search needs of some whole traces.
-pub(super) fn record(store: &SpanStore, family: &Family, context: &Context) -> RecordedRequests {
-    RecordedRequests::of(store, family, context.privacy().shows_values(), &|| context.stopped().is_some())
-}
-
 impl RaceOptions {
+    /// What the search needs of some whole traces.
+    pub(super) fn record(&self, store: &SpanStore, family: &Family, context: &Context) -> RecordedRequests {
+        RecordedRequests::of(store, family, self.isolation, context.privacy().shows_values(), &|| {
+            context.stopped().is_some()
+        })
+    }
+
     /// The options in `[races]`, if the configuration has that section.
     pub(crate) fn configured(loaded: &Loaded) -> Option<Self> {
         let section = loaded.races.as_ref()?;
         Some(Self {
+            isolation: section.isolation(),
             predict: section.predict,
             schema: section.schema.as_ref().map(|path| loaded.folder().join(path)),
             clock_uncertainty: section.clock_uncertainty.as_ref().map(|duration| duration.value),

@@ -196,3 +196,8 @@ fn runs_of_test_suites() {
     run("suites");
     run("snapshots");
 }
+
+#[test]
+fn snapshots_and_fates_of_transactions() {
+    run("transactions");
+}

@@ -277,3 +277,22 @@ fn routes_and_placeholders_are_no_urls() {
         assert_eq!(privacy.text(name), name);
     }
 }
+
+#[test]
+fn what_is_not_known_to_be_harmless_is_hidden() {
+    let privacy = causet_traces::private::Privacy::default();
+    let private = "ai.response.text ai.toolCall.result gen_ai.later.field langfuse.observation.input mlflow.spanInputs \
+        gcp.vertex.agent.llm_request llm.prompts output.value gen_ai.system_instructions causet.db.ids causet.op.input";
+    let public = "gen_ai.request.model gen_ai.usage.input_tokens ai.toolCall.name llm.token_count.prompt causet.op.f";
+    assert_eq!(private.split(' ').find(|name| !privacy.hides(name)), None);
+    assert_eq!(public.split(' ').find(|name| !privacy.is_public(name)), None);
+
+    for (system, rest) in [
+        ("clickhouse", r"'O\'x' AND c = 'secret'"),
+        ("mysql", "1 #secret"),
+        ("oracle", "q'[it's secret]'"),
+        ("cassandra", "1 // secret"),
+    ] {
+        assert_eq!(privacy.statement(&format!("SELECT a FROM t WHERE b = {rest}"), system), "SELECT ?", "{system}");
+    }
+}

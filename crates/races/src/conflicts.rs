@@ -167,8 +167,11 @@ impl<'a> Conflicts<'a> {
 
         // A coarse clock hides a small gap. A read that waits for a lock ends right after the commit, so it gets no benefit.
         let looks_earlier = seen_until.clock == hidden_until.clock && read.horizon < write.horizon && !read.is_locked;
-        let order =
-            self.before(seen_until, hidden_until).or(looks_earlier.then(|| Doubts::about(MissingFact::Order)))?;
+        let order = self.before(seen_until, hidden_until).or(looks_earlier.then(|| Doubts::about(MissingFact::Order)));
+        let order = order.or_else(|| {
+            let snapshot = Some(read.earliest_horizon).filter(|time| *time < read.horizon)?;
+            Some(self.before(read.request.moment(snapshot), hidden_until)? | Doubts::about(MissingFact::Snapshot))
+        })?;
         Some(order | self.same_data(read, write))
     }
 

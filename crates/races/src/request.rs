@@ -134,6 +134,8 @@ pub(crate) struct Access {
     pub end: u64,
     /// A read sees nothing that is committed after this time. A write is invisible to others before it.
     pub horizon: u64,
+    /// The horizon of a read may be this early, by a snapshot whose level or exact moment is not recorded.
+    pub earliest_horizon: u64,
     /// By slot.
     pub values: Arc<[Value]>,
     pub details: Option<Box<Details>>,

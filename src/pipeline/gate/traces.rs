@@ -57,8 +57,8 @@ impl Run<'_> {
             if let Some(structure) = &mut structure {
                 structure.add(&repaired.store, family);
             }
-            if race_options.is_some() {
-                recording.merge(races::record(&repaired.store, family, context));
+            if let Some(options) = &race_options {
+                recording.merge(options.record(&repaired.store, family, context));
             }
 
             carriers += run.unchecked_carriers(read);

@@ -77,7 +77,7 @@ fn store(spans: &[Span]) -> SpanStore {
 fn search(groups: &[&[Span]], predict_with: Option<&UniqueKeys>) -> (Vec<Race>, RaceCoverage) {
     let mut recording = RecordedRequests::default();
     for store in groups.iter().map(|spans| store(spans)) {
-        recording.merge(RecordedRequests::of(&store, &Family::new(&store), false, &|| false));
+        recording.merge(RecordedRequests::of(&store, &Family::new(&store), None, false, &|| false));
     }
     let found = RaceSearch { clock_uncertainty: None, predict_with, is_stopped: &|| false }.run(recording);
     (found.races, found.coverage)

@@ -31,7 +31,8 @@ pub(super) const LATER_KEYS: &[(&str, &str)] = &[
 ];
 
 /// The keys whose values are words of a fixed list, by their section.
-const WORDS: [(&str, &[&str]); 7] = [
+const WORDS: [(&str, &[&str]); 8] = [
+    ("races", &["isolation"]),
     ("spans", &["time-unit", "duration-unit", "trust"]),
     ("traces", &["incomplete"]),
     ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),

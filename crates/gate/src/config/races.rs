@@ -1,6 +1,7 @@
 //! `[races]`: the gate also searches its traces for races between requests.
 
 use crate::units::Duration;
+use causet_traces::statements::SqlIsolation;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
@@ -11,9 +12,27 @@ pub struct RacesSection {
     /// Relative to the configuration.
     pub schema: Option<String>,
     pub clock_uncertainty: Option<Duration>,
+    isolation: Option<DefaultIsolation>,
+}
+
+/// `SERIALIZABLE` would excuse races, so only a span can state it.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum DefaultIsolation {
+    ReadCommitted,
+    RepeatableRead,
 }
 
 impl RacesSection {
+    /// The level of the transactions that record none.
+    #[doc(hidden)]
+    pub fn isolation(&self) -> Option<SqlIsolation> {
+        self.isolation.map(|level| match level {
+            DefaultIsolation::ReadCommitted => SqlIsolation::ReadCommitted,
+            DefaultIsolation::RepeatableRead => SqlIsolation::RepeatableRead,
+        })
+    }
+
     /// The section as it is written in the file.
     #[doc(hidden)]
     pub fn to_toml(&self) -> String {

@@ -10,6 +10,7 @@ use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 use crate::tally::Count;
 use causet_checkers::history::Value;
 use causet_traces::statements::Statements;
+use causet_traces::transactions::StatementSpans;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -74,6 +75,7 @@ impl Sightings {
             family,
             times: SpanTimes::new(store, family),
             statements: Statements::new(store),
+            transactions: StatementSpans::new(store, family),
             attributes: HashMap::default(),
             texts: HashMap::default(),
             has_columns: false,
@@ -145,6 +147,7 @@ struct Reader<'a> {
     family: &'a Family,
     times: SpanTimes<'a>,
     statements: Statements,
+    transactions: StatementSpans<'a>,
     attributes: HashMap<&'a str, Option<Sym>>,
     texts: HashMap<Sym, Arc<str>>,
     has_columns: bool,
@@ -160,7 +163,7 @@ impl<'a> Reader<'a> {
 
         for span in store.iter() {
             let answer = condition.answer(store, span);
-            if answer == Some(false) || self.repeats_parent(span, condition) {
+            if answer == Some(false) || self.transactions.is_rolled_back(span) || self.is_inner_layer(span, condition) {
                 continue;
             }
             match answer.and(self.key(span)).zip(self.sighting(span, ancestors.as_deref())) {
@@ -201,11 +204,13 @@ impl<'a> Reader<'a> {
         (is_layer || is_other_end) && siblings.filter(|sibling| sibling.kind() == span.kind()).nth(1).is_none()
     }
 
-    fn repeats_parent(&mut self, span: StoredSpan<'_>, condition: &Condition) -> bool {
+    /// Whether another span of the same call counts in its place.
+    fn is_inner_layer(&mut self, span: StoredSpan<'_>, condition: &Condition) -> bool {
         let store = self.store;
         let parent =
             self.family.parent(span.index()).filter(|_| self.is_wrapped(span)).map(|parent| store.span(parent));
-        parent.is_some_and(|parent| condition.meets(store, parent) && self.key(parent) == self.key(span))
+        let outer = parent.or_else(|| self.transactions.outer_sibling(span));
+        outer.is_some_and(|outer| condition.meets(store, outer) && self.key(outer) == self.key(span))
     }
 
     fn key(&mut self, span: StoredSpan<'_>) -> Option<Vec<String>> {

@@ -88,6 +88,7 @@ impl<'a> AccessReader<'a> {
             details: (details.returned_ids.is_some() || self.shows_values).then(|| Box::new(details)),
             end,
             horizon,
+            earliest_horizon: access.earliest_horizon,
             has_rows,
             transaction,
             isolation,

@@ -11,6 +11,7 @@ use accesses::AccessReader;
 use attributes::Attributes;
 use causet_traces::calls::{Family, Sampling};
 use causet_traces::causal::before::{ClockEvidence, SpanTimes};
+use causet_traces::statements::SqlIsolation;
 use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
 use causet_traces::transactions::{RequestSpans, TransactionReader, requests_of};
 use foldhash::HashSet;
@@ -26,7 +27,14 @@ pub struct RecordedRequests {
 
 impl RecordedRequests {
     /// Reads a store in O(spans), until `is_stopped`. The text of values is only kept with `shows_values`.
-    pub fn of(store: &SpanStore, family: &Family, shows_values: bool, is_stopped: &dyn Fn() -> bool) -> Self {
+    /// `isolation` is the level of the transactions that record none.
+    pub fn of(
+        store: &SpanStore,
+        family: &Family,
+        isolation: Option<SqlIsolation>,
+        shows_values: bool,
+        is_stopped: &dyn Fn() -> bool,
+    ) -> Self {
         let attributes = Attributes::new(store);
         let mut reader = Reader {
             family,
@@ -37,6 +45,7 @@ impl RecordedRequests {
             attributes: &attributes,
             handlers: HashSet::default(),
         };
+        reader.transactions.default_isolation = isolation;
 
         let mut requests = Vec::new();
         for trace in family.by_trace().iter().take_while(|_| !is_stopped()) {

@@ -117,7 +117,7 @@ impl RaceKind {
             }
             Self::LostUpdate => "SELECT … FOR UPDATE, a version column, or SET n = n + $1",
             Self::CheckThenUpdate => "SELECT … FOR UPDATE, or repeat the check in the WHERE of the UPDATE",
-            Self::CheckThenInsert => "a unique constraint, or lock the parent row before the check",
+            Self::CheckThenInsert => "a unique constraint, or lock the parent row before the check at READ COMMITTED",
             Self::WriteSkew => "lock the rows that the check reads, or SERIALIZABLE with a retry",
             Self::StaleCache => "let writers set the key after their commit, and let readers fill it only with NX",
             Self::TwoLockHolders => "a lifetime that is longer than the work, and a fencing token in the writes",
@@ -173,10 +173,12 @@ pub enum MissingFact {
     Identity,
     /// Whether all spans are in the input.
     Spans,
+    /// Whether a read saw an earlier snapshot of its transaction.
+    Snapshot,
 }
 
 words!(MissingFact: Commit = "commit", RowCount = "row-count", Row = "row", Key = "key", Reply = "reply", Clocks = "clocks",
-    Order = "order", Use = "use", Tenant = "tenant", Identity = "identity", Spans = "spans");
+    Order = "order", Use = "use", Tenant = "tenant", Identity = "identity", Spans = "spans", Snapshot = "snapshot");
 
 impl MissingFact {
     /// What is unknown, and how to record or settle it.
@@ -197,6 +199,9 @@ impl MissingFact {
             Self::Use => "whether the write depends on what was read; check the code",
             Self::Tenant => "whether both requests use the same tenant's data; set the schema in each request",
             Self::Identity => "whether both requests are attempts at the same task; their values differ",
+            Self::Snapshot => {
+                "whether a read saw an old snapshot, as at REPEATABLE READ, MySQL's default; `isolation` in [races] states the level"
+            }
             Self::Spans => "whether a missing span explains it; record all services without sampling",
         }
     }

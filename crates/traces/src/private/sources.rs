@@ -1,6 +1,6 @@
 //! Which attributes are private. Only the name decides: it says where a value comes from.
 //!
-//! Of databases and headers, all is private that is not known to be harmless. Other names follow OpenTelemetry's semantic
+//! Of databases, headers, language models and our own attributes, all is private that is not known to be harmless. Other names follow OpenTelemetry's semantic
 //! conventions, or end like them: `http.request.body`, `rpc.request.payload`, `graphql.variables.id`.
 
 use crate::statements::databases::STATEMENT_ATTRIBUTES;
@@ -62,6 +62,76 @@ const HARMLESS_OF_DATABASES: &[&str] = &[
     "user",
 ];
 
+/// What follows `causet.`, up to a dot.
+const HARMLESS_OF_OURS: &[&str] = &[
+    "clock",
+    "db.id_column",
+    "db.isolation",
+    "db.rolled_back",
+    "db.transaction",
+    "event",
+    "incarnation",
+    "op.f",
+    "op.process",
+    "op.status",
+    "outcome",
+    "peer",
+    "recovered",
+    "seq",
+    "unread",
+];
+
+/// Of the conventions, Vercel's SDK, Google's ADK, Langfuse, LangSmith, MLflow and Traceloop; the last seven are OpenInference's.
+const MODEL_NAMESPACES: &[&str] = &[
+    "gen_ai",
+    "ai",
+    "gcp.vertex.agent",
+    "langfuse",
+    "langsmith",
+    "mlflow",
+    "traceloop",
+    "llm",
+    "embedding",
+    "input",
+    "output",
+    "reranker",
+    "retrieval",
+    "tool",
+];
+
+/// What follows one of those namespaces, up to a dot, in snake case.
+const HARMLESS_OF_MODELS: &[&str] = &[
+    "agent.id",
+    "agent.name",
+    "entity.name",
+    "mime_type",
+    "model.id",
+    "model.provider",
+    "model_name",
+    "name",
+    "observation.model.name",
+    "observation.type",
+    "operation.name",
+    "operation_id",
+    "provider",
+    "request.max_tokens",
+    "request.model",
+    "request.temperature",
+    "request.type",
+    "response.finish_reason",
+    "response.finish_reasons",
+    "response.model",
+    "span.kind",
+    "span_type",
+    "system",
+    "token_count",
+    "tool.name",
+    "tool.type",
+    "tool_call.name",
+    "usage",
+    "workflow.name",
+];
+
 /// Words for what a call carries. The rest of the name may be a field in it.
 const CONTENTS: &[&str] = &[
     "args",
@@ -91,16 +161,10 @@ const CONTENTS: &[&str] = &[
 const OTHER_CONTENTS: &[&str] = &[
     // The command of a dependency in Application Insights.
     "data",
-    "gen_ai.system_instructions",
-    "gen_ai.tool.call.result",
     "graphql.document",
     "graphql.source",
-    "input.value",
-    "output.value",
     "process.command_line",
     "redis.raw_command",
-    "traceloop.entity.input",
-    "traceloop.entity.output",
     "url.fragment",
     "url.password",
 ];
@@ -115,6 +179,12 @@ impl Exposure {
         }
         if let Some(rest) = name.strip_prefix("db.") {
             return Self::public_if(HARMLESS_OF_DATABASES.contains(&rest));
+        }
+        if let Some(rest) = name.strip_prefix("causet.") {
+            return Self::public_if(is_listed(HARMLESS_OF_OURS, rest));
+        }
+        if let Some(rest) = MODEL_NAMESPACES.iter().find_map(|namespace| within(namespace, name)) {
+            return Self::public_if(is_listed(HARMLESS_OF_MODELS, &in_snake_case(rest)));
         }
         if OTHER_CONTENTS.contains(&name) {
             return Self::Private;
@@ -142,6 +212,15 @@ impl Exposure {
     fn public_if(is_harmless: bool) -> Self {
         if is_harmless { Self::Public } else { Self::Private }
     }
+}
+
+/// The rest of a name in a namespace.
+fn within<'a>(namespace: &str, name: &'a str) -> Option<&'a str> {
+    name.strip_prefix(namespace)?.strip_prefix('.')
+}
+
+fn is_listed(harmless: &[&str], rest: &str) -> bool {
+    harmless.iter().any(|known| rest == *known || within(known, rest).is_some())
 }
 
 /// `request_body` for `requestBody`.

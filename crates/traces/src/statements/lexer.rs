@@ -31,6 +31,22 @@ impl Flavor {
             _ => Self::Other,
         }
     }
+
+    /// Whether the lexemes have nothing that may be an escape, a quote or a comment which the tokenizer does not know.
+    pub(super) fn is_certain_of(self, lexemes: &[Lexeme<'_>]) -> bool {
+        let is_doubtful = |lexeme: &Lexeme<'_>, next: &Lexeme<'_>| match self {
+            Self::Postgres | Self::Sqlite | Self::Json => false,
+            Self::MySql => lexeme.text.starts_with('#'),
+            // Before a name, `#` marks a temporary table of SQL Server. `q'[it's]'` is a string of Oracle.
+            Self::Other => {
+                lexeme.is("#") && next.follows_space
+                    || lexeme.is("/") && next.is("/")
+                    || lexeme.text.contains("\\'")
+                    || lexeme.is_any(&["q", "nq"]) && next.text.starts_with('\'')
+            }
+        };
+        !lexemes.windows(2).any(|pair| is_doubtful(&pair[0], &pair[1]))
+    }
 }
 
 /// The library's own dialects read `>=?` and `<%s` as operators.

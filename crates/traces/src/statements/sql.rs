@@ -90,7 +90,10 @@ impl OneStatement<'_> {
         if self.has(&["SERIALIZABLE"]) || self.flavor == Flavor::Sqlite {
             return Some(StatementStep::Isolate(SqlIsolation::Serializable));
         }
-        self.has(&["REPEATABLE"]).then_some(StatementStep::Isolate(SqlIsolation::RepeatableRead))
+        if self.has(&["REPEATABLE"]) {
+            return Some(StatementStep::Isolate(SqlIsolation::RepeatableRead));
+        }
+        self.has(&["COMMITTED", "UNCOMMITTED"]).then_some(StatementStep::Isolate(SqlIsolation::ReadCommitted))
     }
 
     fn setting(self) -> Option<StatementStep> {

@@ -5,7 +5,18 @@ use super::lexer::{Flavor, Lexeme, Slot, lex};
 /// A statement with `?` for each literal, and with one value for each list, whose length depends on the data. `system` is the
 /// value of `db.system.name`.
 pub fn shape(text: &str, system: &str) -> String {
-    shape_of(&lex(text, Flavor::of(system, text)))
+    shape_of(&certain_lexemes(text, system))
+}
+
+/// The lexemes of a statement. If a value may be taken for code, all but the verb is one literal.
+fn certain_lexemes<'a>(text: &'a str, system: &str) -> Vec<Lexeme<'a>> {
+    let flavor = Flavor::of(system, text);
+    let mut lexemes = lex(text, flavor);
+    if lexemes.len() > 1 && !flavor.is_certain_of(&lexemes) {
+        lexemes.truncate(2);
+        lexemes[1].slot = Some(Slot::Literal(super::SlotValue::Unknown));
+    }
+    lexemes
 }
 
 /// The verb of a statement and its first table, such as `SELECT orders`. It needs only tokens, so the text may be truncated.
@@ -44,7 +55,7 @@ fn qualified_name(lexemes: &[Lexeme<'_>]) -> Option<String> {
 /// A statement in which a function has replaced each literal, which it gets without its quotes.
 pub fn replace_literals(text: &str, system: &str, replace: &mut dyn FnMut(&str) -> String) -> String {
     let mut replaced = String::with_capacity(text.len());
-    for lexeme in lex(text, Flavor::of(system, text)) {
+    for lexeme in certain_lexemes(text, system) {
         match &lexeme.slot {
             Some(Slot::Literal(super::SlotValue::Text(value))) => push(&mut replaced, &lexeme, &replace(value)),
             _ => push(&mut replaced, &lexeme, masked(&lexeme)),

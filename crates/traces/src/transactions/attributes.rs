@@ -2,6 +2,7 @@
 
 use super::digest;
 use super::layers::Layers;
+use super::transaction::Engine;
 use crate::statements::SqlIsolation;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use std::borrow::Cow;
@@ -108,9 +109,12 @@ impl Attributes {
         }
     }
 
-    /// Whether an error aborts the whole transaction, and not only the statement.
-    pub(super) fn is_postgres(&self, layers: &Layers<'_>) -> bool {
-        self.system.in_layers(layers).is_some_and(|system| system.starts_with("postgres"))
+    pub(super) fn engine(&self, layers: &Layers<'_>) -> Engine {
+        match self.system.in_layers(layers).as_deref() {
+            Some(system) if system.starts_with("postgres") => Engine::Postgres,
+            Some("mysql" | "mysql2" | "mariadb") => Engine::InnoDb,
+            _ => Engine::Other,
+        }
     }
 
     /// A hash of the server and the database. Without an address, only one service is known to mean one server.
@@ -149,6 +153,7 @@ impl Attributes {
     pub(super) fn isolation(&self, layers: &Layers<'_>) -> Option<SqlIsolation> {
         match &*self.isolation.in_layers(layers)?.to_lowercase() {
             "serializable" => Some(SqlIsolation::Serializable),
+            "read committed" | "read uncommitted" => Some(SqlIsolation::ReadCommitted),
             "repeatable read" => Some(SqlIsolation::RepeatableRead),
             _ => None,
         }

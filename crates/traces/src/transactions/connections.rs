@@ -2,9 +2,9 @@
 
 use super::attributes::{Attributes, Declared};
 use super::layers::Layers;
-use super::transaction::{Mode, Transaction};
+use super::transaction::{Engine, Mode, Transaction};
 use super::{DEFAULT_SCHEMA, DatabaseWork, TableAccess, digest};
-use crate::statements::{IfPresent, SqlVerb, StatementStep, TableUse};
+use crate::statements::{IfPresent, SqlIsolation, SqlVerb, StatementStep, TableUse};
 use crate::store::StoredSpan;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -35,7 +35,10 @@ struct Call<'a> {
     layers: &'a Layers<'a>,
     attributes: &'a Attributes,
     database: u64,
+    engine: Engine,
     declared: Declared,
+    isolation: Option<SqlIsolation>,
+    default_isolation: Option<SqlIsolation>,
     /// Without the request's own span, others may be missing too, such as its `ROLLBACK`.
     has_head: bool,
     has_one_result: bool,
@@ -46,6 +49,7 @@ pub(super) fn follow(
     statements: &[Layers<'_>],
     head: Option<StoredSpan<'_>>,
     attributes: &Attributes,
+    default_isolation: Option<SqlIsolation>,
 ) -> DatabaseWork<'static> {
     let mut connections = Connections::default();
     for (position, layers) in statements.iter().enumerate() {
@@ -57,6 +61,9 @@ pub(super) fn follow(
             attributes,
             database: attributes.database(layers),
             declared: attributes.transaction(layers),
+            engine: attributes.engine(layers),
+            isolation: attributes.isolation(layers),
+            default_isolation,
             has_head: head.is_some(),
             has_one_result: results * statement.executions.len() == 1,
         };
@@ -91,7 +98,8 @@ impl Call<'_> {
         if transaction.mode == Mode::Unknown {
             transaction.mode = mode;
         }
-        transaction.isolation = self.attributes.isolation(layers).unwrap_or(transaction.isolation);
+        transaction.engine = self.engine;
+        transaction.isolation = self.isolation.or(transaction.isolation).or(self.default_isolation);
         transaction
     }
 
@@ -109,7 +117,7 @@ impl Call<'_> {
                 transaction.roll_back(&mut work.accesses);
             }
             _ if has_failed => {
-                transaction.fail(span.has_failed() && self.attributes.is_postgres(layers), &mut work.accesses);
+                transaction.fail(span.has_failed() && self.engine == Engine::Postgres, &mut work.accesses);
             }
 
             StatementStep::Use(used) => {
@@ -121,19 +129,23 @@ impl Call<'_> {
                 access.is_watched = is_command && *watch != Watch::Off;
                 access.is_locked = *holds_lock || access.is_watched;
                 *holds_lock |= is_command && used.if_present != IfPresent::Unspecified;
-                transaction.add(access, &mut work.accesses);
+                transaction.add(access, span.start(), &mut work.accesses);
             }
 
             StatementStep::Begin if self.declared == Declared::Nothing => transaction.begin(),
             StatementStep::Commit => transaction.commit(span.start(), &mut work.accesses),
-            StatementStep::Isolate(isolation) => transaction.isolation = *isolation,
+            StatementStep::Isolate(isolation) => transaction.isolation = Some(*isolation),
             StatementStep::Savepoint(name) => transaction.set_savepoint(name),
             StatementStep::Release(name) => transaction.release(name, span.start(), &mut work.accesses),
             StatementStep::RollbackTo(name) => transaction.roll_back_to(name, &mut work.accesses),
 
-            StatementStep::Lock { is_of_session: true } => *holds_lock = true,
-            StatementStep::Lock { is_of_session: false } => {
-                transaction.holds_lock = transaction.mode != Mode::Autocommit;
+            StatementStep::Lock { is_of_session } => {
+                *holds_lock |= *is_of_session;
+                transaction.holds_lock |= !is_of_session && transaction.mode != Mode::Autocommit;
+                // A function runs in a query, which has a snapshot. `LOCK TABLE` takes none.
+                if !layers.statement.template.shape.starts_with(['L', 'l']) {
+                    transaction.note_wait(span.start()..span.end());
+                }
             }
             StatementStep::Unlock => *holds_lock = false,
             StatementStep::Watch => *watch = Watch::On,
@@ -168,6 +180,7 @@ impl Call<'_> {
             table: digest((self.database, schema, &used.table)),
             end: span.end(),
             horizon: if is_write { span.start() } else { span.end() },
+            earliest_horizon: span.end(),
             owns_result,
             has_rows: self.attributes.row_count(self.layers).filter(is_telling).map(|count| count > 0),
             ..TableAccess::default()

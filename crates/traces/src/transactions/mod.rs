@@ -11,17 +11,19 @@
 //! ```
 //!
 //! `requests` divides a trace, `layers` merges the spans of an ORM and its driver, `connections` goes through the statements,
-//! and `transaction` decides what becomes of each access.
+//! and `transaction` decides what becomes of each access. `spans` gives the result to those who count spans.
 
 mod attributes;
 mod connections;
 mod layers;
 mod requests;
+mod spans;
 mod transaction;
 
 pub use attributes::{AttributeNames, CodePlaces, as_text};
 pub use layers::Layers;
 pub use requests::{RequestSpans, requests_of};
+pub use spans::StatementSpans;
 
 use crate::calls::Family;
 use crate::statements::{SqlIsolation, SqlVerb, Statements, TableUse};
@@ -63,6 +65,8 @@ pub struct TableAccess {
     pub end: u64,
     /// A read sees nothing that is committed after this time. A write is invisible to others before it.
     pub horizon: u64,
+    /// The horizon of a read may be this early, by a snapshot whose level or exact moment is not recorded.
+    pub earliest_horizon: u64,
     /// Whether the result that the span records is that of this access.
     pub owns_result: bool,
     /// Whether it returned or changed a row, if that is recorded.
@@ -104,12 +108,14 @@ pub struct TransactionReader<'a> {
     family: &'a Family,
     pub statements: Statements,
     attributes: Attributes,
+    /// The level of the transactions that record none, if the user has stated it.
+    pub default_isolation: Option<SqlIsolation>,
 }
 
 impl<'a> TransactionReader<'a> {
     /// A reader for the spans of this store.
     pub fn new(store: &SpanStore, family: &'a Family) -> Self {
-        Self { family, statements: Statements::new(store), attributes: Attributes::new(store) }
+        Self { family, statements: Statements::new(store), attributes: Attributes::new(store), default_isolation: None }
     }
 
     /// O(spans of the request).
@@ -119,7 +125,7 @@ impl<'a> TransactionReader<'a> {
         let is_outside_request = request.head.is_some_and(|head| spans.any(|span| span.id() == head.id()));
 
         let head = request.head.filter(|_| !is_outside_request);
-        let work = connections::follow(&statements, head, &self.attributes);
+        let work = connections::follow(&statements, head, &self.attributes, self.default_isolation);
         DatabaseWork { statements, is_outside_request, ..work }
     }
 }

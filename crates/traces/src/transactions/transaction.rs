@@ -1,7 +1,9 @@
 //! Follows the transactions of one connection, to learn when each write became visible and whether it survived.
 
 use super::{TableAccess, WriteFate};
-use crate::statements::SqlIsolation;
+use crate::statements::{SqlIsolation, SqlVerb};
+use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// How much the spans show of the current transaction.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -15,6 +17,17 @@ pub(super) enum Mode {
     Open,
 }
 
+/// Databases differ in when they take a snapshot, and in what an error aborts.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Engine {
+    /// The snapshot is that of the start of the first statement, even if it then waits for a lock.
+    Postgres,
+    /// The snapshot is that of the first plain read, and the default level has one.
+    InnoDb,
+    #[default]
+    Other,
+}
+
 struct Savepoint {
     name: String,
     /// How many accesses of the transaction came before it.
@@ -25,7 +38,13 @@ struct Savepoint {
 #[derive(Default)]
 pub(super) struct Transaction {
     pub mode: Mode,
-    pub isolation: SqlIsolation,
+    pub engine: Engine,
+    /// `None` unless a span records it, or the user has stated it.
+    pub isolation: Option<SqlIsolation>,
+    /// The times between which the snapshot was taken, if the level has one.
+    snapshot: Option<Range<u64>>,
+    /// A transaction sees the rows that it has updated as they are now.
+    updated_tables: BTreeSet<u64>,
     pub holds_lock: bool,
     /// Whether a second `BEGIN` has shown that the request uses several connections, which spans don't tell apart.
     is_ambiguous: bool,
@@ -36,22 +55,19 @@ pub(super) struct Transaction {
 }
 
 impl Transaction {
-    pub(super) fn add(&mut self, mut access: TableAccess, all: &mut Vec<TableAccess>) {
-        access.isolation = self.isolation;
+    /// `start` is that of the statement.
+    pub(super) fn add(&mut self, mut access: TableAccess, start: u64, all: &mut Vec<TableAccess>) {
+        access.isolation = self.isolation.unwrap_or_default();
         access.is_in_transaction = self.mode == Mode::Open;
         access.is_locked |= self.holds_lock || access.used.locks;
 
         let first = self.accesses.first().copied().filter(|_| self.mode != Mode::Autocommit);
         access.transaction = first.unwrap_or(all.len()) as u32;
-        let has_snapshot =
-            self.mode == Mode::Open && self.isolation >= SqlIsolation::RepeatableRead && !self.is_ambiguous;
-        // MySQL takes the snapshot at the first plain read, and PostgreSQL no later.
-        let is_plain_read = |access: &TableAccess| !access.is_write() && !access.used.locks;
-        if has_snapshot
-            && is_plain_read(&access)
-            && let Some(&read) = self.accesses.iter().find(|&&at| is_plain_read(&all[at]))
-        {
-            access.horizon = all[read].end;
+        if access.is_write() || access.used.locks {
+            self.note_wait(start..access.end);
+            self.updated_tables.extend((access.used.verb == SqlVerb::Update).then_some(access.table));
+        } else {
+            self.read_snapshot(&mut access);
         }
 
         if self.mode == Mode::Autocommit && !self.is_ambiguous {
@@ -62,6 +78,29 @@ impl Transaction {
         }
         self.accesses.push(all.len());
         all.push(access);
+    }
+
+    /// Notes a statement that may have waited for a lock.
+    pub(super) fn note_wait(&mut self, period: Range<u64>) {
+        if self.engine == Engine::Postgres {
+            self.snapshot.get_or_insert(period);
+        }
+    }
+
+    /// Sets what a plain read can have seen.
+    fn read_snapshot(&mut self, read: &mut TableAccess) {
+        let snapshot = self.snapshot.get_or_insert(read.end..read.end).clone();
+        let has_snapshot = self.isolation.map(|level| level >= SqlIsolation::RepeatableRead);
+        let is_open = self.mode == Mode::Open;
+        if is_open && !self.is_ambiguous && has_snapshot == Some(true) {
+            read.horizon = snapshot.end;
+        }
+
+        // Where a transaction has no spans, a lock shows that one is open.
+        let may_have_snapshot = (is_open || self.holds_lock) && has_snapshot.unwrap_or(self.engine == Engine::InnoDb);
+        if may_have_snapshot && !self.updated_tables.contains(&read.table) {
+            read.earliest_horizon = snapshot.start;
+        }
     }
 
     pub(super) fn begin(&mut self) {

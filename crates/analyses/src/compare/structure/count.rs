@@ -8,7 +8,7 @@ use crate::calls::{Classes, Failures, Family};
 use crate::causal::resolution::Resolutions;
 use crate::causal::span_ref;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
-use causet_traces::transactions::CodePlaces;
+use causet_traces::transactions::{CodePlaces, StatementSpans};
 use foldhash::HashMap;
 use foldhash::fast::RandomState;
 use indexmap::{IndexMap, IndexSet};
@@ -16,6 +16,9 @@ use std::rc::Rc;
 
 /// A call is ordered against this many different calls after it, which keeps the cost linear.
 const MAX_ORDERED_CALLS: usize = 16;
+
+/// Whether another span has recorded the same statement.
+type IsDouble<'a> = dyn FnMut(StoredSpan<'_>) -> bool + 'a;
 
 /// A [`Name`] with the numbers of its texts.
 #[derive(Clone, Copy)]
@@ -91,6 +94,15 @@ struct Made<'a> {
 impl Structure {
     /// Counts all traces of a store. O(n log n).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
+        let mut statements = StatementSpans::new(store, family);
+        let mut has_doubles = false;
+        let once = Self::count(store, family, &mut |span| {
+            statements.outer_sibling(span).inspect(|_| has_doubles = true).is_some()
+        });
+        Self { doubled: has_doubles.then(|| Self::count(store, family, &mut |_| false).handlers), ..once }
+    }
+
+    fn count(store: &SpanStore, family: &Family, is_double: &mut IsDouble<'_>) -> Self {
         let calls = family.reduced(store);
         let failures = Failures::new(store);
         let clocks = Resolutions::new(store);
@@ -119,7 +131,7 @@ impl Structure {
                 let is_detached = span.parent() == 0 && !is_incomplete;
                 structure.detached.extend(is_detached.then(|| names.of_call(span).text.to_string()));
             } else if is_visit(span, calls) && span.is_timed() && !family.account(store).is_interrupted(span) {
-                let made = listing.calls_of(span, family, &mut numbering);
+                let made = listing.calls_of(span, family, &mut numbering, is_double);
                 let counted =
                     handlers.entry((numbering.of_handler(span), is_incomplete)).or_insert_with(|| Counted::new(span));
                 counted.add_visit(span, made, has_succeeded[span], calls);
@@ -156,7 +168,13 @@ struct Listing<'a> {
 
 impl<'a> Listing<'a> {
     /// Lists them by name, in the order in which each is first made. Of several attempts, only the last one counts.
-    fn calls_of(&mut self, visit: StoredSpan<'a>, family: &Family, numbering: &mut Numbering<'_>) -> &[Made<'a>] {
+    fn calls_of(
+        &mut self,
+        visit: StoredSpan<'a>,
+        family: &Family,
+        numbering: &mut Numbering<'_>,
+        is_double: &mut IsDouble<'_>,
+    ) -> &[Made<'a>] {
         let Self { made, unvisited, firsts } = self;
         let calls = family.reduced(visit.store());
         let account = family.account(visit.store());
@@ -170,7 +188,7 @@ impl<'a> Listing<'a> {
             if !numbering.names.is_call(span) && !is_visit(span, calls) {
                 // Whether background work outlasts its visit is a matter of timing.
                 unvisited.extend(calls.children_of(span));
-            } else if account.retried_at(span).is_none() {
+            } else if account.retried_at(span).is_none() && !is_double(span) {
                 made.push(Made { span, name: numbering.of_call(span, calls), first: 0 });
             }
         }

@@ -30,6 +30,8 @@ pub struct Structure {
     detached: BTreeSet<String>,
     /// The visits whose trace lacks a span. Calls may be missing from them, so they show no change for certain.
     incomplete: BTreeMap<String, Handler>,
+    /// If two libraries record one statement: the handlers with both spans counted, as in the files of release 0.1.3.
+    doubled: Option<BTreeMap<String, Handler>>,
     names_tests: bool,
 }
 
@@ -193,9 +195,12 @@ impl Structure {
     pub fn merge(&mut self, other: Self) {
         self.detached.extend(other.detached);
         self.names_tests |= other.names_tests;
-        for (ours, theirs) in [(&mut self.handlers, other.handlers), (&mut self.incomplete, other.incomplete)] {
-            theirs.into_iter().for_each(|(name, handler)| ours.entry(name).or_default().merge(handler));
+        if self.doubled.is_some() || other.doubled.is_some() {
+            let doubled = self.doubled.get_or_insert_with(|| self.handlers.clone());
+            add_handlers(doubled, other.doubled.unwrap_or_else(|| other.handlers.clone()));
         }
+        add_handlers(&mut self.handlers, other.handlers);
+        add_handlers(&mut self.incomplete, other.incomplete);
     }
 
     /// Whether spans have the names of their tests.
@@ -215,6 +220,12 @@ impl Structure {
 
     fn begins_traces(&self, name: &str) -> bool {
         self.detached.contains(name) || self.handlers.get(name).is_some_and(|handler| handler.roots > 0)
+    }
+}
+
+fn add_handlers(ours: &mut BTreeMap<String, Handler>, theirs: BTreeMap<String, Handler>) {
+    for (name, handler) in theirs {
+        ours.entry(name).or_default().merge(handler);
     }
 }
 

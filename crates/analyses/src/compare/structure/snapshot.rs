@@ -91,6 +91,10 @@ impl StructureSnapshot {
         let mut diffs = Vec::new();
         for (name, known) in &self.handlers {
             let Some(handler) = run.handlers.get(name) else { continue };
+            let doubled = run.doubled.as_ref().and_then(|handlers| handlers.get(name));
+            let handler =
+                doubled.filter(|doubled| deviation(known, doubled) < deviation(known, handler)).unwrap_or(handler);
+
             let known = &respelled(known, handler);
             let (facts, deviation) = revised(known, handler);
             let mut lines = changed_lines(known, &facts);
@@ -115,7 +119,7 @@ impl StructureSnapshot {
         let is_doubtful = |name: &str, mut all: Handler| {
             let (known, complete) = (self.handlers.get(name)?, run.handlers.get(name)?);
             all.merge(complete.clone());
-            let [without, with] = [complete, &all].map(|handler| revised(&respelled(known, handler), handler).1);
+            let [without, with] = [complete, &all].map(|handler| deviation(known, handler));
             Some(without < with && with == Deviation::Contradiction)
         };
         let doubtful =
@@ -178,6 +182,10 @@ impl StructureSnapshot {
         }
         lines
     }
+}
+
+fn deviation(known: &BTreeSet<Fact>, handler: &Handler) -> Deviation {
+    revised(&respelled(known, handler), handler).1
 }
 
 /// `at views.py:41, in test_shows_readers`.
