@@ -48,6 +48,7 @@ const EDITS: &[(&str, &str, &str)] = &[
         "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;COMMIT",
         "200;UPDATE t SET a = a + 1;SELECT a FROM t",
     ),
+    ("other", "200;SELECT a FROM t;SELECT a FROM t", "200;SELECT a FROM v;SELECT a FROM v"),
     ("other", "500", "200;SELECT a FROM t;SELECT a FROM t"),
     ("", "200;SELECT t.a, (SELECT 1 FROM u WHERE u.b = 1) FROM t JOIN o ON o.id = t.o", "200;SELECT t.a FROM t"),
 ];

@@ -170,7 +170,11 @@ for (const command of ["node --test", "node"]) {
 
 for (const condition of ["fake timers", "blocked sockets", "stubbed fs", "mock-fs", "an unhandled rejection", "process.exit"]) {
   test(`a request is recorded despite ${condition}`, () => {
-    const { requests } = gate(["node", "test/hostile.js", condition]);
+    // The rejection is that of a failed statement, which is a finding.
+    const hasFinding = condition === "an unhandled rejection";
+    const { output, requests } = gate(["node", "test/hostile.js", condition], hasFinding ? 1 : 0);
+    assert.equal(output.includes("high error-status"), hasFinding);
+    assert.doesNotMatch(output, /the command failed/);
     assert.deepEqual(column(requests, "name"), ["POST /plain"]);
     assertLine(requests[0].statements[0], "test/hostile.js", '"SELECT 1"');
     assert.ok(Math.abs(requests[0].startTimeUnixNano / 1e6 - Date.now()) < TIMEOUT_MS);

@@ -29,5 +29,8 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
     more(out, others.len().saturating_sub(limit) as u64);
 
     let expectations = report.gate.iter().flat_map(|gate| &gate.expectations);
-    expectations.filter(|each| each.is_of_tests()).for_each(|summary| put!(out, "{}", summary.detail));
+    for summary in expectations.filter(|each| each.is_of_tests()) {
+        let (style, sign) = mark(summary.answer);
+        put!(out, "{style}{sign} {:<8}{style:#} {}", summary.answer.id(), summary.detail);
+    }
 }

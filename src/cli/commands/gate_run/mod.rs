@@ -19,8 +19,8 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-const NO_SPANS: &str = "no span arrived. The recorder sees requests to Django, Flask, FastAPI and node:http; a causet.toml needs \
-    `recorder = true` in [run]. Otherwise switch on OpenTelemetry with its OTLP exporter, as `opentelemetry-instrument` does. An endpoint \
+const NO_SPANS: &str = "no span arrived. The recorder sees only tests that send requests to Django, Flask, FastAPI or node:http; \
+    if there is a causet.toml, it needs `recorder = true` in [run]. Otherwise switch on OpenTelemetry with its OTLP exporter, as `opentelemetry-instrument` does. An endpoint \
     in the code overrides OTEL_EXPORTER_OTLP_ENDPOINT, and a service that runs elsewhere needs --listen (`causet explain gate-run`)";
 
 #[derive(Clone, Debug, clap::Args)]

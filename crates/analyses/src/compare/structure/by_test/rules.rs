@@ -87,7 +87,7 @@ impl<'a> Pair<'a> {
 
         let old = replaced.max_by_key(|old| old.sets.len()).filter(|old| has_become_whole(old, new))?;
         let text = format!("writes all {} columns of {}, before only {}", new.sets.len(), new.table(), list(&old.sets));
-        difference(TestChangeKind::WholeRow, text)
+        Some(Difference { subject: new.name.clone(), ..Difference::new(TestChangeKind::WholeRow, text, Some(new)) })
     }
 
     fn keeps_filters_of(&self, old: &Statement) -> bool {
@@ -174,11 +174,38 @@ impl<'a> Pair<'a> {
             let has_name = |other: &Statement| other.name == statement.name;
             let is_more = call.times > before && self.now.times(has_name) > self.before.times(has_name);
             let fills_cache = self.cache_fills.get(statement).is_some_and(|most| call.times <= *most);
-            (is_more && !fills_cache).then(|| Difference {
-                rise: call.times - before,
-                ..counted(TestChangeKind::Repeated, &statement.name, call.times, before, Some(statement))
-            })
+            if !is_more || fills_cache || before == 0 && self.replaces_loop(call.times) {
+                return None;
+            }
+
+            // Its conditions tell it from the earlier statements of that name.
+            let is_ambiguous = before == 0 && self.before.times(has_name) > 0 && !statement.filters.is_empty();
+            let name = if is_ambiguous {
+                format!("{} by {}", statement.name, list(&statement.filters))
+            } else {
+                statement.name.clone()
+            };
+            let difference = counted(TestChangeKind::Repeated, &name, call.times, before, Some(statement));
+            Some(Difference { subject: statement.name.clone(), rise: call.times - before, ..difference })
         })
+    }
+
+    /// Whether a statement that ran as often is gone, and the visit makes no more calls in all.
+    fn replaces_loop(&self, times: u64) -> bool {
+        self.now.times(|_| true) <= self.before.times(|_| true)
+            && self.before.calls.iter().any(|old| old.times >= times && -self.rise(&old.statement) >= i128::from(times))
+    }
+
+    /// The conditions and columns that a statement has gained and lost: `: +slug, -id`.
+    fn details(&self, new: Option<&Statement>) -> String {
+        let Some((new, old)) = new.and_then(|new| Some((new, self.replaced_by(new).next()?))) else {
+            return String::new();
+        };
+        let [new, old] = [new, old].map(|statement| &statement.filters | &statement.sets);
+
+        let gained = new.difference(&old).map(|name| format!("+{name}"));
+        let changes: Vec<String> = gained.chain(old.difference(&new).map(|name| format!("-{name}"))).collect();
+        if changes.is_empty() { String::new() } else { format!(": {}", list(&changes)) }
     }
 
     fn others(&self) -> Vec<Difference<'a>> {
@@ -195,9 +222,11 @@ impl<'a> Pair<'a> {
         }
 
         let differences = names.into_iter().map(|name| {
-            let statement = now.statements().find(|new| new.name == *name && self.rise(new) != 0);
+            let statement = now.statements().filter(|new| new.name == *name).max_by_key(|new| self.rise(new));
             match [now, before].map(|behavior| behavior.times(|statement| statement.name == *name)) {
-                [now, before] if now == before => other(format!("has changed {name}"), statement),
+                [now, before] if now == before => {
+                    other(format!("has changed {name}{}", self.details(statement)), statement)
+                }
                 [0, _] => other(format!("no longer runs {name}"), None),
                 [now, before] => counted(TestChangeKind::Other, name, now, before, statement),
             }
