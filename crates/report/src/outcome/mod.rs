@@ -26,6 +26,7 @@ mod root_cause;
 mod simulation;
 mod span;
 mod test_change;
+mod test_verdict;
 mod unread;
 mod value;
 mod waterfall;

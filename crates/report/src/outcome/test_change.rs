@@ -1,6 +1,6 @@
 //! How the requests of tests differ from those of the same tests in an earlier run.
 
-use super::{Answer, Expectation, FullReport, Severity, SpanRef, fingerprint};
+use super::{Answer, Severity, SpanRef};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -58,39 +58,5 @@ impl TestChangeKind {
             Self::WholeRow | Self::Repeated => Some(Severity::Medium),
             _ => Some(Severity::High),
         }
-    }
-}
-
-impl Expectation {
-    /// Whether it stands for all [`TestChange`]s of its report.
-    #[doc(hidden)]
-    pub fn is_of_tests(&self) -> bool {
-        self.line == 0 && self.expression == Self::STRUCTURE
-    }
-}
-
-impl FullReport {
-    /// Adds changes, of which those from a severity on fail the run. `summary` says how much was compared.
-    #[doc(hidden)]
-    pub fn set_test_changes(&mut self, mut changes: Vec<TestChange>, fail_on: Option<Severity>, summary: String) {
-        for change in &mut changes {
-            change.answer = match change.kind {
-                kind if fail_on.is_none() || kind.severity() < fail_on => Answer::Holds,
-                TestChangeKind::NotUnderstood => Answer::Unknown,
-                _ => Answer::Violated,
-            };
-        }
-
-        // The verdict comes from the `Report`, which can get no further field.
-        self.report.gate.get_or_insert_default().expectations.push(Expectation {
-            name: "no test has changed for the worse".to_owned(),
-            expression: Expectation::STRUCTURE.to_owned(),
-            line: 0,
-            answer: changes.iter().map(|change| change.answer).max().unwrap_or(Answer::Holds),
-            detail: summary,
-            exemplars: Vec::new(),
-            fingerprint: fingerprint(&["structure", "tests"]),
-        });
-        self.test_changes = Some(changes);
     }
 }

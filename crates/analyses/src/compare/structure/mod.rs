@@ -14,12 +14,21 @@ mod text;
 pub use by_test::{TestComparison, TestRuns};
 pub use changes::STRUCTURE_CHANGE;
 pub use snapshot::{HandlerDiff, StructureSnapshot};
-pub use text::{SnapshotError, StructureFile};
+pub use text::StructureFile;
 
 use crate::change::CHANCE;
 use crate::outcome::SpanRef;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// A line of the file that can't be read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SnapshotError {
+    /// From 1.
+    pub line: usize,
+    /// What should be there.
+    pub expected: &'static str,
+}
 
 /// The counts of some whole traces. They can be merged.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -1,5 +1,6 @@
 //! The syntax of `causet-structure.txt`.
 
+use super::SnapshotError;
 use super::by_test::TestRuns;
 use super::snapshot::{Fact, Presence, StructureSnapshot};
 use causet_traces::private::masked_name;
@@ -17,15 +18,6 @@ pub enum StructureFile {
     ByHandler(StructureSnapshot),
     /// Version 2.
     ByTest(TestRuns),
-}
-
-/// A line that can't be read.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SnapshotError {
-    /// From 1.
-    pub line: usize,
-    /// What should be there.
-    pub expected: &'static str,
 }
 
 impl fmt::Display for StructureFile {
