@@ -8,6 +8,7 @@ use std::process::Command;
 
 /// The kinds of changes, and a request before and after: its status, and its statements.
 const EDITS: &[(&str, &str, &str)] = &[
+    // Changes for the worse.
     ("lost-condition", "404;SELECT a FROM t WHERE id = 1 AND org = 2", "200;SELECT a FROM public.t WHERE id = 1"),
     ("lost-condition", "200;DELETE FROM t WHERE id = 1 AND (org = 2 OR open)", "500;DELETE FROM t WHERE id = 1"),
     ("lost-condition", "200;SELECT t.a FROM t JOIN o ON o.id = t.o WHERE o.owner = 1", "200;SELECT t.a FROM t"),
@@ -32,7 +33,9 @@ const EDITS: &[(&str, &str, &str)] = &[
         "200;SELECT a FROM l WHERE id IN (1, 2)",
         "200;SELECT a FROM l WHERE id = 1;SELECT a FROM l WHERE id = 2",
     ),
+    // A change that can't be judged.
     ("not-understood", "200;CALL list(1, 2)", "200;CALL list(1)"),
+    // Harmless changes that resemble the first ones.
     ("other", "200;SELECT a FROM t WHERE id = 1;SELECT a FROM t WHERE id = 2", "200;SELECT a FROM t"),
     ("other", "200;SELECT a FROM t WHERE id = 1", "200;SELECT a FROM t WHERE slug = 1"),
     ("other", "200;SELECT a FROM t", "200;SELECT a FROM t;SELECT count(*) FROM t"),

@@ -138,7 +138,7 @@ impl Statements {
         let known = self.templates.entry((system, text::without_values(&lexemes)));
         let template = Arc::clone(known.or_insert_with(|| {
             let mut template = sql::template(&lexemes, flavor);
-            if template.is_unreadable() || !flavor.is_certain_of(&lexemes) {
+            if template.is_unreadable() {
                 template.shape = masked_shape(text, system_name);
             }
             Arc::new(template)

@@ -5,10 +5,11 @@ use super::lexer::{Flavor, Lexeme, Slot, lex};
 /// A statement with `?` for each literal, and with one value for each list, whose length depends on the data. `system` is the
 /// value of `db.system.name`.
 pub fn shape(text: &str, system: &str) -> String {
-    shape_of(&certain_lexemes(text, system))
+    shape_of(&lex(text, Flavor::of(system, text)))
 }
 
-/// The lexemes of a statement. If a value may be taken for code, all but the verb is one literal.
+/// The lexemes of a statement. If a value may be taken for code, all but the verb is one literal. That does not suit
+/// a shape, which must tell statements apart.
 fn certain_lexemes<'a>(text: &'a str, system: &str) -> Vec<Lexeme<'a>> {
     let flavor = Flavor::of(system, text);
     let mut lexemes = lex(text, flavor);

@@ -182,6 +182,7 @@ impl Scratch for Postgres {
             UNION ALL SELECT format('the table %s of an extension', objid::regclass) FROM pg_depend JOIN pg_class ON oid = objid
             WHERE classid = 'pg_class'::regclass AND deptype = 'e' AND relkind = 'r'
             UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
+            UNION ALL SELECT 'the grants, owners, comments and defaults of the schema'
             UNION ALL SELECT 'tables that the command alters or drops, which only a superuser can prevent'
             WHERE current_setting('is_superuser') = 'off'",
         )
