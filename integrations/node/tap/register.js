@@ -5,7 +5,11 @@
 
 "use strict";
 
-if (process.env.CAUSET_RECORDER_DIR && parseInt(process.versions.node, 10) >= 18) {
+// A gate that runs inside another one has two copies of this file in NODE_OPTIONS.
+const STARTED = Symbol.for("causet.recorder");
+
+if (process.env.CAUSET_RECORDER_DIR && parseInt(process.versions.node, 10) >= 18 && !(STARTED in process)) {
+  Object.defineProperty(process, STARTED, { value: true });
   require("./output.js").guard("starting the recorder", function () {
     require("./modules.js").hookModules();
     require("./http.js").hookServers();

@@ -186,6 +186,12 @@ test("a process that is killed after its last response loses nothing", () => {
   assert.equal(requests[0].statements.length, 1);
 });
 
+test("a gate inside another one counts each request once", () => {
+  const inner = [process.env.CAUSET, "gate", "--run", "--out", join(process.env.SCRATCH, "inner"), "--"];
+  gate([...inner, "node", "test/hostile.js", "process.exit"], 4);
+  assert.deepEqual(column(readRequests(join(process.env.SCRATCH, "inner")), "name"), ["POST /plain"]);
+});
+
 test("a server error fails the gate", () => {
   const { requests } = gate(["node", "test/hostile.js", "a server error"], 1);
   assert.equal(requests[0].status.code, STATUS_ERROR);

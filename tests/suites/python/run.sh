@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh CAUSET [FLAG OF PYTEST…]: runs the suites in apps/ under `CAUSET gate --run`, and checks the recorded spans.
-# Installs its dependencies, in fixed versions, into a cache outside of the repository. Needs PostgreSQL's programs.
+# Installs its dependencies, in fixed versions, into a cache outside of the repository. Needs PostgreSQL and MariaDB.
 set -euo pipefail
 CAUSET_BIN=$(realpath "${1:?usage: run.sh CAUSET [FLAG OF PYTEST…]}")
 shift
@@ -20,4 +20,5 @@ cmp -s "$here/requirements.txt" "$venv/requirements.txt" || {
 
 unset PYTHONDONTWRITEBYTECODE
 export CAUSET_BIN PATH=$venv/bin:$PATH
-python "$here/../../races/servers.py" python -B -m pytest --quiet -p no:cacheprovider "$here/test_recorder.py" "$@"
+"$here/../with_mariadb.sh" python "$here/../../races/servers.py" \
+    python -B -m pytest --quiet -p no:cacheprovider "$here/test_recorder.py" "$@"

@@ -14,6 +14,8 @@ DJANGO_OUTLINES = {
     "test_duplicate": "INSERT/1! ROLLBACK/1",
     "test_asgi": "SELECT/0",
     "test_export": "SELECT/0",
+    "test_export_chain": "SELECT/0",
+    "test_export_async": "SELECT/0",
     "test_unread": "",
     "test_bulk": "INSERT/0",
 }
@@ -25,11 +27,15 @@ DJANGO_OUTLINES = {
         ("python -W error manage.py test", "test_bank.{}.{}"),
         ("python manage.py test --parallel 2 --shuffle 1", "test_bank.{}.{}"),
         ("ON_POSTGRES=1 pytest", "test_bank.py::{}::{}"),
+        ("ON_MARIADB=1 pytest", "test_bank.py::{}::{}"),
     ],
 )
 def test_django(tmp_path: Path, command: str, name: str) -> None:
     recording = Recording(tmp_path, "on_django", command)
-    on_postgres = "ON_POSTGRES" in command
+    system, isolation, duplicate_code = {
+        "ON_POSTGRES=1": ("postgresql", "repeatable read", "23505"),
+        "ON_MARIADB=1": ("mariadb", "read committed", "1062"),
+    }.get(command.split()[0], ("sqlite", None, "2067"))
 
     for test, outline in DJANGO_OUTLINES.items():
         wrapped = recording.of(name.format("Wrapped", test))
@@ -41,23 +47,25 @@ def test_django(tmp_path: Path, command: str, name: str) -> None:
     deposit = recording.of(name.format("Wrapped", "test_deposit"))
     assert deposit.root["name"] == "POST /accounts/<owner>/deposit"
     assert recording.source(deposit.root) == "def post(self, request, owner):"
-    assert deposit.statements[-2].get("db.response.returned_rows") == ("1" if on_postgres else None)
+    assert deposit.statements[-2].get("db.response.returned_rows") == (None if system == "sqlite" else "1")
 
     update = deposit.statements[1]
-    assert update["db.system.name"] == ("postgresql" if on_postgres else "sqlite")
+    assert update["db.system.name"] == system
     assert update["db.statement.parameters"] == "[5, 'ann']"
     assert update["db.response.returned_rows"] == "1"
     assert update["code.file.path"] == "bank/views.py"
-    assert update.get("causet.db.isolation") == ("repeatable read" if on_postgres else None)
+    assert update.get("causet.db.isolation") == isolation
 
     duplicate = recording.of(name.format("Wrapped", "test_duplicate"))
     assert duplicate.root["http.response.status_code"] == "409"
     assert "status" not in duplicate.root
-    assert duplicate.statements[0]["db.response.status_code"] == ("23505" if on_postgres else "2067")
+    assert duplicate.statements[0]["db.response.status_code"] == duplicate_code
 
     for test in (name.format("Wrapped", "test_asgi"), name.format("Live", "test_live")):
         assert recording.of(test).root["http.route"] == "/count"
         assert "acount()" in recording.source(recording.of(test).statements[0])
+
+    assert recording.of(name.format("Unwrapped", "test_reconnect")).outline() == "SELECT/0"
 
     # The request of `setUpTestData`.
     assert recording.of("").root["name"] == "GET"
@@ -65,7 +73,12 @@ def test_django(tmp_path: Path, command: str, name: str) -> None:
 
 @pytest.mark.parametrize(
     "command",
-    ["pytest -n 2 --dist loadgroup", "ON_POSTGRES=1 pytest", 'PYTHONPATH="$PYTHONPATH:$SQLALCHEMY_1" pytest'],
+    [
+        "pytest -n 2 --dist loadgroup",
+        "ON_POSTGRES=1 pytest",
+        "ON_MARIADB=1 pytest",
+        'PYTHONPATH="$PYTHONPATH:$SQLALCHEMY_1" pytest',
+    ],
 )
 def test_sqlalchemy(tmp_path: Path, command: str) -> None:
     recording = Recording(tmp_path, "on_sqlalchemy", command, SQLALCHEMY_1=f"{sys.prefix}/sqlalchemy-1.4")
@@ -99,7 +112,7 @@ def test_sqlalchemy(tmp_path: Path, command: str) -> None:
     first, second = (recording.of(f"test_bank.py::test_long[{ending}]").statements[0] for ending in ("@a", "@b"))
     assert first["db.statement.parameters"] != second["db.statement.parameters"]
     assert len(first["db.statement.parameters"]) < 200
-    assert first.get("causet.db.isolation") == ("repeatable read" if "ON_POSTGRES" in command else None)
+    assert first.get("causet.db.isolation") == ("repeatable read" if command.startswith("ON_") else None)
 
 
 def test_hostile_conditions(tmp_path: Path) -> None:
@@ -107,7 +120,7 @@ def test_hostile_conditions(tmp_path: Path) -> None:
     start_ns = time.time_ns()
     recording = Recording(tmp_path, "on_sqlalchemy", "pytest hostile.py", PYTHONPATH=str(tmp_path))
 
-    assert [request.outline() for request in recording.requests if request.test] == [FLASK_DEPOSIT] * 8
+    assert [request.outline() for request in recording.requests if request.test] == [FLASK_DEPOSIT] * 9
     statements = [span for request in recording.requests for span in request.statements]
     assert len({span["spanId"] for span in statements}) == len(statements)
     for span in statements:

@@ -9,12 +9,11 @@ import sys
 from contextlib import nullcontext
 from functools import wraps
 from importlib import import_module
-from types import GeneratorType
 from typing import Any
 
 from . import locations
 from .patching import Scope, surround
-from .request import Handling, Request, StreamedBody, contained, current
+from .request import Handling, Request, contained, current, streamed
 
 
 def describe(request: Request, incoming: Any, response: Any) -> None:
@@ -26,8 +25,8 @@ def describe(request: Request, incoming: Any, response: Any) -> None:
             request.set_route(f"/{template}", match.func)
 
         # Not through `streaming_content`, whose getter hides the type of the body.
-        if isinstance(getattr(response, "_iterator", None), GeneratorType):
-            response._iterator = StreamedBody(request, response._iterator)
+        if hasattr(response, "_iterator"):
+            response._iterator = streamed(request, response._iterator)
 
 
 def on_exception(**_signal: Any) -> None:

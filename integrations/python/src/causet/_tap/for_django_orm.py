@@ -103,32 +103,42 @@ def ending(verb: str, connection: Any) -> Scope:
     return Ending(log_of(connection), verb)
 
 
+@contextmanager
+def muted(log: DjangoLog) -> Iterator[None]:
+    was_muted, log.is_muted = log.is_muted, True
+    try:
+        yield
+    finally:
+        log.is_muted = was_muted
+
+
+def connecting(connection: Any) -> Scope:
+    """Which request sets up a connection depends on the order of the tests."""
+    log = log_of(connection)
+    return muted(log) if log else nullcontext()
+
+
 def install_connections(base: Any) -> None:
     base.connection_created.connect(on_connection)
+    surround(base.BaseDatabaseWrapper, "connect", connecting)
     surround(base.BaseDatabaseWrapper, "commit", partial(ending, "COMMIT"))
     surround(base.BaseDatabaseWrapper, "rollback", partial(ending, "ROLLBACK"))
 
 
 @contextmanager
 def entering_block(log: DjangoLog, connection: Any) -> Iterator[None]:
-    if log.atomic_depth == 0 and log.transaction is None:
+    is_outermost = log.atomic_depth == 0 and log.transaction is None
+    if is_outermost:
         log.is_in_test_transaction = connection.in_atomic_block
-        log.is_muted = True
-    try:
+    with muted(log) if is_outermost else nullcontext():
         yield
-    finally:
-        log.is_muted = False
     log.atomic_depth += 1
 
 
 @contextmanager
 def ending_in_test_transaction(log: DjangoLog, verb: str) -> Iterator[None]:
-    log.is_muted = True
-    try:
-        with Ending(log, verb):
-            yield
-    finally:
-        log.is_muted = False
+    with muted(log), Ending(log, verb):
+        yield
 
 
 def install_atomic(transaction: Any) -> None:

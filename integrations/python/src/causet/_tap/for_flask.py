@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from functools import wraps
-from types import GeneratorType
 from typing import Any
 
-from .request import Handling, StreamedBody, contained, current
+from .request import Handling, contained, current, streamed
 
 
 def install(flask: Any) -> None:
@@ -43,8 +42,7 @@ def install(flask: Any) -> None:
                     request.set_route(rule.rule, self.view_functions.get(rule.endpoint))
 
         with contained:
-            if isinstance(response.response, GeneratorType):
-                response.response = StreamedBody(request, response.response)
+            response.response = streamed(request, response.response)
         return response
 
     flask.Flask.wsgi_app = wsgi_app

@@ -27,7 +27,7 @@ class Boundary(Enum):
 
 
 def normalized(path: str) -> str:
-    return system.Real.realpath(path).replace("\\", "/").rstrip("/")
+    return str(system.Real.realpath(path)).replace("\\", "/").rstrip("/")
 
 
 ROOT = normalized(system.PROJECT_FOLDER) + "/"

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Generator
 from contextvars import ContextVar
+from itertools import chain
+from types import AsyncGeneratorType, GeneratorType
 from typing import Any
 from weakref import WeakKeyDictionary, finalize
 
@@ -107,10 +108,10 @@ class Handling:
             self._request.release()
 
 
-class StreamedBody:
-    """Continues a request in the generator of its body, which runs after the handler has returned."""
+class Body:
+    """Continues a request in the iterator of its body, which runs after the handler has returned."""
 
-    def __init__(self, request: Request, chunks: Generator[Any, None, None]) -> None:
+    def __init__(self, request: Request, chunks: Any) -> None:
         self._request = request
         self._chunks = chunks
 
@@ -119,28 +120,53 @@ class StreamedBody:
         self._release = finalize(self, release, request)
         for_tests.running.call_at_end(self._release)
 
+    def __enter__(self) -> None:
+        self._outer = _current.get()
+        _current.set(self._request)
+
+    def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
+        if _current.get() is self._request:
+            _current.set(self._outer)
+        if isinstance(error, Exception) and not isinstance(error, (StopIteration, StopAsyncIteration)):
+            self._request.error_type = type(error).__name__
+        if error is not None:
+            self._release()
+
+
+class StreamedBody(Body):
     def __iter__(self) -> StreamedBody:
         return self
 
     def __next__(self) -> Any:
-        token = _current.set(self._request)
-        try:
+        with self:
             return next(self._chunks)
-        except Exception as error:
-            if not isinstance(error, StopIteration):
-                self._request.error_type = type(error).__name__
-            self._release()
-            raise
-        finally:
-            _current.reset(token)
 
     def close(self) -> None:
-        token = _current.set(self._request)
-        try:
-            self._chunks.close()
-        finally:
-            _current.reset(token)
-            self._release()
+        with self:
+            if hasattr(self._chunks, "close"):
+                self._chunks.close()
+        self._release()
+
+
+class AsyncStreamedBody(Body):
+    def __aiter__(self) -> AsyncStreamedBody:
+        return self
+
+    async def __anext__(self) -> Any:
+        with self:
+            return await self._chunks.__anext__()
+
+    async def aclose(self) -> None:
+        with self:
+            await self._chunks.aclose()
+        self._release()
+
+
+def streamed(request: Request, body: object) -> object:
+    """Other bodies stay as they are, since servers and tests may rely on their types."""
+    if type(body) in (GeneratorType, chain, filter, map):
+        return StreamedBody(request, body)
+    return AsyncStreamedBody(request, body) if type(body) is AsyncGeneratorType else body
 
 
 def release(request: Request) -> None:

@@ -3,6 +3,7 @@
 import os
 import sys
 import time
+from types import FunctionType, SimpleNamespace
 
 OUTPUT_FOLDER = os.environ.get("CAUSET_RECORDER_DIR", "")
 PROJECT_FOLDER = os.environ.get("CAUSET_RECORDER_ROOT", "")
@@ -13,6 +14,15 @@ APPEND_FLAGS = os.O_WRONLY | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 
 COUNTER_EPOCH_NS = time.time_ns() - time.perf_counter_ns()
 
 
+def isolated_realpath() -> FunctionType:
+    """Runs `os.path` anew, because `realpath` calls functions such as `os.path.join` that a test may have mocked."""
+    module = vars(os.path).copy()
+    exec(module["__spec__"].loader.get_code(os.path.__name__), module)
+    module["os"] = SimpleNamespace(**vars(os))
+    realpath: FunctionType = module["realpath"]
+    return realpath
+
+
 class Real:
     """freezegun and pyfakefs replace these functions in the globals of every module, but don't look into classes."""
 
@@ -20,7 +30,7 @@ class Real:
     getpid = os.getpid
     open = os.open
     perf_counter_ns = time.perf_counter_ns
-    realpath = os.path.realpath
+    realpath = isolated_realpath()
     urandom = os.urandom
     write = os.write
 

@@ -1,6 +1,7 @@
 from urllib.request import ProxyHandler, build_opener
 
 from bank.models import Account
+from django.db import connection
 from django.test import Client, LiveServerTestCase, TestCase, TransactionTestCase
 
 
@@ -21,6 +22,12 @@ class Cases:
         with self.assertNumQueries(1):
             assert self.client.get("/export").getvalue() == b"ann"
 
+    def test_export_chain(self) -> None:
+        assert self.client.get("/export/chain").getvalue() == b"owner:ann"
+
+    async def test_export_async(self) -> None:
+        assert [chunk async for chunk in await self.async_client.get("/export/async")] == [b"1"]
+
     def test_unread(self):
         Cases.kept_response = self.client.get("/export")
 
@@ -36,7 +43,9 @@ class Wrapped(Cases, TestCase):
 
 
 class Unwrapped(Cases, TransactionTestCase):
-    pass
+    def test_reconnect(self) -> None:
+        connection.close()
+        assert self.client.get("/count").content == b"1"
 
 
 class Live(LiveServerTestCase):

@@ -9,6 +9,7 @@ from unittest import mock
 import freezegun
 import pytest
 import time_machine
+from flask.testing import FlaskClient
 
 
 def deposit(flask):
@@ -46,6 +47,15 @@ def test_mocks(flask):
     with mock.patch.dict(os.environ, clear=True), mock.patch("os.urandom", bytes), mock.patch("os.write") as write:
         deposit(flask)
     write.assert_not_called()
+
+
+def test_mocked_paths(flask: FlaskClient) -> None:
+    # The recorder resolves the name of each file only once.
+    sys.modules["_causet_tap.locations"].classify.cache_clear()
+    with mock.patch("os.path.abspath", return_value="/uploads") as abspath, mock.patch("os.lstat") as lstat:
+        deposit(flask)
+    abspath.assert_not_called()
+    lstat.assert_not_called()
 
 
 def test_fork(flask):

@@ -1,6 +1,6 @@
 import os
 
-from sqlalchemy import Column, Integer, Text, create_engine, event
+from sqlalchemy import Column, Integer, String, create_engine, event
 from sqlalchemy.orm import declarative_base, sessionmaker
 
 Base = declarative_base()
@@ -8,14 +8,20 @@ Base = declarative_base()
 
 class Account(Base):
     __tablename__ = "accounts"
+    # A key of this length is too long for MariaDB in UTF-8.
+    __table_args__ = ({"mysql_charset": "latin1"},)
 
-    owner = Column(Text, primary_key=True)
+    owner = Column(String(1024), primary_key=True)
     balance = Column(Integer, default=0)
 
 
 if "ON_POSTGRES" in os.environ:
     URL = ASYNC_URL = os.environ["DATABASE_URL"].replace("postgresql:", "postgresql+psycopg:")
     engine = create_engine(URL, isolation_level="REPEATABLE READ")
+elif "ON_MARIADB" in os.environ:
+    URL = os.environ["MYSQL_URL"].replace("mysql:", "mysql+pymysql:")
+    ASYNC_URL = URL.replace("pymysql:", "aiomysql:")
+    engine = create_engine(URL)
 else:
     URL = f"sqlite:///bank-{os.getpid()}.db"
     ASYNC_URL = URL.replace("sqlite:", "sqlite+aiosqlite:")

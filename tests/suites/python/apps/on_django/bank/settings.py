@@ -20,3 +20,15 @@ if "ON_POSTGRES" in os.environ:
         "USER": url.username,
         "OPTIONS": {"isolation_level": IsolationLevel.REPEATABLE_READ},
     }
+elif "ON_MARIADB" in os.environ:
+    import pymysql
+
+    pymysql.install_as_MySQLdb()
+    url = urlsplit(os.environ["MYSQL_URL"])
+    DATABASES["default"] = {
+        "ENGINE": "django.db.backends.mysql",
+        "NAME": "shop",
+        "HOST": url.hostname,
+        "PORT": url.port,
+        "USER": url.username,
+    }

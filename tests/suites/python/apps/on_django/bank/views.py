@@ -1,7 +1,9 @@
+from collections.abc import AsyncIterator
 from contextlib import suppress
+from itertools import chain
 
 from django.db import IntegrityError, connection, transaction
-from django.http import HttpResponse, StreamingHttpResponse
+from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import path, re_path
 from django.views import View
 
@@ -40,6 +42,17 @@ def export(request):
     return StreamingHttpResponse(lines())
 
 
+def export_chain(request: HttpRequest) -> StreamingHttpResponse:
+    return StreamingHttpResponse(chain(["owner:"], Account.objects.values_list("owner", flat=True).iterator()))
+
+
+async def export_async(request: HttpRequest) -> StreamingHttpResponse:
+    async def lines() -> AsyncIterator[str]:
+        yield str(await Account.objects.acount())
+
+    return StreamingHttpResponse(lines())
+
+
 def bulk(request):
     with connection.cursor() as cursor:
         rows = ((owner,) for owner in ("bob", "eve"))
@@ -56,6 +69,8 @@ urlpatterns = [
     path("accounts/<owner>", create),
     re_path(r"^count$", count),
     path("export", export),
+    path("export/chain", export_chain),
+    path("export/async", export_async),
     path("bulk", bulk),
     path("crash", crash),
 ]
