@@ -34,7 +34,7 @@ pub fn examine(parser: &str, bytes: &[u8]) {
             }
         }
         "statement" => statement(&text()),
-        "schema" => drop(UniqueKeys::parse(&text())),
+        "schema" => drop(UniqueKeys::default().apply(&text())),
         "script" => drop(lab::Script::read(&text(), algorithms::by_id)),
         "run-file" => drop(lab::files::read_run_file(&text(), algorithms::by_id)),
         "journal" => drop(causet::formats::journal::parse(bytes)),

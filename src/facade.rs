@@ -207,9 +207,10 @@ pub mod outcome {
         RunInterval, ScheduleSize, ScriptRun, ScriptStep, SeedFailure, SeedSearch, ServerCoverage, Severity,
         ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace, ShrunkRun, Simulation, Skip,
         Skipped, SlowTrace, SpanEvent, SpanRef, Speedup, StableLatencies, Step, StoryLine, Summary, Sweep, SweepRow,
-        Tables, TimeWindow, TimedEvent, Timeline, TraceGroup, UnexaminedStatement, Unjudged, Unknown, UnreadField,
-        UnreadKind, Value, ValueHolder, ViolatingOperation, Violation, Warning, Waterfall, WaterfallLink, WaterfallRow,
-        Why, WhyBasis, WhyStep, distinct, fingerprint, nearest_to_marks, path_from,
+        Tables, TestChange, TestChangeKind, TimeWindow, TimedEvent, Timeline, TraceGroup, UnexaminedStatement,
+        Unjudged, Unknown, UnreadField, UnreadKind, Value, ValueHolder, ViolatingOperation, Violation, Warning,
+        Waterfall, WaterfallLink, WaterfallRow, Why, WhyBasis, WhyStep, distinct, fingerprint, nearest_to_marks,
+        path_from,
     };
     pub use causet_report::outcome::{DiskChange, LogLine, ViolationPeriod};
     pub use causet_report::outcome::{

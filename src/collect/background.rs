@@ -54,7 +54,11 @@ impl BackgroundCollector {
         Arrivals {
             spans: self.counters.spans.load(Ordering::Relaxed),
             rejected_spans: self.counters.rejected_spans.load(Ordering::Relaxed),
-            refused_exports: exports.map(|(_, count)| count.load(Ordering::Relaxed)).sum(),
+            refused_exports: exports
+                .map(|(_, count)| count)
+                .chain([&self.counters.misdirected_exports])
+                .map(|count| count.load(Ordering::Relaxed))
+                .sum(),
         }
     }
 

@@ -18,6 +18,8 @@ pub(super) struct Counters {
     pub unanalyzed_logs: AtomicU64,
     /// By [`Refusal`].
     pub refused: [AtomicU64; Refusal::ALL.len()],
+    /// The requests that posted OTLP to a path without a service.
+    pub misdirected_exports: AtomicU64,
     pub connections: AtomicU64,
     pub commits: AtomicU64,
     pub stored_bytes: AtomicU64,

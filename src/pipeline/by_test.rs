@@ -1,9 +1,9 @@
 //! Compares each test with itself: in two runs, for `diff --by-test`, or with the committed file, for the gate.
 
-use super::{Context, Inputs, fold_traces, kept};
+use super::{Context, Inputs, fold_traces};
 use crate::calls::Family;
 use crate::compare::structure::TestRuns;
-use crate::outcome::{Answer, FullReport, Gap, Report, Severity, Warning};
+use crate::outcome::{Answer, FullReport, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
 use crate::units::counted;
 
 pub(crate) fn diff(
@@ -25,7 +25,7 @@ pub(crate) fn diff(
     let Report { inputs, gate, .. } = &mut report.report;
     let lost = inputs.iter().filter_map(|input| Some(unknown(&input.path, input.lost()?)));
     let incomplete = [&base, &head].into_iter().find_map(incompleteness).map(|message| unknown("tests", message));
-    gate.get_or_insert_default().gaps.extend(lost.chain(incomplete).chain(kept::losses(inputs)));
+    gate.get_or_insert_default().gaps.extend(lost.chain(incomplete));
     Ok(report)
 }
 
@@ -57,7 +57,15 @@ pub(super) fn compare(
     place: &str,
     report: &mut FullReport,
 ) -> bool {
-    let comparison = base.compare(head);
+    let mut comparison = base.compare(head);
+    if report.is_partial() {
+        let is_absence =
+            |change: &TestChange| matches!(change.kind, TestChangeKind::LostLock | TestChangeKind::LostTransaction);
+        if comparison.changes.extract_if(.., |change| is_absence(change)).count() > 0 {
+            let message = "a lock or a transaction is gone, but its spans may be in the missing part of the input";
+            report.gate.get_or_insert_default().gaps.push(unknown(place, message.to_owned()));
+        }
+    }
     let edited = comparison.edited_tests.len() as u64;
     let is_outdated = !comparison.changes.is_empty() || comparison.new_tests + edited > 0;
 

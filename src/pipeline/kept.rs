@@ -1,12 +1,13 @@
 //! The folder in which `causet gate --run` keeps its traces.
 
-use crate::outcome::{Answer, Gap, InputAccount};
+use crate::outcome::InputAccount;
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
 
 pub(crate) const DEFAULT_FOLDER: &str = "causet-gate";
 pub(crate) const STORE: &str = "traces";
-/// A line for each reason why the recorder has lost spans.
+/// A line for each reason why the recorder or the receiver has lost spans.
 pub(crate) const LOSSES: &str = "lost.txt";
 
 /// Traces have private values, and must not be committed. The file also marks the folder as ours.
@@ -22,20 +23,27 @@ fn folder_of(path: &str) -> Option<&Path> {
     folders.find(|folder| std::fs::read_to_string(folder.join(".gitignore")).is_ok_and(|text| text == GITIGNORE))
 }
 
-/// What the recorder has lost of the runs that these inputs come from.
-pub(crate) fn losses(inputs: &[InputAccount]) -> Vec<Gap> {
-    let folders: BTreeSet<&Path> = inputs.iter().filter_map(|input| folder_of(&input.path)).collect();
-    folders.into_iter().flat_map(losses_in).collect()
+/// Adds what a run has lost to the account of its first file, where every verdict finds it.
+pub(super) fn account_for_losses(input: &mut InputAccount, known_runs: &mut BTreeSet<PathBuf>) {
+    if input.spans > 0
+        && let Some(folder) = folder_of(&input.path)
+        && known_runs.insert(folder.to_owned())
+    {
+        losses_in(folder).into_iter().for_each(|reason| input.skipped.push("the rest of the run", reason));
+    }
 }
 
-pub(crate) fn losses_in(folder: &Path) -> Vec<Gap> {
-    let reasons = std::fs::read_to_string(folder.join(LOSSES)).unwrap_or_default();
-    let gap = |reason| Gap {
-        answer: Answer::Unknown,
-        place: "recorder".to_owned(),
-        message: format!("spans were lost: {reason}"),
+pub(crate) fn losses_in(folder: &Path) -> BTreeSet<String> {
+    let reasons = match std::fs::read_to_string(folder.join(LOSSES)) {
+        Err(error) if error.kind() != ErrorKind::NotFound => format!("{LOSSES}: {error}"),
+        reasons => reasons.unwrap_or_default(),
     };
-    BTreeSet::from_iter(reasons.lines()).into_iter().map(gap).collect()
+    reasons.lines().map(|reason| format!("spans were lost: {reason}")).collect()
+}
+
+#[cfg_attr(not(feature = "collect"), expect(dead_code))]
+pub(crate) fn add_loss(folder: &Path, reason: &str) -> io::Result<()> {
+    writeln!(std::fs::File::options().create(true).append(true).open(folder.join(LOSSES))?, "{reason}")
 }
 
 /// The traces of the last run in the working folder.

@@ -1,15 +1,14 @@
 //! `races`: from traces to the races between their requests.
 
 use super::inputs::repair::repairs_of;
+use super::inputs::schema::Schema;
 use super::{Context, Inputs, fold_traces};
 use crate::calls::Family;
 use crate::config::Loaded;
-use crate::formats::Source;
 use crate::outcome::{Answer, FullReport, Gap, InputError, Report};
 use crate::store::SpanStore;
 use causet_races::{RaceSearch, RecordedRequests};
-use causet_traces::statements::{SchemaError, SqlIsolation, UniqueKeys};
-use std::io::Read;
+use causet_traces::statements::SqlIsolation;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -19,7 +18,7 @@ use std::time::Duration;
 pub struct RaceOptions {
     /// Whether to also report reads followed by writes that nothing visible protects.
     pub predict: bool,
-    /// A file of SQL with the unique constraints, which rule out predictions.
+    /// A dump or a folder of migrations with the unique constraints, which rule out predictions.
     pub schema: Option<PathBuf>,
     /// By how much the clocks of any two processes differ at most.
     pub clock_uncertainty: Option<Duration>,
@@ -59,7 +58,6 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
     if let Some(gate) = gate {
         let lost = inputs.iter().filter_map(|input| Some((input.path.clone(), input.lost()?)));
         gate.gaps.extend(lost.map(|(place, message)| Gap { answer: Answer::Unknown, place, message }));
-        gate.gaps.extend(super::kept::losses(inputs));
     }
     *cause = context.stopped().or(cause.take());
     report
@@ -95,8 +93,8 @@ impl RaceOptions {
 
     /// Adds the races of a recording to a report.
     pub(super) fn search(&self, recording: RecordedRequests, context: &Context, report: &mut FullReport) {
-        let keys = match self.unique_keys() {
-            Ok(keys) => keys,
+        let Schema { keys, skipped } = match self.schema.as_deref().map(Schema::read).transpose() {
+            Ok(schema) => schema.unwrap_or_default(),
             Err(error) => return report.errors.push(error),
         };
         if context.stopped().is_some() {
@@ -111,19 +109,6 @@ impl RaceOptions {
         };
         let found = search.run(recording);
         report.set_races(found.races, found.coverage);
-    }
-
-    fn unique_keys(&self) -> Result<UniqueKeys, InputError> {
-        let Some(path) = &self.schema else { return Ok(UniqueKeys::default()) };
-        let error = |position, message| InputError { path: path.display().to_string(), position, message };
-
-        let mut bytes = Vec::new();
-        Source::open(path)
-            .and_then(|mut source| source.read_to_end(&mut bytes))
-            .map_err(|cause| error(None, cause.to_string()))?;
-        UniqueKeys::parse(&String::from_utf8_lossy(&bytes)).map_err(|cause| match cause {
-            SchemaError::Malformed { line } => error(Some(format!("line {line}")), cause.to_string()),
-            SchemaError::Empty => error(None, cause.to_string()),
-        })
+        report.gate.get_or_insert_default().warnings.extend(skipped);
     }
 }

@@ -185,3 +185,30 @@ fn a_form_that_is_no_longer_refused_fails_although_its_test_follows_another_redi
     }
     assert_eq!(kinds_of(&causet(1, folder, "diff base head --by-test --fail-on high --json"), 1), "lost-refusal");
 }
+
+#[test]
+fn a_request_that_middleware_refused_is_paired_with_the_route_that_it_now_reaches() {
+    let folder = &folder("middleware");
+    let run = |file: &str, name: &str, status: &str| {
+        let allowed = request(0, 1, "200").to_string().replace("/r1", "/loans/:id");
+        let other = request(1, 1, status).to_string().replace("/r1", name);
+        fs::write(folder.join(file), format!("{allowed}\n{other}\n")).unwrap();
+    };
+    run("head", "/loans/:id", "200");
+
+    for (path, code) in [("/loans/7", 1), ("/loans/abc", 1), ("/readers/7", 0), ("/loans/7/notes", 0)] {
+        run("base", path, "401");
+        causet(code, folder, "diff base head --by-test --fail-on high");
+    }
+}
+
+#[test]
+fn tests_that_differ_only_in_a_masked_query_stay_apart() {
+    let folder = &folder("masked");
+    let case = |position, token: &str, status| {
+        request(position, 1, status).to_string().replace("test_1", &format!("test[http://app/?token={token}]"))
+    };
+    fs::write(folder.join("base"), format!("{}\n{}\n", case(0, "right", "200"), case(1, "stolen", "403"))).unwrap();
+    fs::write(folder.join("head"), case(0, "stolen", "200")).unwrap();
+    assert!(!causet(1, folder, "diff base head --by-test --fail-on high").contains("stolen"));
+}

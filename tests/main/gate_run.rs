@@ -102,6 +102,9 @@ fn a_run_that_shows_nothing_does_not_pass() {
     );
     assert!(expect(4, &folder, &[], "true").contains("opentelemetry-instrument"));
     assert!(expect(3, &folder, &[], "./send good; ./send send").contains("refused 1 export request"));
+    let misdirected = "./send good; sed 's,/v1/traces,/,' send > astray; bash astray good";
+    assert!(expect(3, &folder, &[], misdirected).contains("refused 1 export request"));
+    ends_with(3, causet(&folder).args(["analyze", "causet-gate/traces", "--fail-on", "high"]).spawn().unwrap());
     expect(3, &folder, &["--timeout", "1s"], "./send good; sleep 600");
     ends_with(2, causet(&folder).args(["gate", "--run", "--", "./missing"]).spawn().unwrap());
     ends_with(2, causet(&folder).args(["gate", "--run"]).spawn().unwrap());

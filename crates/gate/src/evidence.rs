@@ -29,6 +29,7 @@ pub(super) struct Facts {
     /// Whether a trace serves a call or a message. Then the others may be background work.
     pub has_requests: bool,
     pub max_weight: f64,
+    pub is_sample: bool,
 }
 
 /// About one metric or claim.
@@ -53,12 +54,14 @@ pub(super) enum Shown {
 impl Evidence {
     pub(super) fn of(expression: &Node, subject: &Observed<'_>) -> Result<Self, SyntaxError> {
         let store = subject.store;
+        let sampling = Sampling::new(store);
         let facts = Facts {
             spans: store.len(),
             has_open_spans: store.iter().any(|span| !span.is_timed()),
             has_undecided: !store.undecided_spans().is_clear(),
             has_requests: subject.family.serving_traces(store).contains(&true),
-            max_weight: Sampling::new(store).max_weight(),
+            max_weight: sampling.max_weight(),
+            is_sample: sampling.is_sample(store),
         };
         let mut evidence = Self { facts, leaves: BTreeMap::new() };
         evidence.gather(expression, subject, &Names::new(store))?;
@@ -94,6 +97,7 @@ impl Evidence {
         ours.has_open_spans |= theirs.has_open_spans;
         ours.has_undecided |= theirs.has_undecided;
         ours.has_requests |= theirs.has_requests;
+        ours.is_sample |= theirs.is_sample;
         ours.max_weight = ours.max_weight.max(theirs.max_weight);
         for (at, leaf) in other.leaves {
             match self.leaves.get_mut(&at) {

@@ -96,6 +96,7 @@ pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, 
     let results = Results {
         findings: subject.findings,
         violations: subject.violations,
+        is_partial: false,
         stand_in: &|_| "…".to_owned(),
         is_private: &|_| false,
     };
@@ -159,12 +160,20 @@ impl Judge<'_> {
         leaf.strict.as_ref().filter(|_| may_be_faked).map_or(Ok(judged), |strict| self.leaf((node, call), strict, pass))
     }
 
-    /// A failure that further traces could mend is unknown if traces were sampled away.
-    fn unless_sampled(&self, judged: Judged, needs_more_traces: bool, pass: Answer) -> Judged {
-        if !needs_more_traces || judged.answer == pass || self.evidence.facts.max_weight <= 1.0 {
-            return judged;
+    /// Why whole traces may be absent, if they may.
+    fn lack(&self) -> Option<&'static str> {
+        let sampled = self.evidence.facts.is_sample.then_some("the traces are sampled");
+        sampled.or(self.results.is_partial.then_some("a part of the input is missing"))
+    }
+
+    /// A failure that further traces could mend is unknown if traces may be absent.
+    fn unless_partial(&self, judged: Judged, needs_more_traces: bool, pass: Answer) -> Judged {
+        match self.lack().filter(|_| needs_more_traces && judged.answer != pass) {
+            Some(lack) => {
+                Judged { answer: Answer::Unknown, detail: format!("{}; but {lack}", judged.detail), ..judged }
+            }
+            None => judged,
         }
-        Judged { answer: Answer::Unknown, detail: format!("{}; but the traces are sampled", judged.detail), ..judged }
     }
 
     fn leaf(&self, (node, call): (&Node, &Node), leaf: &Leaf, pass: Answer) -> Result<Judged, SyntaxError> {
@@ -175,17 +184,17 @@ impl Judge<'_> {
                 let measured = metrics::measured((&limit.metric, call), seen, (facts, lacks_spans), self.results)?;
                 let is_too_low = limit.metric.ends_with(".count")
                     && measured.value.is_some_and(|count| limit.may_change_above(count));
-                Ok(self.unless_sampled(threshold(measured, &limit, pass, (call, leaf)), is_too_low, pass))
+                Ok(self.unless_partial(threshold(measured, &limit, pass, (call, leaf)), is_too_low, pass))
             }
             (Shown::Claim(claim), _) => {
                 let judged = unless_uncertain(claim.judged(call, has_missing), pass, (call, leaf));
                 let is_absent = matches!(name_of(call), "service" | "operation") && judged.answer == Answer::Violated;
-                Ok(self.unless_sampled(judged, is_absent, pass))
+                Ok(self.unless_partial(judged, is_absent, pass))
             }
             (Shown::Keyed(seen), _) => {
                 let rule = KeyedRule::parse(call)?.expect("sightings are gathered for a rule by key");
                 let recording = Recording {
-                    is_sampled: facts.max_weight > 1.0,
+                    lack: self.lack(),
                     missing: leaf.missing,
                     stand_in: self.results.stand_in,
                     is_private: self.results.is_private,

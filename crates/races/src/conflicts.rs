@@ -1,4 +1,4 @@
-//! Finds the writes that may conflict with an access, and orders two accesses of different requests.
+//! Finds the writes that may conflict with an access.
 
 use crate::cycle::{Doubts, Sent};
 use crate::request::{Access, Fate, Request, SpanKey, Step};
@@ -6,7 +6,7 @@ use crate::rows::Overlap;
 use crate::value::{Scalar, digest};
 use causet_checkers::order::Sort;
 use causet_report::outcome::MissingFact;
-use causet_traces::causal::before::{Before, ClockOrder, Moment};
+use causet_traces::causal::before::ClockOrder;
 use causet_traces::statements::{SqlIsolation, SqlVerb};
 use foldhash::{HashMap, HashSet};
 
@@ -14,7 +14,7 @@ use foldhash::{HashMap, HashSet};
 /// show a race as well as all others, and the cost stays linear. The shapes bound their other candidates by it too.
 pub(crate) const NEIGHBORS: usize = 16;
 
-/// A write under one of its terms. A term is the hash of a table, or of a table with a column and a value.
+/// A write, a locking read or an unknown command under one of its terms. A term is the hash of a table, or of a table with a column and a value.
 struct Posting {
     term: u64,
     start: u64,
@@ -24,12 +24,12 @@ struct Posting {
 
 pub(crate) struct Conflicts<'a> {
     requests: &'a [Request],
-    order: ClockOrder,
+    pub order: ClockOrder,
     /// Sorted by term and start.
     postings: Vec<Posting>,
     calls: HashMap<SpanKey, Sent<'a>>,
     /// Whether a pooled connection may have kept the schema that an earlier request chose.
-    schemas_vary: bool,
+    pub schemas_vary: bool,
     is_stopped: &'a dyn Fn() -> bool,
 }
 
@@ -63,7 +63,7 @@ fn written_terms(write: Step<'_>) -> Vec<u64> {
         terms.extend(values.map(|value| term(&write, &assignment.column, *value)));
     }
     if write.verb() != SqlVerb::Insert || write.has_unnamed_columns() {
-        let reads = write.earlier_reads().filter(|read| read.meets(&write) != Overlap::Apart);
+        let reads = write.related_reads().filter(|read| read.meets(&write) != Overlap::Apart);
         terms.extend(reads.take(NEIGHBORS).flat_map(|read| selecting_terms(&read).into_iter().take(NEIGHBORS)));
     }
 
@@ -75,13 +75,14 @@ fn written_terms(write: Step<'_>) -> Vec<u64> {
 impl<'a> Conflicts<'a> {
     pub(crate) fn new(requests: &'a [Request], order: ClockOrder, is_stopped: &'a dyn Fn() -> bool) -> Self {
         // Most written values are never searched for.
+        let accesses = requests.iter().flat_map(|request| &request.accesses);
         let searched: HashSet<u64> =
-            requests.iter().flat_map(|request| &request.accesses).flat_map(selecting_terms).collect();
+            accesses.flat_map(|access| selecting_terms(access).into_iter().chain([access.site.table])).collect();
 
         let mut postings = Vec::new();
         let mut calls = HashMap::default();
         for (number, request) in (0..).zip(requests).take_while(|_| !is_stopped()) {
-            for write in request.writes() {
+            for write in request.steps().filter(|step| step.may_write() || step.used().locks) {
                 let terms = written_terms(write).into_iter().filter(|term| searched.contains(term));
                 postings.extend(terms.map(|term| Posting {
                     term,
@@ -125,15 +126,24 @@ impl<'a> Conflicts<'a> {
         time: u64,
         is_wanted: impl Fn(&Request) -> bool,
     ) -> Vec<Step<'a>> {
+        let is_rival =
+            |step: Step<'_>| step.is_write() && step.request.key != access.request.key && is_wanted(step.request);
+        self.posted(selecting_terms(&access), time, is_rival)
+    }
+
+    /// All that overlapping requests have posted around the time of an access, on its rows and on others of its table.
+    pub(crate) fn neighbors(&self, access: Step<'a>) -> Vec<Step<'a>> {
+        self.posted(written_terms(access), access.start, |step| step.request.overlaps(access.request))
+    }
+
+    fn posted(&self, terms: Vec<u64>, time: u64, is_wanted: impl Fn(Step<'_>) -> bool) -> Vec<Step<'a>> {
         let mut writes = Vec::new();
-        for term in selecting_terms(&access) {
+        for term in terms {
             let middle = self.postings.partition_point(|posting| (posting.term, posting.start) < (term, time));
             let window = &self.postings[middle.saturating_sub(NEIGHBORS)..self.postings.len().min(middle + NEIGHBORS)];
             for posting in window.iter().filter(|posting| posting.term == term) {
-                let request = &self.requests[posting.request as usize];
-                if request.key != access.request.key && is_wanted(request) {
-                    writes.push(Step { request, index: posting.access as usize });
-                }
+                let step = Step { request: &self.requests[posting.request as usize], index: posting.access as usize };
+                writes.extend(is_wanted(step).then_some(step));
             }
         }
 
@@ -145,61 +155,6 @@ impl<'a> Conflicts<'a> {
     /// Those of [`Self::writes_near`] whose request overlaps that of the access.
     pub(crate) fn rivals(&self, access: Step<'a>, time: u64) -> Vec<Step<'a>> {
         self.writes_near(access, time, |other| other.overlaps(access.request))
-    }
-
-    pub(crate) fn before(&self, first: Moment, second: Moment) -> Option<Doubts> {
-        match self.order.before(first, second) {
-            Before::Certainly => Some(Doubts::NONE),
-            Before::IfClocksAgree => Some(Doubts::about(MissingFact::Clocks)),
-            Before::NotKnown => None,
-        }
-    }
-
-    /// Whether one access ended before another began.
-    pub(crate) fn preceded(&self, first: Step<'_>, second: Step<'_>) -> Option<Doubts> {
-        self.before(first.request.moment(first.end), second.request.moment(second.start))
-    }
-
-    /// Whether a read did not see a write: the dependency `rw`.
-    pub(crate) fn missed(&self, read: Step<'_>, write: Step<'_>) -> Option<Doubts> {
-        let seen_until = read.request.moment(read.horizon);
-        let hidden_until = write.request.moment(write.horizon);
-
-        // A coarse clock hides a small gap. A read that waits for a lock ends right after the commit, so it gets no benefit.
-        let looks_earlier = seen_until.clock == hidden_until.clock && read.horizon < write.horizon && !read.is_locked;
-        let order = self.before(seen_until, hidden_until).or(looks_earlier.then(|| Doubts::about(MissingFact::Order)));
-        let order = order.or_else(|| {
-            let snapshot = Some(read.earliest_horizon).filter(|time| *time < read.horizon)?;
-            Some(self.before(read.request.moment(snapshot), hidden_until)? | Doubts::about(MissingFact::Snapshot))
-        })?;
-        Some(order | self.same_data(read, write))
-    }
-
-    /// As [`Self::missed`], where the outcome suggests that the read missed the write, and the times only have to allow it.
-    pub(crate) fn may_have_missed(&self, read: Step<'_>, write: Step<'_>) -> Option<Doubts> {
-        self.missed(read, write).or_else(|| {
-            let (visible_by, fact) = match write.fate {
-                Fate::Committed => (write.end.max(write.horizon), MissingFact::Order),
-                _ => (write.request.end, MissingFact::Commit),
-            };
-            let saw = self.before(write.request.moment(visible_by), read.request.moment(read.start)).is_some();
-            (!saw && !read.is_locked).then(|| Doubts::about(fact) | self.same_data(read, write))
-        })
-    }
-
-    /// Whether a write of a row was replaced by another: the dependency `ww`. The first writer locks the row until it commits,
-    /// so a write that ends before the other's commit came first.
-    pub(crate) fn overwritten(&self, first: Step<'_>, second: Step<'_>) -> Option<Doubts> {
-        let order = self.before(first.request.moment(first.end), second.request.moment(second.horizon))?;
-        Some(order | self.same_data(first, second))
-    }
-
-    /// One table's name means other rows for another tenant.
-    fn same_data(&self, one: Step<'_>, other: Step<'_>) -> Doubts {
-        let knows_schema =
-            |step: Step<'_>| !self.schemas_vary || step.request.chose_schema || step.used().schema.is_some();
-        let is_same = one.request.session == other.request.session && knows_schema(one) && knows_schema(other);
-        Doubts::unless(is_same || one.is_key_value(), MissingFact::Tenant)
     }
 }
 

@@ -5,7 +5,7 @@ use causet_checkers::order::Sort;
 use causet_report::outcome::{RaceCoverage, UnexaminedStatement};
 use foldhash::HashMap;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How many statements of each kind a report names.
 const MAX_NAMED: usize = 10;
@@ -59,7 +59,9 @@ impl Tally {
 
         // A script is atomic, so its keys don't matter.
         let blind = requests.iter().flat_map(Request::writes).filter(|write| write.lacks_parameters());
-        let blind_commands = blind.clone().filter(|write| write.is_key_value() && !write.used().has_subquery);
+        let blind_commands = blind.clone().filter(|write| write.is_key_value() && !write.is_script());
+        let blind_statements = blind.filter(|write| !write.is_key_value());
+        let scopes: BTreeSet<&String> = blind_statements.clone().map(|write| &write.access().site.scope).collect();
 
         let unparsed =
             self.unparsed.into_iter().map(|(statement, count)| filled!(UnexaminedStatement { statement, count }));
@@ -78,7 +80,8 @@ impl Tally {
                 .count() as u64,
             statements: self.statements,
             shared_objects: objects.values().filter(|visitors| visitors.is_shared).count() as u64,
-            writes_without_parameters: blind.filter(|write| !write.is_key_value()).count() as u64,
+            writes_without_parameters: blind_statements.count() as u64,
+            scopes_without_parameters: scopes.into_iter().cloned().collect(),
             writes_without_keys: blind_commands.count() as u64,
             writes_without_request: self.writes_without_request,
             unparsed_statements: unparsed.iter().map(|each| each.count).sum(),

@@ -6,13 +6,13 @@ use std::ops::BitOr;
 
 /// The facts that a claim needs and that are not recorded. A cycle without any is observed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Doubts(u16);
+pub(crate) struct Doubts(u32);
 
 impl Doubts {
     pub(crate) const NONE: Self = Self(0);
 
     pub(crate) fn about(fact: MissingFact) -> Self {
-        Self(1 << fact as u16)
+        Self(1 << fact as u32)
     }
 
     pub(crate) fn unless(is_recorded: bool, fact: MissingFact) -> Self {
@@ -66,6 +66,12 @@ pub(crate) enum Relation {
     Missed,
     /// It is a write that the second replaced: `ww`.
     Overwritten,
+    /// It is a write that the second read: `wr`.
+    Seen,
+    /// It took a lock that the second waited for.
+    Blocked,
+    /// It wrote a unique key that the second then could not.
+    Refused,
     /// It ended before the second began.
     Preceded,
     /// It is the call or message that the second handles.

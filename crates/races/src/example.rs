@@ -3,7 +3,7 @@
 use crate::cycle::{Cycle, Edge, Event, Relation, Sent};
 use crate::request::{Fate, Request, Step};
 use causet_report::outcome::{RaceExample, RaceRequest, RaceStep, Reason, SpanRef};
-use causet_traces::statements::{IfPresent, SqlVerb};
+use causet_traces::statements::IfPresent;
 
 pub(crate) fn example(cycle: &Cycle<'_>) -> RaceExample {
     let requests = cycle.requests();
@@ -48,12 +48,9 @@ impl Event<'_> {
     fn verb(self) -> String {
         let verb = match self {
             Self::Access(step) if step.is_key_value() => &step.access().site.template.shape,
-            Self::Access(step) => match step.verb() {
-                SqlVerb::Select => "SELECT",
-                SqlVerb::Update if step.used().if_present != IfPresent::Update => "UPDATE",
-                SqlVerb::Insert | SqlVerb::Update => "INSERT",
-                SqlVerb::Delete => "DELETE",
-            },
+            Self::Access(step) if step.used().is_embedded() => "subquery",
+            Self::Access(step) if step.used().if_present == IfPresent::Update => "INSERT",
+            Self::Access(step) => step.verb().keyword(),
             Self::Call(sent) if sent.call.message.is_some() => "send",
             Self::Call(_) => "call",
             Self::Whole(_) => "handler",
@@ -75,7 +72,7 @@ impl Event<'_> {
                 let key = if step.is_key_value() { &*step.site.object } else { "" };
                 filled!(RaceStep {
                     statement: Some(format!("{} {key}", step.site.template.shape).trim_end().to_owned()),
-                    values: step.details.iter().flat_map(|details| details.shown_values.clone()).collect(),
+                    values: step.details.iter().flat_map(|details| details.shown_values.to_vec()).collect(),
                     code: step.site.code.clone(),
                     ..timed(step.span_id, step.start, step.end)
                 })
@@ -94,6 +91,9 @@ fn reason(edge: Edge<'_>, requests: &[&Request]) -> Reason {
     let (kind, text) = match edge.relation {
         Relation::Missed => ("rw", format!("{first} did not see {second}")),
         Relation::Overwritten => ("ww", format!("{second} came after {first}")),
+        Relation::Seen => ("wr", format!("{second} saw {first}")),
+        Relation::Blocked => ("lock", format!("{second} waited for the rows of {first}")),
+        Relation::Refused => ("unique", format!("{second} failed because of {first}")),
         Relation::Preceded => ("realtime", format!("{first} ended before {second} began")),
         Relation::Caused => ("cause", format!("{first} led to {second}")),
         Relation::Repeated => ("repeat", format!("{second} repeated {first}")),

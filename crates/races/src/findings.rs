@@ -2,7 +2,8 @@
 
 use crate::cycle::{Cycle, Doubts};
 use crate::example::{example, span_of};
-use crate::request::{Handler, Request};
+use crate::remedy::remedy;
+use crate::request::{Handler, Request, SpanKey};
 use crate::value::digest;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{Certainty, Race, RaceKind, fingerprint};
@@ -21,7 +22,11 @@ struct Group<'a> {
 }
 
 #[derive(Default)]
-pub(crate) struct Findings<'a>(BTreeMap<(RaceKind, String), Group<'a>>);
+pub(crate) struct Findings<'a> {
+    groups: BTreeMap<(RaceKind, String), Group<'a>>,
+    /// The requests that are part of a race.
+    racing: HashSet<SpanKey>,
+}
 
 fn certainty(cycle: &Cycle<'_>) -> Certainty {
     match cycle.doubts {
@@ -35,8 +40,9 @@ impl<'a> Findings<'a> {
     pub(crate) fn add(&mut self, cycle: Option<Cycle<'a>>) {
         let Some(cycle) = cycle else { return };
         let requests = cycle.requests();
+        self.racing.extend(requests.iter().map(|request| request.key));
 
-        let group = match self.0.entry((cycle.kind, cycle.object.clone())) {
+        let group = match self.groups.entry((cycle.kind, cycle.object.clone())) {
             Entry::Vacant(entry) => entry.insert(Group::of(cycle)),
             Entry::Occupied(entry) if certainty(&cycle) > certainty(&entry.get().best) => return,
             Entry::Occupied(entry) => {
@@ -54,9 +60,13 @@ impl<'a> Findings<'a> {
         group.handlers.extend(requests.into_iter().map(|request| (&*request.handler, request)));
     }
 
+    pub(crate) fn has_request(&self, request: &Request) -> bool {
+        self.racing.contains(&request.key)
+    }
+
     /// The best evidence first. A write of few columns is deliberate, so it ranks above one that saves a whole row.
     pub(crate) fn ranked(self) -> Vec<Race> {
-        let mut groups: Vec<Group<'a>> = self.0.into_values().collect();
+        let mut groups: Vec<Group<'a>> = self.groups.into_values().collect();
         groups.order_by_key(|group| {
             (group.best.weakness(), group.best.columns.len().max(1), Reverse(group.occurrences.len()))
         });
@@ -85,7 +95,7 @@ impl<'a> Group<'a> {
             routes: routes.into_iter().collect(),
             wrote_same_values: best.wrote_same,
             missing: best.doubts.facts().collect(),
-            remedy: best.kind.remedy(best.events().all(|event| event.is_command())).to_owned(),
+            remedy: remedy(best).to_owned(),
             fingerprint: fingerprint(&["race", best.kind.id(), &best.object]),
             example: example(best),
             other_requests: others.map(|request| span_of(request)).collect(),

@@ -9,11 +9,14 @@
 //! ```
 //!
 //! B's read ended before A's write began, so it missed that write, and B precedes A in any serial order (`rw`). B then overwrote
-//! it, so A precedes B (`ww`). That cycle is a race. There are no `wr` edges, because a snapshot or a replica may hide an earlier
-//! write. Every edge rests on spans of its own two requests, so sampling hides races and never invents one.
+//! it, so A precedes B (`ww`). That cycle is a race. A `wr` edge is never certain, because a snapshot or a replica may hide an
+//! earlier write. Every edge rests on spans of its own two requests, so sampling hides races and never invents one.
 //!
-//! `record` turns spans into [`RecordedRequests`], `rows` says which accesses meet, `conflicts` orders them, each module of `shapes`
-//! closes one kind of cycle, and `findings` groups the cycles by object.
+//! `record` turns spans into [`RecordedRequests`], `rows` says which accesses meet, `conflicts` finds them and `order` orders them.
+//! Each module of `shapes` closes one kind of cycle, and `findings` groups the cycles by object.
+//!
+//! Protection and harm must both be shown. What is not understood is a doubt, and never a reason to pass; and a race is only
+//! observed if `harm` finds nothing that may have made up for it.
 //!
 //! This crate is no API boundary: `causet` has the function that is promised.
 
@@ -25,12 +28,16 @@ mod coverage;
 mod cycle;
 mod example;
 mod findings;
+mod harm;
 mod hint;
+mod order;
 mod predict;
 mod record;
+mod remedy;
 mod request;
 mod rows;
 mod shapes;
+mod sources;
 mod value;
 
 pub use hint::has_overlapping_writes;

@@ -2,7 +2,8 @@
 
 use crate::value::{Scalar, Value};
 use causet_traces::causal::before::{ClockId, Moment};
-use causet_traces::statements::{SqlIsolation, SqlVerb, TableUse, Template};
+use causet_traces::statements::{SqlIsolation, SqlVerb, TableUse, Template, UseRole};
+use causet_traces::transactions::DatabaseEngine;
 pub(crate) use causet_traces::transactions::WriteFate as Fate;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -29,7 +30,7 @@ pub(crate) struct Request {
     pub lateness_ns: u64,
     pub start: u64,
     pub end: u64,
-    /// In program order, without the writes that are known to have no effect.
+    /// In program order.
     pub accesses: Box<[Access]>,
     /// Calls to other services, and sent messages.
     pub calls: Box<[Outgoing]>,
@@ -43,6 +44,7 @@ pub(crate) struct Request {
     /// Whether it is only a statement without a parent, as those of fixtures are. It can still be the rival of a request.
     pub is_lone_statement: bool,
     pub is_sampled: bool,
+    pub has_failed: bool,
 }
 
 impl Request {
@@ -50,8 +52,14 @@ impl Request {
         Moment { clock: self.clock, earliest: reading, latest: reading.saturating_add(self.lateness_ns) }
     }
 
-    pub(crate) fn steps(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
+    /// All accesses, also the writes that failed, found no row or were rolled back.
+    pub(crate) fn attempts(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
         (0..self.accesses.len()).map(|index| Step { request: self, index })
+    }
+
+    /// The accesses that may have had an effect.
+    pub(crate) fn steps(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
+        self.attempts().filter(|step| step.is_effective)
     }
 
     pub(crate) fn writes(&self) -> impl DoubleEndedIterator<Item = Step<'_>> + Clone {
@@ -85,6 +93,7 @@ pub(crate) struct Outgoing {
     pub start: u64,
     pub end: u64,
     pub has_failed: bool,
+    pub is_get: bool,
     /// A hash of the URL; 0 if there is none.
     pub target: u64,
     pub message: Option<Box<Message>>,
@@ -105,8 +114,14 @@ pub(crate) struct Message {
 pub(crate) struct Site {
     pub template: Arc<Template>,
     pub used: Arc<TableUse>,
-    /// A hash of the server, database, schema and table.
+    /// A hash of the template's shape.
+    pub shape: u64,
+    /// Hashes of the database, schema and table, and of the server's address.
     pub table: u64,
+    pub server: u64,
+    pub engine: DatabaseEngine,
+    /// The name of the instrumentation scope.
+    pub scope: String,
     /// The name of the table, or the pattern of the key. Empty if the key is not recorded.
     pub object: String,
     /// `file:line`.
@@ -118,12 +133,19 @@ pub(crate) struct Site {
 pub(crate) struct Details {
     pub returned_ids: Option<ReturnedIds>,
     /// The parameters, if the user has asked to see them.
-    pub shown_values: Vec<String>,
+    pub shown_values: Arc<[String]>,
 }
 
 pub(crate) struct ReturnedIds {
     pub column: String,
     pub values: Vec<Scalar>,
+}
+
+/// An error by which the database itself reports a race.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Refusal {
+    Deadlock,
+    UniqueViolation,
 }
 
 /// One read or write of some rows, or of a key.
@@ -134,8 +156,10 @@ pub(crate) struct Access {
     pub end: u64,
     /// A read sees nothing that is committed after this time. A write is invisible to others before it.
     pub horizon: u64,
-    /// The horizon of a read may be this early, by a snapshot whose level or exact moment is not recorded.
+    /// The rows that it considers may be those of this time, by a snapshot whose level or exact moment is not recorded.
     pub earliest_horizon: u64,
+    /// A committed write is visible to others from this time at the latest.
+    pub visible_by: u64,
     /// By slot.
     pub values: Arc<[Value]>,
     pub details: Option<Box<Details>>,
@@ -145,6 +169,9 @@ pub(crate) struct Access {
     pub transaction: u32,
     pub isolation: SqlIsolation,
     pub fate: Fate,
+    pub refusal: Option<Refusal>,
+    /// False if it failed, or is a write that found no row or was rolled back.
+    pub is_effective: bool,
     /// Whether the request held a lock of any kind, or watched a key.
     pub is_locked: bool,
     /// Whether it is a command of Redis that is dropped if a watched key has changed.
@@ -168,15 +195,22 @@ impl Access {
         self.site.template.is_key_value
     }
 
+    pub(crate) fn is_script(&self) -> bool {
+        self.used().role == UseRole::Script
+    }
+
+    /// Whether it is a write, or an unknown command.
+    pub(crate) fn may_write(&self) -> bool {
+        self.is_write() || self.is_key_value() && self.used().role == UseRole::NotUnderstood
+    }
+
     pub(crate) fn returned_ids(&self) -> Option<&ReturnedIds> {
         self.details.as_ref()?.returned_ids.as_ref()
     }
 
     /// Whether both run the same statement on the same table, with any values.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
-        self.site.table == other.site.table
-            && self.verb() == other.verb()
-            && self.site.template.shape == other.site.template.shape
+        self.site.table == other.site.table && self.verb() == other.verb() && self.site.shape == other.site.shape
     }
 }
 
@@ -203,19 +237,40 @@ impl<'a> Step<'a> {
         &self.request.accesses[self.index]
     }
 
-    /// The earlier steps of the request, the nearest first.
-    pub(crate) fn earlier(self) -> impl Iterator<Item = Self> + Clone {
+    /// The earlier accesses of the request, the nearest first, with or without an effect.
+    pub(crate) fn earlier_attempts(self) -> impl Iterator<Item = Self> + Clone {
         (0..self.index).rev().take(MAX_DISTANCE).map(move |index| Self { index, ..self })
     }
 
-    pub(crate) fn later(self) -> impl DoubleEndedIterator<Item = Self> + Clone {
+    pub(crate) fn later_attempts(self) -> impl DoubleEndedIterator<Item = Self> + Clone {
         (self.index + 1..self.request.accesses.len()).take(MAX_DISTANCE).map(move |index| Self { index, ..self })
+    }
+
+    /// The earlier steps of the request, the nearest first.
+    pub(crate) fn earlier(self) -> impl Iterator<Item = Self> + Clone {
+        self.earlier_attempts().filter(|step| step.is_effective)
+    }
+
+    pub(crate) fn later(self) -> impl DoubleEndedIterator<Item = Self> + Clone {
+        self.later_attempts().filter(|step| step.is_effective)
+    }
+
+    /// The reads inside of the statement of this write.
+    pub(crate) fn subqueries(self) -> impl Iterator<Item = Self> + Clone {
+        self.earlier_attempts().take_while(move |read| read.span_id == self.span_id && read.used().is_embedded())
+    }
+
+    /// The reads that this write can depend on, the nearest first.
+    pub(crate) fn inputs(self) -> impl Iterator<Item = Self> + Clone {
+        self.subqueries().chain(self.earlier_reads())
     }
 
     /// The reads whose results the application can have had, the nearest first.
     pub(crate) fn earlier_reads(self) -> impl Iterator<Item = Self> + Clone {
         let latest_start = self.request.moment(self.start).latest;
-        self.earlier().filter(move |read| !read.is_write() && read.span_id != self.span_id && read.end <= latest_start)
+        self.earlier().filter(move |read| {
+            !read.is_write() && !read.used().is_embedded() && read.span_id != self.span_id && read.end <= latest_start
+        })
     }
 
     /// The steps after this one and before another of its request.

@@ -3,12 +3,17 @@
 //! `UPDATE lines SET basket = 41 WHERE id = 5` shows two columns of its row. So it certainly meets a read of `basket = 41`, is
 //! apart from a read of `id = 6`, and nothing relates it to a read of `product = 3`.
 
-use crate::request::{Access, Step};
+use crate::request::{Access, MAX_DISTANCE};
 use crate::value::{Scalar, Value};
-use causet_traces::statements::{ColumnAssignment, IfPresent, RowCondition, SlotValue, SqlOperand, SqlVerb, TableUse};
+use causet_traces::statements::{
+    ColumnAssignment, IfPresent, RowCondition, SlotValue, SqlOperand, SqlVerb, TableUse, UseRole,
+};
 
 /// The primary key by convention. It only ever weakens a claim.
 const ID: &str = "id";
+
+/// The system column of PostgreSQL that each update changes.
+pub(crate) const ROW_VERSION: &str = "xmin";
 
 /// A longer list of `IN` counts as unknown, because each comparison scans it.
 const MAX_LISTED_VALUES: usize = 200;
@@ -63,6 +68,10 @@ impl Access {
                 true => operands.iter().any(|operand| value.equals(*operand, condition.ignores_case)),
                 false => value.compare(*operands.first()?)? == condition.ordering,
             };
+            // The collation or the type of the column decides whether another spelling is equal.
+            if !holds && condition.ordering.is_eq() && self.may_equal(&operands, &[*value]) {
+                return None;
+            }
             // `NULL <> 1` is not true.
             let compares_null = value.is_null() && !operands.iter().any(|operand| operand.is_null());
             if holds != condition.is_negated && !compares_null {
@@ -70,6 +79,22 @@ impl Access {
             }
         }
         Some(false)
+    }
+
+    /// Whether two lists have a value in common, in some spelling.
+    fn may_equal(&self, some: &[Scalar], others: &[Scalar]) -> bool {
+        some.iter().any(|one| others.iter().any(|other| one.equals(*other, !self.is_key_value())))
+    }
+
+    /// Whether a row has a value that an equality of this access lists, in some spelling.
+    fn finds_value(&self, equality: &RowCondition, row: &Self) -> bool {
+        let Some(wanted) = self.operands(equality) else { return false };
+        let is_wanted = |values: &[Scalar]| self.may_equal(&wanted, values);
+        if row.has_unnamed_columns() {
+            return row.values.iter().take(MAX_DISTANCE).filter_map(Value::scalars).any(is_wanted);
+        }
+        row.written(&equality.column).is_some_and(is_wanted)
+            || row.selected(&equality.column).as_deref().is_some_and(is_wanted)
     }
 
     /// Whether a row of another access meets a condition of this one, before or after it was written.
@@ -100,7 +125,7 @@ impl Access {
                 Some(true) => {}
                 None => {
                     is_certain = false;
-                    lacks_id |= condition.column == ID && condition.is_equality();
+                    lacks_id |= condition.column == ID && condition.is_equality() && !self.finds_value(condition, row);
                 }
             }
         }
@@ -113,16 +138,11 @@ impl Access {
     }
 
     /// Whether a row has a value that this access asks for. `NULL` and `true` are too common to count.
-    fn shares_value(&self, row: &Self) -> bool {
+    pub(crate) fn shares_value(&self, row: &Self) -> bool {
         let all = self.used().conditions.iter().chain(&self.used().alternatives);
         let mut telling = all
             .filter(|condition| condition.is_equality() && matches!(condition.operands[..], [SqlOperand::Slot(_), ..]));
-        telling.any(|condition| match row.has_unnamed_columns() {
-            true => {
-                row.values.iter().filter_map(Value::scalars).any(|value| self.accepts(condition, value) == Some(true))
-            }
-            false => self.is_met(condition, row) == Some(true),
-        })
+        telling.any(|condition| self.finds_value(condition, row))
     }
 
     /// Whether it is an `INSERT` without a list of columns.
@@ -135,6 +155,13 @@ impl Access {
         let forward = self.selects(write);
         if forward == Overlap::Apart || write.verb() == SqlVerb::Insert {
             return forward;
+        }
+        if self.is_write()
+            && let Some((own, theirs)) = self.returned_ids().zip(write.returned_ids())
+            && own.column == theirs.column
+            && !own.values.is_empty()
+        {
+            return if self.may_equal(&own.values, &theirs.values) { Overlap::Certain } else { Overlap::Apart };
         }
         if write.has_unknown_rows() || self.has_unknown_rows() {
             return Overlap::Unknown;
@@ -157,9 +184,12 @@ impl Access {
             && self.shares_equalities_with(read)
     }
 
-    fn shares_equalities_with(&self, other: &Self) -> bool {
+    pub(crate) fn shares_equalities_with(&self, other: &Self) -> bool {
         self.used().equalities().all(|RowCondition { column, .. }| {
-            self.selected(column).zip(other.selected(column)).is_some_and(|(own, theirs)| are_equal(&own, &theirs))
+            self.selected(column).zip(other.selected(column)).is_some_and(|(own, theirs)| {
+                own.len() == theirs.len()
+                    && own.chunks(1).zip(theirs.chunks(1)).all(|(own, theirs)| self.may_equal(own, theirs))
+            })
         })
     }
 
@@ -190,6 +220,12 @@ impl Access {
         }
     }
 
+    /// Whether it is a read that can't be parsed or lacks its parameters, or an unknown command.
+    pub(crate) fn is_unclear(&self) -> bool {
+        self.used().role == UseRole::NotUnderstood
+            || !self.is_write() && !self.is_key_value() && self.lacks_parameters()
+    }
+
     /// The assignments that can change a row, unlike `SET id = 5 WHERE id = 5`.
     pub(crate) fn changes(&self) -> impl Iterator<Item = &ColumnAssignment> {
         self.used().assignments.iter().filter(|ColumnAssignment { column, value }| {
@@ -200,7 +236,7 @@ impl Access {
     /// Whether an assignment records a time. Nearly every write of an ORM has one, and it depends on no read.
     pub(crate) fn is_timestamp(&self, assignment: &ColumnAssignment) -> bool {
         assignment.value == SqlOperand::Now
-            || matches!(self.scalars(&assignment.value), Some([value]) if value.is_time())
+            || matches!(self.scalars(&assignment.value), Some([value]) if value.is_time() || value.is_unix_time_near(self.start))
     }
 
     /// Whether the result of this read depends on what a write assigns.
@@ -234,13 +270,27 @@ impl Access {
         self.used().is_summary || self.has_rows == Some(false)
     }
 
+    /// Whether the new values of a write fail a condition of this access.
+    pub(crate) fn rejects_result_of(&self, write: &Self) -> bool {
+        let mut tests = self.used().conditions.iter();
+        tests.any(|test| write.written(&test.column).is_some_and(|new| self.accepts(test, new) == Some(false)))
+    }
+
+    /// Whether this read asks for just what a write changes. Otherwise it may have loaded the row for other columns.
+    pub(crate) fn is_decided_by(&self, write: &Self) -> bool {
+        self.is_check()
+            || write.verb() == SqlVerb::Update
+                && (self.rejects_result_of(write) || write.changes().any(|change| self.asks_for(&change.column)))
+    }
+
     /// Whether this write is refused if another has changed its row, as with a version column.
     pub(crate) fn is_guarded_against(&self, other: &Self) -> bool {
         let used = self.used();
         let tests_change =
             used.verb != SqlVerb::Insert && other.changes().any(|change| used.tested.contains(&change.column));
         tests_change
-            || used.has_subquery
+            || used.tested.contains(ROW_VERSION)
+            || self.is_script()
             || self.is_watched
             || matches!(used.if_present, IfPresent::Skip | IfPresent::MaybeSkip)
     }
@@ -252,7 +302,8 @@ impl Access {
 
     /// Whether this write may have changed nothing, for all that is recorded.
     pub(crate) fn may_be_void(&self) -> bool {
-        self.has_rows.is_none() && (self.is_conditional() || self.used().has_other_conditions)
+        self.has_rows.is_none()
+            && (self.is_conditional() || self.used().has_other_conditions || self.used().has_subquery)
     }
 
     /// Whether two writes assign the same values, apart from times; `None` if no value can be compared.
@@ -265,7 +316,7 @@ impl Access {
 
     /// Whether two reads run the same statement with the same values, apart from times.
     pub(crate) fn repeats(&self, other: &Self) -> bool {
-        let mut pairs = self.values.iter().zip(other.values.iter());
+        let mut pairs = self.values.iter().zip(other.values.iter()).take(MAX_DISTANCE);
         self.is_like(other)
             && pairs.all(|(own, theirs)| match own.scalars().zip(theirs.scalars()) {
                 Some(([own], [theirs])) if own.is_time() => theirs.is_time(),
@@ -276,59 +327,4 @@ impl Access {
 
 pub(crate) fn are_equal(one: &[Scalar], other: &[Scalar]) -> bool {
     one.len() == other.len() && one.iter().zip(other).all(|(one, other)| one.equals(*other, false))
-}
-
-/// A read that a write of the same request may be based on.
-#[derive(Clone, Copy)]
-pub(crate) struct Source<'a> {
-    pub read: Step<'a>,
-    pub overlap: Overlap,
-}
-
-impl<'a> Step<'a> {
-    /// The reads that may have returned the row of this update, the nearest first.
-    ///
-    /// An ORM reads by any predicate and writes by id. So if no read is known to have the row, those count that return the id.
-    /// A read under a lock always counts, because it may be the second look that makes the write safe.
-    pub(crate) fn sources(self) -> Vec<Source<'a>> {
-        let is_upsert = self.used().if_present == IfPresent::Update;
-        let reads = self.earlier_reads().filter(|read| read.site.table == self.site.table);
-        let reads =
-            reads.filter(|read| (is_upsert || read.has_rows != Some(false)) && self.selects(read) != Overlap::Apart);
-        let mut sources: Vec<Source<'a>> = reads.map(|read| Source { read, overlap: read.meets(&self) }).collect();
-
-        let has_inserted =
-            self.earlier().any(|step| step.verb() == SqlVerb::Insert && self.selects(&step) != Overlap::Apart);
-        let is_located = has_inserted
-            || sources.iter().any(|source| source.overlap == Overlap::Certain && !source.read.used().is_summary);
-        sources.retain(|Source { read, overlap }| match overlap {
-            Overlap::Apart => false,
-            Overlap::Unknown if read.is_key_value() => true,
-            Overlap::Unknown => {
-                let returns_key = self.used().equalities().any(|key| read.used().projected.contains(&key.column));
-                read.is_locked || !is_located && returns_key && !read.used().is_summary
-            }
-            Overlap::Likely | Overlap::Certain => true,
-        });
-        sources
-    }
-
-    /// The reads that would have returned the row of this insert, the nearest first. A read of a whole table is no check, unless
-    /// it aggregates or takes the first rows.
-    pub(crate) fn checks(self) -> impl Iterator<Item = Source<'a>> + Clone {
-        let reads = self
-            .earlier_reads()
-            .filter(|read| !read.used().conditions.is_empty() || read.is_check() || read.used().has_limit);
-        reads
-            .map(move |read| Source { read, overlap: read.selects(&self) })
-            .filter(|source| source.overlap >= Overlap::Likely)
-    }
-
-    /// Whether this write of a key stores what the request fetched since it read the key, and changes nothing else.
-    pub(crate) fn fills_cache(self, read: Self) -> bool {
-        let mut between = read.until(self).filter(|step| !step.is_key_value()).peekable();
-        let has_fetched = between.peek().is_some() || read.calls_before(self);
-        let is_plain = self.used().assignments.iter().all(|assignment| !assignment.value.is_relative());
-        self.is_key_value() && is_plain && has_fetched && between.all(|step| !step.is_write())
-    }
 }

@@ -1,14 +1,8 @@
 //! Values, reduced to what comparisons need. The text of a parameter is not kept, so no report can show it by mistake.
 
 use causet_traces::statements::SlotValue;
-use foldhash::quality::FixedState;
+pub(crate) use causet_traces::transactions::digest;
 use std::cmp::Ordering;
-use std::hash::{BuildHasher, Hash};
-
-/// A hash that is the same for all stores.
-pub(crate) fn digest(value: impl Hash) -> u64 {
-    FixedState::default().hash_one(value)
-}
 
 #[derive(Clone, Debug)]
 pub(crate) enum Value {
@@ -29,9 +23,9 @@ enum Kind {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scalar {
-    /// The hash of the text in lower case.
+    /// The hash of what all spellings have in common that some collation or type takes as equal.
     pub folded: u64,
-    /// Tells apart texts that differ only in case.
+    /// Tells those spellings apart.
     case: u32,
     kind: Kind,
     /// Orders numbers and times.
@@ -53,11 +47,22 @@ impl Scalar {
             "true" => Self::TRUE,
             "false" => Self::FALSE,
             _ => Self::number(text).or_else(|| Self::time(text)).unwrap_or_else(|| Self {
-                folded: digest(text.to_lowercase()),
+                folded: Self::fold(text),
                 case: digest(text) as u32,
                 kind: Kind::Text,
                 rank: 0.0,
             }),
+        }
+    }
+
+    /// Ignores case, padding with spaces or zeros, and the hyphens of a UUID.
+    fn fold(text: &str) -> u64 {
+        const UUID_LENGTH: usize = 36;
+        let text = text.trim_end_matches(' ').to_lowercase();
+        match text.parse() {
+            Ok(number) => Self::integer(number).folded,
+            Err(_) if text.len() == UUID_LENGTH => digest(text.replace('-', "")),
+            Err(_) => digest(text),
         }
     }
 
@@ -98,6 +103,15 @@ impl Scalar {
 
     pub(crate) fn is_time(self) -> bool {
         self.kind == Kind::Time
+    }
+
+    /// Whether it is a Unix time, in any unit, within a minute of this one.
+    pub(crate) fn is_unix_time_near(self, time_ns: u64) -> bool {
+        const MINUTE_NS: f64 = 60e9;
+        // Small numbers would be near the readings of a clock that starts at zero.
+        const YEAR_2001: f64 = 1e9;
+        let is_near = |unit_ns: f64| (self.rank * unit_ns - time_ns as f64).abs() < MINUTE_NS;
+        self.is_number() && self.rank > YEAR_2001 && [1e9, 1e6, 1e3, 1.0].into_iter().any(is_near)
     }
 
     pub(crate) fn is_number(self) -> bool {

@@ -114,6 +114,10 @@ impl Receiver {
         }
         let path = request.uri().path();
         let Some((signal, is_grpc)) = protocol::service(path) else {
+            // A script that waits for the port sends no spans, and neither does the exporter of another signal.
+            let is_other_signal = ["metrics", "logs", "profiles", "grpc."].iter().any(|word| path.contains(word));
+            let is_export = content.is_some() && request.method() == Method::POST && !is_other_signal;
+            Counters::add(&self.counters.misdirected_exports, u64::from(is_export));
             return Err(
                 Refusal::NotFound.because(format!("{path:?} is not an OTLP service; send traces to /v1/traces"))
             );

@@ -160,9 +160,6 @@ impl Run<'_> {
     fn read(&mut self, data: &Data) {
         self.report.errors.extend(data.errors.iter().cloned());
         self.report.inputs.extend(data.inputs.iter().cloned());
-        for Gap { place, message, .. } in super::kept::losses(&data.inputs) {
-            self.note_incomplete(&place, message);
-        }
         let is_read = |input: &&InputAccount| input.state == InputState::Read;
         for input in data.inputs.iter().filter(|input| input.spans > 0 || self.inputs.paths.is_empty()).filter(is_read)
         {

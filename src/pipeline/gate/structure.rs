@@ -5,7 +5,7 @@ use super::plan::beside;
 use crate::calls::Family;
 use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureFile, StructureSnapshot, TestRuns};
 use crate::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
-use crate::pipeline::{Context, Inputs, Plan, by_test, kept, quoted};
+use crate::pipeline::{Context, Inputs, Plan, by_test, quoted};
 use crate::store::SpanStore;
 use crate::units::counted;
 use std::io::ErrorKind;
@@ -46,8 +46,6 @@ impl Plan {
         let stopped =
             context.stopped().map(|cause| InputError { path: paths.join(", "), position: None, message: cause.detail });
         data.errors.extend(stopped);
-        let losses = kept::losses(&data.inputs).into_iter();
-        data.errors.extend(losses.map(|gap| InputError { path: gap.place, position: None, message: gap.message }));
         if !data.errors.is_empty() {
             return Err(data.errors);
         }
@@ -116,6 +114,9 @@ impl Run<'_> {
         let is_outdated = !diffs.is_empty() || !unknown.is_empty();
         let mut expectations = Vec::new();
         for HandlerDiff { handler, answer, mut lines, origin, example } in diffs {
+            let lacks_a_fact = lines.iter().any(|line| line.starts_with('-'));
+            let may_be_lost = answer == Answer::Violated && lacks_a_fact && self.report.is_partial();
+            let answer = if may_be_lost { Answer::Unknown } else { answer };
             if answer == Answer::Holds {
                 self.warn(
                     path.clone(),

@@ -3,8 +3,8 @@
 use super::Run;
 use super::selection;
 use super::survey::Survey;
-use crate::calls::Family;
 use crate::calls::undecided::is_outcome_key;
+use crate::calls::{Databases, Family};
 use crate::causal::CausalOutline;
 use crate::config::Incomplete;
 use crate::detect::{self, Tallies};
@@ -12,12 +12,14 @@ use crate::extract;
 use crate::formats::json_value;
 use crate::gate::judge::Judged;
 use crate::gate::{self, Results, baseline, rules};
-use crate::outcome::{Answer, Certainty, Expectation, Finding, InputAccount, fingerprint, path_from};
+use crate::outcome::{
+    Answer, Certainty, Expectation, Finding, FullReport, InputAccount, Report, fingerprint, path_from,
+};
 use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
 use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
-use crate::pipeline::races::{self, RaceOptions};
+use crate::pipeline::races::RaceOptions;
 use crate::pipeline::{Data, kept};
 use crate::store::SpanStore;
 use causet_races::RecordedRequests;
@@ -34,6 +36,7 @@ impl Run<'_> {
         let is_of_run = data.inputs.iter().all(|input| kept::is_of_run(&input.path));
         let race_options = RaceOptions::configured(&self.plan.loaded);
         let mut recording = RecordedRequests::default();
+        let mut may_have_races = false;
         let is_whole = self.each_group(data, |run, read| {
             // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();
@@ -57,8 +60,11 @@ impl Run<'_> {
             if let Some(structure) = &mut structure {
                 structure.add(&repaired.store, family);
             }
-            if let Some(options) = &race_options {
-                recording.merge(options.record(&repaired.store, family, context));
+            // A search that nobody has asked for must not take the memory that the gate is short of.
+            if race_options.is_some() || totals.is_none() && Databases::new(store).has_statements() {
+                recording.merge(race_options.clone().unwrap_or_default().record(&repaired.store, family, context));
+            } else if totals.is_some() && !may_have_races {
+                may_have_races = causet_races::has_overlapping_writes(store);
             }
 
             carriers += run.unchecked_carriers(read);
@@ -79,8 +85,11 @@ impl Run<'_> {
         self.operations(data);
         if let Some(options) = race_options {
             options.search(recording, context, &mut self.report);
-        } else if is_of_run || causet_races::has_overlapping_writes(&data.spans) {
-            self.warn_of_races(&data.spans);
+        } else if may_have_races {
+            let message = "requests that write overlap, and the traces exceed the memory; `causet races` examines them";
+            self.warn("races".to_owned(), message.to_owned());
+        } else {
+            self.warn_of_races(recording);
         }
         if context.stopped().is_some() {
             return;
@@ -140,8 +149,12 @@ impl Run<'_> {
     }
 
     /// Without `[races]`, an observed race is shown, and does not fail the gate.
-    fn warn_of_races(&mut self, spans: &SpanStore) {
-        let mut found = races::races_in(spans, self.context);
+    fn warn_of_races(&mut self, recording: RecordedRequests) {
+        if recording.is_empty() {
+            return;
+        }
+        let mut found = FullReport::from(Report::new("races"));
+        RaceOptions::default().search(recording, self.context, &mut found);
         self.plan.excuse(&mut found, self.context);
 
         let observed = found.races.iter().flatten().filter(|race| race.certainty == Certainty::Observed);
@@ -304,6 +317,7 @@ impl Run<'_> {
                     Results {
                         findings,
                         violations,
+                        is_partial: self.report.is_partial(),
                         stand_in: &|value| self.context.privacy().stand_in(value),
                         is_private: &|name| !self.context.privacy().is_public(name),
                     },

@@ -8,4 +8,5 @@ pub(super) mod merged;
 pub(super) mod pushdown;
 pub(super) mod read;
 pub(super) mod repair;
+pub(super) mod schema;
 pub(super) mod undecided;

@@ -34,6 +34,8 @@ fn the_gate_and_order_find_the_true_order_of_awaited_calls() {
         let requests = (1..=8).flat_map(|at| request(&mut random, 16 * at, service, offset, is_wrong && at == 1));
         desk.record(&requests.collect::<Vec<_>>());
 
+        desk.expect(r#"exclusive("ask" or "write", by = "service.name")"#).assert_exit(&[0], seed);
+
         for (first, id) in [("ask", "11"), ("permit", "12")] {
             desk.expect(&format!(r#"before("{first}", "write")"#)).assert_exit(&[i32::from(is_wrong)], seed);
 

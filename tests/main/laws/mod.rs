@@ -6,4 +6,5 @@ mod partial;
 #[cfg(target_os = "linux")]
 mod resources;
 mod spelling;
+mod transactions;
 mod whole_inputs;

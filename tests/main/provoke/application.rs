@@ -8,7 +8,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-pub(super) struct Sql {
+pub(crate) struct Sql {
     connection: SqlConnection,
     pub dialect: Dialect,
 }
@@ -19,7 +19,7 @@ impl Sql {
     }
 
     /// Each row as one text.
-    pub(super) fn rows(&mut self, sql: &str) -> Result<Vec<String>, SqlFailure> {
+    pub(crate) fn rows(&mut self, sql: &str) -> Result<Vec<String>, SqlFailure> {
         let rows = self.connection.rows(sql, Duration::from_secs(120))?.into_iter();
         Ok(rows
             .map(|row| row.iter().map(|value| value.as_deref().unwrap_or("NULL")).collect::<Vec<_>>().join("|"))
@@ -32,7 +32,7 @@ impl Sql {
     }
 
     #[track_caller]
-    pub(super) fn run(&mut self, sql: &str) -> Vec<String> {
+    pub(crate) fn run(&mut self, sql: &str) -> Vec<String> {
         self.rows(sql).unwrap_or_else(|failure| panic!("{sql}: {failure}"))
     }
 

@@ -1,6 +1,6 @@
 //! `causet provoke` on real databases, with small applications that run in this process.
 
-mod application;
+pub(crate) mod application;
 mod proxy;
 mod safety;
 mod twins;
@@ -15,13 +15,13 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStderr, Command, Stdio};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Dialect {
+pub(crate) enum Dialect {
     Postgres,
     Mysql,
 }
 
 /// A server with one database, which is empty at first.
-struct Database {
+pub(crate) struct Database {
     dialect: Dialect,
     /// For a user with all rights.
     url: String,
@@ -32,7 +32,7 @@ struct Database {
 }
 
 impl Database {
-    fn postgres() -> Option<Self> {
+    pub(crate) fn postgres() -> Option<Self> {
         let server = Postgres::start()?;
         let url = format!("postgres://admin@127.0.0.1:{}/postgres?sslmode=disable", server.server.port);
         Some(Self {
@@ -44,7 +44,7 @@ impl Database {
         })
     }
 
-    fn mysql() -> Option<Self> {
+    pub(crate) fn mysql() -> Option<Self> {
         let server = Mysql::start()?;
         server.query("CREATE USER owner@'127.0.0.1'; GRANT ALL ON *.* TO owner@'127.0.0.1'").unwrap();
         let url = format!("mysql://owner@127.0.0.1:{}/test", server.server.port);
@@ -57,7 +57,7 @@ impl Database {
         })
     }
 
-    fn connect(&self) -> Sql {
+    pub(crate) fn connect(&self) -> Sql {
         Sql::open(&self.url, self.dialect)
     }
 

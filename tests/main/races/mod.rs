@@ -2,8 +2,11 @@
 
 mod command;
 mod model;
+#[cfg(all(unix, feature = "provoke"))]
+mod oracle;
 mod recordings;
 mod schedules;
+mod schemas;
 mod statements;
 
 use causet::calls::Family;

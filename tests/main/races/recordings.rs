@@ -22,7 +22,7 @@ fn score(set: &str) -> Score {
     for case in serde_json::from_str::<Vec<Value>>(&truth).unwrap() {
         let path = format!("testdata/races/{set}/{}", case["file"].as_str().unwrap());
         let report = races(&Inputs::new([&path]), &RaceOptions::default(), &Context::default());
-        assert_eq!(report.race_coverage.unwrap().unparsed, [], "{path}");
+        assert_eq!(report.race_coverage.as_ref().unwrap().unparsed.is_empty(), !path.contains("mongoose"), "{path}");
 
         let reported = report.races.unwrap();
         let real = case["races"].as_array().unwrap();
@@ -73,7 +73,12 @@ fn five_libraries() {
 #[test]
 fn flaskbb() {
     if crate::sized(false, true) {
-        assert_score("flaskbb", 9, 0, 0);
+        assert_score("flaskbb", 11, 2, 0);
     }
     assert_score("flaskbb-setup", 11, 8, 0);
+}
+
+#[test]
+fn further_libraries_and_misleading_programs() {
+    assert_score("stacks", 19, 10, 14);
 }

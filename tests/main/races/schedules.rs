@@ -2,7 +2,6 @@
 
 use super::{Span, search};
 use causet::outcome::Race;
-use causet_traces::statements::UniqueKeys;
 use std::collections::BTreeSet;
 
 fn spans(lines: &[&str]) -> Vec<Span> {
@@ -37,10 +36,7 @@ fn each_schedule_has_its_races() {
     for paragraph in file.split("\n\n").skip(1) {
         let (title, rest) = paragraph.split_once('\n').unwrap();
         let lines: Vec<&str> = rest.lines().collect();
-        let keys = lines
-            .iter()
-            .find_map(|line| line.strip_prefix("predict "))
-            .map(|schema| UniqueKeys::parse(schema).unwrap());
+        let keys = lines.iter().find_map(|line| line.strip_prefix("predict ")).map(super::schemas::keys_of);
 
         let (races, coverage) = search(&[&spans(&lines)], keys.as_ref());
         let found: Vec<String> = races.iter().map(describe).collect();

@@ -2,7 +2,7 @@
 
 use super::{Span, search, store};
 use causet::node::Random;
-use causet_traces::statements::{SchemaError, Statements, UniqueKeys, replace_literals, shape, summary};
+use causet_traces::statements::{Statements, UniqueKeys, replace_literals, shape, summary};
 
 const PYTHON: &str = "db.statement.parameters";
 
@@ -111,15 +111,6 @@ fn each_damaged_statement_is_counted() {
 }
 
 #[test]
-fn a_schema_that_can_not_be_read_is_refused() {
-    assert_eq!(UniqueKeys::parse("class User(Model): pass").unwrap_err(), SchemaError::Empty);
-    let dump = "\\restrict abc\nCREATE TABLE a (id int PRIMARY KEY);\nCREATE UNIQUE INDEX ON;";
-    for line_end in ["\n", "\r\n", "\r"] {
-        assert_eq!(UniqueKeys::parse(&dump.replace('\n', line_end)).unwrap_err(), SchemaError::Malformed { line: 3 });
-    }
-}
-
-#[test]
 fn a_summary_has_the_verb_and_the_outermost_table() {
     for (text, expected) in [
         (r#"/* from me */ select extract(year from born) from "app"."Users" where a = 'cut"#, "SELECT app.Users"),
@@ -140,8 +131,23 @@ fn nesting_that_takes_exponential_time_is_not_parsed() {
     for level in ["f(", "INTERVAL ", "ARRAY[", "NOT (", "CAST("] {
         let expression = level.repeat(40) + ",";
         assert_eq!(unparsed(&expression), 1, "{level}");
-        assert!(UniqueKeys::parse(&format!("CREATE UNIQUE INDEX i ON t ({expression})")).is_err(), "{level}");
     }
-    assert!(UniqueKeys::parse(&format!("CREATE TABLE t ({}k int UNIQUE)", "a interval NOT NULL, ".repeat(20))).is_ok());
     assert_eq!(unparsed(&format!("{}f(g(h(b))){}", "a AND (".repeat(15), ")".repeat(15))), 0);
+}
+
+#[test]
+fn each_row_of_a_long_insert_keeps_its_values() {
+    let rows: Vec<String> = (0..5_001).map(|row| format!("({row}, 'ä, ''{row}', now())")).collect();
+    let text = format!(
+        "INSERT INTO t (k, a, at) VALUES {} ON CONFLICT (k) WHERE b = 1 DO UPDATE SET a = excluded.a, b = 7",
+        rows.join(", ")
+    );
+    let store = store(&[Span::statement(0, 0, "postgresql", &text)]);
+    let statement = Statements::new(&store).read(store.span(0)).unwrap();
+
+    assert_eq!(statement.template.table_uses().count(), rows.len());
+    for (row, used) in statement.template.table_uses().enumerate() {
+        let values = ["a", "b"].map(|column| used.assigned(column).unwrap().text(&statement.executions[0]).unwrap());
+        assert_eq!(values, [&format!("ä, '{row}"), "7"]);
+    }
 }

@@ -207,7 +207,11 @@ impl<'a> KeySpans<'a> {
                         .clocks
                         .finished(&other.moments, &span.moments)
                         .max(self.clocks.finished(&span.moments, &other.moments));
-                    let trouble = if order == Finished::No { Trouble::Conflict } else { Trouble::Unordered };
+                    let trouble = match order {
+                        Finished::No => Trouble::Conflict,
+                        Finished::WithinResolution => continue,
+                        Finished::Yes | Finished::Unknown => Trouble::Unordered,
+                    };
                     note(&mut worst, Breach { trouble, span, other: Some(other) });
                 }
             }

@@ -2,7 +2,7 @@
 
 use super::attributes::{Attributes, is_word};
 use crate::coverage::Tally;
-use crate::request::{Access, Details, Fate, MAX_DISTANCE, Site};
+use crate::request::{Access, Details, Fate, MAX_DISTANCE, Refusal, Site};
 use crate::rows::Overlap;
 use crate::value::{Value, digest};
 use causet_traces::statements::{SlotValue, SqlVerb};
@@ -17,6 +17,9 @@ struct Execution<'a, 'b> {
     layers: &'b Layers<'a>,
     slots: &'b [SlotValue],
     values: Arc<[Value]>,
+    shown_values: Option<Arc<[String]>>,
+    shape: u64,
+    refusal: Option<Refusal>,
 }
 
 pub(super) struct AccessReader<'a> {
@@ -31,28 +34,40 @@ impl<'a> AccessReader<'a> {
         Self { attributes, shows_values, sites: HashMap::default(), tally: Tally::default() }
     }
 
-    /// The accesses in program order, without the writes that are known to have no effect.
+    /// The accesses in program order.
     pub(super) fn read(&mut self, head: Option<StoredSpan<'_>>, work: &DatabaseWork<'_>) -> Vec<Access> {
         let head = head.filter(|_| !work.is_outside_request);
         work.statements.iter().for_each(|layers| self.count(layers));
 
-        let mut accesses = Vec::with_capacity(work.accesses.len());
-        for together in
-            work.accesses.chunk_by(|one, next| one.statement == next.statement && one.execution == next.execution)
-        {
+        let mut all: Vec<&TableAccess> = work.accesses.iter().chain(&work.failed).collect();
+        all.sort_by_key(|access| access.statement);
+
+        let mut accesses = Vec::with_capacity(all.len());
+        for together in all.chunk_by(|one, next| one.statement == next.statement && one.execution == next.execution) {
             let layers = &work.statements[together[0].statement];
+            let refusal = self.attributes.refusal(layers);
+            if layers.has_failed() && refusal.is_none() {
+                continue;
+            }
+
             let slots = &layers.statement.executions[together[0].execution];
-            let execution = Execution { head, layers, slots, values: slots.iter().map(Value::of).collect() };
+            let execution = Execution {
+                head,
+                layers,
+                slots,
+                values: slots.iter().map(Value::of).collect(),
+                shown_values: self.shows_values.then(|| slots.iter().map(shown).collect()),
+                shape: digest(&layers.statement.template.shape),
+                refusal,
+            };
             accesses.extend(together.iter().map(|access| self.access(access, &execution)));
         }
 
         roll_back_retried(&mut accesses);
-        let presumed = accesses.iter().filter(|access| access.is_write() && access.fate == Fate::PresumedRolledBack);
-        self.tally.writes_presumed_rolled_back += presumed.count() as u64;
-        accesses.retain(|access| !access.is_write() || access.fate.may_survive() && access.has_rows != Some(false));
-
-        if work.is_outside_request {
-            self.tally.writes_without_request += accesses.iter().filter(|access| access.is_write()).count() as u64;
+        for write in accesses.iter_mut().filter(|access| access.is_write()) {
+            write.is_effective = write.fate.may_survive() && write.has_rows != Some(false);
+            self.tally.writes_presumed_rolled_back += u64::from(write.fate == Fate::PresumedRolledBack);
+            self.tally.writes_without_request += u64::from(work.is_outside_request && write.is_effective);
         }
         accesses
     }
@@ -76,7 +91,7 @@ impl<'a> AccessReader<'a> {
                 .owns_result
                 .then(|| self.attributes.returned_ids(execution.layers, &access.used))
                 .flatten(),
-            shown_values: if self.shows_values { execution.slots.iter().map(shown).collect() } else { Vec::new() },
+            shown_values: execution.shown_values.clone().unwrap_or_default(),
         };
 
         let TableAccess { end, horizon, has_rows, transaction, isolation, fate, is_locked, is_watched, .. } = *access;
@@ -89,6 +104,9 @@ impl<'a> AccessReader<'a> {
             end,
             horizon,
             earliest_horizon: access.earliest_horizon,
+            visible_by: access.visible_by,
+            refusal: execution.refusal,
+            is_effective: execution.refusal.is_none(),
             has_rows,
             transaction,
             isolation,
@@ -99,8 +117,8 @@ impl<'a> AccessReader<'a> {
     }
 
     fn site(&mut self, access: &TableAccess, execution: &Execution<'_, '_>) -> Arc<Site> {
-        let Execution { head, layers, slots, .. } = *execution;
-        let TableAccess { ref used, table, .. } = *access;
+        let Execution { head, layers, slots, shape, .. } = *execution;
+        let TableAccess { ref used, table, server, engine, .. } = *access;
         let template = &layers.statement.template;
 
         let key = used.conditions.first().filter(|_| template.is_key_value).and_then(|key| key.operands[0].text(slots));
@@ -108,10 +126,22 @@ impl<'a> AccessReader<'a> {
             key.map(|key| key_pattern(key, &head.map(|head| self.attributes.route(head)).unwrap_or_default()));
         let code = self.attributes.places.first(layers.spans.iter().copied().chain(head));
 
-        let known = self.sites.entry(digest((Arc::as_ptr(used), table, &pattern, &code)));
+        let scope = layers.driver().store().text(layers.driver().scope().name);
+
+        let known = self.sites.entry(digest((Arc::as_ptr(used), table, server, scope, &pattern, &code)));
         Arc::clone(known.or_insert_with(|| {
             let object = pattern.unwrap_or_else(|| used.table.clone());
-            Arc::new(Site { template: Arc::clone(template), used: Arc::clone(used), table, object, code })
+            Arc::new(Site {
+                template: Arc::clone(template),
+                used: Arc::clone(used),
+                shape,
+                table,
+                server,
+                engine,
+                scope: scope.to_owned(),
+                object,
+                code,
+            })
         }))
     }
 }

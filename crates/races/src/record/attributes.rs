@@ -1,7 +1,8 @@
 //! The attributes that races depend on, by their names in OpenTelemetry's conventions, their older names, and ours.
 
-use crate::request::{Http, Message, ReturnedIds};
+use crate::request::{Http, Message, Refusal, ReturnedIds};
 use crate::value::{Scalar, digest};
+use causet_traces::calls::{Databases, Failures};
 use causet_traces::statements::TableUse;
 use causet_traces::store::repair::without_ids;
 use causet_traces::store::{Any, SpanKind, SpanStore, StoredSpan};
@@ -9,6 +10,8 @@ use causet_traces::transactions::{AttributeNames, CodePlaces, Layers, as_text};
 
 pub(super) struct Attributes {
     pub places: CodePlaces,
+    databases: Databases,
+    failures: Failures,
     system: AttributeNames,
     ids: AttributeNames,
     id_column: AttributeNames,
@@ -30,6 +33,8 @@ impl Attributes {
         let names = |names: &[&str]| AttributeNames::new(store, names);
         Self {
             places: CodePlaces::new(store),
+            databases: Databases::new(store),
+            failures: Failures::new(store),
             system: names(&["db.system.name", "db.system"]),
             ids: names(&["causet.db.ids"]),
             id_column: names(&["causet.db.id_column"]),
@@ -43,6 +48,7 @@ impl Attributes {
             partition: names(&[
                 "messaging.destination.partition.id",
                 "messaging.kafka.destination.partition",
+                "messaging.kafka.source.partition",
                 "messaging.kafka.partition",
             ]),
             message_id: names(&["messaging.message.id", "messaging.message_id"]),
@@ -51,12 +57,30 @@ impl Attributes {
                 "messaging.consumer.group.name",
                 "messaging.destination.subscription.name",
                 "messaging.kafka.consumer.group",
+                "messaging.kafka.consumer_group",
+                "messaging.rocketmq.client_group",
+                "messaging.eventhubs.consumer.group",
+                "messaging.servicebus.destination.subscription_name",
             ]),
         }
     }
 
     pub(super) fn is_of_database(&self, span: StoredSpan<'_>) -> bool {
         self.system.text(span).is_some()
+    }
+
+    pub(super) fn refusal(&self, layers: &Layers<'_>) -> Option<Refusal> {
+        layers.spans.iter().filter(|span| span.has_failed()).find_map(|&span| {
+            let message = self.failures.reason(span);
+            if self.databases.is_unique_violation(span, &message) {
+                return Some(Refusal::UniqueViolation);
+            }
+            self.databases.is_deadlock(span, &message).then_some(Refusal::Deadlock)
+        })
+    }
+
+    pub(super) fn is_get(&self, span: StoredSpan<'_>) -> bool {
+        self.method.text(span).is_some_and(|method| method == "GET")
     }
 
     pub(super) fn returned_ids(&self, layers: &Layers<'_>, used: &TableUse) -> Option<ReturnedIds> {

@@ -39,7 +39,7 @@ impl RecordedRequests {
         let mut reader = Reader {
             family,
             times: SpanTimes::new(store, family),
-            sampling: Sampling::new(store),
+            is_sample: Sampling::new(store).is_sample(store),
             transactions: TransactionReader::new(store, family),
             accesses: AccessReader::new(&attributes, shows_values),
             attributes: &attributes,
@@ -55,6 +55,11 @@ impl RecordedRequests {
         Self { requests, clocks: reader.times.evidence(), tally: reader.accesses.tally }
     }
 
+    /// Whether no request could be part of a race.
+    pub fn is_empty(&self) -> bool {
+        self.requests.is_empty()
+    }
+
     /// Adds other traces.
     pub fn merge(&mut self, other: Self) {
         self.requests.extend(other.requests);
@@ -66,7 +71,7 @@ impl RecordedRequests {
 struct Reader<'a> {
     family: &'a Family,
     times: SpanTimes<'a>,
-    sampling: Sampling,
+    is_sample: bool,
     transactions: TransactionReader<'a>,
     accesses: AccessReader<'a>,
     attributes: &'a Attributes,
@@ -107,7 +112,8 @@ impl<'a> Reader<'a> {
             session: work.session,
             chose_schema: work.chose_schema,
             is_lone_statement: work.is_outside_request,
-            is_sampled: self.sampling.weight(first) > 1.0,
+            is_sampled: self.is_sample,
+            has_failed: http.map_or(head.is_some_and(StoredSpan::has_failed), |http| http.status >= 500),
         })
     }
 
@@ -140,6 +146,7 @@ impl<'a> Reader<'a> {
             start: span.start(),
             end: span.end(),
             has_failed: span.has_failed() || self.attributes.lacks_response(span),
+            is_get: self.attributes.is_get(span),
             target: self.attributes.target(span),
             message: is_send.then(|| Box::new(self.attributes.message(span))),
         })

@@ -11,7 +11,7 @@ use crate::findings::Findings;
 use crate::request::Step;
 use crate::rows::Overlap;
 use causet_report::outcome::{MissingFact, RaceKind};
-use causet_traces::statements::{SqlOperand, SqlVerb};
+use causet_traces::statements::{SqlOperand, SqlVerb, UseRole};
 
 pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
     for copy in conflicts.writes(SqlVerb::Update).filter(|copy| !copy.is_watched) {
@@ -25,7 +25,7 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
     }
 }
 
-/// The reads that a write may store: for a key those since its miss, and for a row an aggregate just before.
+/// The reads that a write may store: for a key those since its miss, and for a row its subqueries or an aggregate just before.
 fn origins(copy: Step<'_>) -> Vec<Step<'_>> {
     if copy.is_key_value() {
         let miss = copy
@@ -40,11 +40,15 @@ fn origins(copy: Step<'_>) -> Vec<Step<'_>> {
             .collect();
     }
 
+    if copy.changes().any(|change| change.value == SqlOperand::Queried) {
+        return copy.subqueries().filter(|read| read.used().role == UseRole::Value).collect();
+    }
+
     let is_computed =
         copy.changes().any(|change| matches!(change.value, SqlOperand::Slot(_)) && !copy.is_timestamp(change));
     let previous = copy.earlier().find(|step| step.site.table != copy.site.table);
     let aggregate =
-        previous.filter(|read| read.used().is_summary && !read.used().is_result && read.span_id != copy.span_id);
+        previous.filter(|read| read.used().is_summary && !read.used().is_result && !read.used().is_embedded());
     aggregate.filter(|_| is_computed).into_iter().collect()
 }
 
@@ -58,7 +62,9 @@ fn cycle<'a>(conflicts: &Conflicts<'a>, Copied { read, copy }: Copied<'a>, chang
     let stale = conflicts.missed(read, change)?;
     let overlap = read.meets(&change);
 
-    if overlap < Overlap::Likely || !read.is_affected_by(&change) || is_serialized(read, copy, change) {
+    // A subquery may select its rows by those of the update.
+    let needed = if read.used().is_embedded() { Overlap::Unknown } else { Overlap::Likely };
+    if overlap < needed || !read.is_affected_by(&change) || is_serialized(read, copy, change) {
         return None;
     }
 
@@ -84,7 +90,7 @@ fn cycle<'a>(conflicts: &Conflicts<'a>, Copied { read, copy }: Copied<'a>, chang
 
 fn is_same_copy(copy: Step<'_>, other: Step<'_>) -> bool {
     match copy.is_key_value() {
-        true => other.is_write() && !other.used().has_subquery && copy.meets(&other) != Overlap::Apart,
+        true => other.is_write() && !other.is_script() && copy.meets(&other) != Overlap::Apart,
         false => copy.is_like(&other) && copy.meets(&other) == Overlap::Certain,
     }
 }

@@ -3,8 +3,10 @@
 use crate::conflicts::{Conflicts, NEIGHBORS, effect, is_serialized, same_row};
 use crate::cycle::{Cycle, Doubts, Edge, Relation};
 use crate::findings::Findings;
+use crate::harm::harm;
 use crate::request::Step;
-use crate::rows::{Overlap, Source};
+use crate::rows::Overlap;
+use crate::sources::Source;
 use causet_report::outcome::{MissingFact, RaceKind};
 use causet_traces::statements::{IfPresent, SqlVerb};
 
@@ -24,7 +26,7 @@ fn is_effective(insert: Step<'_>) -> bool {
         IfPresent::MaybeSkip => {
             !insert.later().any(|read| insert.checks().next().is_some_and(|check| check.read.repeats(&read)))
         }
-        _ => !insert.may_be_void(),
+        _ => insert.has_rows.is_some() || !insert.is_conditional(),
     }
 }
 
@@ -61,6 +63,10 @@ fn stale_check<'a>(conflicts: &Conflicts<'a>, insert: Step<'a>, rival: Step<'a>)
     let usage = Doubts::unless(read.is_check() || looks_up && insert.writes_same(&rival) == Some(true), fact);
     Some(StaleCheck {
         read,
-        doubts: order | usage | same_row(read, overlap.min(read.selects(&rival))) | effect(insert),
+        doubts: order
+            | usage
+            | same_row(read, overlap.min(read.selects(&rival)))
+            | effect(insert)
+            | harm(read, insert, rival.request),
     })
 }

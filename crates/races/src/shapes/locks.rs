@@ -44,7 +44,9 @@ fn lock_of(acquire: Step<'_>) -> Option<u64> {
 }
 
 fn hold(release: Step<'_>) -> Option<Hold<'_>> {
-    let mut on_key = release.earlier().filter(|step| step.is_write() && step.selects(&release) != Overlap::Apart);
+    let mut on_key = release.earlier().filter(|step| {
+        step.is_write() && step.site.server == release.site.server && step.selects(&release) != Overlap::Apart
+    });
     let acquire =
         on_key.find(|step| step.verb() == SqlVerb::Delete || step.used().if_present != IfPresent::Unspecified)?;
 
@@ -59,7 +61,7 @@ fn hold(release: Step<'_>) -> Option<Hold<'_>> {
     }
 
     // A lock is released by a script that compares its token. A plain delete may have another purpose.
-    let is_granted = acquire.used().if_present == IfPresent::Skip && release.used().has_subquery;
+    let is_granted = acquire.used().if_present == IfPresent::Skip && release.is_script();
     let doubts =
         Doubts::unless(is_granted, MissingFact::Reply) | Doubts::unless(!acquire.lacks_parameters(), MissingFact::Key);
     Some(Hold { acquire, release, doubts })
@@ -67,6 +69,8 @@ fn hold(release: Step<'_>) -> Option<Hold<'_>> {
 
 fn cycle<'a>(conflicts: &Conflicts<'a>, first: &Hold<'a>, second: &Hold<'a>) -> Option<Cycle<'a>> {
     if !first.acquire.request.overlaps(second.acquire.request)
+        // A lock on several servers is granted by a majority of them.
+        || first.acquire.site.server != second.acquire.site.server
         || first.acquire.selects(&second.acquire) == Overlap::Apart
     {
         return None;

@@ -1,5 +1,6 @@
 //! Races of messages and calls: one overtakes the commit of its data, is skipped, or is applied after a later one.
 
+use super::repeats::task_of;
 use crate::conflicts::{Conflicts, NEIGHBORS, effect, same_row};
 use crate::cycle::{Cycle, Doubts, Edge, Event, Relation, Sent};
 use crate::findings::Findings;
@@ -12,13 +13,19 @@ use std::collections::BTreeMap;
 
 /// A request reads a row before the request that caused it has committed that row.
 pub(super) fn find_overtaken_commits<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
+    let tasks = conflicts.requests().filter_map(|request| Some((task_of(conflicts, request)?, request)));
+    let last_attempts: HashMap<u64, &Request> = tasks.collect();
+
     for handler in conflicts.requests() {
+        let last_attempt = task_of(conflicts, handler).and_then(|task| last_attempts.get(&task));
+        let harm = Doubts::unless(last_attempt.is_none_or(|last| last.key == handler.key), MissingFact::Harm);
         let causes = std::iter::successors(conflicts.cause_of(handler), |sent| conflicts.cause_of(sent.request));
         for sent in causes.take(NEIGHBORS) {
             let sent_at = sent.request.accesses.partition_point(|access| access.start <= sent.call.start);
             let earlier = Step { request: sent.request, index: sent_at }.earlier();
             let writes = earlier.filter(|write| write.is_write() && !write.is_key_value()).take(NEIGHBORS);
-            findings.add(Cycle::best(writes.filter_map(|write| overtaken(conflicts, write, sent, handler))));
+            let cycle = Cycle::best(writes.filter_map(|write| overtaken(conflicts, write, sent, handler)));
+            findings.add(cycle.map(|cycle| Cycle { doubts: cycle.doubts | harm, ..cycle }));
         }
     }
 }

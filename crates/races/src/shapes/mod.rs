@@ -3,19 +3,23 @@
 //! They ask `rows.rs` which accesses meet and `conflicts.rs` for their order, and collect what is not recorded as `Doubts`. A
 //! cycle without any doubt is observed.
 
+mod claims;
 mod derived;
 mod inserts;
 mod locks;
 mod messages;
+mod refusals;
 mod repeats;
 mod resources;
 mod skew;
+mod stale;
+mod unclear;
 mod updates;
 
 use crate::conflicts::Conflicts;
 use crate::findings::Findings;
 
-pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 10] = [
+pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 14] = [
     updates::find,
     inserts::find,
     skew::find,
@@ -26,4 +30,9 @@ pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 10] = [
     messages::find_reversed,
     repeats::find,
     resources::find,
+    refusals::find,
+    // These examine the requests that are in no race so far.
+    claims::find,
+    unclear::find,
+    stale::find,
 ];

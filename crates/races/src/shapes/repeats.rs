@@ -26,7 +26,7 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
 }
 
 /// A hash that is equal for the deliveries of one message to one handler, and for one request's calls of one URL.
-fn task_of(conflicts: &Conflicts<'_>, request: &Request) -> Option<u64> {
+pub(super) fn task_of(conflicts: &Conflicts<'_>, request: &Request) -> Option<u64> {
     let Some(message) = &request.delivery else {
         let sent = conflicts.cause_of(request)?;
         return Some(digest((&request.handler, sent.request.key, sent.call.target)));
@@ -38,8 +38,9 @@ fn task_of(conflicts: &Conflicts<'_>, request: &Request) -> Option<u64> {
 fn repeated_effect<'a>(first: &'a Request, second: &'a Request) -> Option<Cycle<'a>> {
     // An attempt that omits a write of the first has recognized the repetition. What it still writes is a log.
     let mut again = second.writes().take(MAX_DISTANCE);
-    let pairs =
-        first.writes().take(MAX_DISTANCE).map(|write| Some((write, again.find(|other| other.is_like(&write))?)));
+    let pairs = first.writes().take(MAX_DISTANCE).map(|write| {
+        Some((write, again.find(|other| other.is_like(&write) && other.site.server == write.site.server)?))
+    });
     let pairs: Vec<(Step<'a>, Step<'a>)> = pairs.collect::<Option<_>>()?;
     // What both attempts write before the first one fails may be a log too.
     let are_complete = Doubts::unless(again.next().is_none(), MissingFact::Use);

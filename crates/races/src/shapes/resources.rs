@@ -1,9 +1,10 @@
-//! An HTTP resource is created, and then not found.
+//! A resource or a row is created, and then not found.
 
 use crate::conflicts::Conflicts;
 use crate::cycle::{Cycle, Doubts, Edge, Event, Relation};
 use crate::findings::Findings;
 use crate::request::Request;
+use crate::rows::Overlap;
 use causet_report::outcome::{MissingFact, RaceKind};
 use causet_traces::statements::SqlVerb;
 use foldhash::HashMap;
@@ -21,6 +22,31 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
             findings.add(creators.get(&http.resource).and_then(|creator| cycle(conflicts, creator, request)));
         }
     }
+
+    for request in conflicts.requests() {
+        if !findings.has_request(request) {
+            findings.add(lagging_replica(conflicts, request));
+        }
+    }
+}
+
+/// A request gives up after asking one server for a row that was inserted on another.
+fn lagging_replica<'a>(conflicts: &Conflicts<'a>, reader: &'a Request) -> Option<Cycle<'a>> {
+    let read = reader.steps().rfind(|step| !step.is_key_value()).filter(|step| !step.is_write())?;
+    let has_given_up = reader.has_failed || reader.http.is_some_and(|http| http.status == 404);
+    if !read.has_rows.map_or(has_given_up, |has_rows| !has_rows) {
+        return None;
+    }
+
+    let mut writes = conflicts.writes_near(read, read.start, |_| true).into_iter();
+    let last = writes.find(|write| write.start < read.start && read.meets(write) >= Overlap::Likely)?;
+    if last.verb() != SqlVerb::Insert || last.site.server == read.site.server {
+        return None;
+    }
+
+    let edges = vec![Edge::new(last, Relation::Preceded, read), Edge::new(read, Relation::Missed, last)];
+    let doubts = conflicts.preceded(last, read)? | conflicts.same_data(last, read);
+    Some(Cycle::new(RaceKind::CreatedNotFound, &format!("a read of {}", read.site.object), edges, doubts))
 }
 
 fn cycle<'a>(conflicts: &Conflicts<'a>, creator: &'a Request, reader: &'a Request) -> Option<Cycle<'a>> {
@@ -32,7 +58,9 @@ fn cycle<'a>(conflicts: &Conflicts<'a>, creator: &'a Request, reader: &'a Reques
     // A reader that asked the same server after the commit has another reason, such as a missing permission.
     let read = insert.and_then(|insert| reader.reads().rfind(|read| read.site.object == insert.site.object));
     match read.zip(insert) {
-        Some((read, insert)) if read.site.table == insert.site.table => _ = conflicts.missed(read, insert)?,
+        Some((read, insert)) if read.site.table == insert.site.table && read.site.server == insert.site.server => {
+            _ = conflicts.missed(read, insert)?
+        }
         Some((read, _)) if read.has_rows == Some(true) => return None,
         Some(_) => {}
         None if reader.reads().any(|read| !read.is_key_value()) => return None,

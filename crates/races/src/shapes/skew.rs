@@ -5,6 +5,7 @@
 use crate::conflicts::{Conflicts, NEIGHBORS, effect, is_serialized, same_row};
 use crate::cycle::{Cycle, Doubts, Edge, Relation};
 use crate::findings::Findings;
+use crate::harm::harm;
 use crate::request::{Request, SpanKey, Step};
 use crate::rows::Overlap;
 use causet_checkers::order::short_cycles;
@@ -74,7 +75,10 @@ fn is_skew(one: &Miss<'_>, other: &Miss<'_>) -> bool {
 fn cycle<'a>(misses: &[Miss<'a>]) -> Cycle<'a> {
     let objects: BTreeSet<&str> = misses.iter().map(|miss| &*miss.write.site.object).collect();
     let edges = misses.iter().map(|miss| Edge::new(miss.read, Relation::Missed, miss.write)).collect();
-    let doubts = misses.iter().fold(Doubts::NONE, |all, miss| all | miss.doubts);
+    let doubts = misses.iter().fold(Doubts::NONE, |all, miss| {
+        let stale = misses.iter().find(|other| miss.informs(other));
+        all | miss.doubts | stale.map_or(Doubts::NONE, |stale| harm(miss.read, stale.write, miss.write.request))
+    });
     Cycle::new(RaceKind::WriteSkew, &Vec::from_iter(objects).join(" and "), edges, doubts)
 }
 
@@ -95,7 +99,7 @@ fn misses_of<'a>(conflicts: &Conflicts<'a>, request: &'a Request) -> Vec<Miss<'a
 fn miss<'a>(conflicts: &Conflicts<'a>, read: Step<'a>, write: Step<'a>) -> Option<Miss<'a>> {
     let order = conflicts.missed(read, write)?;
 
-    let overlap = overlap(read, write);
+    let overlap = read.covers(write);
     // A locking read that missed an update has skipped the row, as the workers of a queue do.
     let has_skipped = read.used().locks && write.verb() != SqlVerb::Insert;
     if !read.is_affected_by(&write)
@@ -119,38 +123,9 @@ fn miss<'a>(conflicts: &Conflicts<'a>, read: Step<'a>, write: Step<'a>) -> Optio
     }
 
     let again = read.later().find(|again| {
-        !again.is_write()
-            && self::overlap(*again, write) >= Overlap::Likely
-            && conflicts.missed(*again, write).is_none()
+        !again.is_write() && again.covers(write) >= Overlap::Likely && conflicts.missed(*again, write).is_none()
     });
-    let is_decisive = is_decisive(read, write);
+    let is_decisive = read.is_decided_by(&write);
     let doubts = order | effect(write) | same_row(read, overlap) | Doubts::unless(is_decisive, MissingFact::Use);
     Some(Miss { read, write, superseded_at: again.map_or(usize::MAX, |again| again.index), is_decisive, doubts })
-}
-
-/// A write by id does not show the old values of its row. If its request made the same read, the row is likely among those.
-fn overlap(read: Step<'_>, write: Step<'_>) -> Overlap {
-    match read.meets(&write) {
-        certain @ (Overlap::Apart | Overlap::Certain) => certain,
-        _ if write.verb() != SqlVerb::Insert && write.earlier_reads().any(|own| own.resembles(&read)) => {
-            Overlap::Likely
-        }
-        // An ORM saves unchanged columns too, so the row may never have been in the result.
-        _ if ends_outside(read, write) => Overlap::Unknown,
-        overlap => overlap,
-    }
-}
-
-/// Whether the new values of a write fail a condition of a read.
-fn ends_outside(read: Step<'_>, write: Step<'_>) -> bool {
-    read.used()
-        .conditions
-        .iter()
-        .any(|test| write.written(&test.column).is_some_and(|new| read.accepts(test, new) == Some(false)))
-}
-
-fn is_decisive(read: Step<'_>, write: Step<'_>) -> bool {
-    read.is_check()
-        || write.verb() == SqlVerb::Update
-            && (ends_outside(read, write) || write.changes().any(|change| read.asks_for(&change.column)))
 }

@@ -5,10 +5,12 @@
 use crate::conflicts::{Conflicts, effect, is_serialized, same_row};
 use crate::cycle::{Cycle, Doubts, Edge, Event, Relation};
 use crate::findings::Findings;
+use crate::harm::harm;
 use crate::request::Step;
-use crate::rows::{Overlap, Source};
+use crate::rows::{Overlap, ROW_VERSION};
+use crate::sources::Source;
 use causet_report::outcome::{MissingFact, RaceKind};
-use causet_traces::statements::{ColumnAssignment, IfPresent, SqlVerb};
+use causet_traces::statements::{ColumnAssignment, IfPresent, SqlOperand, SqlVerb};
 
 pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
     for write in conflicts.writes(SqlVerb::Update) {
@@ -46,12 +48,15 @@ fn inevitable_doubts(write: Step<'_>, sources: &[Source<'_>]) -> Doubts {
 fn contends(write: Step<'_>, rival: Step<'_>, sources: &[Source<'_>]) -> bool {
     let shares_row = match write.meets(&rival) {
         Overlap::Certain => true,
-        Overlap::Likely => rival.earlier_reads().any(|read| read.repeats(&sources[0].read)),
+        Overlap::Likely => {
+            write.selects_all_of(&rival) || rival.earlier_reads().any(|read| read.repeats(&sources[0].read))
+        }
         _ => false,
     };
     // A guard such as `stock > 0` protects nothing if it admits the values of both.
     let admits_both = write.used().if_present == IfPresent::Unspecified
         && !write.is_watched
+        && !write.used().tested.contains(ROW_VERSION)
         && admits(write, rival)
         && admits(write, write);
     rival.verb() == SqlVerb::Update && shares_row && (admits_both || !write.is_guarded_against(&rival))
@@ -91,6 +96,7 @@ impl<'a> Contest<'a, '_> {
         let wrote_same = write.writes_same(&rival) == Some(true);
 
         let contended = write.access().changes().filter(|change| rival.used().assigned(&change.column).is_some());
+        let contended = contended.filter(|change| change.value != SqlOperand::Queried);
         let stale: Vec<StaleColumn<'a>> = contended.filter_map(|change| self.stale(change, wrote_same)).collect();
         let StaleColumn { change, read, doubts } = *stale.iter().min_by_key(|column| column.doubts.len())?;
 
@@ -102,7 +108,13 @@ impl<'a> Contest<'a, '_> {
             Some((Edge::new(read, Relation::Missed, write), conflicts.missed(read, write)? | same_row(read, overlap)))
         });
         let is_first = conflicts.overwritten(write, rival).is_some();
-        let (back, back_doubts) = by_write.or(by_read.filter(|_| !is_first))?;
+        let by_read = by_read.filter(|_| !is_first);
+
+        // The order of two increments does not show in the row.
+        let is_increment = |step: Step<'_>| step.used().assigned(&change.column) == Some(&SqlOperand::Increment);
+        let commutes = is_increment(write) && is_increment(rival) && !rival.is_conditional() && by_read.is_none();
+        let (back, back_doubts) = by_write.or(by_read)?;
+        let back_doubts = back_doubts | Doubts::unless(!commutes, MissingFact::Use);
 
         let kind = if change.value.is_relative() { RaceKind::CheckThenUpdate } else { RaceKind::LostUpdate };
         let edges = vec![Edge::new(read, Relation::Missed, rival), back];
@@ -110,9 +122,21 @@ impl<'a> Contest<'a, '_> {
             kind,
             &write.site.object,
             edges,
-            doubts | back_doubts | same_row(write, write.meets(&rival)) | effect(write) | effect(rival),
+            doubts
+                | back_doubts
+                | same_row(write, write.meets(&rival))
+                | effect(write)
+                | effect(rival)
+                | harm(read, write, rival.request),
         );
-        cycle.columns.extend(stale.iter().filter(|_| !write.is_key_value()).map(|column| &*column.change.column));
+        cycle.columns.extend(
+            stale
+                .iter()
+                .filter(|column| {
+                    !write.is_key_value() && column.change.value.is_relative() == change.value.is_relative()
+                })
+                .map(|column| &*column.change.column),
+        );
         cycle.context.extend(rival_source.map(|source| Event::Access(source.read)));
         cycle.wrote_same = wrote_same && kind == RaceKind::LostUpdate;
         Some(cycle)
@@ -149,25 +173,38 @@ impl<'a> Contest<'a, '_> {
             return None;
         }
 
-        let usage = Doubts::unless(is_based_on(write, change, read), MissingFact::Use);
+        // What two edits of different fields have in common is bookkeeping, such as the last editor.
+        let is_incidental = has_own_field(write, rival) && has_own_field(rival, write) && !is_named_by(read, change);
+        let usage = Doubts::unless(is_based_on(write, change, read) && !is_incidental, MissingFact::Use);
         Some(StaleColumn { change, read, doubts: order | usage | same_row(read, overlap) })
     }
+}
+
+fn has_own_field(write: Step<'_>, other: Step<'_>) -> bool {
+    write.changes().any(|change| other.used().assigned(&change.column).is_none() && !write.is_timestamp(change))
+}
+
+fn is_named_by(read: Step<'_>, change: &ColumnAssignment) -> bool {
+    read.asks_for(&change.column) || read.used().tested.contains(&change.column)
 }
 
 /// Whether the statements show that a new value, or the decision to write it, comes from a read.
 fn is_based_on(write: Step<'_>, change: &ColumnAssignment, read: Step<'_>) -> bool {
     // The value may come from what the request read under a lock, fetched or computed.
     let has_locked_since = !read.is_locked && read.until(write).any(|step| step.is_locked && !step.is_write());
-    if has_locked_since || write.used().expires || write.fills_cache(read) {
+    // A function such as `GREATEST` may repeat the check.
+    let may_check = change.value == SqlOperand::Derived && !write.is_key_value();
+    if has_locked_since || may_check || write.used().expires || write.fills_cache(read) {
         return false;
     }
-    if read.asks_for(&change.column) || read.used().tested.contains(&change.column) {
+    if is_named_by(read, change) {
         return true;
     }
 
     // The column was loaded with its entity. An increment or an upsert does not need it, and neither does a request that only
     // stores one text or flag: if that is its input, the last writer rightly wins.
-    let is_atomic = change.value.is_relative() || write.used().if_present == IfPresent::Update;
+    let is_atomic =
+        write.changes().any(|change| change.value.is_relative()) || write.used().if_present == IfPresent::Update;
     let is_number = matches!(write.scalars(&change.value), Some([value]) if value.is_number());
     let has_other_effect = write.changes().filter(|change| !write.is_timestamp(change)).nth(1).is_some()
         || write.request.writes().nth(1).is_some()

@@ -213,6 +213,13 @@ impl Report {
         }))
     }
 
+    /// Whether a part of the traces is known to be missing: a skipped piece, a further page, the rest of a backend's sample, or
+    /// what a run has lost. What depends on the absence of a span is then unknown.
+    #[doc(hidden)]
+    pub fn is_partial(&self) -> bool {
+        self.inputs.iter().any(|input| input.spans > 0 && !input.skipped.is_empty())
+    }
+
     /// If findings or changes could fail the run, unreadable parts of the traces leave it undecided, and so does a
     /// comparison of too few traces.
     pub fn note_losses(&mut self) {

@@ -66,12 +66,21 @@ pub enum RaceKind {
     SkippedMessage,
     /// An older message overwrote the effect of a newer one.
     ReversedMessages,
+    /// Only one request could delete or claim a row, but both acted as if they had.
+    ActedTwice,
+    /// Two requests depend on each other in a way that has no other name.
+    StaleRead,
+    /// The database aborted a statement because of a deadlock, and its request failed.
+    Deadlock,
+    /// A request failed because another had inserted its row since its check.
+    UniqueViolation,
 }
 
 words!(RaceKind: LostUpdate = "lost-update", CheckThenUpdate = "check-then-update", CheckThenInsert = "check-then-insert",
     WriteSkew = "write-skew", StaleCache = "stale-cache", TwoLockHolders = "two-lock-holders",
     SentBeforeCommit = "sent-before-commit", CreatedNotFound = "created-not-found", AppliedTwice = "applied-twice",
-    SkippedMessage = "skipped-message", ReversedMessages = "reversed-messages");
+    SkippedMessage = "skipped-message", ReversedMessages = "reversed-messages", ActedTwice = "acted-twice",
+    StaleRead = "stale-read", Deadlock = "deadlock", UniqueViolation = "unique-violation");
 
 impl RaceKind {
     /// What precedes the object in a title.
@@ -88,6 +97,10 @@ impl RaceKind {
             Self::AppliedTwice => "retry or redelivery applied twice to",
             Self::SkippedMessage => "skipped message in",
             Self::ReversedMessages => "messages applied in reverse to",
+            Self::ActedTwice => "two actions for one claim of",
+            Self::StaleRead => "stale read of",
+            Self::Deadlock => "deadlock on",
+            Self::UniqueViolation => "unique violation on",
         }
     }
 
@@ -105,6 +118,10 @@ impl RaceKind {
             Self::AppliedTwice => "both attempts made a write that is not idempotent",
             Self::SkippedMessage => "no span handles a message, although a later one was handled",
             Self::ReversedMessages => "the handler of an older message overwrote the effect of a newer one",
+            Self::ActedTwice => "only one request could delete or claim the row, but both acted as if they had",
+            Self::StaleRead => "a request acted on data that another was changing, and no serial order explains both",
+            Self::Deadlock => "each request waited for a lock of the other, and one of them failed",
+            Self::UniqueViolation => "a request failed, because another had inserted the row since its check",
         }
     }
 
@@ -112,13 +129,17 @@ impl RaceKind {
     #[doc(hidden)]
     pub fn remedy(self, in_redis: bool) -> &'static str {
         match self {
-            Self::LostUpdate | Self::CheckThenUpdate | Self::WriteSkew if in_redis => {
+            Self::LostUpdate | Self::CheckThenUpdate | Self::WriteSkew | Self::StaleRead | Self::ActedTwice
+                if in_redis =>
+            {
                 "one atomic command, a script, or WATCH and MULTI"
             }
             Self::LostUpdate => "SELECT … FOR UPDATE, a version column, or SET n = n + $1",
             Self::CheckThenUpdate => "SELECT … FOR UPDATE, or repeat the check in the WHERE of the UPDATE",
             Self::CheckThenInsert => "a unique constraint, or lock the parent row before the check at READ COMMITTED",
-            Self::WriteSkew => "lock the rows that the check reads, or SERIALIZABLE with a retry",
+            Self::WriteSkew | Self::StaleRead => {
+                "lock a common row in an earlier statement at READ COMMITTED, or SERIALIZABLE with a retry"
+            }
             Self::StaleCache => "let writers set the key after their commit, and let readers fill it only with NX",
             Self::TwoLockHolders => "a lifetime that is longer than the work, and a fencing token in the writes",
             Self::SentBeforeCommit => "send after the commit, or through an outbox table",
@@ -126,6 +147,9 @@ impl RaceKind {
             Self::AppliedTwice => "one idempotency key for all attempts, stored under a unique constraint",
             Self::SkippedMessage => "no expiry of messages, a dead-letter queue, and acknowledgment after the work",
             Self::ReversedMessages => "a version in the message, and UPDATE … WHERE version < $1",
+            Self::ActedTwice => "delete or claim the row first, and act only if the count of rows is 1",
+            Self::Deadlock => "lock rows in the same order everywhere, or retry the transaction",
+            Self::UniqueViolation => "INSERT … ON CONFLICT, or catch the error and read the row again",
         }
     }
 }
@@ -175,10 +199,17 @@ pub enum MissingFact {
     Spans,
     /// Whether a read saw an earlier snapshot of its transaction.
     Snapshot,
+    /// What a statement or command does.
+    Statement,
+    /// Whether two addresses lead to the same data.
+    Server,
+    /// Whether a later step prevented or repaired the damage.
+    Harm,
 }
 
 words!(MissingFact: Commit = "commit", RowCount = "row-count", Row = "row", Key = "key", Reply = "reply", Clocks = "clocks",
-    Order = "order", Use = "use", Tenant = "tenant", Identity = "identity", Spans = "spans", Snapshot = "snapshot");
+    Order = "order", Use = "use", Tenant = "tenant", Identity = "identity", Spans = "spans", Snapshot = "snapshot",
+    Statement = "statement", Server = "server", Harm = "harm");
 
 impl MissingFact {
     /// What is unknown, and how to record or settle it.
@@ -200,8 +231,13 @@ impl MissingFact {
             Self::Tenant => "whether both requests use the same tenant's data; set the schema in each request",
             Self::Identity => "whether both requests are attempts at the same task; their values differ",
             Self::Snapshot => {
-                "whether a read saw an old snapshot, as at REPEATABLE READ, MySQL's default; `isolation` in [races] states the level"
+                "whether a read saw an old snapshot, as in a statement that waits, or at REPEATABLE READ, MySQL's default; `isolation` in [races] states the level"
             }
+            Self::Statement => {
+                "what a statement does that is cut off, lacks its parameters or is unknown; check the code"
+            }
+            Self::Server => "whether two addresses are one server, a replica or unrelated; use one address for each",
+            Self::Harm => "whether a later guard, write or retry made up for it; check the code",
             Self::Spans => "whether a missing span explains it; record all services without sampling",
         }
     }
@@ -270,6 +306,9 @@ pub struct RaceCoverage {
     pub shared_objects: u64,
     /// Writes of SQL whose rows are unknown.
     pub writes_without_parameters: u64,
+    /// The instrumentation scopes that recorded them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub scopes_without_parameters: Vec<String>,
     /// Writes of Redis whose keys are unknown.
     pub writes_without_keys: u64,
     /// Writes whose span has no parent.
@@ -328,7 +367,10 @@ impl Race {
             Certainty::Predicted => {
                 "the request reads and then writes, and nothing visible keeps a second one out".to_owned()
             }
-            _ if self.wrote_same_values => format!("{}, and both wrote the same values", self.kind.summary()),
+            _ if self.wrote_same_values => format!(
+                "{}; both wrote the same values, so both probably began with the same state",
+                self.kind.summary()
+            ),
             _ => self.kind.summary().to_owned(),
         }
     }

@@ -7,6 +7,24 @@ use super::{
     Answer, Expectation, FullReport, Gap, PairOutcome, Race, RaceCoverage, UnexaminedStatement, Warning, fingerprint,
 };
 use crate::units::{counted, show_count as count};
+use std::collections::BTreeSet;
+
+/// A part of the name of an instrumentation scope, and what makes that library record parameters. The first match counts.
+const PARAMETER_OPTIONS: [[&str; 2]; 13] = [
+    ["instrumentation.psycopg", "pass `capture_parameters=True` to `instrument`"],
+    ["instrumentation.asyncpg", "use `AsyncPGInstrumentor(capture_parameters=True)`"],
+    ["instrumentation.sqlalchemy", "also instrument the driver, with `capture_parameters=True`"],
+    ["opentelemetry.instrumentation.", "use `dbapi.trace_integration(…, capture_parameters=True)`"],
+    ["instrumentation-mysql2", "disable and enable the instrumentation after `require(\"mysql2\")`"],
+    ["@opentelemetry/", "set `enhancedDatabaseReporting: true` in the driver's instrumentation"],
+    ["prisma", "instrument pg with `enhancedDatabaseReporting: true`"],
+    ["io.opentelemetry.", "set `otel.instrumentation.jdbc.experimental.capture-query-parameters=true`"],
+    ["OpenTelemetry::", "set `db_statement: :include` and `prepared_statements: false`"],
+    ["EntityFrameworkCore", "set OTEL_DOTNET_EXPERIMENTAL_EFCORE_ENABLE_TRACE_DB_QUERY_PARAMETERS=true"],
+    ["otelpgx", "use `otelpgx.WithIncludeQueryParameters()`"],
+    ["gorm.io", "remove `WithoutQueryVariables()`"],
+    ["", "switch them on in the driver's instrumentation"],
+];
 
 impl Race {
     fn expectation(&self) -> Option<Expectation> {
@@ -56,13 +74,17 @@ impl RaceCoverage {
     }
 
     /// The writes that could not be examined, each of which makes the result inconclusive.
-    fn gaps(&self) -> impl Iterator<Item = String> {
+    fn gaps(&self) -> Vec<String> {
+        let options = self.scopes_without_parameters.iter().filter_map(|scope| {
+            PARAMETER_OPTIONS.iter().find(|[part, _]| scope.contains(part)).map(|[_, option]| *option)
+        });
+        let without_parameters = format!(
+            "without parameters, so that the rows are unknown; {} (`causet explain recording-races`)",
+            Vec::from_iter(BTreeSet::from_iter(options)).join(", and ")
+        );
+
         let gaps = [
-            (
-                self.writes_without_parameters,
-                "without parameters, so that the rows are unknown; switch on `capture_parameters=True` in Python or \
-                 `enhancedDatabaseReporting: true` in Node.js (`causet explain recording-races`)",
-            ),
+            (self.writes_without_parameters, &*without_parameters),
             (
                 self.writes_without_keys,
                 "to Redis without the key; `causet explain recording-races` shows how to record it",
@@ -72,6 +94,7 @@ impl RaceCoverage {
         gaps.into_iter()
             .filter(|(number, _)| *number > 0)
             .map(|(number, text)| format!("{} {text}", counted(number, "write")))
+            .collect()
     }
 
     fn warnings(&self) -> Vec<String> {
@@ -107,8 +130,11 @@ impl FullReport {
         let gate = self.report.gate.get_or_insert_default();
 
         let mut warnings = coverage.warnings();
-        let mut gaps: Vec<Gap> =
-            coverage.gaps().map(|message| Gap { answer: Answer::Unknown, place: PLACE.to_owned(), message }).collect();
+        let mut gaps: Vec<Gap> = coverage
+            .gaps()
+            .into_iter()
+            .map(|message| Gap { answer: Answer::Unknown, place: PLACE.to_owned(), message })
+            .collect();
         let mut expectations: Vec<Expectation> = races.iter().filter_map(Race::expectation).collect();
         if expectations.is_empty() && gaps.is_empty() {
             let nothing = "no two requests touched the same table, key or queue".to_owned();

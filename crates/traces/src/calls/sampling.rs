@@ -5,7 +5,7 @@
 
 use super::Family;
 use crate::statistics::{grouped, quantiles, weighted_quantile};
-use crate::store::{SpanStore, StoredSpan, Sym};
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use foldhash::HashMap;
 
@@ -42,6 +42,22 @@ impl Sampling {
     pub fn weight(&self, span: StoredSpan<'_>) -> f64 {
         let Some(of_trace) = self.by_trace.get(span.trace()) else { return 1.0 };
         self.by_state.get(&span.trace_state()).copied().flatten().unwrap_or(*of_trace)
+    }
+
+    /// Whether a sampler has dropped traces. Those of Jaeger say so in tags of the root span, which give no weights.
+    #[doc(hidden)]
+    pub fn is_sample(&self, store: &SpanStore) -> bool {
+        self.max_weight() > 1.0 || Self::is_sample_of_jaeger(store)
+    }
+
+    pub(crate) fn is_sample_of_jaeger(store: &SpanStore) -> bool {
+        let Some(key) = store.key("sampler.param") else { return false };
+        let mut probabilities = store.iter().filter_map(|span| match span.attribute(key)? {
+            Any::Double(probability) => Some(probability),
+            Any::Str(text) => store.text(text).parse().ok(),
+            _ => None,
+        });
+        probabilities.any(|probability| probability < 1.0)
     }
 
     /// The largest weight; 1 if all spans were kept.

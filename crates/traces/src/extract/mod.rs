@@ -97,7 +97,8 @@ pub fn extraction(
     }
     out.finish();
     let sampling = Sampling::new(store);
-    out.is_sampled = out.drafts.iter().any(|draft| sampling.weight(store.span(draft.span)) > 1.0);
+    out.is_sampled = out.drafts.iter().any(|draft| sampling.weight(store.span(draft.span)) > 1.0)
+        || !out.drafts.is_empty() && Sampling::is_sample_of_jaeger(store);
     if !is_partial {
         processes::keep_client_order(store, &mut out.drafts, |span| find(span, reader.process).is_some());
     }

@@ -5,7 +5,7 @@
 use super::lexer::Slot;
 use super::{
     ColumnAssignment, CommandLine, IfPresent, RowCondition, SlotValue, SqlOperand, SqlVerb, StatementStep, TableUse,
-    Template,
+    Template, UseRole,
 };
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub(super) fn split(text: &str) -> Vec<CommandLine> {
     // A line that is no command is the rest of a value.
     let mut lines = text.trim().lines().filter_map(CommandLine::parse);
     let first = lines.next();
-    first.into_iter().chain(lines.filter(|line| !steps(line, 0).is_empty())).collect()
+    first.into_iter().chain(lines.filter(|line| steps(line, 0).is_some_and(|steps| !steps.is_empty()))).collect()
 }
 
 /// A text that is equal for commands with the same template.
@@ -48,7 +48,9 @@ pub(super) fn template(lines: &[CommandLine]) -> Template {
     let mut all = Vec::new();
     let mut first_slot = 0;
     for line in lines {
-        all.extend(steps(line, first_slot));
+        // Nearly all commands name their key first.
+        let unknown = || TableUse { role: UseRole::NotUnderstood, ..Uses { line, first_slot }.key(0) };
+        all.extend(steps(line, first_slot).unwrap_or_else(|| vec![StatementStep::Use(Arc::new(unknown()))]));
         first_slot += line.arguments.len();
     }
 
@@ -63,6 +65,13 @@ fn if_present(line: &CommandLine) -> IfPresent {
         "SET" if options.iter().flatten().any(|option| option.eq_ignore_ascii_case("NX")) => IfPresent::Skip,
         // A lifetime takes two words, so an odd number of redacted options includes a flag.
         "SET" if options.contains(&None) && options.len() % 2 == 1 => IfPresent::MaybeSkip,
+        // Scores and members come in pairs, so a further word is a flag such as `GT`.
+        "ZADD"
+            if options.len().is_multiple_of(2)
+                || line.arguments[1].as_ref().is_some_and(|word| word.parse::<f64>().is_err()) =>
+        {
+            IfPresent::MaybeSkip
+        }
         _ => IfPresent::Unspecified,
     }
 }
@@ -109,14 +118,14 @@ fn delete(row: TableUse) -> TableUse {
     TableUse { verb: SqlVerb::Delete, ..row }
 }
 
-/// The commands that are missing here are atomic, or read nothing that a write is usually based on.
-fn steps(line: &CommandLine, first_slot: usize) -> Vec<StatementStep> {
+/// `None` for an unknown command.
+fn steps(line: &CommandLine, first_slot: usize) -> Option<Vec<StatementStep>> {
     let of = Uses { line, first_slot };
     let relative = SqlOperand::Increment;
     let uses: Vec<TableUse> = match &*line.name {
-        "WATCH" => return vec![StatementStep::Watch],
-        "EXEC" | "UNWATCH" | "DISCARD" => return vec![StatementStep::Unwatch],
-        "SELECT" => return vec![StatementStep::UseSchema(of.argument(0))],
+        "WATCH" => return Some(vec![StatementStep::Watch]),
+        "EXEC" | "UNWATCH" | "DISCARD" => return Some(vec![StatementStep::Unwatch]),
+        "SELECT" => return Some(vec![StatementStep::UseSchema(of.argument(0))]),
 
         "GET" | "GETEX" => vec![read(of.key(0), "string")],
         "MGET" => of.positions(0, 1).map(|at| read(of.key(at), "string")).collect(),
@@ -149,9 +158,14 @@ fn steps(line: &CommandLine, first_slot: usize) -> Vec<StatementStep> {
 
         // A script is atomic. It counts as a delete with a condition, which is how a lock is released.
         "EVAL" | "EVALSHA" | "FCALL" => {
-            of.positions(0, 1).map(|at| TableUse { has_subquery: true, ..delete(of.key(at)) }).collect()
+            of.positions(0, 1).map(|at| TableUse { role: UseRole::Script, ..delete(of.key(at)) }).collect()
         }
-        _ => Vec::new(),
+
+        // These concern the connection, a channel or a lifetime, and no value.
+        "AUTH" | "CLIENT" | "CONFIG" | "HELLO" | "INFO" | "SCRIPT" | "PUBLISH" | "SUBSCRIBE" | "EXPIRE" | "PEXPIRE"
+        | "EXPIREAT" | "PEXPIREAT" | "PERSIST" | "TTL" | "PTTL" => Vec::new(),
+        _ if line.arguments.is_empty() => Vec::new(),
+        _ => return None,
     };
-    uses.into_iter().map(|used| StatementStep::Use(Arc::new(used))).collect()
+    Some(uses.into_iter().map(|used| StatementStep::Use(Arc::new(used))).collect())
 }

@@ -123,6 +123,12 @@ impl Databases {
         code == "23505" || DUPLICATES.iter().any(|words| message.contains(words))
     }
 
+    /// Whether a call was the victim of a deadlock: SQLSTATE 40P01, or the error 1213 of MySQL.
+    pub fn is_deadlock(&self, span: StoredSpan<'_>, message: &str) -> bool {
+        let code = span.store().text(text(span, &self.codes).unwrap_or(Sym::EMPTY));
+        matches!(code, "40P01" | "1213") || message.to_ascii_lowercase().contains("deadlock")
+    }
+
     /// Whether the statements of a span's system are commands with keys.
     pub fn is_key_value_store(&self, span: StoredSpan<'_>) -> bool {
         text(span, &self.systems).is_some_and(|system| KEY_VALUE_STORES.contains(&span.store().text(system)))

@@ -153,6 +153,7 @@ pub(super) fn operand(expression: &Expr) -> SqlOperand {
                 false if matches!(computed, Expr::BinaryOp { .. }) && mentions.subqueries.is_empty() => {
                     SqlOperand::Increment
                 }
+                false if mentions.columns.is_empty() => SqlOperand::Queried,
                 false => SqlOperand::Derived,
                 true if mentions.has_clock => SqlOperand::Now,
                 true => SqlOperand::Opaque,

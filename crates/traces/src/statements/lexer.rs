@@ -32,8 +32,8 @@ impl Flavor {
         }
     }
 
-    /// Whether the lexemes have nothing that may be an escape, a quote or a comment which the tokenizer does not know.
-    pub(super) fn is_certain_of(self, lexemes: &[Lexeme<'_>]) -> bool {
+    /// The position of the first lexeme that may be an escape, a quote or a comment which the tokenizer does not know.
+    pub(super) fn first_doubt(self, lexemes: &[Lexeme<'_>]) -> Option<usize> {
         let is_doubtful = |lexeme: &Lexeme<'_>, next: &Lexeme<'_>| match self {
             Self::Postgres | Self::Sqlite | Self::Json => false,
             Self::MySql => lexeme.text.starts_with('#'),
@@ -45,7 +45,7 @@ impl Flavor {
                     || lexeme.is_any(&["q", "nq"]) && next.text.starts_with('\'')
             }
         };
-        !lexemes.windows(2).any(|pair| is_doubtful(&pair[0], &pair[1]))
+        lexemes.windows(2).position(|pair| is_doubtful(&pair[0], &pair[1]))
     }
 }
 
@@ -130,31 +130,62 @@ impl Lexeme<'_> {
 
 /// The lexemes of a statement. The body of a block that runs at once is code, and not a literal.
 pub(super) fn lex(text: &str, flavor: Flavor) -> Vec<Lexeme<'_>> {
-    let mut tokens = tokenize(text, 0..text.len(), flavor);
+    let mut lexemes: Vec<Lexeme<'_>> = Vec::new();
+    let mut is_block = None;
+    let mut start = 0;
+    while start < text.len() {
+        let mut tokens = next_tokens(text, start, flavor);
+        start = tokens.last().filter(|last| last.token == Token::Comma).map_or(text.len(), |comma| comma.range.end);
 
-    if is_anonymous_block(&tokens)
-        && let Some(at) = tokens.iter().position(|lexeme| matches!(lexeme.token, Token::DollarQuotedString(_)))
-        && let Some(tag_length) = tokens[at].text[1..].find('$').map(|end| end + 2)
-    {
-        let Range { start, end } = tokens[at].range;
-        tokens.splice(at..=at, tokenize(text, start + tag_length..end - tag_length, flavor));
-    }
-
-    let mut lexemes: Vec<Lexeme<'_>> = Vec::with_capacity(tokens.len());
-    let mut rest = tokens.into_iter();
-    while !rest.as_slice().is_empty() {
-        let found = slot_at(rest.as_slice(), &lexemes, flavor);
-        let Some(mut lexeme) = rest.next() else { break };
-        if let Some(FoundSlot { slot, tokens }) = found {
-            lexeme.range.end = rest.by_ref().take(tokens - 1).last().map_or(lexeme.range.end, |last| last.range.end);
-            lexeme.text = &text[lexeme.range.clone()];
-            lexeme.slot = Some(slot);
+        if *is_block.get_or_insert_with(|| is_anonymous_block(&tokens))
+            && let Some(at) = tokens.iter().position(|lexeme| matches!(lexeme.token, Token::DollarQuotedString(_)))
+            && let Some(tag_length) = tokens[at].text[1..].find('$').map(|end| end + 2)
+        {
+            let Range { start, end } = tokens[at].range;
+            tokens.splice(at..=at, tokenize(text, start + tag_length..end - tag_length, flavor));
+            is_block = Some(false);
         }
-        lexemes.push(lexeme);
+
+        let mut rest = tokens.into_iter();
+        while !rest.as_slice().is_empty() {
+            let found = slot_at(rest.as_slice(), &lexemes, flavor);
+            let Some(mut lexeme) = rest.next() else { break };
+            if let Some(FoundSlot { slot, tokens }) = found {
+                lexeme.range.end =
+                    rest.by_ref().take(tokens - 1).last().map_or(lexeme.range.end, |last| last.range.end);
+                lexeme.text = &text[lexeme.range.clone()];
+                lexeme.slot = Some(slot);
+            }
+            lexemes.push(lexeme);
+        }
     }
 
     number_placeholders(&mut lexemes);
     lexemes
+}
+
+/// The tokens from a position to the end. Those of a long text end with a comma instead, which bounds the tokenizer's memory.
+fn next_tokens(text: &str, start: usize, flavor: Flavor) -> Vec<Lexeme<'_>> {
+    let mut length = 64 << 10;
+    while let Some(end) = (start + length..text.len()).find(|end| text.is_char_boundary(*end)) {
+        let mut tokens = tokenize(text, start..end, flavor);
+        if let Some(comma) = tokens.iter().rposition(|lexeme| lexeme.token == Token::Comma) {
+            tokens.truncate(comma + 1);
+            return tokens;
+        }
+        length *= 2;
+    }
+    tokenize(text, start..text.len(), flavor)
+}
+
+/// What is inside of the parentheses that some lexemes begin with.
+pub(super) fn parenthesized<'a, 'b>(lexemes: &'a [Lexeme<'b>]) -> Option<&'a [Lexeme<'b>]> {
+    let mut depth = 0;
+    let end = lexemes.iter().position(|lexeme| {
+        depth += i32::from(lexeme.is("(")) - i32::from(lexeme.is(")"));
+        depth <= 0
+    })?;
+    lexemes.get(1..end)
 }
 
 /// Whether a statement is a `DO` block, or defines a temporary function in order to call it.

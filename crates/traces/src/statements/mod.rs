@@ -21,7 +21,7 @@ mod text;
 pub(crate) use command_line::CommandLine;
 pub use commands::KEY_COLUMN;
 pub(crate) use languages::{masked_shape, replace_values};
-pub use schema::{SchemaError, UniqueKeys};
+pub use schema::UniqueKeys;
 pub use template::*;
 pub use text::{replace_literals, shape, summary};
 
@@ -31,6 +31,9 @@ use foldhash::HashMap;
 use lexer::{Flavor, Slot};
 use parameters::ParameterKeys;
 use std::sync::Arc;
+
+/// The schema of names that have none.
+pub const DEFAULT_SCHEMA: &str = "public";
 
 /// Texts with literals may never repeat, so the cache of texts starts over at this size.
 const MAX_CACHED_TEXTS: usize = 1 << 16;
@@ -114,6 +117,7 @@ impl Statements {
         let (table, column) = column.rsplit_once('.').unwrap_or(("", &column));
 
         let uses = statement.template.table_uses().filter(|used| table.is_empty() || used.table == table);
+        let uses = uses.filter(|used| used.role != UseRole::Value);
         let operands = uses.flat_map(|used| used.operands_of(column));
         let mut values = operands.flat_map(|operand| statement.executions.iter().map(|slots| operand.text(slots)));
 

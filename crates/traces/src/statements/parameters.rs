@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | `db.query.parameter.KEY` | the semantic conventions; the key is a name, or a position from 0 | `7` |
 //! | `db.postgresql.values`, `db.mysql.values` | Node.js | `["7", "null"]`, `[7,ann]` |
+//! | `pgx.query.parameters` | otelpgx | `["7", "<nil>"]` |
 //! | `db.statement.parameters` | Python, with `repr` | `(7, Decimal('2.5'))`, `{'id': 7}` |
 
 use super::SlotValue;
@@ -38,7 +39,7 @@ impl Parameters {
 
 /// The attributes with parameters, as symbols of a store.
 pub(super) struct ParameterKeys {
-    node: Vec<Sym>,
+    lists: Vec<Sym>,
     python: Option<Sym>,
     /// The name or position of the parameter in each attribute of the conventions.
     conventional: HashMap<Sym, String>,
@@ -52,7 +53,10 @@ impl ParameterKeys {
             Some((key, number.map_or_else(|| name.trim_start_matches(['@', ':', '$']).to_owned(), |at| at.to_string())))
         });
         Self {
-            node: ["db.postgresql.values", "db.mysql.values"].iter().filter_map(|name| store.key(name)).collect(),
+            lists: ["db.postgresql.values", "db.mysql.values", "pgx.query.parameters"]
+                .iter()
+                .filter_map(|name| store.key(name))
+                .collect(),
             python: store.key("db.statement.parameters"),
             conventional: conventional.collect(),
         }
@@ -77,10 +81,10 @@ impl ParameterKeys {
     fn recorded(&self, span: StoredSpan<'_>, expected: usize) -> Vec<Parameters> {
         let store = span.store();
         if let Some(Any::Str(repr)) = self.python.and_then(|key| span.attribute(key)) {
-            return python_executions(store.text(repr), expected);
+            return python_executions(&without_shortened(store.text(repr)), expected);
         }
 
-        let parameters = match self.node.iter().chain(&self.python).find_map(|key| span.attribute(*key)) {
+        let parameters = match self.lists.iter().chain(&self.python).find_map(|key| span.attribute(*key)) {
             Some(Any::List(rows)) => {
                 Parameters::positional(store.attributes().pairs(rows).map(|(_, value)| attribute_value(store, value)))
             }
@@ -114,11 +118,32 @@ fn attribute_value(store: &SpanStore, value: Any) -> SlotValue {
 /// Node.js records strings as they are, and null, dates and arrays as JSON.
 fn text_value(text: &str) -> SlotValue {
     match text {
-        "null" => SlotValue::Null,
+        "null" | "<nil>" => SlotValue::Null,
         "?" | "[object Object]" => SlotValue::Unknown,
         _ if text.starts_with(['[', '"']) && text.ends_with([']', '"']) => python_value(text, 1),
         _ => SlotValue::Text(text.to_owned()),
     }
+}
+
+/// psycopg 3 shortens the content of its wrappers, as in `Jsonb({'a': 'b ... (57 chars))`, which leaves quotes open. Each
+/// becomes an unknown object.
+fn without_shortened(mut repr: &str) -> String {
+    const KEPT_LETTERS: usize = 35;
+    const MARK: &str = " ... (";
+
+    let mut balanced = String::new();
+    while let Some((before, after)) = repr.split_once(MARK) {
+        let opening = before.char_indices().nth_back(KEPT_LETTERS).filter(|(_, letter)| *letter == '(');
+        let rest = after.trim_start_matches(|letter: char| letter.is_ascii_alphanumeric() || letter == ' ');
+        if let Some(((at, _), rest)) = opening.zip(rest.strip_prefix("))")) {
+            balanced.extend([&before[..at], "(<>)"]);
+            repr = rest;
+        } else {
+            balanced.extend([before, MARK]);
+            repr = after;
+        }
+    }
+    balanced + repr
 }
 
 /// The argument of `execute`, or each item of the argument of `executemany`.

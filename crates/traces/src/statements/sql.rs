@@ -1,18 +1,21 @@
 //! Parses SQL with `sqlparser`. Statements that control a transaction or a session are read from their tokens: they are
 //! short, and the parser lacks some of their forms.
 
-use super::lexer::{Flavor, Lexeme, is_anonymous_block};
+use super::lexer::{Flavor, Lexeme, is_anonymous_block, parenthesized};
 use super::nesting::is_too_deep;
-use super::{IfPresent, SlotValue, SqlIsolation, SqlOperand, StatementStep, Template, tables, text};
+use super::{IfPresent, SlotValue, SqlIsolation, SqlOperand, StatementStep, TableUse, Template, tables, text};
 use sqlparser::ast::Statement;
 use sqlparser::dialect::{Dialect, GenericDialect, MySqlDialect, PostgreSqlDialect, SQLiteDialect};
 use sqlparser::keywords::Keyword;
 use sqlparser::parser::Parser;
 use sqlparser::tokenizer::Token;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The parser nests a chain of operators without a limit, and dropping the tree is recursive.
 const MAX_OPERATORS: usize = 4_000;
+
+const ROWS_AT_ONCE: usize = 100;
 
 const WRITES: [&str; 3] = ["INSERT", "UPDATE", "DELETE"];
 
@@ -27,7 +30,7 @@ pub(super) fn template(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Template {
         first_slot += count_slots(lexemes);
     }
 
-    Template { shape: text::shape_of(lexemes), is_key_value: false, steps }
+    Template { shape: text::shape_of(lexemes, flavor), is_key_value: false, steps }
 }
 
 fn count_slots(lexemes: &[Lexeme<'_>]) -> usize {
@@ -64,14 +67,15 @@ impl OneStatement<'_> {
             "ROLLBACK" | "ABORT" => vec![StatementStep::Rollback],
             "SAVEPOINT" => vec![StatementStep::Savepoint(last_name())],
             "RELEASE" => vec![StatementStep::Release(last_name())],
-            "LOCK" => vec![StatementStep::Lock { is_of_session: self.flavor == Flavor::MySql }],
+            "LOCK" => vec![StatementStep::Lock { is_of_session: self.flavor == Flavor::MySql, is_in_query: false }],
             "UNLOCK" => vec![StatementStep::Unlock],
             "USE" => vec![StatementStep::UseSchema(self.operand(1))],
             "SET" => self.isolation().or_else(|| self.setting()).into_iter().collect(),
+            "CREATE" => self.temporary_table().map(StatementStep::CreateTemporary).into_iter().collect(),
             // These change no rows, or all of them between two tests.
-            "ALTER" | "ANALYZE" | "CLOSE" | "COMMENT" | "CREATE" | "DEALLOCATE" | "DESCRIBE" | "DISCARD" | "DROP"
-            | "EXPLAIN" | "FETCH" | "GRANT" | "LISTEN" | "NOTIFY" | "PRAGMA" | "RESET" | "SHOW" | "TRUNCATE"
-            | "UNLISTEN" | "VACUUM" => Vec::new(),
+            "ALTER" | "ANALYZE" | "CLOSE" | "COMMENT" | "DEALLOCATE" | "DESCRIBE" | "DISCARD" | "DROP" | "EXPLAIN"
+            | "FETCH" | "GRANT" | "LISTEN" | "NOTIFY" | "PRAGMA" | "RESET" | "SHOW" | "TRUNCATE" | "UNLISTEN"
+            | "VACUUM" => Vec::new(),
             verb => vec![StatementStep::Unreadable { may_write: verb != "DECLARE" }],
         }
     }
@@ -83,6 +87,11 @@ impl OneStatement<'_> {
 
         let first_slot = self.first_slot + count_slots(&self.lexemes[..start]);
         Self { lexemes: &self.lexemes[start..end], first_slot, ..self }.table_uses(Some(IfPresent::MaybeSkip))
+    }
+
+    fn temporary_table(self) -> Option<String> {
+        let at = self.find(&["TABLE"]).filter(|at| self.lexemes[at - 1].is_any(&["TEMP", "TEMPORARY"]))?;
+        self.lexemes[at + 1..].iter().find(|word| !word.is_any(&["IF", "NOT", "EXISTS"]))?.name()
     }
 
     fn isolation(self) -> Option<StatementStep> {
@@ -110,9 +119,11 @@ impl OneStatement<'_> {
         let steps = calls.filter_map(|(at, call)| match &*call[0].name()? {
             "set_config" if call[2].is("'search_path'") => Some(StatementStep::UseSchema(self.operand(at + 4))),
             "set_config" => Some(StatementStep::SetVariable(self.operand(at + 4))),
-            "pg_advisory_xact_lock" | "pg_try_advisory_xact_lock" => Some(StatementStep::Lock { is_of_session: false }),
+            "pg_advisory_xact_lock" | "pg_try_advisory_xact_lock" => {
+                Some(StatementStep::Lock { is_of_session: false, is_in_query: true })
+            }
             "pg_advisory_lock" | "pg_try_advisory_lock" | "get_lock" => {
-                Some(StatementStep::Lock { is_of_session: true })
+                Some(StatementStep::Lock { is_of_session: true, is_in_query: true })
             }
             "pg_advisory_unlock" | "pg_advisory_unlock_all" | "release_lock" => Some(StatementStep::Unlock),
             _ => None,
@@ -130,7 +141,7 @@ impl OneStatement<'_> {
     }
 
     fn table_uses(self, if_present: Option<IfPresent>) -> Vec<StatementStep> {
-        let Some(uses) = self.parse().and_then(|statement| tables::uses(&statement)) else {
+        let Some(uses) = self.uses() else {
             let may_write = !self.lexemes[0].is("SELECT") && (self.has(&WRITES) || self.lexemes[0].is("REPLACE"));
             return vec![StatementStep::Unreadable { may_write }];
         };
@@ -145,13 +156,63 @@ impl OneStatement<'_> {
         steps.collect()
     }
 
-    fn parse(self) -> Option<Statement> {
+    /// A syntax tree takes a hundred times the memory of its text, so the rows of a long `INSERT` are parsed in batches.
+    fn uses(self) -> Option<Vec<TableUse>> {
         let is_truncated = self.lexemes.last()?.token == Token::EOF;
-        if is_truncated || self.lexemes.iter().filter(|lexeme| is_operator(lexeme)).count() > MAX_OPERATORS {
+        if is_truncated {
             return None;
         }
 
-        let tokens = Some(self.tokens()).filter(|tokens| !is_too_deep(tokens))?;
+        let rows = self.rows();
+        if rows.len() <= ROWS_AT_ONCE {
+            return tables::uses(&self.parse(&[self])?);
+        }
+
+        let (head, mut rest) = self.split_at(rows[0].start);
+        let (_, tail) = self.split_at(rows.last()?.end);
+        let mut uses = Vec::new();
+        for batch in rows.chunks(ROWS_AT_ONCE) {
+            let (values, after) = rest.split_at(batch.last()?.end - batch[0].start);
+            let parsed = tables::uses(&self.parse(&[head, values, tail])?)?;
+            uses.extend(parsed.into_iter().map(|row| TableUse { is_result: false, ..row }));
+            (_, rest) = after.split_at(after.lexemes.len().min(1));
+        }
+        Some(uses)
+    }
+
+    fn split_at(self, at: usize) -> (Self, Self) {
+        let (before, after) = self.lexemes.split_at(at);
+        (
+            Self { lexemes: before, ..self },
+            Self { lexemes: after, first_slot: self.first_slot + count_slots(before), ..self },
+        )
+    }
+
+    /// The positions of the rows in `INSERT … VALUES`.
+    fn rows(self) -> Vec<Range<usize>> {
+        let mut rows = Vec::new();
+        let mut separator = self
+            .find(&["VALUES", "SELECT"])
+            .filter(|at| self.lexemes[0].is("INSERT") && self.lexemes[*at].is("VALUES"));
+        while let Some(start) = separator.map(|at| at + 1)
+            && let Some(row) = parenthesized(&self.lexemes[start..])
+        {
+            let end = start + row.len() + 2;
+            rows.push(start..end);
+            separator = self.lexemes.get(end).is_some_and(|next| next.is(",")).then_some(end);
+        }
+        rows
+    }
+
+    fn parse(self, parts: &[Self]) -> Option<Statement> {
+        if parts.iter().flat_map(|part| part.lexemes).filter(|lexeme| is_operator(lexeme)).count() > MAX_OPERATORS {
+            return None;
+        }
+
+        let tokens: Vec<Token> = parts.iter().flat_map(|part| part.tokens()).collect();
+        if is_too_deep(&tokens) {
+            return None;
+        }
         let own: &dyn Dialect = match self.flavor {
             Flavor::MySql => &MySqlDialect {},
             Flavor::Sqlite => &SQLiteDialect {},
@@ -168,7 +229,18 @@ impl OneStatement<'_> {
         let mut tokens = Vec::with_capacity(self.lexemes.len());
         let mut next_slot = self.first_slot;
         let mut at = 0;
+        let mut is_in_conflict_target = false;
         while let Some(lexeme) = self.lexemes.get(at) {
+            // The parser lacks the predicate that names a partial index: `ON CONFLICT (…) WHERE … DO`.
+            is_in_conflict_target |= lexeme.is("CONFLICT") && at > 0 && self.lexemes[at - 1].is("ON");
+            is_in_conflict_target &= !lexeme.is("DO");
+            if is_in_conflict_target && lexeme.is("WHERE") {
+                let length = self.lexemes[at..].iter().take_while(|lexeme| !lexeme.is("DO")).count();
+                next_slot += count_slots(&self.lexemes[at..at + length]);
+                at += length;
+                continue;
+            }
+
             if let Some(length) = locking_clause(&self.lexemes[at..]) {
                 tokens.extend(["FOR", "UPDATE"].map(Token::make_keyword));
                 at += length;

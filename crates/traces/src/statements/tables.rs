@@ -1,7 +1,7 @@
 //! Finds the tables in a parsed statement, and which of their rows and columns it uses.
 
 use super::expressions::{Comparison, Mentions, Qualified, argument_of, bare, chain, lower, operand};
-use super::{ColumnAssignment, IfPresent, RowCondition, SqlOperand, SqlVerb, TableUse};
+use super::{ColumnAssignment, IfPresent, RowCondition, SqlOperand, SqlVerb, TableUse, UseRole};
 use sqlparser::ast::{
     Assignment, AssignmentTarget, BinaryOperator, ConflictTarget, Delete, Expr, FromTable, Insert, JoinConstraint,
     JoinOperator, ObjectName, OnConflict, OnConflictAction, OnInsert, Query, Select, SelectItem,
@@ -14,6 +14,13 @@ use std::collections::BTreeSet;
 pub(super) fn uses(statement: &Statement) -> Option<Vec<TableUse>> {
     let mut walk = Walk::default();
     walk.statement(statement, Context { is_result: true, ..Context::default() })?;
+
+    let last_write = walk.uses.iter().rposition(|used| used.verb != SqlVerb::Select).unwrap_or(0);
+    for used in &mut walk.uses[..last_write] {
+        if used.verb == SqlVerb::Select && used.role == UseRole::Main {
+            used.role = UseRole::Condition;
+        }
+    }
     Some(walk.uses)
 }
 
@@ -141,7 +148,7 @@ impl Walk {
                 SetExpr::Insert(write) | SetExpr::Update(write) | SetExpr::Delete(write) => {
                     self.statement(write, context)?;
                 }
-                SetExpr::Values(_) => {}
+                SetExpr::Values(values) => self.stored_values(values.rows.iter().flat_map(|row| &row.content))?,
                 SetExpr::Merge(_) | SetExpr::Table(_) => return None,
             }
         }
@@ -156,6 +163,17 @@ impl Walk {
             self.query(subquery, Context { is_summary, ..Context::default() })?;
         }
         Some(mentions)
+    }
+
+    /// Walks the subqueries of the values that a write stores.
+    fn stored_values<'a>(&mut self, values: impl Iterator<Item = &'a Expr>) -> Option<()> {
+        let known_uses = self.uses.len();
+        for value in values {
+            self.expression(value)?;
+        }
+        self.forget_filters(known_uses);
+        self.uses[known_uses..].iter_mut().for_each(|used| used.role = UseRole::Value);
+        Some(())
     }
 
     fn select(&mut self, select: &Select, mut context: Context) -> Option<()> {
@@ -175,6 +193,11 @@ impl Walk {
                 }
                 _ => projected.push(all_of(None)),
             }
+        }
+        // Columns without a table show that the text was cut off.
+        let has_columns = projected.len() > 1 || projected.iter().any(|column| column.qualifier.is_some());
+        if has_columns && select.from.is_empty() && context.is_result {
+            return None;
         }
         context.is_summary |= projected.is_empty();
         self.forget_filters(known_uses);
@@ -203,7 +226,8 @@ impl Walk {
         self.uses[first_use..].iter_mut().for_each(|used| used.filters.clear());
     }
 
-    fn finish(&mut self, scope: Scope<'_>) {
+    fn finish(&mut self, mut scope: Scope<'_>) {
+        scope.relations.sort_by_key(|relation| relation.used.verb != SqlVerb::Select);
         let uses = scope.relations.into_iter().map(|relation| relation.used);
         self.uses.extend(uses.filter(|used| !used.table.is_empty()));
     }
@@ -311,12 +335,31 @@ impl Walk {
         };
         let mut scope =
             self.scope([&update.table].into_iter().chain(joined), update.selection.as_ref(), Context::default())?;
+        self.stored_values(update.assignments.iter().map(|assignment| &assignment.value))?;
 
-        let target = &mut scope.relations.first_mut()?.used;
-        target.verb = SqlVerb::Update;
-        target.is_result = context.is_result;
-        target.has_other_conditions |= update.limit.is_some();
-        target.assignments = assignments(&update.assignments, operand);
+        // MySQL updates any table of a join. Without the schema, a column without a qualifier may belong to each.
+        let has_join = !update.table.joins.is_empty();
+        for assignment in &update.assignments {
+            let qualifier = assigned_columns(assignment).first().and_then(|column| Qualified::of(column).qualifier);
+            let owners = scope.owners(qualifier.as_deref().filter(|_| has_join));
+            for Relation { used: target, .. } in owners.take(if has_join { usize::MAX } else { 1 }) {
+                target.verb = SqlVerb::Update;
+                target.is_result = context.is_result;
+                target.has_other_conditions |= update.limit.is_some();
+                target.assignments.extend(assignments(std::slice::from_ref(assignment), operand));
+            }
+
+            // The other tables supply values, as in `SET total = sums.total`.
+            for Qualified { qualifier, name } in Mentions::of(&assignment.value).columns {
+                let sources = scope.owners(qualifier.as_deref()).filter(|source| source.used.verb == SqlVerb::Select);
+                sources.for_each(|source| _ = source.used.projected.names.insert(name.clone()));
+            }
+        }
+
+        scope
+            .relations
+            .iter()
+            .find(|relation| relation.used.verb == SqlVerb::Update && !relation.used.table.is_empty())?;
         self.finish(scope);
         Some(())
     }
@@ -326,11 +369,13 @@ impl Walk {
         let tables = from.iter().chain(delete.using.iter().flatten());
         let mut scope = self.scope(tables, delete.selection.as_ref(), Context::default())?;
 
-        let alias = delete.tables.first().map(|name| Qualified::of(name).name);
-        let target = &mut scope.owners(alias.as_deref()).next()?.used;
-        target.verb = SqlVerb::Delete;
-        target.is_result = context.is_result;
-        target.has_other_conditions |= delete.limit.is_some();
+        for at in 0..delete.tables.len().max(1) {
+            let alias = delete.tables.get(at).map(|name| Qualified::of(name).name);
+            let target = &mut scope.owners(alias.as_deref()).next()?.used;
+            target.verb = SqlVerb::Delete;
+            target.is_result = context.is_result;
+            target.has_other_conditions |= delete.limit.is_some();
+        }
         self.finish(scope);
         Some(())
     }
@@ -346,7 +391,7 @@ impl Walk {
             }
             None => vec![assignments(&insert.assignments, operand)],
         };
-        let has_subquery = self.uses.len() > known_uses;
+        let has_subquery = self.uses[known_uses..].iter().any(|used| used.role != UseRole::Value);
 
         let is_result = context.is_result && rows.len() == 1;
         for assignments in rows {
@@ -363,15 +408,14 @@ fn table(name: &ObjectName) -> TableUse {
 }
 
 fn assignments(list: &[Assignment], value_of: impl Fn(&Expr) -> SqlOperand) -> Vec<ColumnAssignment> {
-    let mut assignments = Vec::new();
-    for Assignment { target, value } in list {
-        let columns = match target {
-            AssignmentTarget::ColumnName(column) => std::slice::from_ref(column),
-            AssignmentTarget::Tuple(columns) => columns,
-        };
-        assignments.extend(assign(columns, std::iter::repeat(value_of(value))));
+    list.iter().flat_map(|each| assign(assigned_columns(each), std::iter::repeat(value_of(&each.value)))).collect()
+}
+
+fn assigned_columns(assignment: &Assignment) -> &[ObjectName] {
+    match &assignment.target {
+        AssignmentTarget::ColumnName(column) => std::slice::from_ref(column),
+        AssignmentTarget::Tuple(columns) => columns,
     }
-    assignments
 }
 
 fn assign(columns: &[ObjectName], values: impl Iterator<Item = SqlOperand>) -> Vec<ColumnAssignment> {

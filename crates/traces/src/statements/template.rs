@@ -61,6 +61,8 @@ pub enum StatementStep {
     Lock {
         /// Whether the lock outlives the transaction.
         is_of_session: bool,
+        /// Whether a function takes it. Unlike `LOCK TABLE`, its query has a snapshot.
+        is_in_query: bool,
     },
     /// Releases a lock of the session.
     Unlock,
@@ -71,6 +73,8 @@ pub enum StatementStep {
 
     /// Chooses the schema or database of unqualified names.
     UseSchema(SqlOperand),
+    /// Creates a table that only this session sees.
+    CreateTemporary(String),
     /// Sets a variable of the application, by which row-level security may select a tenant.
     SetVariable(SqlOperand),
 
@@ -105,6 +109,34 @@ pub enum SqlVerb {
     Update,
     /// Removes them.
     Delete,
+}
+
+impl SqlVerb {
+    /// The word of SQL.
+    pub fn keyword(self) -> &'static str {
+        match self {
+            Self::Select => "SELECT",
+            Self::Insert => "INSERT",
+            Self::Update => "UPDATE",
+            Self::Delete => "DELETE",
+        }
+    }
+}
+
+/// What a use of a table is to its statement.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum UseRole {
+    /// It is a write, or part of a statement that only reads.
+    #[default]
+    Main,
+    /// A write of the same statement selects its rows by this read.
+    Condition,
+    /// A write of the same statement stores the result of this read.
+    Value,
+    /// It is a key of a script of Redis.
+    Script,
+    /// It stands for a read that can't be parsed, or for an unknown command, which may also write.
+    NotUnderstood,
 }
 
 /// What happens if the row or key of a write exists already.
@@ -142,6 +174,8 @@ impl ColumnSet {
 pub struct TableUse {
     /// What it does.
     pub verb: SqlVerb,
+    /// What it is to its statement.
+    pub role: UseRole,
     /// The qualifier of the table's name.
     pub schema: Option<String>,
     /// Empty for a key-value store.
@@ -158,7 +192,7 @@ pub struct TableUse {
     pub has_other_conditions: bool,
     /// The equalities among those other conditions: the sides of an `OR`, and `LIKE`.
     pub alternatives: Vec<RowCondition>,
-    /// Whether a write depends on a subquery, or is a script of Redis.
+    /// Whether a write depends on a subquery.
     pub has_subquery: bool,
     /// The columns that a write sets.
     pub assignments: Vec<ColumnAssignment>,
@@ -177,6 +211,16 @@ pub struct TableUse {
 }
 
 impl TableUse {
+    /// Whether it is a read inside of a statement that writes.
+    pub fn is_embedded(&self) -> bool {
+        matches!(self.role, UseRole::Condition | UseRole::Value)
+    }
+
+    /// Whether it waits for the locks of its rows, and then sees their latest versions.
+    pub fn locks_rows(&self) -> bool {
+        self.locks || self.verb != SqlVerb::Select
+    }
+
     /// What a write assigns to a column.
     pub fn assigned(&self, column: &str) -> Option<&SqlOperand> {
         self.assignments.iter().find(|assignment| assignment.column == column).map(|assignment| &assignment.value)
@@ -262,6 +306,8 @@ pub enum SqlOperand {
     Increment,
     /// Otherwise computed from the stored data, as in `GREATEST(bid, 5)`.
     Derived,
+    /// The result of a subquery, which reads a snapshot.
+    Queried,
     /// Computed from values of the client, or a default.
     Opaque,
 }

@@ -1,19 +1,20 @@
 //! A statement as text for people: on one line, without comments, and without its values.
 
 use super::lexer::{Flavor, Lexeme, Slot, lex};
+use causet_report::outcome::fingerprint;
 
 /// A statement with `?` for each literal, and with one value for each list, whose length depends on the data. `system` is the
 /// value of `db.system.name`.
 pub fn shape(text: &str, system: &str) -> String {
-    shape_of(&lex(text, Flavor::of(system, text)))
+    let flavor = Flavor::of(system, text);
+    shape_of(&lex(text, flavor), flavor)
 }
 
-/// The lexemes of a statement. If a value may be taken for code, all but the verb is one literal. That does not suit
-/// a shape, which must tell statements apart.
+/// The lexemes of a statement. If a value may be taken for code, all but the verb is one literal.
 fn certain_lexemes<'a>(text: &'a str, system: &str) -> Vec<Lexeme<'a>> {
     let flavor = Flavor::of(system, text);
     let mut lexemes = lex(text, flavor);
-    if lexemes.len() > 1 && !flavor.is_certain_of(&lexemes) {
+    if flavor.first_doubt(&lexemes).is_some() {
         lexemes.truncate(2);
         lexemes[1].slot = Some(Slot::Literal(super::SlotValue::Unknown));
     }
@@ -65,7 +66,14 @@ pub fn replace_literals(text: &str, system: &str, replace: &mut dyn FnMut(&str) 
     replaced
 }
 
-pub(super) fn shape_of(mut lexemes: &[Lexeme<'_>]) -> String {
+/// From where a value may be taken for code, a short fingerprint stands for the text, since a shape must tell statements apart.
+pub(super) fn shape_of(lexemes: &[Lexeme<'_>], flavor: Flavor) -> String {
+    let Some(doubt) = flavor.first_doubt(lexemes) else { return certain_shape(lexemes) };
+    let hidden = fingerprint(&[&certain_shape(&lexemes[doubt..])]);
+    format!("{} … (text_{hidden:.4})", certain_shape(&lexemes[..doubt]))
+}
+
+fn certain_shape(mut lexemes: &[Lexeme<'_>]) -> String {
     let mut shape = String::new();
     while let Some((first, rest)) = lexemes.split_first() {
         push(&mut shape, first, masked(first));

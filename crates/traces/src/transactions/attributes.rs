@@ -2,8 +2,8 @@
 
 use super::digest;
 use super::layers::Layers;
-use super::transaction::Engine;
-use crate::statements::SqlIsolation;
+use super::transaction::DatabaseEngine;
+use crate::statements::{SqlIsolation, SqlVerb};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use std::borrow::Cow;
 
@@ -87,6 +87,7 @@ pub(super) struct Attributes {
     port: AttributeNames,
     database: AttributeNames,
     row_count: AttributeNames,
+    affected_rows: AttributeNames,
     transaction: AttributeNames,
     isolation: AttributeNames,
     rolled_back: AttributeNames,
@@ -102,6 +103,7 @@ impl Attributes {
             port: names(&["server.port", "net.peer.port", "network.peer.port"]),
             database: names(&["db.namespace", "db.name", "db.redis.database_index"]),
             row_count: names(&["db.response.returned_rows"]),
+            affected_rows: names(&["db.rows_affected", "pgx.rows_affected"]),
             transaction: names(&["causet.db.transaction"]),
             isolation: names(&["causet.db.isolation"]),
             rolled_back: names(&["causet.db.rolled_back"]),
@@ -109,28 +111,29 @@ impl Attributes {
         }
     }
 
-    pub(super) fn engine(&self, layers: &Layers<'_>) -> Engine {
+    pub(super) fn engine(&self, layers: &Layers<'_>) -> DatabaseEngine {
         match self.system.in_layers(layers).as_deref() {
-            Some(system) if system.starts_with("postgres") => Engine::Postgres,
-            Some("mysql" | "mysql2" | "mariadb") => Engine::InnoDb,
-            _ => Engine::Other,
+            Some(system) if system.starts_with("postgres") => DatabaseEngine::Postgres,
+            Some("mysql" | "mysql2" | "mariadb") => DatabaseEngine::InnoDb,
+            Some(system) if system.contains("sqlite") => DatabaseEngine::Sqlite,
+            _ => DatabaseEngine::Other,
         }
     }
 
-    /// A hash of the server and the database. Without an address, only one service is known to mean one server.
+    /// A hash of the database's name.
     pub(super) fn database(&self, layers: &Layers<'_>) -> u64 {
+        digest((self.database.in_layers(layers).filter(|name| name != "0"), layers.statement.template.is_key_value))
+    }
+
+    /// A hash of the server's address. Without an address, only one service is known to mean one server.
+    pub(super) fn server(&self, layers: &Layers<'_>) -> u64 {
         let host = self.host.in_layers(layers);
         let host = match host.as_deref() {
             Some("127.0.0.1" | "::1") => "localhost",
             host => host.unwrap_or(layers.driver().service_text()),
         };
         let port = self.port.in_layers(layers).filter(|port| !["5432", "3306", "6379"].contains(&&**port));
-        digest((
-            host,
-            port,
-            self.database.in_layers(layers).filter(|name| name != "0"),
-            layers.statement.template.is_key_value,
-        ))
+        digest((host, port))
     }
 
     /// Whether `BEGIN` would have a span. Drivers for Node.js have no implicit transactions, while those of most other
@@ -163,7 +166,15 @@ impl Attributes {
         self.rolled_back.in_layers(layers).is_some_and(|value| value == "true")
     }
 
-    pub(super) fn row_count(&self, layers: &Layers<'_>) -> Option<u64> {
-        self.row_count.in_layers(layers)?.parse().ok()
+    /// Whether a statement returned or changed a row, if its count says so.
+    pub(super) fn has_rows(&self, layers: &Layers<'_>, verb: SqlVerb) -> Option<bool> {
+        let affected = self.affected_rows.in_layers(layers);
+        // The conventions count returned rows; beside our own attributes, the count is that of the changed ones.
+        let counts_changes = affected.is_some() || self.transaction(layers) != Declared::Nothing;
+        let count: u64 = affected.or_else(|| self.row_count.in_layers(layers))?.parse().ok()?;
+
+        // MySQL may not count a row that has the new values already, which is just what a lost increment looks like.
+        let may_be_unchanged = verb == SqlVerb::Update && self.engine(layers) == DatabaseEngine::InnoDb;
+        (count > 0 || verb == SqlVerb::Select || counts_changes && !may_be_unchanged).then_some(count > 0)
     }
 }

@@ -2,9 +2,9 @@
 
 use super::attributes::{Attributes, Declared};
 use super::layers::Layers;
-use super::transaction::{Engine, Mode, Transaction};
-use super::{DEFAULT_SCHEMA, DatabaseWork, TableAccess, digest};
-use crate::statements::{IfPresent, SqlIsolation, SqlVerb, StatementStep, TableUse};
+use super::transaction::{DatabaseEngine, Mode, Transaction};
+use super::{DatabaseWork, TableAccess, WriteFate, digest};
+use crate::statements::{DEFAULT_SCHEMA, IfPresent, SqlIsolation, SqlVerb, StatementStep, TableUse, UseRole};
 use crate::store::StoredSpan;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,6 +16,8 @@ struct Connections {
     transactions: BTreeMap<u64, Transaction>,
     /// By database: the schema of unqualified names.
     schemas: BTreeMap<u64, String>,
+    /// By the name of a temporary table: the span that created it.
+    temporary: BTreeMap<String, u64>,
     holds_lock: bool,
     watch: Watch,
 }
@@ -34,8 +36,11 @@ struct Call<'a> {
     position: usize,
     layers: &'a Layers<'a>,
     attributes: &'a Attributes,
+    /// Hashes of the server, of the database's name, and of both.
+    server: u64,
+    database_name: u64,
     database: u64,
-    engine: Engine,
+    engine: DatabaseEngine,
     declared: Declared,
     isolation: Option<SqlIsolation>,
     default_isolation: Option<SqlIsolation>,
@@ -55,11 +60,14 @@ pub(super) fn follow(
     for (position, layers) in statements.iter().enumerate() {
         let statement = &layers.statement;
         let results = statement.template.table_uses().filter(|used| used.is_result).count();
+        let (server, database_name) = (attributes.server(layers), attributes.database(layers));
         let call = Call {
             position,
             layers,
             attributes,
-            database: attributes.database(layers),
+            server,
+            database_name,
+            database: digest((server, database_name)),
             declared: attributes.transaction(layers),
             engine: attributes.engine(layers),
             isolation: attributes.isolation(layers),
@@ -105,11 +113,16 @@ impl Call<'_> {
 
     fn apply(&self, step: &StatementStep, execution: usize, connections: &mut Connections) {
         let Self { layers, database, .. } = *self;
-        let Connections { work, transactions, schemas, holds_lock, watch } = connections;
+        let Connections { work, transactions, schemas, temporary, holds_lock, watch } = connections;
         let transaction = self.transaction(transactions);
         let slots = &layers.statement.executions[execution];
         let span = layers.driver();
         let has_failed = layers.has_failed() || !span.is_timed();
+        let access_of = |used: &Arc<TableUse>| {
+            let schema = used.schema.as_ref().or(schemas.get(&database)).filter(|schema| *schema != DEFAULT_SCHEMA);
+            let table = digest((self.database_name, schema, &used.table, temporary.get(&used.table)));
+            TableAccess { table, ..self.access(used, execution) }
+        };
 
         match step {
             StatementStep::Rollback => transaction.roll_back(&mut work.accesses),
@@ -117,13 +130,18 @@ impl Call<'_> {
                 transaction.roll_back(&mut work.accesses);
             }
             _ if has_failed => {
-                transaction.fail(span.has_failed() && self.engine == Engine::Postgres, &mut work.accesses);
+                if let StatementStep::Use(used) = step
+                    && span.is_timed()
+                {
+                    work.failed.push(TableAccess { fate: WriteFate::RolledBack, ..access_of(used) });
+                }
+                transaction.fail(span.has_failed() && self.engine == DatabaseEngine::Postgres, &mut work.accesses);
             }
 
             StatementStep::Use(used) => {
                 let is_command = layers.statement.template.is_key_value;
-                let mut access = self.access(used, execution, schemas.get(&database));
-                if *watch == Watch::Ending && !access.is_write() {
+                let mut access = access_of(used);
+                if *watch == Watch::Ending && !access.is_write() && used.role != UseRole::NotUnderstood {
                     *watch = Watch::Off;
                 }
                 access.is_watched = is_command && *watch != Watch::Off;
@@ -131,19 +149,26 @@ impl Call<'_> {
                 *holds_lock |= is_command && used.if_present != IfPresent::Unspecified;
                 transaction.add(access, span.start(), &mut work.accesses);
             }
+            StatementStep::Unreadable { may_write: false } => {
+                let used = Arc::new(TableUse { role: UseRole::NotUnderstood, ..TableUse::default() });
+                let access = TableAccess { is_locked: *holds_lock, ..access_of(&used) };
+                transaction.add(access, span.start(), &mut work.accesses);
+            }
+            StatementStep::CreateTemporary(table) => {
+                _ = temporary.insert(table.clone(), digest((span.trace_id(), span.id())))
+            }
 
             StatementStep::Begin if self.declared == Declared::Nothing => transaction.begin(),
-            StatementStep::Commit => transaction.commit(span.start(), &mut work.accesses),
+            StatementStep::Commit => transaction.commit(span.start()..span.end(), &mut work.accesses),
             StatementStep::Isolate(isolation) => transaction.isolation = Some(*isolation),
             StatementStep::Savepoint(name) => transaction.set_savepoint(name),
             StatementStep::Release(name) => transaction.release(name, span.start(), &mut work.accesses),
             StatementStep::RollbackTo(name) => transaction.roll_back_to(name, &mut work.accesses),
 
-            StatementStep::Lock { is_of_session } => {
+            StatementStep::Lock { is_of_session, is_in_query } => {
                 *holds_lock |= *is_of_session;
                 transaction.holds_lock |= !is_of_session && transaction.mode != Mode::Autocommit;
-                // A function runs in a query, which has a snapshot. `LOCK TABLE` takes none.
-                if !layers.statement.template.shape.starts_with(['L', 'l']) {
+                if *is_in_query {
                     transaction.note_wait(span.start()..span.end());
                 }
             }
@@ -165,24 +190,22 @@ impl Call<'_> {
         }
     }
 
-    fn access(&self, used: &Arc<TableUse>, execution: usize, schema: Option<&String>) -> TableAccess {
+    fn access(&self, used: &Arc<TableUse>, execution: usize) -> TableAccess {
         let span = self.layers.driver();
         let is_write = used.verb != SqlVerb::Select;
-        let schema = used.schema.as_ref().or(schema).filter(|schema| *schema != DEFAULT_SCHEMA);
-
-        // The conventions count returned rows; only our own attributes promise the changed ones.
         let owns_result = used.is_result && self.has_one_result;
-        let is_telling = |count: &u64| owns_result && (*count > 0 || !is_write || self.declared != Declared::Nothing);
         TableAccess {
             statement: self.position,
             execution,
             used: Arc::clone(used),
-            table: digest((self.database, schema, &used.table)),
+            server: self.server,
+            engine: self.engine,
             end: span.end(),
             horizon: if is_write { span.start() } else { span.end() },
             earliest_horizon: span.end(),
+            visible_by: span.end(),
             owns_result,
-            has_rows: self.attributes.row_count(self.layers).filter(is_telling).map(|count| count > 0),
+            has_rows: owns_result.then(|| self.attributes.has_rows(self.layers, used.verb)).flatten(),
             ..TableAccess::default()
         }
     }

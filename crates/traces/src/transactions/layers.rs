@@ -11,13 +11,13 @@ const MAX_STATEMENTS_BETWEEN: usize = 16;
 
 /// One statement, with all its spans.
 pub struct Layers<'a> {
-    /// The innermost first.
+    /// The driver's first.
     pub spans: Vec<StoredSpan<'a>>,
     pub statement: BoundStatement,
 }
 
 impl<'a> Layers<'a> {
-    /// The innermost span.
+    /// The innermost span that covers the execution.
     pub fn driver(&self) -> StoredSpan<'a> {
         self.spans[0]
     }
@@ -37,7 +37,11 @@ impl<'a> Layers<'a> {
     }
 
     fn add(&mut self, span: StoredSpan<'a>, statement: BoundStatement) {
-        let is_inner = span.duration() < self.driver().duration();
+        // A shorter span of the same library is only a phase, such as the preparation.
+        let is_inner = match span.scope().name == self.driver().scope().name {
+            true => span.duration() > self.driver().duration(),
+            false => span.duration() < self.driver().duration(),
+        };
         if (known_values(&statement), is_inner) > (known_values(&self.statement), false) {
             self.statement = statement;
         }

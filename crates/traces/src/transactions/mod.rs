@@ -24,6 +24,7 @@ pub use attributes::{AttributeNames, CodePlaces, as_text};
 pub use layers::Layers;
 pub use requests::{RequestSpans, requests_of};
 pub use spans::StatementSpans;
+pub use transaction::DatabaseEngine;
 
 use crate::calls::Family;
 use crate::statements::{SqlIsolation, SqlVerb, Statements, TableUse};
@@ -31,9 +32,6 @@ use crate::store::SpanStore;
 use attributes::Attributes;
 use std::hash::{BuildHasher, Hash};
 use std::sync::Arc;
-
-/// The schema of names that have none.
-pub const DEFAULT_SCHEMA: &str = "public";
 
 /// What became of a write.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -53,20 +51,25 @@ impl WriteFate {
     }
 }
 
-/// One read or write of some rows, or of a key, by a statement that did not fail.
+/// One read or write of some rows, or of a key.
 #[derive(Default)]
 pub struct TableAccess {
     /// Positions in [`DatabaseWork::statements`], and in the executions of that statement.
     pub statement: usize,
     pub execution: usize,
     pub used: Arc<TableUse>,
-    /// A hash of the server, database, schema and table.
+    /// A hash of the database, schema and table.
     pub table: u64,
+    /// A hash of the server's address. Another address may be another name of that server, its replica, or unrelated.
+    pub server: u64,
+    pub engine: DatabaseEngine,
     pub end: u64,
     /// A read sees nothing that is committed after this time. A write is invisible to others before it.
     pub horizon: u64,
-    /// The horizon of a read may be this early, by a snapshot whose level or exact moment is not recorded.
+    /// The rows that it considers may be those of this time, by a snapshot whose level or exact moment is not recorded.
     pub earliest_horizon: u64,
+    /// A committed write is visible to others from this time at the latest.
+    pub visible_by: u64,
     /// Whether the result that the span records is that of this access.
     pub owns_result: bool,
     /// Whether it returned or changed a row, if that is recorded.
@@ -96,6 +99,8 @@ pub struct DatabaseWork<'a> {
     /// In program order.
     pub statements: Vec<Layers<'a>>,
     pub accesses: Vec<TableAccess>,
+    /// What the statements that failed had asked for.
+    pub failed: Vec<TableAccess>,
     /// Whether the statement is all there is, as with a fixture or a migration.
     pub is_outside_request: bool,
     /// A hash of the variables that it set in the database.
@@ -131,6 +136,6 @@ impl<'a> TransactionReader<'a> {
 }
 
 /// A hash that is the same for all stores of a run.
-fn digest(value: impl Hash) -> u64 {
+pub fn digest(value: impl Hash) -> u64 {
     foldhash::quality::FixedState::default().hash_one(value)
 }

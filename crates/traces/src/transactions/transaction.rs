@@ -1,8 +1,7 @@
 //! Follows the transactions of one connection, to learn when each write became visible and whether it survived.
 
 use super::{TableAccess, WriteFate};
-use crate::statements::{SqlIsolation, SqlVerb};
-use std::collections::BTreeSet;
+use crate::statements::SqlIsolation;
 use std::ops::Range;
 
 /// How much the spans show of the current transaction.
@@ -19,11 +18,13 @@ pub(super) enum Mode {
 
 /// Databases differ in when they take a snapshot, and in what an error aborts.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Engine {
+pub enum DatabaseEngine {
     /// The snapshot is that of the start of the first statement, even if it then waits for a lock.
     Postgres,
     /// The snapshot is that of the first plain read, and the default level has one.
     InnoDb,
+    /// There is one writer at a time.
+    Sqlite,
     #[default]
     Other,
 }
@@ -38,13 +39,11 @@ struct Savepoint {
 #[derive(Default)]
 pub(super) struct Transaction {
     pub mode: Mode,
-    pub engine: Engine,
+    pub engine: DatabaseEngine,
     /// `None` unless a span records it, or the user has stated it.
     pub isolation: Option<SqlIsolation>,
     /// The times between which the snapshot was taken, if the level has one.
     snapshot: Option<Range<u64>>,
-    /// A transaction sees the rows that it has updated as they are now.
-    updated_tables: BTreeSet<u64>,
     pub holds_lock: bool,
     /// Whether a second `BEGIN` has shown that the request uses several connections, which spans don't tell apart.
     is_ambiguous: bool,
@@ -63,12 +62,7 @@ impl Transaction {
 
         let first = self.accesses.first().copied().filter(|_| self.mode != Mode::Autocommit);
         access.transaction = first.unwrap_or(all.len()) as u32;
-        if access.is_write() || access.used.locks {
-            self.note_wait(start..access.end);
-            self.updated_tables.extend((access.used.verb == SqlVerb::Update).then_some(access.table));
-        } else {
-            self.read_snapshot(&mut access);
-        }
+        self.set_horizons(&mut access, start);
 
         if self.mode == Mode::Autocommit && !self.is_ambiguous {
             access.fate = WriteFate::Committed;
@@ -82,24 +76,41 @@ impl Transaction {
 
     /// Notes a statement that may have waited for a lock.
     pub(super) fn note_wait(&mut self, period: Range<u64>) {
-        if self.engine == Engine::Postgres {
+        if self.engine == DatabaseEngine::Postgres {
             self.snapshot.get_or_insert(period);
         }
     }
 
-    /// Sets what a plain read can have seen.
-    fn read_snapshot(&mut self, read: &mut TableAccess) {
-        let snapshot = self.snapshot.get_or_insert(read.end..read.end).clone();
-        let has_snapshot = self.isolation.map(|level| level >= SqlIsolation::RepeatableRead);
-        let is_open = self.mode == Mode::Open;
-        if is_open && !self.is_ambiguous && has_snapshot == Some(true) {
-            read.horizon = snapshot.end;
+    /// Sets what an access can have seen.
+    fn set_horizons(&mut self, access: &mut TableAccess, start: u64) {
+        let may_wait = access.used.locks_rows() || access.used.is_embedded();
+        if may_wait {
+            // A statement keeps its snapshot while it waits. InnoDB locks the gaps instead, except at READ COMMITTED.
+            let keeps_snapshot = match self.engine {
+                DatabaseEngine::Postgres => true,
+                DatabaseEngine::InnoDb => !access.used.locks && access.isolation == SqlIsolation::ReadCommitted,
+                DatabaseEngine::Sqlite | DatabaseEngine::Other => false,
+            };
+            access.earliest_horizon = if keeps_snapshot { start } else { access.end };
+            if self.engine != DatabaseEngine::Postgres {
+                return;
+            }
         }
 
-        // Where a transaction has no spans, a lock shows that one is open.
-        let may_have_snapshot = (is_open || self.holds_lock) && has_snapshot.unwrap_or(self.engine == Engine::InnoDb);
-        if may_have_snapshot && !self.updated_tables.contains(&read.table) {
-            read.earliest_horizon = snapshot.start;
+        let snapshot = self.snapshot.get_or_insert(access.earliest_horizon..access.end).clone();
+        let has_snapshot = self.isolation.map(|level| match level {
+            SqlIsolation::ReadCommitted => false,
+            SqlIsolation::RepeatableRead => true,
+            SqlIsolation::Serializable => self.engine != DatabaseEngine::InnoDb,
+        });
+        let is_open = self.mode == Mode::Open;
+        if is_open && !self.is_ambiguous && has_snapshot == Some(true) && !access.used.locks_rows() {
+            access.horizon = snapshot.end;
+        }
+
+        // Where a transaction has no spans, one may be open.
+        if self.mode != Mode::Autocommit && has_snapshot.unwrap_or(self.engine == DatabaseEngine::InnoDb) {
+            access.earliest_horizon = snapshot.start;
         }
     }
 
@@ -117,15 +128,18 @@ impl Transaction {
         }
     }
 
-    /// `start` is that of the `COMMIT`.
-    pub(super) fn commit(&mut self, start: u64, all: &mut [TableAccess]) {
+    /// `period` is that of the `COMMIT`.
+    pub(super) fn commit(&mut self, period: Range<u64>, all: &mut [TableAccess]) {
         if self.is_aborted {
             return self.roll_back(all);
         }
 
         if !self.is_ambiguous {
             if self.mode == Mode::Open {
-                self.hide_until(0, start, all);
+                self.hide_until(0, period.start, all);
+            }
+            if self.mode != Mode::Autocommit {
+                self.accesses.iter().for_each(|&at| all[at].visible_by = period.end);
             }
             self.set_fate(0, WriteFate::Committed, all);
         }

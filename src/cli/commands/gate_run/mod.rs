@@ -93,6 +93,11 @@ impl RunArguments {
             context.note(&format!("to compare later runs with this one: {command}"));
         }
 
+        let refused = losses(recording.arrivals);
+        if let Some(reason) = &refused {
+            kept::add_loss(&self.out, reason).map_err(|error| format!("{}: {error}", self.out.display()))?;
+        }
+
         plan.use_traces(&self.store());
         let mut report = plan.run(&inputs, context);
 
@@ -104,9 +109,10 @@ impl RunArguments {
             // If a test ends early, a service without spans is no mistake in the configuration.
             gaps.extend(report.errors.drain(..).map(|error| gap(Answer::Unknown, error.to_string())));
         }
-        gaps.extend(losses(recording.arrivals).map(|message| gap(Answer::Unknown, message)));
-        // Without any file of spans, the plan has not looked for them.
-        gaps.extend(kept::losses_in(&self.out).into_iter().filter(|_| report.inputs.is_empty()));
+        // The plan finds the losses with the first span. It may accept incomplete traces, but not a refusal.
+        if spans == 0 || refused.is_some() && report.answer() == Some(Answer::Holds) {
+            gaps.extend(kept::losses_in(&self.out).into_iter().map(|reason| gap(Answer::Unknown, reason)));
+        }
 
         let gate = report.gate.get_or_insert_default();
         if spans == 0 && context.stopped().is_none() {
@@ -126,5 +132,5 @@ fn losses(Arrivals { rejected_spans, refused_exports, .. }: Arrivals) -> Option<
     let lost = [(refused_exports, "export request"), (rejected_spans, "span")];
     let lost: Vec<String> =
         lost.iter().filter(|(count, _)| *count > 0).map(|(count, what)| counted(*count, what)).collect();
-    (!lost.is_empty()).then(|| format!("the receiver refused {}, so spans may be missing", lost.join(" and ")))
+    (!lost.is_empty()).then(|| format!("the receiver refused {}", lost.join(" and ")))
 }

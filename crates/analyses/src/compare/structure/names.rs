@@ -127,7 +127,7 @@ pub(super) fn incomplete_traces(store: &SpanStore, family: &Family) -> Vec<bool>
 
 /// What all spellings of a statement's name have in common.
 pub(super) fn canonical(name: &str) -> String {
-    name.to_lowercase().replace(&format!(" {}.", causet_traces::transactions::DEFAULT_SCHEMA), " ")
+    name.to_lowercase().replace(&format!(" {}.", causet_traces::statements::DEFAULT_SCHEMA), " ")
 }
 
 /// What SQL and HTTP define a verb to do. A `POST` may do anything.

@@ -33,9 +33,12 @@ impl TestRuns {
         };
         let cache_fills = self.cache_fills(head);
 
+        let both = head.tests.iter().filter_map(|(test, now)| Some((test, with_routes_of(now, self.tests.get(test)?))));
+        let earlier_runs: BTreeMap<&String, TestRun> = both.collect();
+
         let mut sightings = Vec::new();
         for (test, now) in &head.tests {
-            let Some(before) = self.tests.get(test) else {
+            let Some(before) = earlier_runs.get(test) else {
                 comparison.new_tests += 1;
                 continue;
             };
@@ -118,6 +121,37 @@ impl TestRuns {
         }
         totals
     }
+}
+
+/// A request that middleware refuses has reached no route, and is named by its path. If such requests are gone, and a route
+/// for their path has gained visits, they are the earlier visits of that route.
+fn with_routes_of(now: &TestRun, before: &TestRun) -> TestRun {
+    let visits_of = |run: &TestRun, handler: &str| run.get(handler).map_or(0, Vec::len);
+
+    let mut routed = before.clone();
+    for (path, visits) in before {
+        let mut gaining = now.keys().filter(|route| visits_of(now, route) > visits_of(&routed, route));
+        let Some(route) = gaining.find(|route| *route != path && is_route_of(route, path)) else { continue };
+
+        let gone = unmatched(visits, now.get(path).map_or(&[], Vec::as_slice));
+        let refused = gone.filter(|visit| (300..500).contains(&visit.behavior.status));
+        refused.for_each(|visit| routed.entry(route.clone()).or_default().push(visit.clone()));
+    }
+    routed
+}
+
+/// Whether a path fits a route such as `GET /loans/:id`, `/loans/<id>` or `/files/*`.
+fn is_route_of(route: &str, path: &str) -> bool {
+    let [patterns, mut segments] = [route, path].map(|name| name.split([' ', '/']).filter(|part| !part.is_empty()));
+    for pattern in patterns {
+        if pattern.contains('*') {
+            return true;
+        }
+        if segments.next() != Some(pattern) && !pattern.contains([':', '<', '{', '(']) {
+            return false;
+        }
+    }
+    segments.next().is_none()
 }
 
 /// When a test first visits a handler to which it makes further requests. One that polls, or has run twice, only repeats them.

@@ -9,6 +9,7 @@ use crate::outcome::fingerprint;
 use crate::statements::{SqlVerb, StatementStep, Template, summary};
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_traces::private::masked_name;
 use causet_traces::transactions::{
     AttributeNames, CodePlaces, DatabaseWork, RequestSpans, TransactionReader, requests_of,
 };
@@ -41,7 +42,11 @@ impl<'a> TestNames<'a> {
     }
 
     pub(in crate::compare::structure) fn of(&self, span: StoredSpan<'_>) -> Option<String> {
-        Some(one_line(&self.attribute.text((*self.naming.get(span.index())?)?)?))
+        let name = self.attribute.text((*self.naming.get(span.index())?)?)?;
+
+        // The cases of one test may differ only in what is masked.
+        let is_masked = masked_name(&name) != name;
+        Some(if is_masked { format!("{} ({:.6})", one_line(&name), fingerprint(&[&name])) } else { one_line(&name) })
     }
 }
 
@@ -187,7 +192,7 @@ fn described(template: &Template) -> Option<Statement> {
     }
     let assignments = main.assignments.iter().filter(|_| main.verb == SqlVerb::Update);
     Some(Statement {
-        name: format!("{} {}", format!("{:?}", main.verb).to_uppercase(), word(&without_ids(&main.table))),
+        name: format!("{} {}", main.verb.keyword(), word(&without_ids(&main.table))),
         filters,
         is_atomic: assignments.clone().any(|assignment| assignment.value.is_relative()),
         sets: assignments.map(|assignment| word(&assignment.column)).collect(),

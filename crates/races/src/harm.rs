@@ -1,0 +1,64 @@
+//! A race is only observed if the stale write stayed. This looks for what may have made up for it.
+
+use crate::cycle::Doubts;
+use crate::request::{Request, Step};
+use crate::rows::Overlap;
+use causet_report::outcome::MissingFact;
+use causet_traces::statements::{SqlOperand, SqlVerb};
+
+/// What is missing to know that a write, which follows a read that missed another request, did lasting harm.
+pub(crate) fn harm(read: Step<'_>, write: Step<'_>, other: &Request) -> Doubts {
+    // A stale value that the application has read is in its later writes too.
+    let mut later_of_other = other.writes().filter(|step| step.end > write.horizon.max(write.end));
+    let is_replaced = write.later().any(|own| undoes(own, write) || read.used().is_embedded() && replaces(own, write))
+        || read.until(write).any(|own| compensates(own, write))
+        || later_of_other.any(|theirs| undoes(theirs, write) || replaces(theirs, write));
+    let is_corrected = write.later().any(|own| {
+        replaces(own, write)
+            && write.until(own).any(|again| {
+                !again.is_write() && again.site.table == read.site.table && read.shares_equalities_with(&again)
+            })
+    });
+
+    // The request can roll back if it finds that its increment went too far.
+    let is_verified = write.changes().any(|change| change.value.is_relative())
+        && write.later().any(|again| again.transaction == write.transaction && again.repeats(&read));
+
+    let is_guarded = read.later().any(|own| own.index != write.index && is_claim_against(own, other));
+    Doubts::unless(!is_replaced && !is_corrected && !is_verified && !is_guarded, MissingFact::Harm)
+}
+
+/// Whether a write is refused if another request has changed the row, which lets the application notice the race.
+pub(crate) fn is_claim_against(write: Step<'_>, other: &Request) -> bool {
+    // Two versions of one row look like two rows.
+    let is_same_row =
+        |rival: Step<'_>| write.meets(&rival) >= Overlap::Likely || write.is_like(&rival) && write.shares_value(&rival);
+    matches!(write.verb(), SqlVerb::Update | SqlVerb::Delete)
+        && !write.is_key_value()
+        && other
+            .writes()
+            .any(|rival| rival.verb() == SqlVerb::Update && is_same_row(rival) && write.is_guarded_against(&rival))
+}
+
+/// Whether a step may remove the row of a write, or takes its increment back.
+fn undoes(later: Step<'_>, write: Step<'_>) -> bool {
+    later.verb() == SqlVerb::Delete && later.meets(&write) != Overlap::Apart || compensates(later, write)
+}
+
+/// Whether two different statements add to one value, as `DECR` and `INCR` do.
+fn compensates(one: Step<'_>, other: Step<'_>) -> bool {
+    let adds = |step: Step<'_>, column: &str| step.used().assigned(column) == Some(&SqlOperand::Increment);
+    other.changes().any(|change| adds(one, &change.column) && adds(other, &change.column))
+        && !one.is_like(&other)
+        && one.meets(&other) != Overlap::Apart
+}
+
+/// Whether a step sets all values of a write anew.
+fn replaces(later: Step<'_>, write: Step<'_>) -> bool {
+    let is_set = |column: &str| {
+        later.used().tested.contains(column) || later.used().assigned(column).is_some_and(|value| !value.is_relative())
+    };
+    later.verb() == SqlVerb::Update
+        && later.meets(&write) >= Overlap::Likely
+        && write.changes().all(|change| is_set(&change.column))
+}
