@@ -3,7 +3,6 @@
 use super::args::{self, Global};
 use crate::config::Loaded;
 use crate::formats::KeyMode;
-use crate::pipeline::explorer::check_inputs;
 use crate::pipeline::{Context, Inputs, ignore_rules};
 
 /// The help for the inputs of a server, which can't read standard input again.
@@ -26,7 +25,6 @@ impl Served {
             inputs.ignore = inputs.ignore.and(&ignored);
         }
 
-        check_inputs(&inputs)?;
         Ok(Self { inputs, configuration: loaded.unwrap_or_default() })
     }
 

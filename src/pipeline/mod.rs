@@ -22,6 +22,7 @@ pub(crate) mod by_test;
 mod check;
 pub(crate) mod cluster;
 mod context;
+mod converted_file;
 mod exhibit;
 #[cfg(any(feature = "collect", feature = "mcp"))]
 pub(crate) mod explorer;
@@ -57,6 +58,7 @@ pub use cluster::diff::diff_in_partitions;
 #[doc(hidden)]
 pub use cluster::query_inputs::query_inputs;
 pub use context::{Context, Done, Limits, Progress};
+pub(crate) use converted_file::ConvertedFile;
 pub use filter::{Filter, Moment, TracePrefix};
 pub use gate::baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use gate::plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};

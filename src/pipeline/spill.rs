@@ -37,6 +37,10 @@ pub(super) fn within_memory<T>(
     let Some(max_bytes) = context.limits().memory.or(context.limits().machine) else {
         return work(first_scale, context);
     };
+    // Without a limit of the user's, a second attempt is too rare to be worth the disk.
+    if context.limits().memory.is_some() {
+        causet_formats::input::spool_standard_input();
+    }
     let context = &context.clone().with_progress(Arc::new(SaidOnce { to: context.clone(), said: Mutex::default() }));
 
     let forecast = (demand == Demand::Analysis).then(|| Forecast {

@@ -207,7 +207,8 @@ fn each_regression_fails_on_any_machine_until_it_is_accepted() {
         let folder = project("regression");
         for load in [1, 4] {
             record(&folder.join("head"), seed, edit, load);
-            expect(&folder, DIFF, &[1], in_diff);
+            let said = expect(&folder, DIFF, &[1], in_diff);
+            assert!(!said.contains("? unknown"), "{said}");
             expect(&folder, "gate", &[1], in_gate);
         }
 

@@ -10,7 +10,7 @@ use crate::config::KeyOption;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::{Format, Writes};
 use crate::outcome::{Skip, UnreadField, UnreadKind};
-use crate::pipeline::{self, Context, Data, Filter, Inputs, OutputFile};
+use crate::pipeline::{self, Context, ConvertedFile, Data, Filter, Inputs};
 use std::io::{self, Write};
 use std::path::PathBuf;
 
@@ -124,7 +124,7 @@ fn convert(
             // The writer that is returned borrows it.
             let slot = slot;
             Ok(match path {
-                Some(path) => Box::new(slot.insert(OutputFile::create(path)?)),
+                Some(path) => Box::new(slot.insert(ConvertedFile::create(path)?)),
                 None => {
                     Box::new(Harmless::new(io::stdout(), matches!(format.writes, Writes::Graph(_) | Writes::Flames(_))))
                 }
@@ -132,7 +132,7 @@ fn convert(
         };
         let refused =
             pipeline::convert(&data, format, open, context).map_err(|message| format!("{name}: {message}"))?;
-        file.map_or(Ok(()), OutputFile::finish).map_err(|error| format!("{name}: {error}"))?;
+        file.map_or(Ok(()), ConvertedFile::finish).map_err(|error| format!("{name}: {error}"))?;
         code = with_losses(code, &name, refused > 0, (args, &data));
     }
     Ok(code)

@@ -31,6 +31,7 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let served = Served::new(&args.inputs, &args.configuration)?;
+    crate::pipeline::explorer::check_inputs(&served.inputs)?;
 
     limits::serve(global, |context| {
         let context = served.context(context, global);

@@ -170,6 +170,7 @@ impl CheckRequest {
             selected: None,
             lost: input.lost(),
             unread: data.unread_in(&input.path),
+            omitted_result: data.omitted_results.get(&input.path).filter(|_| !is_jepsen_run && run.is_none()),
             fields: (!is_jepsen_run).then_some(&fields[..]),
             run,
             surroundings: Surroundings {
@@ -276,7 +277,7 @@ impl CheckOptions {
                     .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
             };
             match results {
-                Ok(results) => self.add(results, report),
+                Ok(results) => self.add(source.unless_omitted(results), report),
                 Err(error) => {
                     let message = explain(&error, history);
                     report.errors.push(InputError { path: source.input.to_owned(), position: None, message });

@@ -125,6 +125,10 @@ impl Data {
         for (input, unread) in &mut self.unread {
             unread.position = format!("{}, {}", std::mem::replace(input, whole.path.clone()), unread.position);
         }
+        if let Some((input, mut read)) = self.omitted_results.pop_first() {
+            read.position = format!("{input}, {}", read.position);
+            self.omitted_results.insert(whole.path.clone(), read);
+        }
         for field in &mut self.unread_fields {
             field.position = format!("{}, {}", std::mem::replace(&mut field.input, whole.path.clone()), field.position);
         }

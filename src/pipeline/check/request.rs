@@ -81,6 +81,8 @@ pub(crate) struct Source<'a> {
     pub run: Option<crate::harness::RunManifest>,
     /// A result that can't be checked, with its position and what settles it.
     pub unread: Option<String>,
+    /// A read without a result, which is taken for null although it may mean something else.
+    pub omitted_result: Option<&'a crate::outcome::Skip>,
     /// The fields that the reader did not understand; `None` if the input defines all that it has.
     pub fields: Option<&'a [UnreadField]>,
     /// Where to look for an explanation of a violation.

@@ -4,13 +4,15 @@
 use super::request::{CheckOptions, Source};
 use crate::external::ModelSession;
 use crate::formats::UnknownFields;
-use crate::outcome::{CheckResult, FullReport, RemarkKind, Unknown, UnreadField, UnreadKind};
+use crate::outcome::{
+    Answer, CheckResult, FullReport, RemarkKind, Skip, Unknown, UnreadField, UnreadKind, ViolatingOperation,
+};
 use crate::pipeline::Context;
 use crate::store::ReadPosition;
 use causet_checkers::Prepared;
 use causet_checkers::history::History;
 use causet_checkers::vocabulary::is_among;
-use causet_checkers::vocabulary::operations::SYNONYMS;
+use causet_checkers::vocabulary::operations::{SYNONYMS, is_observation};
 
 /// Names in documents may be data, and as many as there are operations.
 const MAX_PARTS: usize = 20;
@@ -137,6 +139,31 @@ impl Source<'_> {
             fields.push(filled!(UnreadField { field, position, settings }));
         }
         fields
+    }
+
+    /// The results for one property, without the violations that may rest on a result which was not recorded.
+    pub(super) fn unless_omitted(&self, mut results: Vec<CheckResult>) -> Vec<CheckResult> {
+        let Some(Skip { position, reason }) = self.omitted_result else { return results };
+        let reads_null =
+            |operation: &ViolatingOperation| is_observation(&operation.function) && operation.output.is_nil();
+        let examples: Vec<_> = results.iter().flat_map(|result| &result.counterexamples).collect();
+        if examples.is_empty() || !examples.iter().all(|example| example.operations.iter().any(reads_null)) {
+            return results;
+        }
+
+        // Further results are those of the levels that `strongest` has found violated.
+        results.truncate(1);
+        let result = &mut results[0];
+        result.counterexamples.clear();
+        for level in result.levels.iter_mut().filter(|level| level.answer == Answer::Violated) {
+            level.answer = Answer::Unknown;
+            level.is_limit = false;
+        }
+        if result.answer == Answer::Violated {
+            result.answer = Answer::Unknown;
+            result.cause = Some(Unknown::new("missing-data", format!("{position}: {reason}")));
+        }
+        results
     }
 
     /// The fields that a model of the user's has not read so far.

@@ -5,7 +5,7 @@ use crate::formats::{Format, Writes};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::inputs::read::scan_until_failure;
 use crate::pipeline::output_file::OutputFolder;
-use crate::pipeline::{Context, Data, Filter, Inputs, OutputFile};
+use crate::pipeline::{Context, ConvertedFile, Data, Filter, Inputs};
 use crate::store::SpanStore;
 use crate::units::show_count;
 use std::io::{self, BufWriter, Write};
@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 /// Where the pieces go.
 enum Sink {
     Output,
-    File(OutputFile),
+    File(ConvertedFile),
     /// A file for each piece, of which so many are written.
     Folder(OutputFolder, usize),
 }
@@ -24,7 +24,7 @@ impl Sink {
         let id = format.entry.id;
         match (path, format.concatenates) {
             (None, true) => Ok(Self::Output),
-            (Some(path), true) => OutputFile::create(path).map(Self::File),
+            (Some(path), true) => ConvertedFile::create(path).map(Self::File),
             (Some(path), false) if !path.exists() => {
                 context.note(&format!(
                     "one file of {id} would not fit into memory; {} becomes a folder of files",

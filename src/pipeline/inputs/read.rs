@@ -14,6 +14,7 @@ use crate::store::{Outlet, SpanStore, StoreBuilder};
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::CauseKind;
+use causet_formats::input::HitsPage;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -70,6 +71,8 @@ pub struct Data {
     pub(crate) notes: Vec<(String, RemarkKind, String)>,
     /// For the path of a history: a result that was not recorded, and would be taken for null.
     pub(crate) unread: Vec<(String, Skip)>,
+    /// By the path of a history: a read without a result, which is taken for null although it may mean something else.
+    pub(crate) omitted_results: BTreeMap<String, Skip>,
     /// The fields of all histories that their readers did not understand.
     pub(crate) unread_fields: Vec<UnreadField>,
     /// The account of the only history, if it was merged from several.
@@ -99,13 +102,14 @@ impl Data {
 
     /// Adds an input of a known format.
     fn add(&mut self, place: &InputPlace, loaded: Loaded, context: &Context) {
-        let Loaded { account, history, run, notes, unread, mut unread_fields, .. } = loaded;
+        let Loaded { account, history, run, notes, unread, omitted_result, mut unread_fields, .. } = loaded;
         let path = &account.path;
         if let Some(history) = history {
             let origin = run.map(|run| Origin { run, is_whole_run: true }).or_else(|| origin(place));
             self.origins.extend(origin.map(|origin| (path.clone(), origin)));
             self.notes.extend(notes.into_iter().map(|(kind, text)| (path.clone(), kind, text)));
             self.unread.extend(unread.map(|unread| (path.clone(), unread)));
+            self.omitted_results.extend(omitted_result.map(|read| (path.clone(), read)));
             unread_fields.iter_mut().for_each(|field| field.input.clone_from(path));
             self.unread_fields.append(&mut unread_fields);
             self.histories.push((self.inputs.len(), history));
@@ -122,10 +126,12 @@ impl Data {
     /// The pages of an export may be several inputs, each with whether it names a further one. The last page names none.
     fn note_missing_page(&mut self, pages: &[(String, bool)]) {
         let Some((path, _)) = pages.last().filter(|_| pages.iter().all(|(_, has_next)| *has_next)) else { return };
-        for account in self.inputs.iter_mut().chain(&mut self.traces).filter(|account| account.path == *path) {
-            account
-                .skipped
-                .push("the end", "the response has a token for a further page, but no input is the last page");
+        self.note_missing_end(path, "the response has a token for a further page, but no input is the last page");
+    }
+
+    fn note_missing_end(&mut self, path: &str, reason: &str) {
+        for account in self.inputs.iter_mut().chain(&mut self.traces).filter(|account| account.path == path) {
+            account.skipped.push("the end", reason);
         }
     }
 
@@ -216,11 +222,14 @@ fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: O
     let mut reading = Reading { key_mode: how.keys, log_regex: how.log_regex.clone(), ..Reading::default() };
     reading.spans.outlet = outlet;
     let (mut stream, mut pages) = (RotatedStream::default(), Vec::new());
+    let mut hits = Vec::new();
+    let mut last_part_of_search = None;
     let files = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. })).count();
     let loading = Loading { format: how.format, ignore: &how.ignore, options: context.reading() };
     if places.iter().any(can_be_read_only_once) {
         context.forbid_repetition();
     }
+    let mut runs = BTreeSet::new();
     let mut unread = Vec::from(places).into_iter();
     while let Some(place) = &unread.next() {
         let cut = Arc::new(AtomicBool::new(false));
@@ -242,9 +251,14 @@ fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: O
         for mut loaded in loaded {
             let account = &mut loaded.account;
             pages.extend(loaded.has_next_page.map(|has_next| (account.path.clone(), has_next)));
+            if loaded.hits.iter().any(HitsPage::is_part) && account.spans + account.operations > 0 {
+                last_part_of_search = Some(account.path.clone());
+            }
+            hits.append(&mut loaded.hits);
             if cut && account.state == InputState::Read {
                 account.skipped = Skipped::default();
             }
+            crate::pipeline::kept::account_for_losses(account, &mut runs);
             let is_tolerated = cut || !how.strict && files > 1 && input::is_damaged_part_of_store(place, account);
             let error = match account.state {
                 InputState::Read => unreadable(account, how.strict),
@@ -260,6 +274,9 @@ fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: O
         }
     }
     data.note_missing_page(&pages);
+    if let Some((path, reason)) = last_part_of_search.zip(HitsPage::shortfall(&hits)) {
+        data.note_missing_end(&path, &reason);
+    }
     if let Some(mut attempt) = context.attempt() {
         attempt.has_spans |= reading.spans.seen() > 0;
     }

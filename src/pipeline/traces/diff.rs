@@ -6,7 +6,7 @@ use crate::compare::pace::{GeneralSlowdown, Pace};
 use crate::compare::structure::Structure;
 use crate::compare::{Calls, changes, distinctions};
 use crate::conditions::attribute_keys;
-use crate::outcome::{Changes, Extent, FullReport, RemarkKind, Report, Severity, Unknown};
+use crate::outcome::{Answer, Changes, Extent, FullReport, RemarkKind, Report, Severity, Unknown};
 use crate::overview::timeline;
 use crate::pipeline::filter::Selection;
 use crate::pipeline::inputs::undecided::Proviso;
@@ -17,6 +17,8 @@ use crate::store::SpanStore;
 use crate::store::repair::Renaming;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
+
+const GENERAL_SLOWDOWN: &str = "general-slowdown";
 
 /// Which traces are compared, and what fails.
 #[derive(Clone, Debug, Default)]
@@ -103,7 +105,7 @@ fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &m
     report.remark(Changes::TIMING, RemarkKind::Warning, [format!("{slowdown}, so no service is blamed for durations")]);
     if report.fail_on.is_some_and(|limit| worst >= limit) {
         let detail = "the timing is inconclusive; run again, or accept that with `--inconclusive pass`";
-        report.cause.get_or_insert_with(|| Unknown::new("general-slowdown", detail));
+        report.cause.get_or_insert_with(|| Unknown::new(GENERAL_SLOWDOWN, detail));
     }
 }
 
@@ -133,6 +135,11 @@ pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Fi
     report.analysis.findings.splice(..0, base.structure.changes(&head.structure).into_iter().chain(causes));
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.diff = Some(changes);
+
+    // A change that fails on any machine decides the run, so the advice to run it again would mislead.
+    if report.answers().any(|answer| answer == Answer::Violated) {
+        report.cause.take_if(|cause| cause.kind == GENERAL_SLOWDOWN);
+    }
 }
 
 /// The selected traces of the base and of the head, which may be the same store. Adds the account of the selection.

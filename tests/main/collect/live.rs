@@ -114,6 +114,8 @@ fn until_timeout(model: &str, requests: &[Vec<u8>]) -> (Option<i32>, String) {
     for timeout in ["2s", "20s"] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
         command.args(["collect", "--max-delay", "1h", "--property", "linearizable", "--model", model]);
+        // A store is no excuse: nothing says that anybody will check it.
+        command.arg("--store").arg(crate::sketch::Desk::new("timed-store").0);
         command.args(["--timeout", timeout]).stdout(Stdio::null());
         let mut collector = Collector::run(command);
         if requests.iter().all(|request| collector.send(request)) {

@@ -113,7 +113,7 @@ fn an_agent_reaches_no_other_file_no_program_and_no_private_attribute() {
     assert!(!desk.0.join("started").exists());
 
     expect(&desk, "mcp -", 2, &["expected a file"]);
-    expect(&desk, "mcp missing.jsonl", 2, &["missing.jsonl"]);
+    expect(&desk, "mcp missing.jsonl", 0, &["missing.jsonl"]);
 }
 
 #[test]
@@ -148,4 +148,21 @@ fn the_pages_of_a_long_answer_are_bounded_and_add_up_to_it() {
         joined += page.split('[').next().unwrap();
     }
     assert_eq!(joined, whole);
+}
+
+#[test]
+fn a_server_waits_for_its_input_and_answers_a_line_that_is_no_json() {
+    let desk = Desk::new("awaited-input");
+    let mut agent = Agent::start(&desk, "spans.jsonl -q");
+    assert!(agent.call("search_traces", &json!({})).unwrap_err().contains("spans.jsonl"));
+
+    writeln!(agent.server.stdin.as_mut().unwrap(), "\n{{no json").unwrap();
+    let mut line = String::new();
+    agent.responses.read_line(&mut line).unwrap();
+    assert_eq!(serde_json::from_str::<Value>(&line).unwrap()["error"]["code"], -32700);
+
+    desk.record(&requests(9));
+    let five = agent.call("search_traces", &json!({"limit": 5})).unwrap();
+    assert_eq!(agent.call("search_traces", &json!({"limit": 5.0})), Ok(five));
+    assert!(agent.call("search_traces", &json!({"limit": 5.5})).is_err());
 }

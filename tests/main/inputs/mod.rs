@@ -11,6 +11,7 @@ mod limits;
 mod logs;
 mod mapped;
 mod outcomes;
+mod parts;
 mod recorders;
 mod rewritten;
 mod shapes;

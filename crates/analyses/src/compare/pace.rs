@@ -6,7 +6,7 @@
 use super::changes::severity_of_number;
 use crate::calls::Family;
 use crate::change::{NOTICEABLE_SLOWDOWN, severity_of_failures};
-use crate::outcome::{Aspect, CallChange, Changes, RootCause, Severity};
+use crate::outcome::{Aspect, CallChange, Changes, Confidence, RootCause, Severity};
 use crate::statistics::{Histogram, grouped, nearest_rank};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
@@ -183,6 +183,11 @@ impl GeneralSlowdown {
         changes.calls.order_by_key(|call| Reverse(call.severity.is_some()));
 
         causes.retain(|cause| !matches!(cause.fault.as_deref(), Some("cpu" | "network" | "dependency")));
+        // More work is a fact that is worth showing, but its severity would come from durations.
+        for cause in causes.iter_mut().filter(|cause| cause.fault.as_deref() == Some(RootCause::MORE_WORK)) {
+            cause.confidence = Confidence::Low;
+        }
+        causes.order_by_key(|cause| cause.confidence == Confidence::Low);
         for (cause, rank) in causes.iter_mut().zip(1..) {
             cause.rank = rank;
         }

@@ -6,6 +6,7 @@ use super::events::{Calls, literal_output, other_fields, same_transaction, take_
 use super::jsonl_line::Says;
 use super::kind::Kind;
 use super::mapper::Mapper;
+use super::omitted::OmittedResults;
 use crate::store::{PositionUnit, ReadPosition};
 use crate::stream::at::At;
 use crate::text::embedded;
@@ -62,6 +63,11 @@ impl Assembly {
             says => Ok(says),
         };
         self.tables.take(at, says);
+    }
+
+    /// Only for JSON: in a table, an empty cell is the way to write null. In a struct, a zero is.
+    pub(super) fn note_omitted_results(&self, source: &mut Source) {
+        source.omitted_result = self.tables.omitted.doubt(source.options()).filter(|_| !self.mapper.has_structs());
     }
 
     pub(crate) fn finish(mut self, source: &mut Source, into: &mut Reading) {
@@ -123,6 +129,7 @@ struct Tables {
     /// Where it is, and the latest time of any.
     last_event: Option<(At, Option<i64>)>,
     calls: Calls,
+    omitted: OmittedResults,
     damaged: Losses,
     nemesis: u64,
     is_literal: bool,
@@ -131,10 +138,13 @@ struct Tables {
 impl Tables {
     #[inline(always)]
     fn take(&mut self, at: At, says: Result<Says<'_>, String>) {
+        if let Ok(says) = &says {
+            self.omitted.see(at, says);
+        }
         match says {
             Err(reason) => self.damaged.push(at, reason),
             Ok(Says::Nemesis) => self.nemesis += 1,
-            Ok(Says::Operation { process, function, complete }) => {
+            Ok(Says::Operation { process, function, complete, .. }) => {
                 self.operations.places.push(at, "");
                 self.operations.builder.set_position(at.position());
                 let complete = Complete { process: &process, function: &function, ..complete };
@@ -142,7 +152,7 @@ impl Tables {
                     self.operations.misfits.push(at, bad.to_string());
                 }
             }
-            Ok(Says::Event { process, function, kind, key, value, time }) => {
+            Ok(Says::Event { process, function, kind, key, value, time, .. }) => {
                 self.events_first |= self.operations.places.total == 0;
                 self.last_event = Some((at, self.last_event.and_then(|(_, latest)| latest).max(time)));
                 self.events.places.push(at, "");

@@ -9,7 +9,8 @@ use super::jsonl_line::{Says, parse_line};
 use crate::input::is_indented;
 use crate::stream::at::{At, BOM};
 use crate::stream::lines::{Lines, Piece, each_line, is_comment};
-use crate::syntax::records::{self, Notation, Records, SAMPLE};
+use crate::syntax::hits::HitsPage;
+use crate::syntax::records::{self, InnerPositions, Notation, Records, SAMPLE};
 use crate::syntax::strings::Strings;
 use crate::syntax::values::{Bad, Json, write_json};
 use crate::{Format, HEAD, Reading, Source, Writes};
@@ -53,10 +54,17 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let sample = records::leading(&head, Notation::Json, sampled, &is_record);
     let mut assembly = Assembly::new(source, &sample[..sample.len().min(inferred)], into.key_mode);
     assembly.mapper.unused.inventory.recognize(&sample);
-    let add = |assembly: &mut Assembly, at: At, document: Result<Value, String>| match document {
-        Ok(document) => {
-            records::unwrapped(&document, &is_record).into_iter().for_each(|record| assembly.record(at, Ok(record)));
-        }
+    let mut hits = Vec::new();
+    // `text` is that of a document which may have several lines.
+    let mut add = |assembly: &mut Assembly, at: At, document: Result<Value, String>, text: &[u8]| match document {
+        Ok(document) => match records::unwrapped(&document, &is_record)[..] {
+            [only] if std::ptr::eq(only, &document) => assembly.record(at, Ok(only)),
+            ref inner => {
+                hits.extend(HitsPage::of(&document));
+                let positions = InnerPositions::of(&document, text, at);
+                inner.iter().for_each(|record| assembly.record(positions.get(record).unwrap_or(at), Ok(record)));
+            }
+        },
         Err(reason) => assembly.record(at, Err(reason)),
     };
     let is_array =
@@ -64,13 +72,13 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     if is_array || is_indented(text) && (head.len() == HEAD || Json::new(text).record().is_ok()) {
         let mut documents = Records::new(source, Notation::Json);
         while let Some((at, document)) = documents.next()? {
-            add(&mut assembly, at, document);
+            add(&mut assembly, at, document, documents.last_text());
         }
     } else {
         let (is_own, mut lines) = (assembly.mapper.is_own(), Lines::new(source));
         let mut take = |at: At, line: Line<'_>| match line {
             Line::Own(says) => assembly.own_line(at, says),
-            Line::Other(document) => add(&mut assembly, at, document),
+            Line::Other(document) => add(&mut assembly, at, document, &[]),
             Line::PassedOver(record) => assembly.mapper.unused.note_passed_over(at, &record),
             Line::Comment => into.ignored.logs += 1,
         };
@@ -82,6 +90,8 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
             }
         }
     }
+    source.hits = hits;
+    assembly.note_omitted_results(source);
     assembly.finish(source, into);
     Ok(())
 }

@@ -23,11 +23,14 @@ pub(super) enum Says<'a> {
         key: Option<Value>,
         value: Value,
         time: Option<i64>,
+        /// Whether the record has a field for its result, even one that is null.
+        has_result: bool,
     },
     Operation {
         process: Cow<'a, str>,
         function: Cow<'a, str>,
         complete: Complete<'static>,
+        has_result: bool,
     },
     Nemesis,
 }
@@ -139,6 +142,7 @@ impl<'a> Fields<'a> {
 
     #[inline(always)]
     pub(super) fn says(self) -> Result<Says<'a>, String> {
+        let has_result = self.result().is_some();
         let (Some(process), Some(function)) = (self.process, self.function) else {
             return Err("expected `process` and `f`".into());
         };
@@ -166,6 +170,7 @@ impl<'a> Fields<'a> {
                     key: self.key,
                     value: value.unwrap_or_default(),
                     time: self.time,
+                    has_result,
                 })
             }
             (None, Some(call)) => {
@@ -192,7 +197,7 @@ impl<'a> Fields<'a> {
                 }
                 let (key, input) = (self.key.unwrap_or_default(), self.input.unwrap_or_default());
                 let complete = Complete { process: "", function: "", key, input, call, ret, completion };
-                Ok(Says::Operation { process, function, complete })
+                Ok(Says::Operation { process, function, complete, has_result })
             }
             _ => Err("expected the `type` of an event, or the time of a `call`".into()),
         }

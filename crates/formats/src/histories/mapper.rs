@@ -100,6 +100,11 @@ impl Mapper {
         self.inferred.is_own && !self.is_literal
     }
 
+    /// Whether each record has the fields of all operations, with zeros in those that it does not use.
+    pub(super) fn has_structs(&self) -> bool {
+        self.inferred.has_structs
+    }
+
     pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
         let mapping = &self.inferred.mapping;
         let process = text(record, mapping.process.as_ref(), "process")?;
@@ -255,7 +260,7 @@ impl Mapper {
     /// Such a return, if it has only causet's own fields.
     #[cold]
     pub(super) fn own_return<'a>(&mut self, says: Says<'a>) -> Result<Says<'a>, String> {
-        let Says::Event { process, function, kind, key, value, time } = says else { return Ok(says) };
+        let Says::Event { process, function, kind, key, value, time, .. } = says else { return Ok(says) };
         let mut fields = Fields {
             process: Some(process.into_owned().into()),
             function: Some(function.into_owned().into()),
@@ -274,7 +279,15 @@ impl Mapper {
     pub(super) fn pending_failures(&mut self, time: Option<i64>) -> Vec<Result<Says<'static>, String>> {
         let pending = self.roles.announced().into_iter().map(|names| {
             let [process, function] = names.map(Into::into);
-            self.own_return(Says::Event { process, function, kind: Kind::Info, key: None, value: Value::Nil, time })
+            self.own_return(Says::Event {
+                process,
+                function,
+                kind: Kind::Info,
+                key: None,
+                value: Value::Nil,
+                time,
+                has_result: false,
+            })
         });
         pending.filter(|says| !matches!(says, Ok(Says::Event { kind: Kind::Info, .. }))).collect()
     }

@@ -12,6 +12,7 @@ mod members;
 mod rotation;
 mod search;
 mod sessions;
+mod spool;
 pub(super) mod unknown;
 
 use crate::histories::etcd;
@@ -22,6 +23,8 @@ use crate::stream::filter::LineFilter;
 pub(super) use crate::stream::filter::is_indented;
 use crate::stream::source::Watch;
 pub(crate) use crate::stream::window::MAX_SEARCH_BYTES;
+#[doc(hidden)]
+pub use crate::syntax::hits::HitsPage;
 use crate::text::hive::HivePartition;
 use crate::traces::otlp::segment;
 use crate::traces::otlp::segment::{FileKind, StoreName};
@@ -36,6 +39,8 @@ use layout::Detected;
 pub use search::is_backend;
 use search::is_segment;
 pub use search::{expand, not_a_glob};
+#[doc(hidden)]
+pub use spool::spool_standard_input;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -90,7 +95,7 @@ impl InputPlace {
 
 /// A path as text. Invalid UTF-8 is escaped, so that different files keep different names.
 pub(super) fn shown(path: &Path) -> String {
-    escaped(path.as_os_str().as_encoded_bytes())
+    if spool::is_copy(path) { InputPlace::Stdin.name() } else { escaped(path.as_os_str().as_encoded_bytes()) }
 }
 
 /// State carried from one file of a rotated stream to the next.
@@ -184,6 +189,12 @@ pub struct Loaded {
     /// For the pages of an export: whether the last one has a token for a further page.
     #[doc(hidden)]
     pub has_next_page: Option<bool>,
+    /// See [`Source::hits`].
+    #[doc(hidden)]
+    pub hits: Vec<HitsPage>,
+    /// See [`Source::omitted_result`].
+    #[doc(hidden)]
+    pub omitted_result: Option<crate::outcome::Skip>,
     /// See [`Source::unread`].
     #[doc(hidden)]
     pub unread: Option<crate::outcome::Skip>,
@@ -304,8 +315,10 @@ fn empty_page(name: &str, source: &mut Source, stream: &RotatedStream) -> io::Re
     let head = source.peek(HEAD)?;
     Ok(pages.empty_page(&head).filter(|_| head.len() < HEAD).map(|has_next| {
         let (path, format, bytes) = (name.to_owned(), records::JSON.entry.id.to_owned(), head.len() as u64);
+        let document = str::from_utf8(&head).ok().and_then(crate::json_value);
         Loaded {
             has_next_page: Some(has_next),
+            hits: document.iter().filter_map(HitsPage::of).collect(),
             ..InputAccount { path, format, bytes, ..InputAccount::default() }.into()
         }
     }))
@@ -385,6 +398,8 @@ fn load_source(
             Ok(Loaded {
                 account: input,
                 has_next_page,
+                hits: std::mem::take(&mut source.hits),
+                omitted_result: source.omitted_result.take(),
                 notes: source.take_notes(),
                 unread,
                 unread_fields,
@@ -472,7 +487,7 @@ pub fn is_compressed(path: &Path) -> bool {
 /// Opens an input; `None` if the collector has deleted it.
 fn open(place: &InputPlace, stream: &mut RotatedStream) -> io::Result<Option<Source>> {
     let opened = match place {
-        InputPlace::Stdin => Source::new(Box::new(io::BufReader::with_capacity(256 * 1024, io::stdin()))),
+        InputPlace::Stdin => Source::new(Box::new(io::BufReader::with_capacity(256 * 1024, spool::standard_input()?))),
         InputPlace::Memory { bytes, .. } => Source::new(Box::new(io::Cursor::new(bytes.clone()))),
         // There may be an empty file between the two.
         InputPlace::Ignored { path, .. } => Source::open(path),

@@ -55,7 +55,8 @@ pub fn expand(
     });
     let files: Vec<&Path> = places.iter().map(|(path, _)| &**path).collect();
     let place = |(at, goes_on): (usize, bool)| match &places[at] {
-        (path, _) if path == Path::new("-") => InputPlace::Stdin,
+        (path, _) if path == Path::new("-") => super::spool::copy(go_on)
+            .map_or(InputPlace::Stdin, |path| InputPlace::File { path, named: true, goes_on: false }),
         (path, named) => InputPlace::File { path: path.clone(), named: *named, goes_on },
     };
     let ignored = ignored.into_iter().map(|(path, rule)| InputPlace::Ignored { path, rule });

@@ -58,6 +58,10 @@ pub struct Source {
     pub(crate) unread_fields: Vec<crate::outcome::UnreadField>,
     /// For the pages of an export: their shape, and whether the last one has a token for a further page.
     pub(crate) pages: Option<(crate::traces::records::PageShape, bool)>,
+    /// The responses to a search among its documents.
+    pub(crate) hits: Vec<crate::syntax::hits::HitsPage>,
+    /// A read without a result, which is taken for null although nothing shows that it means that.
+    pub(crate) omitted_result: Option<Skip>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
@@ -262,6 +266,8 @@ impl Source {
             unread: None,
             unread_fields: Vec::new(),
             pages: None,
+            hits: Vec::new(),
+            omitted_result: None,
             partition: Default::default(),
             size: 0,
             is_decoded: true,

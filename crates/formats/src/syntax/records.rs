@@ -9,6 +9,7 @@ use crate::stream::window::Window;
 use crate::text::names::{field, fields};
 use crate::{HEAD, InputLimits, Source};
 use causet_checkers::history::Value;
+use foldhash::HashMap;
 use std::io;
 
 /// The number of records from which the names and units of a file are inferred.
@@ -35,6 +36,8 @@ pub(crate) struct Records<'s> {
     /// The number of bytes that were read since the last line feed, if they are all blank.
     indentation: usize,
     is_torn: bool,
+    /// The length of the record that was just read.
+    last_length: usize,
     /// Whether the records end with the outermost list, whatever follows it.
     pub(crate) ends_with_list: bool,
     /// Whether a list may lack its end.
@@ -52,6 +55,7 @@ impl<'s> Records<'s> {
             arrays: 0,
             indentation: 0,
             is_torn: false,
+            last_length: 0,
             ends_with_list: false,
             may_stay_open: false,
         }
@@ -62,8 +66,14 @@ impl<'s> Records<'s> {
         self.window.at += length;
     }
 
+    /// The text of the record that was just read; empty if it was unreadable.
+    pub(crate) fn last_text(&self) -> &[u8] {
+        &self.window.bytes[self.window.at - self.last_length..self.window.at]
+    }
+
     /// The next record; `None` at the end.
     pub(crate) fn next(&mut self) -> io::Result<Option<Found>> {
+        self.last_length = 0;
         loop {
             self.window.fill(BOM.len())?;
             let rest = self.window.rest();
@@ -108,6 +118,7 @@ impl<'s> Records<'s> {
             let bad = match parse(rest, self.notation, &self.limits) {
                 Ok((record, length)) => {
                     self.advance(length);
+                    self.last_length = length;
                     return Ok((at, Ok(record)));
                 }
                 Err(bad) => bad,
@@ -181,6 +192,55 @@ pub(crate) fn unwrapped<'v>(document: &'v Value, is_record: &dyn Fn(&Value) -> b
     let lists = lists.filter(|items| items.iter().take(3).any(|item| is_record(inner(item))));
     let found: Vec<&Value> = lists.flatten().map(inner).collect();
     if found.is_empty() { vec![document] } else { found }
+}
+
+/// Where the records of a wrapping object begin. Values keep no positions, so its text is walked once more.
+pub(crate) struct InnerPositions<'t> {
+    text: &'t [u8],
+    /// The start of the latest object: in the text, and in the input.
+    offset: usize,
+    at: At,
+    by_address: HashMap<*const Value, At>,
+}
+
+impl<'t> InnerPositions<'t> {
+    /// `text` is the JSON of the document, and begins at `at`.
+    pub(crate) fn of(document: &Value, text: &'t [u8], at: At) -> Self {
+        let mut positions = Self { text, offset: 0, at, by_address: HashMap::default() };
+        // After an error, the remaining records only lack a position of their own.
+        let _ = positions.walk(document, &mut Json::new(text));
+        positions
+    }
+
+    /// The position of a record that [`unwrapped`] has found in the document.
+    pub(crate) fn get(&self, record: &Value) -> Option<At> {
+        self.by_address.get(&std::ptr::from_ref(record)).copied()
+    }
+
+    fn walk(&mut self, holder: &Value, json: &mut Json<'_>) -> Result<(), Bad> {
+        let by_name: HashMap<&str, &Value> = fields(holder).collect();
+        json.object(|name, json| match by_name.get(&*name) {
+            Some(Value::List(items)) => self.items(items, json),
+            Some(hits @ Value::Map(_)) if name == "hits" => self.walk(hits, json),
+            _ => json.value().map(drop),
+        })
+    }
+
+    fn items(&mut self, items: &[Value], json: &mut Json<'_>) -> Result<(), Bad> {
+        json.take(b'[');
+        for item in items {
+            // This passes the white space before the item.
+            json.peek();
+            self.at = self.at.after(&self.text[self.offset..json.position()]);
+            self.offset = json.position();
+            self.by_address.insert(std::ptr::from_ref(field(item, "_source").unwrap_or(item)), self.at);
+
+            json.value()?;
+            json.take(b',');
+        }
+        json.take(b']');
+        Ok(())
+    }
 }
 
 /// The first records in the first bytes of an input, which may end within a wrapping object.

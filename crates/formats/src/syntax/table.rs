@@ -66,10 +66,10 @@ impl Header {
             return None;
         }
 
-        let separator = SEPARATORS.into_iter().find(|separator| {
-            first_rows(text, *separator)
-                .next()
-                .is_some_and(|row| row.len() == columns.len() && row.as_slice().iter().any(u8::is_ascii_digit))
+        let (separator, text) = SEPARATORS.into_iter().find_map(|separator| {
+            let table = below_title(text, separator, columns.len());
+            let row = first_rows(table, separator).next().filter(|_| !begins_with_json(table))?;
+            (row.len() == columns.len() && row.as_slice().iter().any(u8::is_ascii_digit)).then_some((separator, table))
         })?;
         Some(Self {
             start: head.len() - text.len(),
@@ -134,6 +134,22 @@ impl Header {
 
 fn begins_with_json(text: &[u8]) -> bool {
     matches!(text.trim_ascii_start().first(), Some(b'{' | b'['))
+}
+
+/// A table without the comments, titles and empty lines above it. No header marks their end, so a line that may be a damaged
+/// row stays.
+fn below_title(text: &[u8], separator: u8, columns: usize) -> &[u8] {
+    let is_title = |line: &&[u8]| {
+        let cells: Vec<&[u8]> = line.split(|byte| *byte == separator).map(<[u8]>::trim_ascii).collect();
+        let has_one_cell = cells[1..].iter().all(|cell| cell.is_empty());
+        let begins_with_words = cells[0].contains(&b' ') && cells[0].first().is_some_and(u8::is_ascii_alphabetic);
+        let is_prose = cells.len() < columns && begins_with_words;
+        let is_remark = is_comment(line) && (cells.len() != columns || line.starts_with(b"# "));
+        !line.starts_with(b"{") && (has_one_cell || is_prose || is_remark)
+    };
+
+    let title = text.split_inclusive(|byte| *byte == b'\n').take(MAX_TITLE_LINES).take_while(is_title);
+    &text[title.map(<[u8]>::len).sum()..]
 }
 
 fn first_rows(text: &[u8], separator: u8) -> impl Iterator<Item = ByteRecord> {

@@ -59,6 +59,7 @@ impl TimeUnit {
         let text = match number {
             Value::Int(whole) => return whole.checked_mul(10_i64.pow(self as u32)),
             Value::Float(number) => number.get().to_string(),
+            Value::Str(text) if text.contains(['e', 'E']) => magnitude(number)?.to_string(),
             Value::Str(text) => text.trim().to_owned(),
             _ => return None,
         };

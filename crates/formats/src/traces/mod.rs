@@ -3,6 +3,7 @@
 pub(super) mod chrome;
 pub(super) mod closest;
 pub(super) mod jaeger;
+mod named_ids;
 #[doc(hidden)]
 pub mod otlp;
 #[doc(hidden)]

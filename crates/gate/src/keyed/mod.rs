@@ -5,6 +5,7 @@
 //! `timeline` draws an example.
 
 mod decide;
+mod packed;
 mod rule;
 mod sightings;
 mod timeline;

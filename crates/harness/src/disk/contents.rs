@@ -137,12 +137,13 @@ impl Contents {
 
     /// Keeps a random part of the unsynced changes; without `random`, those before the last sync of any range. Describes what
     /// was lost, if anything was.
-    pub(super) fn lose_power(&mut self, random: Option<&mut Random>) -> Option<String> {
+    pub(super) fn lose_power(&mut self, random: Option<&mut Random>, zero_tails: bool) -> Option<String> {
         if self.unsynced.is_empty() {
             return None;
         }
 
-        let cached_size = std::mem::replace(&mut self.size, self.synced_size);
+        let synced_size = self.synced_size;
+        let cached_size = std::mem::replace(&mut self.size, synced_size);
         let mut cached_pages = BTreeMap::new();
         for (page, synced) in std::mem::take(&mut self.undo) {
             let cached = match synced {
@@ -154,7 +155,7 @@ impl Contents {
 
         let changes = std::mem::take(&mut self.unsynced);
         let kept = match random {
-            Some(random) => survivors(&changes, self.size, &|page| self.pages.contains_key(&page), random),
+            Some(random) => survivors(&changes, self.size, &|page| self.pages.contains_key(&page), zero_tails, random),
             None => changes[..self.before_last_sync].to_vec(),
         };
         let share = if kept.is_empty() { "its" } else { "a part of its" };
@@ -163,7 +164,13 @@ impl Contents {
 
         let size = (self.size != cached_size).then(|| format!("it has {} bytes instead of {cached_size}", self.size));
         let stale = self.difference(&cached_pages, cached_size);
-        let stale = stale.map(|range| format!("it has older data between bytes {} and {}", range.start, range.end));
+        let is_blank = |range: &Range<u64>| {
+            range.start >= synced_size
+                && range.end - range.start <= PAGE_BYTES
+                && self.read(range.start, range.end - range.start).iter().all(|byte| *byte == 0)
+        };
+        let older = if stale.as_ref().is_some_and(is_blank) { "zeros" } else { "older data" };
+        let stale = stale.map(|range| format!("it has {older} between bytes {} and {}", range.start, range.end));
         let effects: Vec<String> = size.into_iter().chain(stale).collect();
         (!effects.is_empty()).then(|| format!("lost {share} unsynced changes; {}", effects.join(", and ")))
     }

@@ -52,6 +52,8 @@ struct Faults {
     fsync_keeps_names: bool,
     /// The seed of the next power loss.
     seed: Option<u64>,
+    /// Whether it may leave zeros in the place of an append.
+    zero_tails: bool,
     last_damage: Option<Damage>,
     changes: Vec<FileChange>,
 }
@@ -146,8 +148,10 @@ impl Disk {
     }
 
     /// Decides what survives the next power loss. Without a seed, the disk returns to its last syncs.
-    pub fn seed_power_loss(&self, seed: Option<u64>) {
-        lock(&self.faults).seed = seed;
+    pub fn seed_power_loss(&self, seed: Option<u64>, zero_tails: bool) {
+        let mut faults = lock(&self.faults);
+        faults.seed = seed;
+        faults.zero_tails = zero_tails;
     }
 
     /// No sync completes from now on; with a seed, a few still may. A process that waits for one can't end before
@@ -168,7 +172,7 @@ impl Disk {
         if faults.fsync_keeps_names {
             device.tree.keep_marked_names();
         }
-        let changes = device.tree.lose_power(faults.seed.take());
+        let changes = device.tree.lose_power(faults.seed.take(), faults.zero_tails);
         faults.changes.extend(changes);
         device.stalled.take().into_iter().flatten().for_each(|sync| sync.error(fuser::Errno::EIO));
     }

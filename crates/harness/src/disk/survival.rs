@@ -4,6 +4,8 @@
 //!
 //! - Changes of the size are journaled, so a prefix of them survives, each with its data. An append may end at any page, and
 //!   never leaves garbage.
+//! - ext4 orders only the data of new blocks. So an append to a block that the file already has may leave its size without its
+//!   data, which then reads as zeros.
 //! - Pages are written back in any order, so each page has a prefix of its own writes.
 //! - A page that is overwritten may be torn between two sectors.
 //!
@@ -41,6 +43,7 @@ pub(super) fn survivors(
     changes: &[Change],
     synced_size: u64,
     is_allocated: &dyn Fn(u64) -> bool,
+    zero_tails: bool,
     random: &mut Random,
 ) -> Vec<Change> {
     let journaled = journaled_positions(changes, synced_size);
@@ -74,6 +77,16 @@ pub(super) fn survivors(
             // Later writes went to new blocks, which the file does not get.
             Change::Resize(_) | Change::Zero(_) => break,
         }
+    }
+
+    // This is drawn last, so that a seed decides all else as it does without zeros.
+    if zero_tails
+        && let Some(Change::Write { offset, bytes }) = changes.get(journal_end)
+        && offset / PAGE_BYTES < size.div_ceil(PAGE_BYTES)
+        && is_allocated(offset / PAGE_BYTES)
+        && random.chance(0.5)
+    {
+        survivors.push(Change::Resize(offset + bytes.len() as u64));
     }
     survivors
 }

@@ -153,7 +153,7 @@ fn a_loss_of_power_leaves_exactly_what_was_synced() {
                     model.synced_names = model.names.clone();
                 }
                 1 | 2 => {
-                    tree.lose_power(None);
+                    tree.lose_power(None, false);
                     losses += u32::from(model.names != model.synced_names);
                     model.names = model.synced_names.clone();
                     for (file, bytes) in &mut model.bytes {
@@ -202,7 +202,7 @@ fn a_seeded_loss_leaves_the_names_of_some_moment_since_the_last_sync_of_a_folder
             states.push(tree.paths());
         }
 
-        tree.lose_power(Some(seed));
+        tree.lose_power(Some(seed), true);
         let paths = tree.paths();
         assert!(states.contains(&paths), "seed {seed}");
         assert!(paths.values().all(|number| tree.inode(*number).is_ok_and(|inode| inode.links > 0)), "seed {seed}");
@@ -243,7 +243,7 @@ fn a_seeded_loss_leaves_each_sector_as_it_was_at_some_moment_since_its_sync() {
             states.push(contents.read(0, u64::MAX));
         }
 
-        let description = contents.lose_power(Some(&mut random));
+        let description = contents.lose_power(Some(&mut random), false);
         let left = contents.read(0, u64::MAX);
         assert_eq!(description.is_some(), states.last() != Some(&left), "seed {seed}");
         assert!(contents.size() >= least_size, "seed {seed}");
@@ -263,7 +263,7 @@ fn outcomes(synced_bytes: usize, block_bytes: usize, change: impl Fn(&mut Conten
         contents.write(0, &vec![b'o'; synced_bytes]);
         contents.sync();
         change(&mut contents);
-        contents.lose_power(Some(&mut Random::new(seed)));
+        contents.lose_power(Some(&mut Random::new(seed)), true);
         contents.read(0, u64::MAX).chunks(block_bytes).map(|block| char::from(block[0])).collect()
     });
     outcomes.collect::<BTreeSet<String>>().into_iter().collect()
@@ -289,6 +289,20 @@ fn appends_survive_as_a_prefix_and_overwrites_in_any_order_or_torn() {
 }
 
 #[test]
+fn an_append_within_a_block_may_leave_zeros_unless_the_schedule_has_none() {
+    assert_eq!(outcomes(2, 1, |file| file.write(2, b"nn")), ["oo", "oo\0\0", "oonn"]);
+
+    for seed in 0..100 {
+        let mut contents = Contents::default();
+        contents.write(0, b"oo");
+        contents.sync();
+        contents.write(2, b"nn");
+        contents.lose_power(Some(&mut Random::new(seed)), false);
+        assert!(!contents.read(0, u64::MAX).contains(&0), "seed {seed}");
+    }
+}
+
+#[test]
 fn a_synchronous_write_saves_other_pages_only_without_a_seed() {
     fn change(file: &mut Contents) {
         file.write(4096, b"d");
@@ -299,7 +313,7 @@ fn a_synchronous_write_saves_other_pages_only_without_a_seed() {
 
     let mut contents = Contents::default();
     change(&mut contents);
-    assert_eq!(contents.lose_power(None), None);
+    assert_eq!(contents.lose_power(None, false), None);
 }
 
 #[test]
@@ -313,7 +327,7 @@ fn damage_hits_the_data_of_an_eligible_file_outlasts_a_power_loss_and_can_be_und
 
         let random = &mut Random::new(seed);
         let damage = Damage::inflict(&mut tree, kind, &|path| path.ends_with("log"), SystemTime::UNIX_EPOCH, random);
-        tree.lose_power(None);
+        tree.lose_power(None, false);
         let left = tree.inode(log).unwrap().contents.read(0, u64::MAX);
         let flipped: u32 = left.iter().zip(&original[..5000]).map(|(new, old)| (new ^ old).count_ones()).sum();
         match kind {

@@ -316,7 +316,7 @@ impl Tree {
 
     /// Keeps a random part of what was not synced. Without a seed, each file returns to its last sync, and the names to the
     /// last sync of any file.
-    pub(super) fn lose_power(&mut self, seed: Option<u64>) -> Vec<FileChange> {
+    pub(super) fn lose_power(&mut self, seed: Option<u64>, zero_tails: bool) -> Vec<FileChange> {
         let before = self.paths();
         let kept = seed.map_or(self.sync_mark, |seed| {
             self.crash_points[prefix_length(self.crash_points.len() - 1, &mut Random::new(seed))]
@@ -333,7 +333,8 @@ impl Tree {
         for (path, number) in after {
             // With a stream for each path, a replay treats a file alike whatever other files there are.
             let mut random = seed.map(|seed| Random::stream(seed, &path.to_string_lossy()));
-            let loss = self.inodes.get_mut(&number).and_then(|inode| inode.contents.lose_power(random.as_mut()));
+            let loss =
+                self.inodes.get_mut(&number).and_then(|inode| inode.contents.lose_power(random.as_mut(), zero_tails));
             changes.extend(loss.map(|description| FileChange { path, description }));
         }
 

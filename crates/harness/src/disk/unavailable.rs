@@ -44,7 +44,7 @@ impl Disk {
     pub fn begin_run(&self, _: bool) {}
 
     #[doc(hidden)]
-    pub fn seed_power_loss(&self, _: Option<u64>) {}
+    pub fn seed_power_loss(&self, _: Option<u64>, _: bool) {}
 
     #[doc(hidden)]
     pub fn damage(&self, _: DamageKind, _: &dyn Fn(&Path) -> bool, _: u64) -> bool {

@@ -17,6 +17,7 @@ pub(super) struct WindowDetails {
     pub leader: Option<usize>,
     pub offset_ms: Option<i64>,
     pub seed: Option<u32>,
+    pub zero_tails: bool,
 }
 
 /// A fault that real processes can be given without privileges.

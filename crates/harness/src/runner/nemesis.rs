@@ -38,6 +38,8 @@ pub(super) struct Injection {
     pub offset_ms: Option<i64>,
     /// Of a fault of disks. A power loss without one takes all that was not synced.
     pub seed: Option<u32>,
+    /// Of a power loss with a seed: whether it may leave zeros in the place of an append.
+    pub zero_tails: bool,
 }
 
 /// Injects these faults in turn until `end`, and then those again that have not tested enough.
@@ -140,7 +142,13 @@ impl Injection {
             let length = (shortest * (longest / shortest).powf(random.unit())) as i64;
             if random.chance(0.5) { length } else { -length }
         });
-        Self { fault, victims, offset_ms, seed: fault.is_of_disk().then(|| random.next() as u32) }
+        Self {
+            fault,
+            victims,
+            offset_ms,
+            seed: fault.is_of_disk().then(|| random.next() as u32),
+            zero_tails: fault == Disruption::PowerLoss,
+        }
     }
 
     /// The power losses that a pass needs leave nothing to chance, so that a short run finds a missing sync.
@@ -157,9 +165,10 @@ impl Injection {
 
 /// Injects a fault, and ends it after `lasts`, unless that returns false because the run was stopped.
 pub(super) fn inject(stage: &Stage<'_>, injection: &Injection, lasts: &dyn Fn() -> bool) -> Result<(), String> {
-    let Injection { fault, victims, offset_ms, seed } = injection;
+    let Injection { fault, victims, offset_ms, seed, zero_tails } = injection;
     let window = open_window(stage, fault.id(), victims, *offset_ms);
     lock(&stage.details)[window].seed = *seed;
+    lock(&stage.details)[window].zero_tails = *zero_tails && seed.is_some();
     let has_lasted = match fault {
         // The stall is a part of its length, and a replay calls operations during it.
         Disruption::PowerLoss => std::thread::scope(|scope| {
@@ -255,7 +264,10 @@ fn switch(stage: &Stage<'_>, injection: &Injection, is_on: bool) -> Result<(), S
         }
         Disruption::PowerLoss if is_on => {
             for &node in victims {
-                cluster.disk(node).into_iter().for_each(|disk| disk.seed_power_loss(injection.seed_of(node)));
+                cluster
+                    .disk(node)
+                    .into_iter()
+                    .for_each(|disk| disk.seed_power_loss(injection.seed_of(node), injection.zero_tails));
             }
             let wait = |()| _ = stage.clock.sleep(STALL / victims.len() as u32, &stage.stop);
             each(&|node| cluster.stall_syncs(node).map(wait))?;
@@ -287,7 +299,7 @@ fn switch(stage: &Stage<'_>, injection: &Injection, is_on: bool) -> Result<(), S
 pub(super) fn open_window(stage: &Stage<'_>, kind: &str, victims: &[usize], offset_ms: Option<i64>) -> usize {
     let nodes = victims.iter().map(|&node| stage.nodes[node].clone()).collect();
     let (leader, mut windows) = (stage.leader(), lock(&stage.windows));
-    lock(&stage.details).push(WindowDetails { leader, offset_ms, seed: None });
+    lock(&stage.details).push(WindowDetails { leader, offset_ms, seed: None, zero_tails: false });
     windows.push(FaultWindow { kind: kind.to_owned(), nodes, start_ns: stage.clock.now_ns() as i64, end_ns: None });
     windows.len() - 1
 }

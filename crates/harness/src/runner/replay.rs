@@ -120,7 +120,13 @@ impl<'a> Replay<'a> {
             // Damage and upgrades stay with their nodes, which therefore can't change places.
             let is_lasting = stage.trial.faults.iter().any(|of| *of == Disruption::Restart || of.damage().is_some());
             let victims = self.victims(fault, &stage.nodes, stage.leader().filter(|_| !is_lasting));
-            let injection = Injection { fault: kind, victims, offset_ms: fault.offset_ms, seed: fault.seed };
+            let injection = Injection {
+                fault: kind,
+                victims,
+                offset_ms: fault.offset_ms,
+                seed: fault.seed,
+                zero_tails: fault.zero_tails,
+            };
             nemesis::inject(stage, &injection, &|| {
                 let late = (stage.clock.elapsed() - stage.begin).saturating_sub(Duration::from_nanos(fault.start_ns));
                 self.lag_ns.fetch_max(late.as_nanos() as u64, Ordering::AcqRel);

@@ -38,6 +38,9 @@ pub struct ScheduledFault {
     pub offset_ms: Option<i64>,
     /// Of a fault of disks: it decides what survives or is damaged.
     pub seed: Option<u32>,
+    /// Whether a power loss may leave zeros in the place of an append. Without it, the seeds of older schedules keep their meaning.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub zero_tails: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -171,6 +174,7 @@ impl RunSchedule {
                 _ if fault.seed.is_some() && !kind.is_some_and(Disruption::is_of_disk) => {
                     "only a fault of disks has a `seed`"
                 }
+                _ if fault.zero_tails && kind != Some(Disruption::PowerLoss) => "only a power-loss has `zero-tails`",
                 _ if distinct.len() < fault.nodes.len() => "it names a node twice",
                 _ if fault.end_ns() > LATEST_NS => "it ends after more than two days",
                 Some(free_ns) if fault.start_ns < free_ns => "it begins before the last fault of its series has ended",

@@ -440,6 +440,7 @@ impl Conducted {
             leader: details.leader.map(|node| nodes[node].clone()),
             offset_ms: details.offset_ms,
             seed: details.seed,
+            zero_tails: details.zero_tails,
             start_ns: (window.start_ns as u64).saturating_sub(*begin_ns),
             duration_ns: window.end_ns.map_or(0, |end_ns| (end_ns - window.start_ns) as u64),
         });

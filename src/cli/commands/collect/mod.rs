@@ -339,7 +339,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
         Ok(if counting.clone().any(|(summary, _)| summary.violations > 0) {
             1
-        } else if args.store.is_none() && counting.any(|(summary, _)| summary.is_too_short()) {
+        } else if counting.any(|(summary, _)| summary.is_too_short()) {
             crate::cli::exit::INCONCLUSIVE
         } else {
             0

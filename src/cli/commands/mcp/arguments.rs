@@ -33,10 +33,17 @@ pub(super) struct Parameter {
 }
 
 impl Parameter {
-    pub(super) fn check(&self, value: &Value) -> Result<(), String> {
-        match (self.kind, value) {
+    /// Checks the type of a value. In JSON Schema, `5.0` is an integer, so it becomes `5`.
+    pub(super) fn accept(&self, value: &mut Value) -> Result<(), String> {
+        match (self.kind, &*value) {
             ("string", Value::String(_)) | ("boolean", Value::Bool(_)) => Ok(()),
             ("integer", _) if value.is_u64() => Ok(()),
+            ("integer", _)
+                if let Some(number) = value.as_f64().filter(|number| *number >= 0.0 && number.fract() == 0.0) =>
+            {
+                *value = (number as u64).into();
+                Ok(())
+            }
             _ => Err(format!("{}: expected the type {}. {}", self.name, self.kind, self.description)),
         }
     }

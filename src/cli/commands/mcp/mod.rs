@@ -6,13 +6,19 @@
 mod arguments;
 mod paging;
 mod questions;
+mod relay;
 mod server;
 mod spans;
 mod tools;
 
 use crate::cli::args::{self, Global};
 use crate::cli::limits;
+use crate::cli::notes::note;
 use crate::cli::serving::{self, Served};
+use crate::formats::input::{is_backend, not_a_glob};
+use crate::pipeline::Inputs;
+use crate::pipeline::explorer::check_inputs;
+use std::path::Path;
 
 const MIN_ANSWER_BYTES: usize = 1000;
 
@@ -41,8 +47,20 @@ fn answer_size(text: &str) -> Result<usize, String> {
     if bytes < MIN_ANSWER_BYTES { Err("expected at least 1KB".to_owned()) } else { Ok(bytes) }
 }
 
+/// Whether an input is a path that does not exist yet, or a glob.
+fn is_awaited(path: &str) -> bool {
+    path != "-" && !is_backend(path) && not_a_glob(path).is_none() && !Path::new(path).exists()
+}
+
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let served = Served::new(&args.inputs, &args.configuration)?;
+
+    // An agent starts its servers before it runs the test that writes an input.
+    let (awaited, paths): (Vec<String>, _) = served.inputs.paths.iter().cloned().partition(|path| is_awaited(path));
+    check_inputs(&Inputs { paths, ..served.inputs.clone() })?;
+    for path in awaited.iter().filter(|_| !global.quiet) {
+        note(&format!("note: no file is called {path} yet; each call looks for it again"));
+    }
 
     limits::serve(global, |context| {
         let context = served.context(context, global);

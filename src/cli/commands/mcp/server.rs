@@ -2,6 +2,7 @@
 
 use super::paging;
 use super::questions::Question;
+use super::relay::{BUFFER_BYTES, LineRelay};
 use super::tools::{self, ToolEntry};
 use crate::cli::notes::printed;
 use crate::config::Loaded;
@@ -18,6 +19,7 @@ use rmcp::service::{RequestContext, ServerInitializeError};
 use rmcp::{ErrorData, RoleServer, ServerHandler, ServiceExt};
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::io::{DuplexStream, duplex};
 use tokio::sync::Mutex;
 
 const INSTRUCTIONS: &str = "Causet reads recorded traces and histories. For slow or failing requests, begin with find_causes; \
@@ -136,7 +138,19 @@ pub(super) fn serve(session: Session) -> Result<(), String> {
 }
 
 async fn converse(handler: Handler) -> Result<(), String> {
-    match handler.serve((tokio::io::stdin(), tokio::io::stdout())).await {
+    let (to_server, requests) = duplex(BUFFER_BYTES);
+    let (responses, from_server) = duplex(BUFFER_BYTES);
+    let relay = Arc::new(LineRelay::new());
+
+    // If a standard stream fails, the server finds its pipe closed, as when the client has left.
+    let reader = Arc::clone(&relay);
+    tokio::spawn(async move { reader.requests(to_server).await });
+    let (result, _) = tokio::join!(respond(handler, requests, responses), relay.responses(from_server));
+    result
+}
+
+async fn respond(handler: Handler, requests: DuplexStream, responses: DuplexStream) -> Result<(), String> {
+    match handler.serve((requests, responses)).await {
         Ok(service) => service.waiting().await.map(drop).map_err(|error| error.to_string()),
         Err(ServerInitializeError::ConnectionClosed(_)) => Ok(()),
         Err(error) => Err(format!("standard input: expected a client of MCP: {error}")),

@@ -110,7 +110,7 @@ impl ToolEntry {
         }
 
         for parameter in self.parameters() {
-            given.get(parameter.name).map_or(Ok(()), |value| parameter.check(value))?;
+            given.get_mut(parameter.name).map_or(Ok(()), |value| parameter.accept(value))?;
         }
 
         serde_json::from_value(Value::Object(given)).map_err(|error| format!("arguments: {error}"))

@@ -2,7 +2,8 @@
 
 use crate::calls::Databases;
 use crate::detect::prelude::*;
-use crate::store::{Any, SpanKind};
+use crate::store::{Any, SpanKind, Sym};
+use causet_checkers::order::Sort;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -22,11 +23,19 @@ pub(crate) const DETECTOR: Detector = Detector {
 const TAKEN: usize = 0;
 const OF: usize = 1;
 
+/// A span with loops, and the service and the name of their calls.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct LoopOwner {
+    parent: usize,
+    names: [Sym; 2],
+}
+
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let store = view.store;
     let least = thresholds.get("least-calls").max(2.0) as usize;
     let (mut tally, databases) = (Tally::default(), Databases::new(store));
     let generation = store.key("gen_ai.operation.name");
+    let mut loops = Vec::new();
     for (parent, calls) in repeated_calls(view, least, |call| Some(view.identity(call))) {
         let first = store.span(calls[0] as usize);
         let leaves = |call: &&u32| {
@@ -43,17 +52,40 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         if !enough || is_conversation || !is_sequential(store, &calls) {
             continue;
         }
-        let taken = calls.iter().map(|&call| store.span(call as usize).duration()).fold(0, u64::saturating_add);
+        loops.push((LoopOwner { parent, names: [first.service(), first.name()] }, calls));
+    }
+
+    // A caller with a loop for each of several statements counts once, or else its share would be divided among them.
+    for (LoopOwner { parent, names }, loops) in crate::statistics::grouped(loops.into_iter()) {
+        let calls: usize = loops.iter().map(Vec::len).sum();
         let counts = Counts {
-            calls: calls.len() as u64,
+            calls: calls as u64,
             found: Examples::new(store, std::iter::once((0, parent as u32))),
-            sums: [taken, store.span(parent).duration(), 0],
-            peaks: [Some(calls.len() as i64), None, None, None],
+            sums: [time_in(view, &loops), store.span(parent).duration(), 0],
+            peaks: [Some(calls as i64), None, None, None],
             ..Counts::default()
         };
-        tally.add(named(store, &[first.service(), first.name()]), counts);
+        tally.add(named(store, &names), counts);
     }
     tally
+}
+
+/// The time that some loops take. They may run beside each other, so their times can't be added.
+fn time_in(view: &View<'_>, loops: &[Vec<u32>]) -> u64 {
+    let span = |call: &u32| view.store.span(*call as usize);
+    let longest =
+        loops.iter().map(|calls| calls.iter().map(|call| span(call).duration()).fold(0, u64::saturating_add)).max();
+
+    let mut calls = loops.concat();
+    calls.order_by_key(|call| span(call).start());
+    let mut covered = 0;
+    let mut reached = 0;
+    for call in calls.iter().map(span) {
+        let end = call.start().saturating_add(call.duration());
+        covered += end.saturating_sub(call.start().max(reached));
+        reached = end.max(reached);
+    }
+    longest.unwrap_or(0).max(covered)
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {

@@ -6,11 +6,11 @@
 
 mod write;
 
-use super::otlp;
 use super::otlp::json_decode::{
     EventFields, Level, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields, each,
 };
 use super::otlp::json_sink::base64;
+use super::{named_ids, otlp};
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Seed, Text, message};
 use crate::{Format, Reading, Source, Writes};
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -55,12 +55,7 @@ fn recognises(head: &[u8]) -> bool {
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     otlp::json::skip_bom(source)?;
-    let head = source.peek(crate::HEAD)?;
-    let ids =
-        memchr::memmem::find_iter(&head, "\"spanID\"").filter_map(|at| head[at..].split(|byte| *byte == b'"').nth(3));
-    if ids.take(100).any(is_name) {
-        source.assume("ids that are not hexadecimal are names; each gets an id of its own".to_owned());
-    }
+    named_ids::note(source, ["traceID", "spanID"])?;
     otlp::json::stream::<Document>(source, source.first_line, &["data", "spans"], into)
 }
 
@@ -279,16 +274,9 @@ pub(crate) fn nanoseconds(value: &Scalar<'_>) -> Result<u64, String> {
     micros.checked_mul(1000).ok_or_else(|| format!("{micros} microseconds are beyond 64 bits of nanoseconds"))
 }
 
-/// Whether an id is a short word, as in traces that were written for a test. A damaged id has its usual length.
-fn is_name(id: &[u8]) -> bool {
-    id.len() < 11
-        && id.iter().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte))
-        && !id.iter().all(u8::is_ascii_hexdigit)
-}
-
 /// Adds the leading zeros that Jaeger may omit from an id, or derives an id from a name.
 pub(crate) fn padded<'de>(id: &Text<'de>, digits: usize) -> Text<'de> {
-    if is_name(&id.0) {
+    if named_ids::is_short_word(&id.0) {
         return text(format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied())));
     }
     if id.0.len() >= digits || id.is_empty() || !id.0.iter().all(u8::is_ascii_hexdigit) {

@@ -94,7 +94,7 @@ pub fn decode_traces_within<E>(
         // Most commas are between values; only if they are many, those in strings are worth excluding.
         let is_dense = memchr::memchr_iter(b',', &bytes).count() * STORED_VALUE_BYTES > 2 * bytes.len();
         reserve(transient + bytes.len().max(if is_dense { json_values(&bytes) * STORED_VALUE_BYTES } else { 0 }))?;
-        if json_direct::document(&bytes, 0, 1, &mut Recent::default(), &mut reading).is_none() {
+        if json_direct::document(&bytes, 0, 1, &mut Recent::of_request(), &mut reading).is_none() {
             json_salvage::document(&bytes, 0, 1, &mut reading);
         }
     } else {

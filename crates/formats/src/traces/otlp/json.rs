@@ -186,7 +186,7 @@ pub(crate) fn decode_document(text: &[u8], offset: u64, line: u64, into: &mut Re
     let earlier = std::mem::take(&mut into.skipped);
     let mut document = serde_json::Deserializer::from_slice(text);
     document.disable_recursion_limit();
-    let result = <Document>::decode(&mut Sink::of_document(into, offset, line), &mut document);
+    let result = <Document>::decode(&mut Sink::of_file(into, offset, line), &mut document);
     let skipped = std::mem::replace(&mut into.skipped, earlier);
     let is_well_formed = || {
         let mut cursor = JsonCursor { text, at: 0 };
@@ -269,7 +269,7 @@ pub(crate) fn stream<L: Level>(
             first = input.byte()?;
         }
         let Some(byte) = first else { return Ok(()) };
-        let mut sink = Sink::of_document(into, input.offset - 1, line.get());
+        let mut sink = Sink::of_file(into, input.offset - 1, line.get());
         sink.place.lists = lists;
         sink.line = Some(&line);
         let mut document = serde_json::Deserializer::from_reader(io::Cursor::new([byte]).chain(&mut input));

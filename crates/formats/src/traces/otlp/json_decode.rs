@@ -47,6 +47,8 @@ pub(crate) struct Sink<'a> {
     pub(crate) position: ReadPosition,
     /// The parser's current line, for documents that span several lines.
     pub(crate) line: Option<&'a Cell<u64>>,
+    /// Whether ids may be names.
+    pub(crate) reads_names: bool,
 }
 
 impl Sink<'_> {

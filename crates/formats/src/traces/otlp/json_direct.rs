@@ -22,10 +22,18 @@ const MAX_DEPTH: usize = 8;
 /// What was seen before, because it is likely to come again.
 #[derive(Default)]
 pub(super) struct Recent {
+    /// Whether the documents are requests to a receiver, in which ids must not be names.
+    is_of_request: bool,
     /// The trace id of the last span, as text with quotes and as a number.
     trace: Option<([u8; 34], u128)>,
     /// Items of the lists and maps that are being read.
     pairs: Vec<(Sym, Packed)>,
+}
+
+impl Recent {
+    pub(super) fn of_request() -> Self {
+        Self { is_of_request: true, ..Self::default() }
+    }
 }
 
 /// A longer resource or scope is parsed to find its end.
@@ -67,7 +75,7 @@ pub(super) fn document(text: &[u8], offset: u64, line: u64, recent: &mut Recent,
     let new = std::mem::replace(&mut into.skipped, skipped);
     if done.is_none() {
         into.spans.reset(&mark);
-        *recent = Recent::default();
+        *recent = Recent { is_of_request: recent.is_of_request, ..Recent::default() };
         return None;
     }
     into.skipped.append(new);
@@ -224,6 +232,7 @@ impl Reader<'_> {
         json.disable_recursion_limit();
         let mut sink = Sink::of_document(self.into, self.place.offset, self.place.line);
         sink.place = self.place;
+        sink.reads_names = !self.recent.is_of_request;
         Span::decode(&mut sink, &mut json).ok()
     }
 

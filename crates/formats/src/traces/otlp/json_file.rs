@@ -30,6 +30,7 @@ fn recognises(head: &[u8]) -> bool {
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     skip_bom(source)?;
+    crate::traces::named_ids::note(source, ["traceId", "spanId"])?;
     let head = source.peek(crate::HEAD)?;
     if frames::recognise(&head).is_some() {
         return frames::read(source, into);

@@ -13,6 +13,7 @@ use crate::store::{
 };
 use crate::syntax::json::{AnyValue, KeyValue, ONCE, Scalar, Text};
 use crate::trace_context::not_zero;
+use crate::traces::named_ids;
 use std::cell::Cell;
 
 const KINDS: &[&str] = &[
@@ -29,13 +30,18 @@ impl<'a> Sink<'a> {
     /// Creates a sink for a document that begins at this position.
     pub(crate) fn of_document(into: &'a mut Reading, offset: u64, line: u64) -> Self {
         let place = Place { offset, line, indices: [0; 3], lists: OTLP_LISTS, row: None };
-        Self { into, place, position: ReadPosition::new(PositionUnit::Line, line), line: None }
+        Self { into, place, position: ReadPosition::new(PositionUnit::Line, line), line: None, reads_names: false }
+    }
+
+    /// The same for a document in a file, whose ids may be names. A receiver keeps to the protocol, and refuses those.
+    pub(crate) fn of_file(into: &'a mut Reading, offset: u64, line: u64) -> Self {
+        Self { reads_names: true, ..Self::of_document(into, offset, line) }
     }
 
     /// Creates a sink for a span in a table row.
     pub(crate) fn of_row(into: &'a mut Reading, row: u64) -> Self {
         let place = Place { offset: 0, line: 0, indices: [0; 3], lists: &[], row: Some(row) };
-        Self { into, place, position: ReadPosition::new(PositionUnit::Row, row), line: None }
+        Self { into, place, position: ReadPosition::new(PositionUnit::Row, row), line: None, reads_names: false }
     }
 
     /// Reports a value of the wrong type, which was treated as absent.
@@ -98,9 +104,9 @@ impl<'a> Sink<'a> {
     pub(crate) fn span(&mut self, span: &SpanFields<'_>) -> Result<(), String> {
         // Validate everything that can reject the span before storing any of it.
         let mut new = NewSpan {
-            trace_id: trace_id("traceId", &span.trace_id.0)?,
-            id: span_id("spanId", &span.span_id.0)?,
-            parent: if is_none(&span.parent.0) { 0 } else { span_id("parentSpanId", &span.parent.0)? },
+            trace_id: self.trace_id(&span.trace_id)?,
+            id: self.span_id("spanId", &span.span_id)?,
+            parent: if is_none(&span.parent.0) { 0 } else { self.span_id("parentSpanId", &span.parent)? },
             start: span.start.unsigned().map_err(|reason| format!("startTimeUnixNano: {reason}"))?,
             end: span.end.unsigned().map_err(|reason| format!("endTimeUnixNano: {reason}"))?,
             kind: span.kind.enumeration(KINDS).map_err(|reason| format!("kind: {reason}"))?,
@@ -128,6 +134,14 @@ impl<'a> Sink<'a> {
         Ok(())
     }
 
+    fn trace_id(&self, id: &Text<'_>) -> Result<u128, String> {
+        trace_id("traceId", &id.0).or_else(|error| named_ids::trace_id(&id.0).filter(|_| self.reads_names).ok_or(error))
+    }
+
+    fn span_id(&self, field: &str, id: &Text<'_>) -> Result<u64, String> {
+        span_id(field, &id.0).or_else(|error| named_ids::span_id(&id.0).filter(|_| self.reads_names).ok_or(error))
+    }
+
     fn event(&mut self, event: &EventFields<'_>) {
         let time = event.time.unsigned().unwrap_or_else(|reason| {
             self.skip(format!("an event's time, kept as 0: {reason}"));
@@ -143,7 +157,7 @@ impl<'a> Sink<'a> {
     }
 
     fn link(&mut self, link: &LinkFields<'_>) {
-        let ids = trace_id("traceId", &link.trace_id.0).and_then(|t| Ok((t, span_id("spanId", &link.span_id.0)?)));
+        let ids = self.trace_id(&link.trace_id).and_then(|t| Ok((t, self.span_id("spanId", &link.span_id)?)));
         let (trace_id, span_id) = match ids {
             Ok(ids) => ids,
             Err(reason) => return self.skip(format!("link skipped: {reason}")),

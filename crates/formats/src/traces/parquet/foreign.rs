@@ -77,6 +77,8 @@ fn own_table(rows: &[Value]) -> Result<ColumnTable<'static>, String> {
             let cell = field(row, name).filter(|cell| !cell.is_nil()).unwrap_or(&Value::Int(0));
             let number = match cell {
                 Value::Int(number) => Some((*number).into()),
+                // pandas makes doubles of a column with an empty cell. As times, they are exact to 256 ns.
+                Value::Float(number) if number.get().fract() == 0.0 => Some(number.get() as i128),
                 Value::BigInt(text) | Value::Str(text) => {
                     text.parse().ok().or_else(|| times::instant(text).map(i128::from))
                 }

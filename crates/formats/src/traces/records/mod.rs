@@ -5,6 +5,7 @@
 mod collector_debug;
 mod dotnet;
 mod legacy;
+mod listed;
 pub(crate) mod mapping;
 pub(crate) mod nested;
 mod outcome;
@@ -17,6 +18,7 @@ mod values;
 mod vendors;
 
 use crate::options::spans::SpanMapping;
+use crate::syntax::hits::HitsPage;
 use crate::syntax::records::{self, Notation, Records};
 use crate::syntax::table;
 use crate::syntax::table::{Header, TableRows};
@@ -117,6 +119,7 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
     let is_span = |record: &Value| is_mapped_span(record, &options.spans);
     let (mut spans, mut objects) = (SpanRecords::new(source), Records::new(source, notation));
     let (mut is_legacy, mut has_next_page, mut others) = (false, false, OtherDocuments::default());
+    let mut hits = Vec::new();
     while let Some((at, document)) = objects.next()? {
         let document = match document {
             Ok(document) => document,
@@ -130,6 +133,7 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
         if contents.is_page || others.is_empty_page(&document) {
             has_next_page = contents.has_next_page;
         }
+        hits.extend(HitsPage::of(&document));
         let mut has_span = false;
         for record in &contents.records {
             if !is_span(record) && !roles::may_be_span(&options.spans.apply(record)) {
@@ -148,6 +152,7 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
         }
     }
     source.pages = others.pages.clone().map(|shape| (shape, has_next_page));
+    source.hits = hits;
     others.report(source, into);
     spans.finish(source, into, is_legacy);
     Ok(())

@@ -1,5 +1,6 @@
 //! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
+use super::listed::Unlisted;
 use super::mapping::Declared;
 use super::outcome::{Indicator, OutcomeFields, is_defined};
 use super::parents::ParentCandidates;
@@ -115,6 +116,11 @@ impl SpanRecords {
         (process, header): (Option<&Value>, Option<&Header>),
         into: &mut Reading,
     ) {
+        if let Some(Unlisted { holder, children }) = Unlisted::of(record, &self.mapping) {
+            self.add_record(place, &holder, (process, header), into);
+            return children.iter().for_each(|child| self.add(place, child, process, into));
+        }
+
         self.first.get_or_insert(into.spans.len());
         let record = &self.mapping.opened(self.with_empty_cells(&self.partition.complete(record)));
         self.unseen.retain(|path| field(record, path).is_none());

@@ -117,6 +117,7 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Watched<'_, A> {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let first = into.spans.len();
     otlp::json::skip_bom(source)?;
+    super::named_ids::note(source, ["traceId", "id"])?;
     otlp::json::stream::<Spans<0>>(source, source.first_line, &["spans"], into)?;
     part_shared(into, first);
     Ok(())
