@@ -3,8 +3,8 @@
 //! Moments of different clocks have no total order, so the spans are sorted into *lanes*, one for each clock. A question about
 //! one span is a binary search in each lane: O(n · lanes · log n), also if all spans have one key.
 
+use super::packed::{Sighting, SpanKey};
 use super::rule::Demand;
-use super::sightings::{Sighting, SpanKey};
 use crate::causal::before::{ClockOrder, Elapsed, Finished, Moment};
 use crate::precedence::FirstToFinish;
 use causet_checkers::order::Sort;

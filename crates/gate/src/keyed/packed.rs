@@ -3,7 +3,6 @@
 //! Each is one record in a sorted set: its key, a serial number, and then its fields. So the records of a key are neighbors,
 //! and a key costs nothing beside them. Only the spans of one key are unpacked at a time.
 
-use super::sightings::{Sighting, SpanKey};
 use crate::causal::before::{ClockId, Moment, SpanMoments};
 use causet_checkers::history::Value;
 use foldhash::HashMap;
@@ -15,6 +14,29 @@ use std::sync::Arc;
 /// UTF-8 has neither of these bytes.
 const END_OF_PART: u8 = 0xfe;
 const END_OF_KEY: u8 = 0xff;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct SpanKey {
+    pub trace_id: u128,
+    pub span_id: u64,
+}
+
+pub(super) struct Sighting {
+    pub span_id: u64,
+    pub service: Arc<str>,
+    pub operation: Arc<str>,
+    pub moments: SpanMoments,
+    /// For `increasing`: a number.
+    pub value: Value,
+    /// Of a B: spans that started before it whatever the clocks say.
+    pub causes: Box<[SpanKey]>,
+}
+
+impl Sighting {
+    pub(super) fn id(&self) -> SpanKey {
+        SpanKey { trace_id: self.moments.trace_id, span_id: self.span_id }
+    }
+}
 
 /// The spans of one key, in the order in which they were added.
 pub(super) struct KeySightings {

@@ -1,9 +1,9 @@
 //! The spans that a rule by key is about, reduced to what outlives their store.
 
-use super::packed::{KeySightings, PackedSightings};
+use super::packed::{KeySightings, PackedSightings, Sighting, SpanKey};
 use super::rule::{Demand, KeyedRule};
 use crate::calls::Family;
-use crate::causal::before::{ClockEvidence, Moment, SpanMoments, SpanTimes};
+use crate::causal::before::{ClockEvidence, Moment, SpanTimes};
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Names, attribute, condition};
 use crate::formats::json_value;
@@ -13,66 +13,12 @@ use causet_checkers::history::Value;
 use causet_traces::statements::Statements;
 use causet_traces::transactions::StatementSpans;
 use foldhash::HashMap;
-use std::collections::BTreeMap;
 use std::sync::Arc;
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct SpanKey {
-    pub trace_id: u128,
-    pub span_id: u64,
-}
-
-pub(super) struct Sighting {
-    pub span_id: u64,
-    pub service: Arc<str>,
-    pub operation: Arc<str>,
-    pub moments: SpanMoments,
-    /// For `increasing`: a number.
-    pub value: Value,
-    /// Of a B: spans that started before it whatever the clocks say.
-    pub causes: Box<[SpanKey]>,
-}
-
-impl Sighting {
-    pub(super) fn id(&self) -> SpanKey {
-        SpanKey { trace_id: self.moments.trace_id, span_id: self.span_id }
-    }
-}
-
-/// Lets `verdict` borrow the spans of all keys, for which it unpacks them.
-#[derive(Default)]
-pub(super) struct Unpacking {
-    packed: PackedSightings,
-    all: std::sync::OnceLock<BTreeMap<Vec<String>, Vec<Sighting>>>,
-}
-
-impl Unpacking {
-    pub(super) fn len(&self) -> usize {
-        self.packed.key_count()
-    }
-
-    pub(super) fn get(&self, key: &[String]) -> Option<&Vec<Sighting>> {
-        self.all().get(key)
-    }
-
-    fn all(&self) -> &BTreeMap<Vec<String>, Vec<Sighting>> {
-        self.all.get_or_init(|| self.packed.each_key().map(|of| (of.key, of.spans.into_boxed_slice().into())).collect())
-    }
-}
-
-impl<'a> IntoIterator for &'a Unpacking {
-    type Item = (&'a Vec<String>, &'a Vec<Sighting>);
-    type IntoIter = std::collections::btree_map::Iter<'a, Vec<String>, Vec<Sighting>>;
-
-    fn into_iter(self) -> Self::IntoIter {
-        self.all().iter()
-    }
-}
 
 /// The spans that meet one condition.
 #[derive(Default)]
 pub(super) struct Side {
-    pub by_key: Unpacking,
+    pub by_key: PackedSightings,
     /// Those that lack a key, a number or a time, and those that may or may not meet it.
     pub unplaced: Count,
 }
@@ -130,11 +76,9 @@ impl Sightings {
 
     /// Until this time, the partner that precedes a subject may be older than the recording: for another key it came that long before.
     pub(super) fn lead_in_end_ns(&self) -> u64 {
-        let leads = self.subjects.by_key.packed.each_key().filter_map(|KeySightings { key, spans: subjects }| {
+        let leads = self.subjects.by_key.each_key().filter_map(|KeySightings { key, spans: subjects }| {
             let subject = subjects.iter().map(|span| span.moments.start.earliest).min()?;
-            subject.checked_sub(
-                self.partners.by_key.packed.of_key(&key).iter().map(|span| span.moments.start.earliest).min()?,
-            )
+            subject.checked_sub(self.partners.by_key.of_key(&key).iter().map(|span| span.moments.start.earliest).min()?)
         });
         self.first_ns.unwrap_or(0).saturating_add(leads.max().unwrap_or(0))
     }
@@ -142,7 +86,7 @@ impl Sightings {
     pub(crate) fn merge(&mut self, other: Self) {
         for (ours, theirs) in [(&mut self.subjects, other.subjects), (&mut self.partners, other.partners)] {
             ours.unplaced.merge(theirs.unplaced);
-            ours.by_key.packed.merge(theirs.by_key.packed);
+            ours.by_key.merge(theirs.by_key);
         }
         self.clocks.merge(other.clocks);
         self.first_ns = self.first_ns.into_iter().chain(other.first_ns).min();
@@ -198,7 +142,7 @@ impl<'a> Reader<'a> {
                 continue;
             }
             match answer.and(self.key(span)).zip(self.sighting(span, ancestors.as_deref())) {
-                Some((key, sighting)) => side.by_key.packed.add(&key, &sighting),
+                Some((key, sighting)) => side.by_key.add(&key, &sighting),
                 None => unplaced.push(span.index()),
             }
         }

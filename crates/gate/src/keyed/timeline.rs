@@ -6,7 +6,7 @@
 //! ```
 
 use super::decide::{Breach, KeySpans, chronological};
-use super::sightings::Sighting;
+use super::packed::Sighting;
 use crate::outcome::SpanRef;
 use crate::units::{counted, show_duration};
 use causet_checkers::order::Sort;

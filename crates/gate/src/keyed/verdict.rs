@@ -1,6 +1,7 @@
 //! The verdict on all keys of a rule. Spans that are not recorded, or have no key, may mend a lack or break a pass.
 
-use super::decide::{Breach, KeySpans, Trouble, is_worse};
+use super::decide::{KeySpans, Trouble, is_worse};
+use super::packed::{KeySightings, Sighting};
 use super::rule::{Demand, KeyedRule};
 use super::sightings::{Side, Sightings};
 use super::timeline::KeyTimeline;
@@ -13,7 +14,8 @@ use std::collections::BTreeMap;
 /// What is known about the traces as a whole.
 #[derive(Clone, Copy)]
 pub(crate) struct Recording<'a> {
-    pub is_sampled: bool,
+    /// Why whole traces may be absent, if they may.
+    pub lack: Option<&'a str>,
     /// The number of missing spans; `None` if incomplete traces are accepted as they are.
     pub missing: Option<usize>,
     /// What a report shows for a private value.
@@ -22,10 +24,17 @@ pub(crate) struct Recording<'a> {
     pub is_private: &'a dyn Fn(&str) -> bool,
 }
 
-struct Example<'a> {
-    key: &'a [String],
-    spans: KeySpans<'a>,
-    breach: Breach<'a>,
+/// The unpacked spans of one key.
+struct KeyCase {
+    key: Vec<String>,
+    subjects: Vec<Sighting>,
+    partners: Vec<Sighting>,
+}
+
+impl KeyCase {
+    fn spans<'a>(&'a self, frame: &KeySpans<'a>) -> KeySpans<'a> {
+        KeySpans { subjects: &self.subjects, partners: &self.partners, ..*frame }
+    }
 }
 
 /// `pass` is the answer with which the whole expectation holds.
@@ -43,32 +52,43 @@ pub(crate) fn judged(
     let clocks = seen.clocks.order(rule.clock_uncertainty);
     let lead_in_end_ns = seen.lead_in_end_ns();
     let mut counts: BTreeMap<Trouble, usize> = BTreeMap::new();
-    let mut worst: Option<Example<'_>> = None;
-    for (key, subjects) in &seen.subjects.by_key {
-        let partners = seen.partners.by_key.get(key).map_or(&[][..], Vec::as_slice);
-        let spans = KeySpans { subjects, partners, clocks: &clocks, last: seen.last, lead_in_end_ns };
-        let Some(breach) = spans.decide(rule.demand) else { continue };
-        *counts.entry(breach.trouble).or_default() += 1;
-        if worst.as_ref().is_none_or(|known| is_worse(&breach, &known.breach)) {
-            worst = Some(Example { key, spans, breach });
-        }
+    let frame = KeySpans { subjects: &[], partners: &[], clocks: &clocks, last: seen.last, lead_in_end_ns };
+    let mut cases = seen.subjects.by_key.each_key().map(|KeySightings { key, spans }| KeyCase {
+        partners: seen.partners.by_key.of_key(&key),
+        subjects: spans,
+        key,
+    });
+
+    // A breach borrows the spans of its key, so each round keeps one key and looks for a worse one.
+    let mut worst: Option<KeyCase> = None;
+    loop {
+        let known = worst.as_ref().and_then(|case| case.spans(&frame).decide(rule.demand));
+        let worse = cases.find(|case| {
+            let Some(breach) = case.spans(&frame).decide(rule.demand) else { return false };
+            *counts.entry(breach.trouble).or_default() += 1;
+            known.as_ref().is_none_or(|known| is_worse(&breach, known))
+        });
+        let Some(worse) = worse else { break };
+        worst = Some(worse);
     }
     let Some(example) = worst else { return Ok(without_breach(rule, seen, recording)) };
+    let spans = example.spans(&frame);
+    let breach = spans.decide(rule.demand).expect("the key was kept for its breach");
 
-    let keys = counted(seen.subjects.by_key.len() as u64, "key");
+    let keys = counted(seen.subjects.by_key.key_count() as u64, "key");
     let troubles =
         counts.iter().rev().map(|(trouble, count)| format!("for {count} of {keys}, {}", describe(rule, *trouble)));
     let mut parts: Vec<String> = troubles.collect();
     parts.extend(seen.absent_name.iter().map(|(_, message)| message.clone()));
 
-    let trouble = example.breach.trouble;
+    let trouble = breach.trouble;
     let excuse = unplaced(rule, &seen.partners)
         .or_else(|| recording.gap(counts[&trouble]))
         .filter(|_| trouble != Trouble::Conflict);
     let answer = if trouble >= Trouble::Lacking && excuse.is_none() { Answer::Violated } else { Answer::Unknown };
     parts.extend(excuse.map(|excuse| format!("but {excuse}")));
 
-    let timeline = KeyTimeline::new(&example.spans, example.breach);
+    let timeline = KeyTimeline::new(&spans, breach);
     let uses_times = !matches!(rule.demand, Demand::Unique);
     if answer == Answer::Violated && uses_times && timeline.has_several_clocks() && rule.clock_uncertainty.is_none() {
         parts.push("if the clocks of these processes may differ, set `clock_uncertainty`".to_owned());
@@ -79,7 +99,7 @@ pub(crate) fn judged(
     let is_private = seen.has_columns || names.any(recording.is_private);
     let show: &dyn Fn(&str) -> String = if is_private { recording.stand_in } else { &str::to_owned };
     let key: Vec<String> =
-        rule.by.iter().zip(example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
+        rule.by.iter().zip(&example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
     parts.push(format!("the first is {}", key.join(", ")));
     Ok(Judged {
         answer,
@@ -89,7 +109,7 @@ pub(crate) fn judged(
 }
 
 fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'_>) -> Judged {
-    let (answer, detail) = match seen.subjects.by_key.len() {
+    let (answer, detail) = match seen.subjects.by_key.key_count() {
         0 => (Answer::Empty, format!("no {} has a key", rule.subject_name())),
         keys => (Answer::Holds, format!("it holds for {keys} of {}", counted(keys as u64, "key"))),
     };
@@ -111,7 +131,7 @@ impl Recording<'_> {
     /// Why this many spans may be absent from the traces, if they may.
     fn gap(&self, spans: usize) -> Option<String> {
         match self.missing {
-            _ if self.is_sampled => Some("the traces are sampled".to_owned()),
+            _ if self.lack.is_some() => self.lack.map(str::to_owned),
             Some(missing) if missing >= spans => Some(format!("the traces lack {}", counted(missing as u64, "span"))),
             _ => None,
         }

@@ -121,6 +121,7 @@ fn push(line: &mut String, lexeme: &Lexeme<'_>, text: &str) {
 /// What follows a list of values in parentheses, if the lexemes begin with one.
 fn skip_list<'a, 'b>(lexemes: &'a [Lexeme<'b>]) -> Option<&'a [Lexeme<'b>]> {
     let (open, rest) = lexemes.split_first()?;
-    let length = rest.iter().take_while(|lexeme| lexeme.slot.is_some() || lexeme.is(",")).count();
+    let is_cast = |at: usize| rest[at].is("::") || at > 0 && rest[at - 1].is("::");
+    let length = (0..rest.len()).take_while(|&at| rest[at].slot.is_some() || rest[at].is(",") || is_cast(at)).count();
     (open.is("(") && length > 0 && rest.get(length)?.is(")")).then(|| &rest[length + 1..])
 }
