@@ -44,7 +44,8 @@ fn fails(cause: &RootCause) -> bool {
 /// must also matter to requests.
 fn likely(report: &Report) -> impl Iterator<Item = &RootCause> {
     let is_minor = |cause: &RootCause| {
-        !fails(cause) && root_cause::finding(cause).is_some_and(|found| found.severity == Severity::Low)
+        !fails(cause)
+            && root_cause::finding_of(&report.analysis, cause).is_some_and(|found| found.severity == Severity::Low)
     };
     report.analysis.root_causes.iter().filter(move |cause| cause.confidence > Confidence::Low && !is_minor(cause))
 }

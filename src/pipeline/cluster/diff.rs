@@ -26,7 +26,7 @@ pub fn diff_in_partitions(
         report.inputs.splice(..0, base);
         let Analysis { mut findings, root_causes, compared, changes, tables, .. } =
             std::mem::take(&mut report.analysis);
-        findings.retain(|finding| finding.rule == root_cause::PASSING.id);
+        findings.retain(|finding| [root_cause::FINDING.id, root_cause::PASSING.id].contains(&&*finding.rule));
         report.analysis = Analysis { findings, root_causes, compared, ..Analysis::default() };
         if let Some((changes, tables)) = changes.zip(tables) {
             add_changes(

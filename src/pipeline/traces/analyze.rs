@@ -6,9 +6,7 @@ use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
 use crate::detect::{self, Settings, Tallies, View};
 use crate::extract;
-use crate::outcome::{
-    Analysis, Finding, FullReport, ProblemCount, Report, RootCause, Severity, Summary, Tables, Unknown,
-};
+use crate::outcome::{Analysis, Finding, FullReport, ProblemCount, Report, Severity, Summary, Tables, Unknown};
 use crate::overview::{
     LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
 };
@@ -218,7 +216,7 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
     let ((), mut findings) = rayon::join(
         || {
             if compares {
-                root_cause::compare(store, graph.family(), options.normal.as_ref(), &mut analysis);
+                root_cause::compare_with_findings(store, graph.family(), options.normal.as_ref(), &mut analysis);
             }
         },
         || {
@@ -226,14 +224,15 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
             detect::detect(&view, options.reference.as_ref(), &options.thresholds)
         },
     );
+    let causes = root_cause::take_findings(&mut analysis);
     findings.append(&mut analysis.findings);
-    insert_causes(&mut findings, &analysis.root_causes);
+    insert_causes(&mut findings, causes);
     Analysis { findings, ..analysis }
 }
 
 /// A cause comes before its symptoms of the same severity.
-pub(crate) fn insert_causes(findings: &mut Vec<Finding>, causes: &[RootCause]) {
-    for cause in causes.iter().rev().filter_map(root_cause::finding) {
+pub(crate) fn insert_causes(findings: &mut Vec<Finding>, causes: Vec<Finding>) {
+    for cause in causes.into_iter().rev() {
         let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
         findings.insert(place, cause);
     }

@@ -96,7 +96,7 @@ pub(crate) struct Profiles {
 
 /// Blames nobody for durations. If they would have failed the run, it is inconclusive: a busy machine is no way to pass.
 fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &mut FullReport) {
-    let findings = report.analysis.root_causes.iter().map(root_cause::finding);
+    let findings = report.analysis.root_causes.iter().map(|cause| root_cause::finding_of(&report.analysis, cause));
     let of_causes = findings.map(|finding| finding.map_or(Severity::Low, |finding| finding.severity));
     let Some(worst) = changes.calls.iter().filter_map(|call| call.severity).chain(of_causes).max() else { return };
     GeneralSlowdown::acquit(changes, &mut report.analysis.root_causes);
@@ -131,7 +131,8 @@ pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Fi
 
     // A cause can be proven where no single kind of call is; then it is a finding, for the verdict.
     let shown = changes.calls.iter().filter_map(|call| call.severity).max();
-    let causes = root_cause::findings_above(&report.analysis.root_causes, shown);
+    let causes =
+        root_cause::take_findings(&mut report.analysis).into_iter().filter(|cause| Some(cause.severity) > shown);
     report.analysis.findings.splice(..0, base.structure.changes(&head.structure).into_iter().chain(causes));
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.diff = Some(changes);
@@ -198,7 +199,7 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
             timeline: timeline(head, family),
             ..changes(&old, &new)
         },
-        || root_cause::compare(head, family, Some(&normal), &mut report.analysis),
+        || root_cause::compare_with_findings(head, family, Some(&normal), &mut report.analysis),
     );
     let profiles = Profiles { base: base_profile, head: head_profile };
     add_changes(changes, &profiles, filter, report);

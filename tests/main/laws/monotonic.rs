@@ -103,9 +103,11 @@ fn announced(spans: &SpanStore) -> Option<Severity> {
     let mut live = causet::collect::LiveTraces::new(&options, start);
     live.add(spans, start + options.delay);
 
-    let news = live.judge(start + options.delay * 3, true).unwrap().1?.analysis;
-    let causes = news.root_causes.iter().filter_map(causet::root_cause::finding);
-    causes.chain(news.findings).map(|finding| finding.severity).max()
+    let (snapshot, news) = live.judge(start + options.delay * 3, true).unwrap();
+    let news = news?.analysis;
+    let causes =
+        news.root_causes.iter().filter_map(|cause| causet::root_cause::finding_of(&snapshot.report.analysis, cause));
+    causes.chain(&news.findings).map(|finding| finding.severity).max()
 }
 
 /// By verb: the highest value of `--fail-on` that fails.

@@ -1,11 +1,14 @@
 //! From the suspects of a comparison to the causes that are reported: services, instances, nodes of clusters, and hosts.
 
+use super::calls::parties::Column;
+use super::cause::{Cause, Location, Story};
 use super::clue::{Change, Clue, Scope};
 use super::contrast::Contrast;
 use super::evidence::{host, load, work};
-use super::measures::timing::End;
+use super::measures::timing::{End, Place};
+use super::rules::Rule;
 use super::suspect::{Facts, Suspect};
-use super::{MAX_CAUSES, confidence, explain, score};
+use super::{MAX_CAUSES, confidence, score};
 use crate::change::MAX_WEIGHT;
 use crate::outcome::{Confidence, RootCause};
 use causet_checkers::order::Sort;
@@ -14,19 +17,6 @@ use std::collections::BTreeMap;
 /// A node of a cluster is the cause if its clues weigh this many times as much as those of the others, on average.
 const NODE_LEAD: f64 = 1.5;
 
-/// A cause with the clue that explains it.
-pub(super) struct Cause<'a> {
-    pub reported: RootCause,
-    pub facts: Facts,
-    pub clue: Clue<'a>,
-    /// What else is wrong with it: its errors if the clue is a slowdown, and the other way round.
-    pub also: Option<(String, Clue<'a>)>,
-    /// If it is a host or a zone: the services that are affected there.
-    pub residents: Vec<String>,
-    /// The number of operations that stop early because of its service.
-    pub early_ends: usize,
-}
-
 /// The causes that a comparison proves, the most likely first.
 pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
     among(contrast, &score::weigh(contrast))
@@ -34,105 +24,102 @@ pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
 
 /// Each change that would be a cause if nothing else had changed.
 pub(super) fn unranked<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Vec<Cause<'a>> {
-    let mut causes = Vec::new();
-    for suspect in all {
-        for clue in suspect.proven().filter(|clue| clue.symptom_of.is_none() && confidence::is_noticed(clue)) {
-            let reported = RootCause {
-                confidence: Confidence::Medium,
-                instance: clue.scope.instance().map(str::to_owned),
-                ..explain::root_cause(contrast, suspect, clue)
-            };
-            causes.push(Cause {
-                reported,
-                facts: suspect.facts,
-                clue: clue.clone(),
-                also: None,
-                residents: Vec::new(),
-                early_ends: 0,
-            });
-        }
-    }
-    causes
+    let clues = all.iter().flat_map(|suspect| suspect.proven().map(move |clue| (suspect, clue)));
+    let own = clues.filter(|(_, clue)| clue.symptom_of.is_none() && confidence::is_noticed(clue));
+    own.map(|(suspect, clue)| Cause::new(contrast, suspect, clue)).collect()
 }
 
 /// The causes among the suspects of a comparison, the most likely first.
 pub(super) fn among<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Vec<Cause<'a>> {
     let proven: Vec<Suspect<'_>> = all.iter().filter(|suspect| suspect.is_proven()).cloned().collect();
-    let mut causes = Vec::new();
+    let mut causes: Vec<Cause<'a>> = Vec::new();
     for (at, suspect) in proven.iter().enumerate().take(2 * MAX_CAUSES) {
         for (instance, clue, share) in parts(contrast, suspect) {
-            let mut reported = explain::root_cause(contrast, suspect, clue);
-            let mut facts = suspect.facts;
-            facts.share_of_worst_node = share;
-            reported.confidence = confidence::of_suspect(contrast, at, &proven, clue);
-            reported.connection = confidence::connection(clue, all).map(str::to_owned);
-            reported.instance = instance;
-            if let Change::Timing(place, shift) = &clue.change
-                && let Some(work) = work::explaining(contrast, place)
+            let mut cause = Cause {
+                instance,
+                confidence: confidence::of_suspect(contrast, at, &proven, clue),
+                connection: confidence::connection(clue, all).map(str::to_owned),
+                facts: Facts { share_of_worst_node: share, ..suspect.facts },
+                second: second_change(contrast, suspect, clue),
+                ..Cause::new(contrast, suspect, clue)
+            };
+
+            if let Change::Timing(place, _) = clue.change
+                && let Some(work) = Rule::MoreWork.finds(suspect.service, work::explaining(contrast, place))
             {
-                // Both ends of a call are suspects, but only the caller decides how much it asks for.
-                if causes
-                    .iter()
-                    .any(|known: &Cause<'_>| matches!(&known.clue.change, Change::Timing(at, _) if at == place))
-                {
+                if causes.iter().any(|known| matches!(known.change(), Change::Timing(at, _) if *at == place)) {
                     continue;
                 }
-                reported.service.clone_from(place.service(End::Caller));
-                facts.has_more_work = true;
-                reported.confidence = reported.confidence.min(Confidence::Medium);
-                explain::as_more_work(&mut reported, (place, shift), &work, contrast.baseline);
-            } else if contrast.is_over_time()
-                && matches!(clue.change, Change::Timing(..) | Change::Load(..))
-                && let Some(rates) = load::surge(suspect.service, contrast.normal, contrast.now)
-            {
-                explain::add_load(&mut reported, rates);
+                blame_work(&mut cause, place, work);
+            } else if contrast.is_over_time() && matches!(clue.change, Change::Timing(..) | Change::Load(..)) {
+                cause.story.rates = load::surge(suspect.service, contrast.normal, contrast.now);
             }
-            let early_ends = suspect.proven().filter(|clue| matches!(clue.change, Change::EarlyEnd(..))).count();
-            causes.push(Cause {
-                reported,
-                facts,
-                clue: clue.clone(),
-                also: explain::also(contrast, suspect, clue),
-                residents: Vec::new(),
-                early_ends,
-            });
+            causes.push(cause);
         }
     }
+
     blame_hosts(contrast, &proven, &mut causes);
-    causes.iter_mut().for_each(|cause| cause.reported.score = explain::rounded(cause.facts.score()));
-    causes.order_by(|a, b| b.reported.score.total_cmp(&a.reported.score));
+    causes.order_by(|a, b| b.facts.rounded_score().total_cmp(&a.facts.rounded_score()));
     causes.truncate(MAX_CAUSES);
-    for (cause, rank) in causes.iter_mut().zip(1..) {
-        cause.reported.rank = rank;
-        // Without a reference, what is normal is an assumption.
-        if rank > 1 || !contrast.has_reference() {
-            cause.reported.confidence = cause.reported.confidence.min(Confidence::Medium);
-        }
+    // Without a reference, what is normal is an assumption.
+    for cause in causes.iter_mut().skip(usize::from(contrast.has_reference())) {
+        cause.confidence = cause.confidence.min(Confidence::Medium);
     }
     causes
 }
 
+/// Both ends of a call are suspects, but only the caller decides how much it asks for.
+fn blame_work<'a>(cause: &mut Cause<'a>, place: &Place<String>, work: work::MoreWork<'a>) {
+    let (Place::Own { operation, .. } | Place::Gap { operation, .. }) = place;
+    cause.service.clone_from(place.service(End::Caller));
+    cause.operation = Some(operation.clone());
+    cause.instance = None;
+    cause.connection = None;
+    cause.confidence = cause.confidence.min(Confidence::Medium);
+    cause.facts.has_more_work = true;
+    cause.story.work = Some(work);
+}
+
+/// The errors of a suspect whose clue is about its own time, or its own time if the clue is about errors. A timeout is no other change.
+fn second_change<'a>(contrast: Contrast<'a>, suspect: &Suspect<'a>, clue: &Clue<'_>) -> Option<Story<'a>> {
+    let is_pair = |other: &&Clue<'_>| match (&clue.change, &other.change) {
+        (Change::Failures(of, _), Change::Timing(Place::Own { service, .. }, _))
+        | (Change::Timing(Place::Own { service, .. }, _), Change::Failures(of, _)) => {
+            service == suspect.service && contrast.now.failures.get(*of).is_some_and(|of| !of.times_out())
+        }
+        _ => false,
+    };
+    let other = suspect.proven().filter(|other| other.scope == clue.scope).find(is_pair)?;
+    Some(Story::new(contrast, suspect, other))
+}
+
 /// Adds the hosts on which several of the proven suspects are affected.
 fn blame_hosts<'a>(contrast: Contrast<'a>, proven: &[Suspect<'a>], causes: &mut Vec<Cause<'a>>) {
-    for host in host::find(contrast, proven.iter().flat_map(Suspect::proven)) {
+    let hosts = host::find(contrast, proven.iter().flat_map(Suspect::proven));
+    for host in hosts.iter().filter(|host| Rule::BadHost.applies_to(host.name)) {
+        let Some(suspect) = proven.iter().find(|suspect| suspect.service == host.clues[0].service) else { continue };
+        let Some(clue) = suspect.clues.iter().find(|clue| std::ptr::eq(*clue, host.clues[0])) else { continue };
+
         // The host takes the place of its services and of the calls to them, unless they have another kind of problem.
         let is_there = |cause: &Cause<'_>| {
-            host.clues.iter().any(|clue| {
-                [Some(cause.clue.service), cause.clue.callee(contrast.now)].contains(&Some(clue.service))
-                    && clue.is_timing() == cause.clue.is_timing()
-            })
+            let own = &cause.story.clue;
+            let mut alike = host.clues.iter().filter(|clue| clue.is_timing() == own.is_timing());
+            alike.any(|clue| [Some(own.service), own.callee(contrast.now)].contains(&Some(clue.service)))
         };
-        let Some(suspect) = proven.iter().find(|suspect| suspect.service == host.clues[0].service) else { continue };
-        let (weight, mut facts) = (host.clues.iter().map(|clue| clue.weight).sum::<f64>(), Facts::default());
+        let weight: f64 = host.clues.iter().map(|clue| clue.weight).sum();
         let replaced = causes.iter().filter(|cause| is_there(cause)).map(|cause| cause.facts.score());
-        facts.explains = replaced.fold(weight.min(MAX_WEIGHT), f64::max);
-        causes.retain(|cause| !cause.residents.is_empty() || !is_there(cause));
-        let is_same = |clue: &&Clue<'_>| std::ptr::eq(*clue, host.clues[0]);
-        let Some(clue) = suspect.clues.iter().find(is_same) else { continue };
-        let mut reported = explain::of_host(contrast, &host, suspect);
-        reported.confidence = confidence::of_host(contrast, &host.clues, proven);
+        let facts = Facts { explains: replaced.fold(weight.min(MAX_WEIGHT), f64::max), ..Facts::default() };
+        causes.retain(|cause| cause.location.is_some() || !is_there(cause));
+
         let residents = host.clues.iter().map(|clue| clue.service.to_owned()).collect();
-        causes.insert(0, Cause { reported, facts, clue: clue.clone(), also: None, residents, early_ends: 0 });
+        let cause = Cause {
+            instance: Some([if host.column == Column::Zone { RootCause::ZONE } else { "" }, host.name].concat()),
+            location: Some(Location { column: host.column, name: host.name.to_owned(), residents }),
+            confidence: confidence::of_host(contrast, &host.clues, proven),
+            facts,
+            ..Cause::new(contrast, suspect, clue)
+        };
+        causes.insert(0, cause);
     }
 }
 
@@ -152,14 +139,18 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
     let is_address =
         |(name, _, clues): &(&str, f64, Vec<&Clue<'_>>)| name.parse::<std::net::IpAddr>().is_ok() && !is_idle(clues);
     if weighed.iter().any(|(.., clues)| is_idle(clues)) {
-        weighed.retain(|instance| !is_address(instance));
+        weighed.retain(|instance| !(is_address(instance) && Rule::NamedNode.applies_to(suspect.service)));
     }
     // A node that is down, or does not respond, makes the others wait.
     let is_broken = |clues: &[&Clue<'_>]| clues.iter().any(|clue| !clue.is_timing());
     weighed.order_by(|a, b| is_broken(&b.2).cmp(&is_broken(&a.2)).then(b.1.total_cmp(&a.1)));
     let Some((_, most, clues)) = weighed.first() else { return vec![(None, telling, None)] };
     // Instances that are a little worse than the others do not explain a larger change of the whole service.
-    if clues[0].weight < telling.weight / 2.0 && telling.scope == Scope::All && !is_cluster {
+    if clues[0].weight < telling.weight / 2.0
+        && telling.scope == Scope::All
+        && !is_cluster
+        && Rule::MinorInstances.applies_to(suspect.service)
+    {
         return vec![(None, telling, None)];
     }
     if !is_cluster {

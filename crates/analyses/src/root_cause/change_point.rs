@@ -4,7 +4,8 @@
 //! of each operation, are each divided into stretches with a high and a low level. Series whose stretches agree belong to one
 //! incident, and together say where it begins and ends. Its traces are then compared with all others.
 
-use super::causes::{self, Cause};
+use super::cause::Cause;
+use super::causes;
 use super::census::{Blocks, Compared, Period, Poll, Series, Sides, Subject, Survey};
 use super::clue::{Change, SYMPTOM, weight_of_rise};
 use super::contrast::{Baseline, Contrast};
@@ -190,7 +191,7 @@ fn bad_sides([low, high]: &[Traffic; 2], candidate: &Candidate, known: &mut Vec<
     let sides = if candidate.has_failures && causes.iter().all(|causes| has_errors(causes)) {
         vec![true, false]
     } else {
-        let is_new = |cause: &Cause<'_>| !known.contains(&cause.reported.service);
+        let is_new = |cause: &Cause<'_>| !known.contains(&cause.service);
         if causes.iter().any(|causes| causes.first().is_some_and(is_new)) {
             causes.iter_mut().for_each(|causes| causes.retain(is_new));
         }
@@ -198,15 +199,15 @@ fn bad_sides([low, high]: &[Traffic; 2], candidate: &Candidate, known: &mut Vec<
     };
 
     let with_cause = sides.into_iter().filter_map(|is_high| {
-        let first = &causes[usize::from(is_high)].first()?.reported;
+        let first = causes[usize::from(is_high)].first()?;
         known.push(first.service.clone());
-        Some(BadSide { is_high, score: first.score })
+        Some(BadSide { is_high, score: first.facts.rounded_score() })
     });
     with_cause.collect()
 }
 
 fn has_errors(causes: &[Cause<'_>]) -> bool {
-    causes.iter().any(|cause| matches!(cause.clue.change, Change::Failures(..)))
+    causes.iter().any(|cause| matches!(cause.change(), Change::Failures(..)))
 }
 
 /// Whether the high side of a period is the worse one. Pairs begin with the low side.
@@ -239,11 +240,11 @@ enum Harm {
 
 /// How much worse some traces are than others, and in what; nothing if it is not worth a report.
 fn harm(causes: &[Cause<'_>]) -> Option<(f64, Harm)> {
-    let harm = match causes.first()?.clue.change {
+    let harm = match causes.first()?.change() {
         Change::EarlyEnd(..) if causes[0].early_ends > 1 => Harm::EarlyEnds,
         Change::EarlyEnd(..) | Change::MoreCalls(..) | Change::Vanished(..) => Harm::Calls,
         Change::Failures(..) | Change::Unanswered(..) => Harm::Errors,
         _ => Harm::Other,
     };
-    Some((causes[0].reported.score, harm))
+    Some((causes[0].facts.rounded_score(), harm))
 }

@@ -6,6 +6,7 @@
 use super::clue::{Change, Clue, SYMPTOM, Scope};
 use super::contrast::{Contrast, is_fluctuation};
 use super::measures::timing::{End, Place};
+use super::rules::Rule;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Suspect;
 use crate::change::{HIGH_SLOWDOWN, NOTICEABLE_SLOWDOWN};
@@ -14,7 +15,9 @@ use std::collections::BTreeSet;
 
 /// The confidence in one of the proven suspects, whose telling clue is given.
 pub(super) fn of_suspect(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<'_>], clue: &Clue<'_>) -> Confidence {
-    if !is_noticed(clue) || at > 0 && !is_independent(&suspects[at], &suspects[..at]) {
+    if !is_noticed(clue)
+        || at > 0 && !is_independent(&suspects[at], &suspects[..at]) && Rule::Dependent.applies_to(clue.service)
+    {
         return Confidence::Low;
     }
     let suspect = &suspects[at];
@@ -25,8 +28,10 @@ pub(super) fn of_suspect(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<
         && contrast.has_reference()
         && reaches_requests(contrast, suspect, clue)
         && !has_unexplained_call(contrast, &[suspect.service], suspects)
-        && has_sound_witness(contrast, suspect, suspects)
-        && rival.is_none_or(|rival| rival.facts.score() <= SYMPTOM * suspect.facts.score());
+        && (has_sound_witness(contrast, suspect, suspects) || !Rule::StalledWitness.applies_to(suspect.service))
+        && rival.is_none_or(|rival| {
+            rival.facts.score() <= SYMPTOM * suspect.facts.score() || !Rule::CloseRival.applies_to(suspect.service)
+        });
     if is_high { Confidence::High } else { Confidence::Medium }
 }
 
@@ -42,7 +47,9 @@ pub(super) fn of_host(contrast: Contrast<'_>, clues: &[&Clue<'_>], suspects: &[S
 
 /// Whether a change makes requests noticeably slower, if it is one of durations.
 pub(super) fn is_noticed(clue: &Clue<'_>) -> bool {
-    clue.change.shift().is_none_or(|shift| shift.harm().reaches(NOTICEABLE_SLOWDOWN))
+    clue.change
+        .shift()
+        .is_none_or(|shift| shift.harm().reaches(NOTICEABLE_SLOWDOWN) || !Rule::Unnoticed.applies_to(clue.service))
 }
 
 /// Whether the spans lead from the requests that are slow or fail to a suspect, without a guess.
@@ -89,6 +96,7 @@ fn has_unexplained_call(contrast: Contrast<'_>, services: &[&str], all: &[Suspec
     };
     let mut others = all.iter().filter(|other| !is_theirs(other.service) && below.contains(other.service));
     others.any(|other| other.proven().any(|clue| is_unexplained(other, clue)))
+        && Rule::UnexplainedCall.applies_to(services[0])
 }
 
 /// Whether the slowness of a suspect is known from a process that is not held up itself. Only its callers time a peer without spans,
@@ -127,6 +135,7 @@ fn is_either_end(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>)
     caller != service
         && contrast.now.records(service)
         && suspect.proven().filter(|clue| is_noticed(clue)).all(is_between)
+        && Rule::EitherEnd.applies_to(suspect.service)
 }
 
 /// The other side of the only connection of a service that changed: nothing else that either of them does became slower,

@@ -1,6 +1,7 @@
 //! Compared with what? Two groups of requests, and what follows from how they were chosen.
 
 use super::measures::error_origin::Failing;
+use super::rules::Rule;
 use super::samples::Samples;
 use super::shift::Shift;
 use super::traffic::Traffic;
@@ -107,7 +108,8 @@ impl<'a> Contrast<'a> {
         let tails = sides.map(|durations| Some(durations?.quantile(q)));
         let is_tail_usual =
             matches!(tails, [Some(usual), Some(now)] if !Slowdown::of_ns([usual, now]).reaches(MEDIUM_SLOWDOWN));
-        self.is_over_time() && is_tail_usual || !self.is_longer_than_usual(operation, mean_ns)
+        (self.is_over_time() && is_tail_usual || !self.is_longer_than_usual(operation, mean_ns))
+            && Rule::Impatience.applies_to(&operation.service)
     }
 
     /// Whether the calls of an operation fail only after a long time, so that they waited for something.
@@ -117,7 +119,8 @@ impl<'a> Contrast<'a> {
 
     /// Whether a slowdown is worth a report if only durations show it.
     pub(super) fn matters(&self, shift: &Shift) -> bool {
-        self.is_large(shift) && (self.baseline != Baseline::Period || !is_fluctuation(shift))
+        self.is_large(shift)
+            && !(self.baseline == Baseline::Period && is_fluctuation(shift) && Rule::Fluctuation.applies_to("a period"))
     }
 
     /// The least factors by which calls and their requests must be slower. The less reliable the baseline is, the larger they are:

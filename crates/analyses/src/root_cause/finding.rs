@@ -1,7 +1,13 @@
-//! A cause as a finding, so that headlines and `--fail-on` see it.
+//! The edge: fills the released types from causes. A likely cause is also a finding, so that headlines and `--fail-on` see it.
 
-use crate::change::{Slowdown, severity_of_failures};
-use crate::outcome::{Confidence, Finding, RootCause, Severity, SpanRef, fingerprint};
+use super::cause::{Cause, FailureCounts, Passing, Story};
+use super::clue::Change;
+use super::measures::point::Point;
+use super::measures::timing::Place;
+use super::sentence::{self, sentence};
+use super::share::Share;
+use super::shift::Shift;
+use crate::outcome::{Analysis, Confidence, Evidence, Finding, RootCause, Severity, SpanRef, fingerprint};
 use crate::registry::Entry;
 
 /// The rule of these findings.
@@ -12,61 +18,198 @@ pub const FINDING: Entry = Entry::documented(Finding::CAUSE, include_str!("docs/
 #[doc(hidden)]
 pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("docs/passing-slowdown.md"));
 
-/// The prefix of the evidence for a second change of the same service.
-pub(super) const ALSO: &str = "also-";
+/// Maximum number of examples for a suspect.
+const EXAMPLES: usize = 3;
 
-/// The evidence for an instance whose share of failures has risen more than the other numbers show.
-pub(super) const WORST_INSTANCE: &str = "failed-on-worst-instance";
-
-/// The severity of a cause's most severe change. Nothing for an unlikely cause.
-pub(super) fn severity(cause: &RootCause) -> Option<Severity> {
-    severity_of_change(cause, "").max(severity_of_change(cause, ALSO))
+/// The finding of a cause in its analysis. An unlikely cause has none.
+#[doc(hidden)]
+pub fn finding_of<'a>(analysis: &'a Analysis, cause: &RootCause) -> Option<&'a Finding> {
+    let wanted = fingerprint_of(FINDING.id, cause);
+    analysis.findings.iter().find(|finding| finding.fingerprint == wanted && cause.confidence > Confidence::Low)
 }
 
-fn severity_of_change(cause: &RootCause, prefix: &str) -> Option<Severity> {
-    let number = |name: &str| cause.evidence.iter().find(|number| number.name.strip_prefix(prefix) == Some(name));
-    let spans = number("spans").filter(|_| cause.confidence > Confidence::Low)?;
-    Some(match (number("call-time").or(number("request-time")), number("failed")) {
-        (Some(time), _) => Slowdown::of_ms([time.baseline?, time.value]).severity(),
-        _ if let Some(worst) = number(WORST_INSTANCE) => {
-            severity_of_failures(worst.value - worst.baseline.unwrap_or(0.0))
-        }
-        (_, Some(failed)) => {
-            let usual = failed.baseline.zip(spans.baseline).map_or(0.0, |(failed, spans)| failed / spans);
-            severity_of_failures(failed.value / spans.value - usual)
-        }
-        _ => Severity::Medium,
-    })
+/// Removes the findings of causes from an analysis, and returns those of the causes that it still has, by rank.
+#[doc(hidden)]
+pub fn take_findings(analysis: &mut Analysis) -> Vec<Finding> {
+    let taken = analysis.root_causes.iter().filter_map(|cause| finding_of(analysis, cause)).cloned().collect();
+    analysis.findings.retain(|finding| finding.rule != FINDING.id);
+    taken
+}
+
+fn fingerprint_of(rule: &str, cause: &RootCause) -> String {
+    fingerprint(&[rule, &cause.service, cause.instance.as_deref().unwrap_or_default()])
+}
+
+/// Some causes in the order of their ranks.
+pub(super) fn reported(causes: &[Cause<'_>]) -> Vec<RootCause> {
+    causes.iter().zip(1..).map(|(cause, rank)| RootCause { rank, ..root_cause(cause) }).collect()
 }
 
 /// Nothing for an unlikely cause.
-#[doc(hidden)]
-pub fn finding(cause: &RootCause) -> Option<Finding> {
-    let number = |name: &str| cause.evidence.iter().find(|number| number.name == name);
-    let severity = severity(cause)?;
-    let spans = number("spans")?;
-    let count = number("failed").or(number("stopped-early")).unwrap_or(spans).value as u64;
-    let since_ns = cause.onset_ns.filter(|_| number(RootCause::LASTED).is_none());
-    Some(Finding { severity, count, since_ns, ..of_cause(FINDING.id, cause, &cause.reason) })
+pub(super) fn finding(cause: &Cause<'_>) -> Option<Finding> {
+    let since_ns = cause.onset_ns.filter(|_| cause.lasted_ns.is_none());
+    Some(Finding { severity: cause.severity()?, since_ns, ..of_cause(FINDING.id, cause, &sentence(cause)) })
 }
 
 /// A warm-up, or a brief slowdown.
-pub(super) fn passing(cause: &RootCause, title: &str) -> Finding {
-    let spans = cause.evidence.iter().find(|number| number.name == "spans");
-    Finding { count: spans.map_or(0, |spans| spans.value as u64), ..of_cause(PASSING.id, cause, title) }
+pub(super) fn passing(cause: &Cause<'_>, passing: Passing) -> Finding {
+    of_cause(PASSING.id, cause, &sentence::passing(cause, passing))
 }
 
-fn of_cause(rule: &str, cause: &RootCause, title: &str) -> Finding {
+fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
+    let count = match cause.change() {
+        Change::Failures(of, shares) => cause.story.failure_counts(of, *shares).shares[1].some,
+        Change::EarlyEnd(_, [_, now]) | Change::Unanswered(_, [_, now], _) => now.some,
+        Change::Idle([_, now]) | Change::Vanished(_, [_, now]) => now.all,
+        slowdown => slowdown.shift().map_or(0, |shift| shift.calls.counts[1]),
+    };
+
+    let cause = root_cause(cause);
     let place = cause.instance.as_ref().map_or_else(String::new, |instance| format!("on {instance}, "));
-    let [service, operation] = [cause.service.clone(), cause.operation.clone().unwrap_or_default()];
+    let first = cause.exemplars.first().cloned().unwrap_or_default();
     Finding {
         rule: rule.to_owned(),
         severity: Severity::Low,
         title: format!("{place}{title}"),
-        fingerprint: fingerprint(&[rule, &service, cause.instance.as_deref().unwrap_or_default()]),
-        span: SpanRef { service, operation, ..cause.exemplars.first().cloned().unwrap_or_default() },
-        exemplars: cause.exemplars.clone(),
-        evidence: cause.evidence.clone(),
+        count,
+        fingerprint: fingerprint_of(rule, &cause),
+        span: SpanRef { service: cause.service, operation: cause.operation.unwrap_or_default(), ..first },
+        exemplars: cause.exemplars,
+        evidence: cause.evidence,
         ..Finding::default()
     }
+}
+
+fn root_cause(cause: &Cause<'_>) -> RootCause {
+    let mut exemplars = Vec::new();
+    for span in [cause.change()].into_iter().chain(&cause.examples).filter_map(example) {
+        // One span may show several changes.
+        if exemplars.len() < EXAMPLES && !exemplars.contains(&span) {
+            exemplars.push(span);
+        }
+    }
+
+    RootCause {
+        rank: 0,
+        service: cause.service.clone(),
+        operation: cause.operation.clone(),
+        instance: cause.instance.clone(),
+        connection: cause.connection.clone(),
+        host: cause.host().cloned(),
+        score: cause.facts.rounded_score(),
+        confidence: cause.confidence,
+        fault: Some(fault(&cause.story).to_owned()),
+        reason: sentence(cause),
+        onset_ns: cause.onset_ns,
+        impact: cause.impact.clone(),
+        waiting: cause.waiting.clone(),
+        exemplars,
+        evidence: numbers(cause),
+    }
+}
+
+/// The kind of fault. A service that records no spans is a dependency. In 9 of 10 recorded incidents in which only calls
+/// from and to a service slowed down, the cause was the network.
+fn fault(story: &Story<'_>) -> &'static str {
+    match story.clue.change {
+        Change::Failures(..) => "error",
+        Change::EarlyEnd(..) | Change::Unanswered(_, _, false) => "early-return",
+        Change::Unanswered(..) | Change::Idle(..) | Change::Vanished(..) => "unavailable",
+        Change::MoreCalls(..) => "more-calls",
+        Change::Sequential(..) => "sequential-calls",
+        Change::Load(..) => "load",
+        Change::Timing(..) if story.work.is_some() => RootCause::MORE_WORK,
+        Change::Timing(..) if story.is_recorded && story.is_network => "network",
+        Change::Timing(..) if story.rates.is_some() => "load",
+        Change::Timing(..) if !story.is_recorded => "dependency",
+        Change::Timing(..) => "cpu",
+    }
+}
+
+fn example(change: &Change<'_>) -> Option<SpanRef> {
+    let (service, operation, ids) = match change {
+        Change::Timing(Place::Own { service, operation, .. }, shift) => (service, operation, shift.calls.example),
+        // The client span is often named after the called operation.
+        Change::Timing(Place::Gap { caller, operation, .. }, shift) => (caller, operation, shift.calls.example),
+        Change::EarlyEnd(Point { of, .. }, [_, now]) | Change::Unanswered(Point { of, .. }, [_, now], _) => {
+            (&of.service, &of.name, now.example?)
+        }
+        Change::Failures(of, [_, now]) => (&of.service, &of.name, now.example?),
+        Change::MoreCalls(Point { of, .. }, _, shift) => (&of.service, &of.name, shift.calls.example),
+        Change::Sequential(of, _, shift) => (&of.service, &of.name, shift.calls.example),
+        Change::Load([service, operation], shift) => (service, operation, shift.calls.example),
+        Change::Vanished(_, [_, now]) => return now.example.map(unnamed),
+        Change::Idle(..) => return None,
+    };
+    Some(SpanRef { service: service.clone(), operation: operation.clone(), ..unnamed(ids) })
+}
+
+fn unnamed((trace, span): (u128, u64)) -> SpanRef {
+    SpanRef { trace_id: format!("{trace:032x}"), span_id: format!("{span:016x}"), ..SpanRef::default() }
+}
+
+fn numbers(cause: &Cause<'_>) -> Vec<Evidence> {
+    let story = &cause.story;
+    let mut all = match cause.change() {
+        Change::Timing(Place::Own { service, .. }, shift) if service == story.clue.service => timing("own-time", shift),
+        Change::Timing(_, shift) => timing("call-gap", shift),
+        Change::EarlyEnd(_, shares) | Change::Unanswered(_, shares, _) => counts("stopped-early", shares),
+        Change::Idle(shares) => counts("handled", shares),
+        Change::Vanished(_, shares) => counts("not-called", shares),
+        Change::Load(_, shift) => timing("duration", shift),
+        Change::MoreCalls(_, calls, shift) => {
+            [vec![evidence("calls-per-span", *calls, "calls")], timing("duration", shift)].concat()
+        }
+        Change::Sequential(_, overlap, shift) => [
+            vec![evidence("sequential-share", overlap.sequential.map(Share::value), "ratio")],
+            timing("duration", shift),
+        ]
+        .concat(),
+        Change::Failures(of, shares) => {
+            let FailureCounts { shares, worst_instance } = story.failure_counts(of, *shares);
+            let worst = worst_instance.map(|worst| Evidence {
+                baseline: worst.usual,
+                ..single("failed-on-worst-instance", worst.now, "ratio")
+            });
+            counts("failed", &shares).into_iter().chain(worst).collect()
+        }
+    };
+
+    all.extend(story.work.map(|work| evidence("amount", work.means, work.attribute)));
+    all.extend(story.rates.map(|rates| evidence("rate", rates, "calls/s")));
+    all.extend(cause.lasted_ns.map(|ns| single(RootCause::LASTED, ns as f64 / 1e9, "s")));
+    let graver = cause.graver.iter().flat_map(|graver| numbers(graver));
+    all.extend(graver.map(|number| Evidence { name: format!("also-{}", number.name), ..number }));
+    all
+}
+
+fn single(name: &str, value: f64, unit: &str) -> Evidence {
+    Evidence { name: name.to_owned(), value, baseline: None, unit: unit.to_owned() }
+}
+
+fn evidence(name: &str, [before, now]: [f64; 2], unit: &str) -> Evidence {
+    Evidence { name: name.to_owned(), value: now, baseline: Some(before), unit: unit.to_owned() }
+}
+
+fn timing(name: &str, shift: &Shift) -> Vec<Evidence> {
+    let mut numbers = vec![
+        evidence(&format!("{name}-median"), shift.calls.medians, "ms"),
+        evidence(&format!("{name}-p95"), shift.calls.p95, "ms"),
+        evidence("spans", shift.calls.counts.map(|count| count as f64), "spans"),
+        evidence("request-time", shift.request_times_ms(), "ms"),
+    ];
+    numbers.extend(shift.call_times_ms().map(|ms| evidence("call-time", ms, "ms")));
+    numbers
+}
+
+fn counts(name: &str, shares: &[Share; 2]) -> Vec<Evidence> {
+    let numbers = |of: fn(&Share) -> u64| [of(&shares[0]) as f64, of(&shares[1]) as f64];
+    let mut counted = vec![
+        evidence(name, numbers(|share| share.some), "spans"),
+        evidence("spans", numbers(|share| share.all), "spans"),
+    ];
+    if shares[0].all == 0 {
+        counted.iter_mut().for_each(|evidence| evidence.baseline = None);
+    }
+    counted
 }

@@ -15,6 +15,7 @@
 //! separates bad calls from good ones, and `attribution` passes on the blame where the spans show who is responsible.
 
 mod calls;
+mod cause;
 mod causes;
 mod census;
 mod change_point;
@@ -31,10 +32,12 @@ mod finding;
 mod measures;
 mod monotonic;
 mod odds;
+mod rules;
 mod samples;
 mod scope;
 mod score;
 mod segmentation;
+mod sentence;
 mod share;
 mod shift;
 mod significance;
@@ -52,9 +55,7 @@ pub use census::Answer;
 #[doc(hidden)]
 pub use counts::{Counts, Question};
 #[doc(hidden)]
-pub use finding::{FINDING, PASSING, finding};
-#[doc(hidden)]
-pub use monotonic::findings_above;
+pub use finding::{FINDING, PASSING, finding_of, take_findings};
 #[doc(hidden)]
 pub use steps::Steps;
 pub use traffic::Traffic;
@@ -95,13 +96,20 @@ pub fn suspects(normal: &Traffic, now: &Traffic) -> Vec<RootCause> {
 }
 
 fn reported(contrast: Contrast<'_>) -> Vec<RootCause> {
-    causes::find(contrast).into_iter().map(|cause| cause.reported).collect()
+    finding::reported(&causes::find(contrast))
 }
 
 /// Adds the suspected root causes to the analysis of a store. Without normal traffic, it compares the traces with each other:
 /// periods, instances, and bad requests with good ones. It adds nothing if none of these differ. A warm-up is no cause, but a
 /// finding.
 pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
+    compare_with_findings(store, family, normal, analysis);
+    take_findings(analysis);
+}
+
+/// [`compare`], which also adds the finding of each likely cause. Only that has its severity.
+#[doc(hidden)]
+pub fn compare_with_findings(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
     let calls = Calls::within(store, family, None, &normal.into_iter().flat_map(Traffic::footings).collect());
     let steps = Steps::new(&calls, |_| true);
     let census = Census::of(&steps);
@@ -127,7 +135,7 @@ fn add_differences(
     for Compared { sides, counted } in incidents {
         let ([rest, now], is_now) = (&counted.traffic, sides.of_traces(census));
         let changed = causes::find(Contrast { normal: rest, now, baseline: Baseline::Period });
-        let has_changed = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.clue.service == clue.service);
+        let has_changed = |clue: &clue::Clue<'_>| changed.iter().any(|cause| cause.story.clue.service == clue.service);
         let surroundings = monotonic::Surroundings { reference: normal, whole, rest };
         let contrast = Contrast { normal, now, baseline: Baseline::Incident };
         conclusion.add(
@@ -135,7 +143,11 @@ fn add_differences(
             (contrast, change_point::reach(now, incidents)),
             evidence::release::find(rest, now),
             |trace| is_now[trace] == Some(true),
-            |clue| has_changed(clue) && !monotonic::has_precedent(clue, surroundings),
+            |clue| {
+                has_changed(clue)
+                    && !(monotonic::has_precedent(clue, surroundings)
+                        && rules::Rule::Precedent.applies_to(clue.service))
+            },
         );
     }
     let contrast = Contrast { normal, now: whole, baseline: Baseline::Reference };
@@ -171,6 +183,9 @@ fn name_examples(store: &SpanStore, analysis: &mut Analysis) {
         for example in examples.remove(&[found.trace_id.clone(), found.span_id.clone()]).unwrap_or_default() {
             *example = found.clone();
         }
+    }
+    for finding in analysis.findings.iter_mut().filter(|finding| finding.rule == FINDING.id) {
+        finding.span.place = finding.exemplars.first().and_then(|first| first.place.clone());
     }
 }
 

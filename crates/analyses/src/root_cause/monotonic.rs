@@ -3,64 +3,38 @@
 //! A verdict is the highest severity in a report. But a report selects: it has a few causes, one change for each, and no finding
 //! that repeats a table. Every such selection passes through this module, which has two rules:
 //!
-//! - A change is only omitted if something at least as severe is shown ([`is_covered`]). If `cart` is 4 times slower (high), and
+//! - A change is only omitted if something at least as severe is shown ([`keep_most_severe`]). If `cart` is 4 times slower (high), and
 //!   then a third of its calls also fail (medium), the errors are the better explanation, but the finding stays high.
 //! - The worst period of an input only counts against a reference that has nothing like it ([`has_precedent`]).
 
 use super::MAX_CAUSES;
+use super::cause::Cause;
 use super::clue::{Change, Clue};
-use super::finding::{ALSO, finding, severity};
 use super::samples::Samples;
 use super::share::Share;
 use super::shift::Shift;
 use super::traffic::Traffic;
 use crate::change::{CHANCE, NOTICEABLE_SLOWDOWN};
-use crate::outcome::{Confidence, Evidence, Finding, RootCause, Severity};
+use crate::outcome::Confidence;
 use crate::statistics::chance_of_rise;
 
-/// Whether the verdict is the same without a cause, beside something of the severity `shown`.
-pub(super) fn is_covered(cause: &RootCause, shown: Option<Severity>) -> bool {
-    severity(cause) <= shown
-}
-
-/// The findings of the causes that are more severe than what a report shows otherwise.
-#[doc(hidden)]
-pub fn findings_above(causes: &[RootCause], shown: Option<Severity>) -> Vec<Finding> {
-    causes.iter().filter(|cause| !is_covered(cause, shown)).filter_map(finding).collect()
-}
-
 /// Puts the most severe change back among the ranked causes, if less severe ones have displaced it.
-pub(super) fn keep_most_severe(causes: &mut Vec<RootCause>, mut change: RootCause) {
-    if is_covered(&change, causes.iter().filter_map(severity).max()) {
+pub(super) fn keep_most_severe<'a>(causes: &mut Vec<Cause<'a>>, mut change: Cause<'a>) {
+    if change.severity() <= causes.iter().filter_map(Cause::severity).max() {
         return;
     }
 
-    // Findings are known by service and instance, so each has one cause.
-    let same = causes.iter().position(|cause| cause.service == change.service && cause.instance == change.instance);
-    match same {
-        Some(at) if causes[at].confidence > Confidence::Low => {
-            let cause = &mut causes[at];
-            // Further clauses only say where and when.
-            if !cause.reason.contains(change.reason.split("; ").next().unwrap_or_default()) {
-                cause.reason += &format!("; also, {}", change.reason);
-            }
-            for number in change.evidence {
-                cause.evidence.push(Evidence { name: format!("{ALSO}{}", number.name), ..number });
-            }
-            return;
-        }
+    match causes.iter().position(|cause| cause.has_suspect_of(&change)) {
+        Some(at) if causes[at].is_likely() => return causes[at].graver = Some(Box::new(change)),
         Some(at) => _ = causes.remove(at),
         None => causes.truncate(MAX_CAUSES - 1),
     }
 
     // It comes last among the likely causes, and scores still descend.
-    let at = causes.partition_point(|cause| cause.confidence > Confidence::Low);
+    let at = causes.partition_point(Cause::is_likely);
     change.confidence = Confidence::Medium;
-    change.score = causes.get(at).or(causes.last()).map_or(change.score, |neighbor| neighbor.score);
+    change.facts = causes.get(at).or(causes.last()).map_or(change.facts, |neighbor| neighbor.facts);
     causes.insert(at, change);
-    for (cause, rank) in causes.iter_mut().zip(1..) {
-        cause.rank = rank;
-    }
 }
 
 /// The traffic that tells whether an incident is new.

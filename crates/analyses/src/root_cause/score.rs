@@ -4,6 +4,7 @@ use super::clue::{Change, Clue, SYMPTOM};
 use super::contrast::Contrast;
 use super::evidence::repertoire::{Repertoires, repertoires};
 use super::evidence::{early_end, failures, idle, load, more_calls, vanished};
+use super::rules::Rule;
 use super::suspect::{Facts, Reach, Suspect};
 use super::{slowness, symptoms};
 use causet_checkers::order::Sort;
@@ -29,6 +30,11 @@ impl Facts {
         let score = evidence * self.share_of_worst_node.unwrap_or(1.0) * halved_if(self.has_more_work) * reach;
         self.outranked_by.map_or(score, |above| score.min(SYMPTOM * above))
     }
+
+    /// As it is reported.
+    pub(super) fn rounded_score(&self) -> f64 {
+        (self.score() * 1000.0).round() / 1000.0
+    }
 }
 
 /// All services with evidence against them: those with a proven change first, and then by score.
@@ -52,7 +58,18 @@ pub(super) fn weigh(contrast: Contrast<'_>) -> Vec<Suspect<'_>> {
             root.facts.explains = root.facts.explains.max(weight);
         }
     }
-    ranked(contrast, suspects.into_values().collect())
+
+    let ranked = ranked(contrast, suspects.into_values().collect());
+    let [normal, now] = [contrast.normal, contrast.now].map(|side| side.traces.traces);
+    for suspect in ranked.iter().take_while(|suspect| suspect.is_proven()) {
+        let explained = suspect.symptom_of().map(|cause| format!(", as a symptom of {cause}")).unwrap_or_default();
+        log::debug!(
+            "{now} traces against {normal}: {} scores {:.2}{explained}",
+            suspect.service,
+            suspect.facts.score()
+        );
+    }
+    ranked
 }
 
 /// The evidence that is not about the time at a place.
@@ -63,13 +80,14 @@ fn other_clues<'a>(
 ) -> Vec<Clue<'a>> {
     let mut clues = failures::clues(contrast);
     if contrast.is_over_time() {
-        clues.extend(early_end::clues(contrast, repertoires));
-        clues.extend(vanished::clues(repertoires, &clues));
-        clues.extend(idle::clues(contrast));
-        clues.extend(more_calls::clues(contrast, repertoires));
+        let by = |rule: Rule, found: Vec<Clue<'a>>| found.into_iter().filter(move |clue| rule.applies_to(clue.service));
+        clues.extend(by(Rule::EarlyEnd, early_end::clues(contrast, repertoires)));
+        clues.extend(by(Rule::Vanished, vanished::clues(repertoires, &clues)));
+        clues.extend(by(Rule::IdleNode, idle::clues(contrast)));
+        clues.extend(by(Rule::MoreCalls, more_calls::clues(contrast, repertoires)));
         let slower = slow.values().filter(|suspect| suspect.facts.slowness.has_slower_work()).count();
         if slower > 1 && 2 * slower > slow.values().filter(|suspect| suspect.is_recorded).count() {
-            clues.extend(load::entry(contrast));
+            clues.extend(load::entry(contrast).filter(|clue| Rule::LoadAtEntry.applies_to(clue.service)));
         }
     }
     clues

@@ -87,7 +87,17 @@ impl Shift {
 
     /// How much it slows down requests.
     pub(super) fn harm(&self) -> Slowdown {
-        Slowdown::of_ms([self.request_ms, self.request_ms + self.added_ms])
+        Slowdown::of_ms(self.request_times_ms())
+    }
+
+    /// The duration of a request without and with it.
+    pub(super) fn request_times_ms(&self) -> [f64; 2] {
+        [self.request_ms, self.request_ms + self.added_ms]
+    }
+
+    /// The same for the whole spans, unless only rare ones have changed.
+    pub(super) fn call_times_ms(&self) -> Option<[f64; 2]> {
+        self.calls.of_spans.filter(|change| !change.is_rare).map(|change| change.ms)
     }
 
     /// Whether the median shows it, and not only the slow calls.

@@ -8,6 +8,7 @@ use super::contrast::Contrast;
 use super::evidence::direct;
 use super::evidence::slowdowns::{self, Site, Slowdown};
 use super::measures::timing::{End, Place, Side};
+use super::rules::Rule;
 use super::suspect::{Slowness, Suspect};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -99,7 +100,9 @@ pub(super) fn suspects(contrast: Contrast<'_>) -> BTreeMap<&str, Suspect<'_>> {
         match slowdown.place {
             Place::Own { service, .. } => {
                 tally.blame(service, Side::Own, Some(End::Worker), &slowdown);
-                let callees = callees.of(slowdown.place).filter(|_| slowdown.sites.is_empty());
+                let callees = callees
+                    .of(slowdown.place)
+                    .filter(|callee| slowdown.sites.is_empty() && Rule::DirectCall.applies_to(callee));
                 callees.for_each(|callee| tally.blame(callee, Side::Incoming, None, &slowdown));
             }
             // A message to itself.
@@ -137,7 +140,10 @@ fn beside_peer(suspect: &Suspect<'_>, peers: &BTreeSet<&str>) -> f64 {
     let strongest = suspect.clues.iter().max_by(|a, b| a.weight.total_cmp(&b.weight));
     match strongest.map(|clue| (clue.weight, &clue.change)) {
         Some((most, Change::Timing(Place::Gap { service, .. }, _)))
-            if most > 0.0 && service != suspect.service && peers.contains(&**service) =>
+            if most > 0.0
+                && service != suspect.service
+                && peers.contains(&**service)
+                && Rule::SlowPeer.applies_to(suspect.service) =>
         {
             let others = suspect.clues.iter().filter(|clue| !clue.touches(service));
             others.map(|clue| clue.weight / most).fold(0.0, f64::max)

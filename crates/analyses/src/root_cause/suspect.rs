@@ -1,6 +1,7 @@
 //! A service under suspicion, and the facts about it that `score` weighs.
 
 use super::clue::{Change, Clue, SYMPTOM};
+use super::rules::Rule;
 use causet_checkers::order::Sort;
 
 /// What the durations say about a service.
@@ -97,7 +98,9 @@ impl<'a> Suspect<'a> {
         for clue in self.clues.iter().filter(|clue| !clue.is_timing() && clue.is_proven == has_proof) {
             let strongest = match clue.symptom_of {
                 Some(_) => &mut facts.symptom,
-                None if clue.is_survived || !clue.is_proven => &mut facts.minor_breakage,
+                None if !clue.is_proven || clue.is_survived && Rule::Survived.applies_to(clue.service) => {
+                    &mut facts.minor_breakage
+                }
                 None => &mut facts.breakage,
             };
             *strongest = strongest.max(clue.weight);

@@ -6,6 +6,7 @@ use super::evidence::repertoire::Repertoires;
 use super::measures::error_origin::Failing;
 use super::measures::point::Point;
 use super::measures::timing::Place;
+use super::rules::Rule;
 use super::suspect::Suspect;
 use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
@@ -83,12 +84,14 @@ pub(super) fn explain<'a>(
 
 impl<'a> Scene<'a, '_> {
     fn cause_of(&self, clue: &Clue<'a>) -> Option<SymptomOf<'a>> {
-        let certain = self.pauses_between_attempts(clue).or_else(|| self.misses_responses(clue));
+        let by = |rule: Rule, cause| rule.finds(clue.service, cause);
+        let certain = by(Rule::RetryPauses, self.pauses_between_attempts(clue))
+            .or_else(|| by(Rule::MissedResponses, self.misses_responses(clue)));
         let likely = || {
-            (self.waits_for_slow_callee(clue))
-                .or_else(|| self.queues_behind_callee(clue))
-                .or_else(|| self.times_out(clue))
-                .or_else(|| self.works_around_failure(clue))
+            by(Rule::SlowCallee, self.waits_for_slow_callee(clue))
+                .or_else(|| by(Rule::QueueBehindCallee, self.queues_behind_callee(clue)))
+                .or_else(|| by(Rule::Timeout, self.times_out(clue)))
+                .or_else(|| by(Rule::Workaround, self.works_around_failure(clue)))
                 .or_else(|| self.skips_callee(clue))
                 .or_else(|| self.is_overloaded(clue))
         };
@@ -213,7 +216,9 @@ impl<'a> Scene<'a, '_> {
         let is_most = own.len() > 1 && 2 * own.iter().filter(|(.., is_slow)| *is_slow).count() > own.len();
         let others: Vec<bool> = calls(peer).filter(|(of, ..)| *of != caller).map(|(.., is_slow)| is_slow).collect();
         let is_alone = !others.is_empty() && !others.contains(&true);
-        is_most && (is_alone || own.iter().any(|(_, callee, is_slow)| *callee != peer && *is_slow))
+        is_most
+            && (is_alone || own.iter().any(|(_, callee, is_slow)| *callee != peer && *is_slow))
+            && Rule::StalledCaller.applies_to(caller)
     }
 
     /// The cause of a timeout is what made the work slow. If the spans below it are missing, those of like timeouts show it.
@@ -223,7 +228,7 @@ impl<'a> Scene<'a, '_> {
         let alike = self
             .about(Topic::Timeouts)
             .take_while(|_| failing.lacks_spans())
-            .find(|other| other.service != clue.service);
+            .find(|other| other.service != clue.service && Rule::LikeTimeouts.applies_to(clue.service));
         alike.into_iter().chain(slowdown).max_by(|a, b| a.weight.total_cmp(&b.weight)).map(|cause| cause.service)
     }
 
@@ -268,7 +273,8 @@ impl<'a> Scene<'a, '_> {
                 self.failing_callees(caller).any(|(cause, _)| cause.service == point.after[0])
             })
         };
-        self.about(Topic::Structure).find(is_skipped).map(|cause| cause.service).or_else(behind_breaker)
+        let vanished = self.about(Topic::Structure).find(is_skipped).map(|cause| cause.service);
+        Rule::SkippedCallee.finds(caller, vanished).or_else(|| Rule::OpenBreaker.finds(caller, behind_breaker()))
     }
 
     /// A service is slower while one of its callers makes many more calls to it.
@@ -280,6 +286,6 @@ impl<'a> Scene<'a, '_> {
         let cause = self.about(Topic::Structure).filter(|other| clue.is_timing() && other.service != clue.service).find(
             |other| matches!(other.change, Change::MoreCalls(point, ..) if calls_it(&point.of.service, &point.after)),
         );
-        cause.map(|cause| cause.service)
+        Rule::Overloaded.finds(clue.service, cause.map(|cause| cause.service))
     }
 }

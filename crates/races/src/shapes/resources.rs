@@ -59,7 +59,7 @@ fn cycle<'a>(conflicts: &Conflicts<'a>, creator: &'a Request, reader: &'a Reques
     let read = insert.and_then(|insert| reader.reads().rfind(|read| read.site.object == insert.site.object));
     match read.zip(insert) {
         Some((read, insert)) if read.site.table == insert.site.table && read.site.server == insert.site.server => {
-            _ = conflicts.missed(read, insert)?
+            _ = conflicts.missed(read, insert)?;
         }
         Some((read, _)) if read.has_rows == Some(true) => return None,
         Some(_) => {}

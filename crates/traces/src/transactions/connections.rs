@@ -155,7 +155,7 @@ impl Call<'_> {
                 transaction.add(access, span.start(), &mut work.accesses);
             }
             StatementStep::CreateTemporary(table) => {
-                _ = temporary.insert(table.clone(), digest((span.trace_id(), span.id())))
+                _ = temporary.insert(table.clone(), digest((span.trace_id(), span.id())));
             }
 
             StatementStep::Begin if self.declared == Declared::Nothing => transaction.begin(),

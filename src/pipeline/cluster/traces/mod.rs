@@ -152,8 +152,9 @@ pub(super) fn analysis(
         report.filtered = Some(account);
     }
     let mut findings = totals.tallies.judge(agreed.has_reference.then_some(&normal.tallies), &options.thresholds);
+    let causes = crate::root_cause::take_findings(&mut report.analysis);
     findings.extend(report.analysis.findings.drain(..).filter(|finding| finding.rule == crate::root_cause::PASSING.id));
-    insert_causes(&mut findings, &report.analysis.root_causes);
+    insert_causes(&mut findings, causes);
     report.analysis.findings = findings;
     job.filter.hide_findings(&mut report);
     if agreed.merges_calls() {

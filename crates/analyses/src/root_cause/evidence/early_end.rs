@@ -11,6 +11,7 @@ use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::point::{Point, Role};
 use crate::root_cause::measures::reach::Reached;
 use crate::root_cause::measures::timing::Place;
+use crate::root_cause::rules::Rule;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
 use std::collections::BTreeSet;
@@ -68,12 +69,15 @@ fn rises<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -> Vec<Rise<
     let are_real = discoveries(tested.iter().map(|(_, normal, now)| now.stops.test(normal.stops)));
     let rise = |((point, normal, now), is_real): ((&'a Point<String>, &Reached, &Reached), bool)| {
         let (of, size) = (repertoires.get(&point.of)?, now.stops.rise(normal.stops));
-        let matters =
-            size >= if now.role == Role::Call { change::MIN_RISE } else { MIN_RISE } && !now.is_intended(normal);
+        let matters = size >= if now.role == Role::Call { change::MIN_RISE } else { MIN_RISE };
         // If no call is missing, only their order changed.
         let is_missing = 2.0 * of.loss >= size * now.stops.all as f64 / of.runs[1].all as f64;
         let is_mix = 2.0 * (now.stops.value() - now.expected(normal)) < size;
-        (matters && is_missing && !is_mix).then_some(Rise {
+        let is_excused = || {
+            now.is_intended(normal) && Rule::IntendedStop.applies_to(&point.of.service)
+                || is_mix && Rule::OtherMix.applies_to(&point.of.service)
+        };
+        (matters && is_missing && !is_excused()).then_some(Rise {
             point,
             size,
             shares: [normal.stops, now.stops],

@@ -5,6 +5,7 @@ use crate::change::{CHANCE, MEDIUM_SLOWDOWN, MIN_RISE};
 use crate::root_cause::clue::{Change, Clue, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::error_origin::Failing;
+use crate::root_cause::rules::Rule;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{Test, discoveries};
 use std::collections::BTreeMap;
@@ -121,7 +122,10 @@ fn caller_at_fault<'a>(contrast: Contrast<'_>, (operation, failing): Entry<'a>) 
         is_alike && now.share.value() > 0.5 && has_worked(other)
     };
     let is_wrong = contrast.is_over_time() && failing.is_of_request() && !has_worked(operation);
-    if is_wrong && !contrast.now.operations_of(&operation.service).any(broke_too) {
+    if is_wrong
+        && !contrast.now.operations_of(&operation.service).any(broke_too)
+        && Rule::WrongStatement.applies_to(&operation.service)
+    {
         return Some(&operation.service);
     }
     failing.waiter().filter(|_| contrast.is_impatience(operation, failing))

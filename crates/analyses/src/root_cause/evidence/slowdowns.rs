@@ -8,6 +8,7 @@ use super::direct::Callees;
 use crate::change;
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::timing::{End, Place, Side, Times};
+use crate::root_cause::rules::Rule;
 use crate::root_cause::samples::{Observation, Samples, ascending};
 use crate::root_cause::shift::{MIN_EFFECT, Shift, rough_effect};
 use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};
@@ -49,7 +50,9 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     let (former, nothing) = (former_peers(contrast), Times::default());
     let normal = |place: &'a Place<String>| match (contrast.normal.timings.get(place), place) {
         _ if contrast.baseline == Baseline::Peers => Some(&nothing),
-        (None, Place::Gap { caller, operation, .. }) => former.get(&[&**caller, &**operation]).copied(),
+        (None, Place::Gap { caller, operation, .. }) => {
+            Rule::FormerPeer.finds(caller, former.get(&[&**caller, &**operation]).copied())
+        }
         (known, _) => known,
     };
     let compared = contrast.now.timings.iter().filter_map(|(place, now)| Some((place, [normal(place)?, now])));
@@ -59,7 +62,8 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
         let shift = Shift::between(&normal.all, &now.all);
         // A call that is a whole trace, such as a worker's poll, matters only by what it could add to a request.
         let is_alone = normal.all.spans > 0 && now.all.request_times().are_alone;
-        let is_chore = is_alone && matches!(place, Place::Gap { .. });
+        let is_chore =
+            is_alone && matches!(place, Place::Gap { .. }) && Rule::Chore.applies_to(place.service(End::Worker));
         Shift { request_ms: shift.request_ms.max(if is_chore { typical_ms } else { 0.0 }), ..shift }
     };
     let shifts: Vec<Shift> = compared.par_iter().map(shift).collect();
@@ -67,8 +71,8 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     let is_any_open = shifts.iter().zip(&are_real).any(|(shift, is_real)| !is_real && contrast.matters(shift));
     let are_confirmed = if is_any_open { confirmed(&compared, &shifts, callees) } else { are_real.clone() };
     let slowdown = |(at, shift): (usize, Shift)| {
-        let is_real = are_real[at] || are_confirmed[at];
-        let is_proven = is_real && contrast.matters(&shift);
+        let is_pooled = || are_confirmed[at] && Rule::PooledPlaces.applies_to(compared[at].0.service(End::Worker));
+        let is_proven = contrast.matters(&shift) && (are_real[at] || is_pooled());
         Slowdown { place: compared[at].0, shift, is_proven, sites: Vec::new() }
     };
     let mut slowdowns: Vec<Slowdown<'a>> = shifts.into_iter().enumerate().map(slowdown).collect();

@@ -14,6 +14,7 @@ const MIN_VARIATION: f64 = 0.15;
 const MIN_CORRELATION: f64 = 0.3;
 
 /// An attribute that explains a slowdown.
+#[derive(Clone, Copy)]
 pub(crate) struct MoreWork<'a> {
     pub attribute: &'a str,
     /// For each call, normally and now.

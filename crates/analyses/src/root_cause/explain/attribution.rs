@@ -1,16 +1,18 @@
 //! Changes that show in one service, although the spans say that they are somebody else's doing.
 
 use super::course::Course;
-use super::holders::{self, Holder, Scarce, Wait};
-use super::quotes::{prevailing, quoted};
+use super::holders::{self, Holder, Wait};
+use super::quotes::prevailing;
 use super::sightings::Sightings;
 use crate::change::severity_of_failures;
 use crate::outcome::Severity;
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
+use crate::root_cause::cause::{BlameShift, Scarce};
 use crate::root_cause::clue::{Change, Clue, Scope};
 use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::timing::Place;
+use crate::root_cause::rules::Rule;
 use crate::root_cause::scope::Separator;
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::suspect::Suspect;
@@ -24,8 +26,8 @@ const MAX_UNKNOWN_SHARE: f64 = 0.25;
 pub(crate) enum Attribution {
     /// Clients send wrong requests, and are rightly refused. Nothing is broken.
     Clients,
-    /// Another service or address. The sentence has it as its subject.
-    Other { service: String, reason: String },
+    /// Another service or address.
+    Other { service: String, shift: BlameShift },
 }
 
 /// A clue with its spans.
@@ -41,14 +43,17 @@ pub(crate) struct Inquiry<'a, 'b> {
 
 impl<'a> Inquiry<'a, '_> {
     pub(crate) fn attribution(&self) -> Option<Attribution> {
+        let by = |rule: Rule, found| rule.finds(self.clue.service, found);
         match self.clue.change {
-            Change::Failures(..) => (self.wrong_route())
+            Change::Failures(..) => by(Rule::WrongRoute, self.wrong_route())
                 .or_else(|| self.wrong_requests())
-                .or_else(|| self.failure_in_between())
-                .or_else(|| self.held_pool()),
+                .or_else(|| by(Rule::FailureInBetween, self.failure_in_between()))
+                .or_else(|| by(Rule::HeldPool, self.held_pool())),
             Change::EarlyEnd(..) => self.wrong_requests(),
-            Change::Timing(Place::Own { .. }, _) => self.held_pool(),
-            Change::Timing(Place::Gap { .. }, _) => self.held_workers().or_else(|| self.delay_in_between()),
+            Change::Timing(Place::Own { .. }, _) => by(Rule::HeldPool, self.held_pool()),
+            Change::Timing(Place::Gap { .. }, _) => {
+                by(Rule::HeldWorkers, self.held_workers()).or_else(|| by(Rule::DelayInBetween, self.delay_in_between()))
+            }
             _ => None,
         }
     }
@@ -84,9 +89,9 @@ impl<'a> Inquiry<'a, '_> {
             routes.iter().find(|(_, route)| kinds.path(*call).is_some_and(|path| paths::serves(route, path)))
         });
         let usual: Vec<_> = usual.collect();
-        let reason = if 2 * usual.len() > strays.len() {
+        let shift = if 2 * usual.len() > strays.len() {
             let (service, route) = usual[0];
-            format!("it sends `{}` to {suspect}, and normally to {service}", quoted(route))
+            BlameShift::Misrouted { route: (*route).clone(), usual_callee: (*service).clone() }
         } else {
             // A server that refuses a token also answers before it has matched a route.
             self.most(|call| calls.failures.is_http_not_found(call))?;
@@ -94,9 +99,9 @@ impl<'a> Inquiry<'a, '_> {
             if self.most(|call| kinds.path(calls.root(call)) == kinds.path(call)).is_some() {
                 return self.wrong_requests();
             }
-            format!("it asks {suspect} for a path that has no route there")
+            BlameShift::UnknownPath
         };
-        Some(Attribution::Other { service: caller.to_owned(), reason })
+        Some(Attribution::Other { service: caller.to_owned(), shift })
     }
 
     /// The rejections reach the clients, and are those of a newcomer, or a steady minority.
@@ -114,7 +119,7 @@ impl<'a> Inquiry<'a, '_> {
             Some(_) => false,
             None => self.asks_for_unknown_ids(),
         };
-        is_of_clients.then_some(Attribution::Clients)
+        (is_of_clients && Rule::WrongRequests.applies_to(self.clue.service)).then_some(Attribution::Clients)
     }
 
     /// Whether the traffic before the onset shows that a client was not served then.
@@ -162,9 +167,9 @@ impl<'a> Inquiry<'a, '_> {
             clue.scope == Scope::All
                 && matches!(clue.change, Change::Timing(Place::Gap { service, .. }, _) if service == suspect)
         });
-        let reason = format!("time is lost there although {suspect} behind it is not slower");
+        let shift = BlameShift::DelayInBetween;
         (is_healthy && paths::is_other_host(address, suspect))
-            .then(|| Attribution::Other { service: address.to_owned(), reason })
+            .then(|| Attribution::Other { service: address.to_owned(), shift })
     }
 
     /// The caller got an error from a host with another name, although the callee had answered with a success.
@@ -182,8 +187,8 @@ impl<'a> Inquiry<'a, '_> {
         })?;
 
         let address = calls.names.text(calls.names.peer(altered[0]).name);
-        let reason = format!("it returns errors although {suspect} behind it succeeds");
-        paths::is_other_host(address, suspect).then(|| Attribution::Other { service: address.to_owned(), reason })
+        let shift = BlameShift::FailureInBetween;
+        paths::is_other_host(address, suspect).then(|| Attribution::Other { service: address.to_owned(), shift })
     }
 
     /// Requests wait for connections that blocked statements hold.
@@ -226,7 +231,7 @@ impl<'a> Inquiry<'a, '_> {
             return None;
         }
 
-        let Holder { peer, reason } = holders::find(self.calls, self.contrast, scarce, [&long, &usual])?;
-        Some(Attribution::Other { service: peer, reason })
+        let Holder { peer, shift } = holders::find(self.calls, self.contrast, scarce, [&long, &usual])?;
+        Some(Attribution::Other { service: peer, shift })
     }
 }

@@ -1,90 +1,100 @@
 //! What the spans say about a suspect beside its counts: where, and with which error, inner span or event.
 
-use super::quotes;
+use super::attribution::Inquiry;
+use super::course::Course;
 use super::sightings::Sightings;
-use crate::outcome::RootCause;
+use super::{incident, load, quotes};
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
-use crate::root_cause::clue::{Change, Clue};
-use crate::root_cause::contrast::Contrast;
+use crate::root_cause::cause::{Cause, Remark, Story, Trend};
+use crate::root_cause::clue::Change;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::scope::Separator;
 use crate::statistics::{quantile, sorted};
-use crate::units::show_duration;
 
 /// Shorter times between two attempts are not worth a mention.
 const NOTABLE_RETRY_NS: u64 = 50_000_000;
 
-/// Adds the words of the spans to the reason of a suspect, and names its operation as they do.
-pub(crate) fn quote<'a>(
-    cause: &mut RootCause,
-    clue: &Clue<'_>,
-    calls: &Calls<'a>,
-    contrast: Contrast<'_>,
-    sightings: &Sightings<'a>,
-) {
-    let Sightings { bad, good, .. } = sightings;
+/// Adds the remarks of a cause, and names its operation as the spans do. `is_now` selects the traces to explain.
+pub(crate) fn describe(cause: &mut Cause<'_>, inquiry: &Inquiry<'_, '_>, is_now: &dyn Fn(usize) -> bool) {
+    let &Inquiry { calls, contrast, clue, sightings, course, separators, .. } = inquiry;
+
     // Filters and scripts know an operation by the name of its spans. A sample of the traces may have none of them.
-    if let Some(work) = &cause.operation {
-        let span = bad.first().filter(|span| calls.names.text(calls.names.work(**span)) == work);
-        cause.operation =
-            Some(span.map(|span| span.name_text()).or(contrast.now.span_name(work)).unwrap_or(work).to_owned());
+    let recorded_name = cause.operation.as_ref().map(|work| {
+        let span = sightings.bad.first().filter(|span| calls.names.text(calls.names.work(**span)) == work);
+        span.map(|span| span.name_text()).or(contrast.now.span_name(work)).unwrap_or(work)
+    });
+    cause.operation = quote(&mut cause.story, calls, sightings).or(recorded_name).map(str::to_owned);
+    if cause.location.is_none() {
+        locate(cause, separators);
     }
 
-    match clue.change {
+    let failing = if let Change::Failures(of, _) = clue.change { contrast.now.failures.get(of) } else { None };
+    let mut alike = sightings.seen.iter().chain(&sightings.elsewhere).filter(|of| is_now(of.span.trace()));
+    if failing.is_some() && alike.any(|of| of.span.has_failed() && calls.account.because(of.span).is_some()) {
+        cause.story.remarks.push(Remark::OtherErrorsOmitted);
+    }
+
+    let is_slow = clue.is_timing() || failing.is_some_and(|failing| failing.times_out());
+    if let Some(course) = course.filter(|_| contrast.is_over_time() && is_slow) {
+        cause.story.remarks.extend(load::newcomer(calls, clue.service, course.start_ns, is_now));
+    }
+
+    if let Some(second) = &mut cause.second {
+        let sightings = &Sightings::new(calls, &second.clue, is_now);
+        quote(second, calls, sightings);
+        let course = Course::new(sightings, second.clue.change.usual());
+        second.trend = course.map_or(Trend::Rose, |course| incident::trend(second, course));
+    }
+}
+
+/// Adds the words of the spans. Returns the name of the inner span that has most of the time, if one has.
+fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, .. }: &Sightings<'a>) -> Option<&'a str> {
+    let remarks = &mut story.remarks;
+    match story.clue.change {
         Change::Failures(operation, _) => {
-            cause.reason.extend(quotes::error(calls, bad));
+            remarks.extend(quotes::error(calls, bad));
 
-            let failing = contrast.now.failures.get(operation);
-            if failing.is_some_and(|failing| failing.overlong_ns().is_some()) {
+            let failing = story.contrast.now.failures.get(operation)?;
+            if failing.overlong_ns().is_some() {
                 let waited = sorted(bad.iter().filter_map(|span| Some(calls.account.timed_out(*span)?.duration())));
-                let timeout = quantile(&waited, 0.5).map(show_duration);
-                cause.reason.extend(timeout.map(|time| format!("; the timeout comes after {time}")));
+                remarks.extend(quantile(&waited, 0.5).map(|ns| Remark::TimeoutAfter { ns }));
             }
-
-            let retry = failing.and_then(|failing| failing.retry_ns());
-            let retry = retry.filter(|ns| *ns >= NOTABLE_RETRY_NS).map(show_duration);
-            cause.reason.extend(retry.map(|time| format!("; each retry delays the caller by {time}")));
+            remarks.extend(failing.retry_ns().filter(|ns| *ns >= NOTABLE_RETRY_NS).map(|ns| Remark::RetryDelay { ns }));
+            None
         }
         Change::Timing(place, _) => {
             let inner = matches!(place, Place::Own { .. }).then(|| quotes::inner_span(calls, bad, good)).flatten();
-            if let Some(inner) = &inner {
-                cause.operation = Some(inner.name.to_owned());
-                cause.reason.extend(inner.is_telling.then(|| format!(", mostly in `{}`", quotes::quoted(inner.name))));
-            }
+            remarks.extend(
+                inner.iter().filter(|inner| inner.is_telling).map(|inner| Remark::InnerSpan(inner.name.to_owned())),
+            );
             let [bad, good] = inner.as_ref().map_or([bad, good], |inner| inner.spans.each_ref());
-            cause.reason.extend(quotes::event(bad, good));
+            remarks.extend(quotes::event(bad, good));
 
             // The host may be another name of the callee, or a proxy without spans in front of it.
             if let Place::Gap { service, is_message: false, .. } = place {
                 let hosts = bad.iter().map(|call| (Some(calls.names.text(calls.names.peer(*call).name)), 1));
                 let host = quotes::prevailing(hosts).filter(|host| paths::is_other_host(host, service));
-                cause.reason.extend(host.map(|host| format!("; they go through {host}")));
+                remarks.extend(host.map(|host| Remark::Through(host.to_owned())));
             }
+            inner.map(|inner| inner.name)
         }
-        _ => {}
+        _ => None,
     }
 }
 
 /// Says where a change is, unless the name of the suspect does.
-pub(crate) fn locate(cause: &mut RootCause, clue: &Clue<'_>, separators: &[Separator<'_>]) {
-    if cause.instance.is_none() && matches!(clue.change, Change::EarlyEnd(..) | Change::Unanswered(..)) {
+fn locate(cause: &mut Cause<'_>, separators: &[Separator<'_>]) {
+    if cause.instance.is_none() && matches!(cause.change(), Change::EarlyEnd(..) | Change::Unanswered(..)) {
         let instances = separators.iter().filter(|of| of.column == Column::Instance && of.is_significant);
         cause.instance = Some(sorted(instances.map(|of| of.value)).join(", ")).filter(|names| !names.is_empty());
     }
 
-    let Some(best) = separators.first().filter(|best| best.is_sharp()) else { return };
-    let value = quotes::quoted(best.value);
-    let scope = match best.column {
-        Column::Instance | Column::Address if cause.instance.is_some() => return,
-        Column::Version => format!("version {value}"),
-        Column::Instance => format!("instance {value}"),
-        Column::Host => format!("host {value}"),
-        Column::Zone => format!("zone {value}"),
-        Column::Address => format!("the address {value}"),
-        // These values may be private.
-        Column::UserAgent => "one user agent".to_owned(),
-        Column::ClientAddress => "one client address".to_owned(),
-    };
-    cause.reason += &format!("; it is concentrated on {scope}");
+    let is_named =
+        |best: &Separator<'_>| matches!(best.column, Column::Instance | Column::Address) && cause.instance.is_some();
+    let best = separators.first().filter(|best| best.is_sharp() && !is_named(best));
+    cause
+        .story
+        .remarks
+        .extend(best.map(|best| Remark::ConcentratedOn { column: best.column, value: best.value.to_owned() }));
 }

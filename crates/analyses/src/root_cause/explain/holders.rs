@@ -3,24 +3,17 @@
 //! If a lock blocks the 2 workers of `cart` in `SELECT carts` for 10 s, 200 requests queue in front of `cart`, but only 2 statements
 //! are slow. They are too rare to be a cause by themselves, so only their times show that the queue is their doing.
 
-use super::quotes::{prevailing, quoted};
+use super::quotes::prevailing;
 use super::sightings::evenly_spaced;
 use crate::change::{CRITICAL_SLOWDOWN, Slowdown};
 use crate::root_cause::calls::Calls;
+use crate::root_cause::cause::{BlameShift, Scarce};
 use crate::root_cause::contrast::Contrast;
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, StoredSpan};
-use crate::units::show_duration;
 
 /// So many waits are looked at, since each is held against all blocked calls.
 const MAX_WAITS: usize = 100;
-
-/// What a request waits for.
-#[derive(Clone, Copy)]
-pub(super) enum Scarce {
-    Connections,
-    Workers,
-}
 
 /// A wait for a process, by its clock.
 pub(super) struct Wait<'a> {
@@ -49,8 +42,7 @@ struct Blocked<'a> {
 /// The peer that others wait for.
 pub(super) struct Holder {
     pub peer: String,
-    /// A sentence with the peer as its subject.
-    pub reason: String,
+    pub shift: BlameShift,
 }
 
 /// The peer whose blocked calls fill most of the `long` waits, and not most of the `usual` ones too, as calls do that hold up
@@ -78,15 +70,14 @@ pub(super) fn find(
 
     let (_, blocked) = by_peer.iter().find(|(name, _)| *name == peer)?;
     let longest = blocked.iter().max_by_key(|call| call.span.duration())?;
-    let call = quoted(calls.names.text(calls.names.work(longest.span)));
-    let [now, usual] = [longest.span.duration(), longest.usual_ns].map(show_duration);
-    let held = match scarce {
-        Scarce::Connections => "connections",
-        Scarce::Workers => "workers",
+    let shift = BlameShift::Holds {
+        scarce,
+        owner: first.service_text().to_owned(),
+        call: calls.names.text(calls.names.work(longest.span)).to_owned(),
+        longest_ns: longest.span.duration(),
+        usual_ns: longest.usual_ns,
     };
-    let reason =
-        format!("`{call}` takes up to {now}, normally {usual}, and holds the {held} of {}", first.service_text());
-    Some(Holder { peer: peer.to_owned(), reason })
+    Some(Holder { peer: peer.to_owned(), shift })
 }
 
 /// Whether the own work of a service fills most waits too. To a process that is stalled itself, every call seems blocked.

@@ -3,8 +3,9 @@
 use super::sightings::{Sightings, is_operation};
 use crate::calls::Because;
 use crate::latency::critical_path;
-use crate::outcome::{Impact, RootCause};
+use crate::outcome::Impact;
 use crate::root_cause::calls::Calls;
+use crate::root_cause::cause::Cause;
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::measures::timing::{self, Place};
 use crate::root_cause::significance::MIN_REQUESTS;
@@ -15,7 +16,7 @@ use std::collections::BTreeMap;
 
 /// Completes a suspect. `bad` are the traces of the incident that are slow or failed.
 pub(crate) fn complete(
-    cause: &mut RootCause,
+    cause: &mut Cause<'_>,
     clue: &Clue<'_>,
     calls: &Calls<'_>,
     bad: &[BadTrace<'_>],

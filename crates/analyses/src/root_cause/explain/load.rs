@@ -3,6 +3,7 @@
 
 use crate::change::CHANCE;
 use crate::root_cause::calls::Calls;
+use crate::root_cause::cause::Remark;
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::statistics::chance_of_rise;
 use crate::store::{Any, SpanKind, StoredSpan, Sym};
@@ -36,13 +37,13 @@ impl Load {
     }
 }
 
-/// The end of a sentence about a slow service, if new load explains it. `is_now` selects the traces of the incident.
+/// The new load that explains why a service is slow, if there is any. `is_now` selects the traces of the incident.
 pub(crate) fn newcomer(
     calls: &Calls<'_>,
     service: &str,
     onset_ns: u64,
     is_now: impl Fn(usize) -> bool,
-) -> Option<String> {
+) -> Option<Remark> {
     let (mut all, mut by_operation, mut by_value) = (Load::default(), BTreeMap::new(), BTreeMap::new());
     let (mut first_ns, mut last_ns) = (onset_ns, onset_ns);
     let step = calls.store.traces().len().div_ceil(MAX_TRACES).max(1);
@@ -86,16 +87,12 @@ pub(crate) fn newcomer(
     let operation = by_operation.into_iter().filter(|(_, load)| load.is_new(all)).max_by_key(|(_, load)| load.ns);
     let values = by_value.into_iter().filter(|(_, load)| load.is_new(all));
     let value = values.map(|(names, load)| (load.ns, names.map(|name| calls.store.text(name)))).max();
-    let share = |ns: u64| format!("{:.0} % of its time", 100.0 * ns as f64 / all.ns as f64);
-    // `private/report.rs` finds the value by these words.
-    match (operation, value) {
-        (Some((name, load)), Some((_, [key, value]))) => {
-            Some(format!("; new load from {key}={value}: `{name}` takes {}", share(load.ns)))
-        }
-        (Some((name, load)), None) => Some(format!("; new load: `{name}` takes {}", share(load.ns))),
-        (None, Some((ns, [key, value]))) => Some(format!("; new load from {key}={value} takes {}", share(ns))),
-        (None, None) => None,
-    }
+    let ns = operation.map(|(_, load)| load.ns).or(value.map(|(ns, _)| ns))?;
+    Some(Remark::NewLoad {
+        operation: operation.map(|(name, _)| name.to_owned()),
+        attribute: value.map(|(_, names)| names.map(str::to_owned)),
+        share: ns as f64 / all.ns as f64,
+    })
 }
 
 /// The attributes of a visit with a text, but for those that only repeat its operation or its outcome.

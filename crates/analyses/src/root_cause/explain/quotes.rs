@@ -2,6 +2,7 @@
 
 use crate::calls::waiting::wait;
 use crate::root_cause::calls::Calls;
+use crate::root_cause::cause::Remark;
 use crate::statistics::{collected, covered};
 use crate::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
 use std::collections::BTreeMap;
@@ -96,7 +97,7 @@ pub(super) fn inner_span<'a>(
 }
 
 /// The event that says why spans are slow: one beside the pause that takes most of their time, or one that the others lack.
-pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> Option<String> {
+pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> Option<Remark> {
     let names = |span: StoredSpan<'a>| {
         span.events().map(move |event| said(span.store(), event)).filter(|text| !text.is_empty())
     };
@@ -108,15 +109,15 @@ pub(super) fn event<'a>(slow: &[StoredSpan<'a>], others: &[StoredSpan<'a>]) -> O
     let says_waiting = |text: &&str| WAITING.iter().any(|word| text.to_ascii_lowercase().contains(word));
     let beside =
         |side: usize| prevailing(slow.iter().map(|span| (pause(*span).and_then(|at| at[side]), span.duration())));
-    let says = |text: &str| format!(", and its spans say `{}`", quoted(text));
+    let says = |text: &str| Remark::Event(text.to_owned());
     if let Some(before) = beside(0).filter(|text| says_waiting(text) || is_special(text)) {
         return Some(says(before));
     }
     match beside(1) {
         Some(awaited) if says_waiting(&awaited) || awaited.contains("lock") => {
-            return Some(format!(", waiting for the event `{}`", quoted(awaited)));
+            return Some(Remark::AwaitedEvent(awaited.to_owned()));
         }
-        Some(next) if beside(0).is_some() => return Some(format!(", mostly before the event `{}`", quoted(next))),
+        Some(next) if beside(0).is_some() => return Some(Remark::NextEvent(next.to_owned())),
         _ => {}
     }
     let candidates = slow.get(slow.len() / 2).into_iter().flat_map(|span| names(*span)).take(16).filter(is_special);
@@ -138,7 +139,7 @@ fn pause(span: StoredSpan<'_>) -> Option<[Option<&str>; 2]> {
 }
 
 /// The most frequent error, with its code. For a span that only took too long, it is that of the caller that timed out.
-pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option<String> {
+pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option<Remark> {
     let said = |origin: &StoredSpan<'a>| {
         let first = calls.account.first_error(*origin);
         // Either end of a call may know more.
@@ -146,17 +147,16 @@ pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option
         let ends = [Some(first), Some(*origin), calls.callee(*origin), caller].into_iter().flatten();
         let mut spans = ends.clone().flat_map(|end| calls.with_inner_spans(end));
         let reason = spans.find_map(|span| Some(calls.failures.reason(span)).filter(|reason| !reason.is_empty()));
-        let parts = [
-            ends.into_iter().find_map(|end| calls.failures.error_code(end)),
-            reason.map(|reason| format!("`{}`", quoted(&reason))),
-        ];
-        Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" and ")).filter(|said| !said.is_empty())
+        let code = ends.into_iter().find_map(|end| calls.failures.error_code(end));
+        let message = reason.map(|reason| quoted(&reason));
+
+        let kind = [&code, &message].map(|part| part.as_deref().map(shape));
+        (kind != [None, None]).then_some((kind, Remark::Error { code, message }))
     };
-    let reasons: Vec<String> = origins.iter().filter_map(said).collect();
-    let shapes: Vec<String> = reasons.iter().map(|reason| shape(reason)).collect();
-    let groups = collected(shapes.iter().zip(&reasons), Vec::push);
-    let (_, reasons) = groups.into_iter().rev().max_by_key(|(_, reasons)| reasons.len())?;
-    Some(format!(", with {}", reasons[0]))
+    let errors: Vec<_> = origins.iter().filter_map(said).collect();
+    let groups = collected(errors.iter().map(|(kind, error)| (kind, error)), Vec::push);
+    let (_, errors) = groups.into_iter().rev().max_by_key(|(_, errors)| errors.len())?;
+    Some(errors[0].clone())
 }
 
 #[cfg(test)]

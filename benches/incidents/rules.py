@@ -1,0 +1,130 @@
+"""Measures what each rule of root causes buys: switches it off, and counts the answers that change.
+
+A FOLDER has labelled recordings (truth.json), field cases (cases.json as a list), or incidents (labels.json). With --tests, the
+test executable also runs its properties without each rule that the folders do not justify.
+"""
+
+import argparse
+import json
+import os
+import re
+import subprocess
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from baseline import blamed
+
+REPOSITORY = Path(__file__).resolve().parents[2]
+PROPERTIES = ["blame::", "root_cause::", "mixes::", "laws::monotonic"]
+
+Run = subprocess.CompletedProcess[str]
+
+
+@dataclass(frozen=True)
+class Case:
+    folder: Path
+    # What it is counted under in the first table.
+    group: str
+    arguments: tuple[str, ...]
+    # 1 if the answer is right, 0 if it is wrong, and -1 if it is wrong with high confidence.
+    grade: Callable[[Run], int]
+
+
+def grade_cause(services: list[str], run: Run) -> int:
+    likely = [cause for cause in json.loads(run.stdout).get("root_causes", []) if cause["confidence"] != "low"]
+    if not likely:
+        return int(not services)
+    return 1 if likely[0]["service"] in services else -(likely[0]["confidence"] == "high")
+
+
+def grade_text(case: dict[str, Any], run: Run) -> int:
+    text = run.stdout + "\n".join(line for line in run.stderr.splitlines() if "DEBUG" not in line)
+    has_texts = all(part in text for part in case["contains"]) and not any(part in text for part in case["absent"])
+    return int(has_texts and run.returncode in case["exit"])
+
+
+def recordings(folder: Path) -> list[dict[str, Any]]:
+    truth = folder / "truth.json"
+    return [run for run in json.loads(truth.read_text()) if "reference" in run] if truth.exists() else []
+
+
+def cases(folder: Path) -> Iterator[Case]:
+    analyze = ("analyze", "--no-config", "--json")
+    for run in recordings(folder):
+        kind, grade = "faults" if run["services"] else "healthy", partial(grade_cause, run["services"])
+        yield Case(folder, f"{kind}, without a reference", (*analyze, run["file"]), grade)
+        yield Case(folder, f"{kind}, with one", (*analyze, run["file"], "--reference", run["reference"]), grade)
+
+    listing = folder / "cases.json"
+    if (folder / "labels.json").exists():
+        labels = json.loads((folder / "labels.json").read_text())
+        for name, incident in json.loads(listing.read_text()).items():
+            yield Case(folder, "incidents", (*analyze, incident["file"]), partial(grade_cause, [labels[name]["service"]]))
+    elif listing.exists():
+        for case in json.loads(listing.read_text()):
+            if case["args"][0] in ("analyze", "diff"):
+                yield Case(folder, "field cases", tuple(case["args"]), partial(grade_text, case))
+
+
+def without(rules: list[str], command: list[str], folder: Path) -> Run:
+    settings = {"CAUSET_WITHOUT_RULES": ",".join(rules)} if rules else {"CAUSET_LOG": "debug"}
+    return subprocess.run(command, cwd=folder, env=os.environ | settings, capture_output=True, text=True, check=False)
+
+
+def ablate(causet: str, case: Case) -> tuple[int, dict[str, int]]:
+    """The grade with all rules, and without each that applies."""
+    command = [causet, *case.arguments]
+    run = without([], command, case.folder)
+    applied = set(re.findall(r"rule ([a-z-]+), for ", run.stderr))
+    return case.grade(run), {rule: case.grade(without([rule], command, case.folder)) for rule in applied}
+
+
+def failing_tests(executable: str, rules: list[str], filters: list[str]) -> list[str]:
+    if not rules or not filters:
+        return []
+    return re.findall(r"^test (\S+) \.\.\. FAILED", without(rules, [executable, *filters], REPOSITORY).stdout, re.MULTILINE)
+
+
+def print_scores(causet: str, grades: dict[Case, int]) -> None:
+    groups = defaultdict(list)
+    for case, grade in grades.items():
+        groups[case.folder, case.group].append(grade)
+
+    print("| folder | cases | number | right | right by the baseline |\n|---|---|---|---|---|")
+    for (folder, group), results in groups.items():
+        faults = [run for run in recordings(folder) if run["services"] and group == "faults, with one"]
+        simple = sum(blamed(causet, folder / run["reference"], folder / run["file"]) in run["services"] for run in faults)
+        print(f"| {folder.name} | {group} | {len(results)} | {results.count(1)} | {simple if faults else ''} |")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("causet", type=os.path.abspath)
+    parser.add_argument("folders", metavar="FOLDER", type=Path, nargs="+")
+    parser.add_argument("--tests", metavar="EXECUTABLE", type=os.path.abspath)
+    args = parser.parse_args()
+
+    all_cases = [case for folder in args.folders for case in cases(folder)]
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        results = dict(zip(all_cases, pool.map(partial(ablate, args.causet), all_cases), strict=True))
+    print_scores(args.causet, {case: grade for case, (grade, _) in results.items()})
+
+    rules = re.findall(r' = "([a-z-]+)":', (REPOSITORY / "crates/analyses/src/root_cause/rules.rs").read_text())
+    gains = {rule: [grade - others[rule] for grade, others in results.values() if rule in others] for rule in rules}
+    unproven = [rule for rule in rules if args.tests and sum(gains[rule]) <= 0]
+    affected_tests = failing_tests(args.tests, unproven, PROPERTIES)
+
+    print("\n| rule | applies in | makes right | makes wrong | properties that need it |\n|---|---|---|---|---|")
+    for rule in rules:
+        better, worse = sum(gain > 0 for gain in gains[rule]), sum(gain < 0 for gain in gains[rule])
+        needed = len(failing_tests(args.tests, [rule], affected_tests)) if rule in unproven else ""
+        print(f"| `{rule}` | {len(gains[rule])} | {better} | {worse} | {needed} |", flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,291 @@
+//! A cause as data. Rules fill and change these fields; only `sentence` makes words of them, and only `finding` the released types.
+
+use super::calls::parties::Column;
+use super::clue::{Change, Clue};
+use super::contrast::{Baseline, Contrast};
+use super::evidence::failures::InstanceFailures;
+use super::evidence::work::MoreWork;
+use super::measures::point::Point;
+use super::measures::timing::Place;
+use super::share::Share;
+use super::suspect::{Facts, Suspect};
+use crate::calls::Operation;
+use crate::change::{Slowdown, severity_of_failures};
+use crate::outcome::{Confidence, Impact, Severity};
+
+/// Maximum number of changes whose spans are the examples of a cause.
+const MAX_EXAMPLES: usize = 8;
+
+#[derive(Clone)]
+pub(crate) struct Cause<'a> {
+    /// Who is blamed. That is the service of the clue, unless it only does more work or `shifts` has an entry.
+    pub service: String,
+    pub operation: Option<String>,
+    pub instance: Option<String>,
+    /// The other service, if only the connection between the two is affected.
+    pub connection: Option<String>,
+    pub location: Option<Location>,
+    pub confidence: Confidence,
+    pub facts: Facts,
+
+    pub story: Story<'a>,
+    /// What else is wrong with it: its errors if the story is a slowdown, and the other way round.
+    pub second: Option<Story<'a>>,
+    /// A more severe change of the same service, which decides the verdict although it explains less.
+    pub graver: Option<Box<Self>>,
+    /// Why the blame was passed on, in that order.
+    pub shifts: Vec<BlameShift>,
+    /// The version of the service that appeared with it.
+    pub version: Option<String>,
+
+    pub onset_ns: Option<u64>,
+    /// How long it lasted, if it is over.
+    pub lasted_ns: Option<u64>,
+    pub impact: Option<Impact>,
+    /// The services that wait for it, the outermost first.
+    pub waiting: Vec<String>,
+    /// The proven changes of its suspect in the same scope.
+    pub examples: Vec<Change<'a>>,
+    /// The number of operations that stop early because of its service.
+    pub early_ends: usize,
+}
+
+/// A host or a zone as the suspect.
+#[derive(Clone)]
+pub(crate) struct Location {
+    pub column: Column,
+    pub name: String,
+    /// The services that are affected there.
+    pub residents: Vec<String>,
+}
+
+/// One change, with all that is known about it. The [`Change`] of its clue is the enum with the numbers.
+#[derive(Clone)]
+pub(crate) struct Story<'a> {
+    pub contrast: Contrast<'a>,
+    pub clue: Clue<'a>,
+    /// Whether the service of the clue records spans.
+    pub is_recorded: bool,
+    /// Whether its calls became slower, but hardly its own work.
+    pub is_network: bool,
+    pub work: Option<MoreWork<'a>>,
+    /// The calls per second, normally and now, if they have surged.
+    pub rates: Option<[f64; 2]>,
+    pub trend: Trend,
+    pub remarks: Vec<Remark>,
+}
+
+/// How the slow and the usual durations follow each other in time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Trend {
+    Rose,
+    Fell,
+    Alternated,
+}
+
+/// What the spans add to the numbers.
+#[derive(Clone)]
+pub(crate) enum Remark {
+    /// The most frequent error.
+    Error {
+        code: Option<String>,
+        message: Option<String>,
+    },
+    TimeoutAfter {
+        ns: u64,
+    },
+    RetryDelay {
+        ns: u64,
+    },
+    OtherErrorsOmitted,
+    InnerSpan(String),
+    /// An event that says why the spans are slow, the one that they wait for, or the one that ends their pause.
+    Event(String),
+    AwaitedEvent(String),
+    NextEvent(String),
+    /// The host that the calls name, which is not that of the callee.
+    Through(String),
+    ConcentratedOn {
+        column: Column,
+        value: String,
+    },
+    /// An operation, or the key and value of an attribute, that takes this share of the suspect's time since the onset.
+    NewLoad {
+        operation: Option<String>,
+        attribute: Option<[String; 2]>,
+        share: f64,
+    },
+    Grows,
+    Over {
+        ns: u64,
+        resembles_warm_up: bool,
+    },
+}
+
+/// Why a change that shows in one service is the doing of another.
+#[derive(Clone)]
+pub(crate) enum BlameShift {
+    Misrouted { route: String, usual_callee: String },
+    UnknownPath,
+    DelayInBetween,
+    FailureInBetween,
+    Holds { scarce: Scarce, owner: String, call: String, longest_ns: u64, usual_ns: u64 },
+    Release { version: String, seen_in: String },
+}
+
+/// What a request waits for.
+#[derive(Clone, Copy)]
+pub(crate) enum Scarce {
+    Connections,
+    Workers,
+}
+
+/// A slowdown that is no incident, with the time after which it was over.
+#[derive(Clone, Copy)]
+pub(crate) enum Passing {
+    WarmUp { ns: u64 },
+    NewInstances { ns: u64 },
+    Brief { ns: u64 },
+}
+
+impl<'a> Cause<'a> {
+    /// A clue as a cause of medium confidence.
+    pub(super) fn new(contrast: Contrast<'a>, suspect: &Suspect<'a>, clue: &Clue<'a>) -> Self {
+        let alike = suspect.proven().filter(|other| other.scope == clue.scope);
+        Self {
+            service: suspect.service.to_owned(),
+            operation: operation(clue).cloned(),
+            instance: clue.scope.instance().map(str::to_owned),
+            connection: None,
+            location: None,
+            confidence: Confidence::Medium,
+            facts: suspect.facts,
+            story: Story::new(contrast, suspect, clue),
+            second: None,
+            graver: None,
+            shifts: Vec::new(),
+            version: None,
+            onset_ns: None,
+            lasted_ns: None,
+            impact: None,
+            waiting: Vec::new(),
+            examples: alike.take(MAX_EXAMPLES).map(|clue| clue.change.clone()).collect(),
+            early_ends: suspect.proven().filter(|clue| matches!(clue.change, Change::EarlyEnd(..))).count(),
+        }
+    }
+
+    pub(super) fn change(&self) -> &Change<'a> {
+        &self.story.clue.change
+    }
+
+    pub(super) fn is_likely(&self) -> bool {
+        self.confidence > Confidence::Low
+    }
+
+    /// Findings are known by service and instance.
+    pub(super) fn has_suspect_of(&self, other: &Self) -> bool {
+        self.service == other.service && self.instance == other.instance
+    }
+
+    pub(super) fn host(&self) -> Option<&String> {
+        self.location.as_ref().filter(|location| location.column == Column::Host).map(|host| &host.name)
+    }
+
+    /// That of its most severe change. Nothing for an unlikely cause.
+    pub(super) fn severity(&self) -> Option<Severity> {
+        let graver = self.graver.as_ref().map(|graver| graver.story.severity());
+        Some(self.story.severity()).max(graver).filter(|_| self.is_likely())
+    }
+
+    /// Passes the blame to another service, and drops what is only true of the first.
+    pub(super) fn shift_blame(&mut self, service: String, shift: BlameShift) {
+        self.service = service;
+        self.shifts.push(shift);
+        self.confidence = self.confidence.min(Confidence::Medium);
+        self.operation = None;
+        self.instance = None;
+        self.connection = None;
+        self.impact = None;
+        self.waiting.clear();
+    }
+}
+
+/// The operation of the suspect that a clue is about.
+fn operation<'a>(clue: &Clue<'a>) -> Option<&'a String> {
+    match clue.change {
+        Change::Timing(Place::Own { service, operation, .. } | Place::Gap { service, operation, .. }, _) => {
+            (service == clue.service).then_some(operation)
+        }
+        Change::EarlyEnd(Point { of, after: [_, call] }, _) => {
+            Some(if of.service == clue.service { &of.name } else { call })
+        }
+        Change::Failures(of, _) => (of.service == clue.service).then_some(&of.name),
+        Change::MoreCalls(Point { of, .. }, ..) | Change::Sequential(of, ..) => Some(&of.name),
+        Change::Load([_, operation], _) => Some(operation),
+        Change::Unanswered(..) | Change::Idle(..) | Change::Vanished(..) => None,
+    }
+}
+
+/// The numbers that a report gives of errors.
+pub(crate) struct FailureCounts {
+    /// Normally and now.
+    pub shares: [Share; 2],
+    /// An instance whose share of failures has risen more than the other numbers show.
+    pub worst_instance: Option<InstanceFailures>,
+}
+
+impl<'a> Story<'a> {
+    pub(super) fn new(contrast: Contrast<'a>, suspect: &Suspect<'a>, clue: &Clue<'a>) -> Self {
+        Self {
+            contrast,
+            clue: clue.clone(),
+            is_recorded: suspect.is_recorded,
+            is_network: suspect.facts.slowness.is_network(),
+            work: None,
+            rates: None,
+            trend: Trend::Rose,
+            remarks: Vec::new(),
+        }
+    }
+
+    /// Whether both are about the same spans, with the same numbers.
+    pub(super) fn repeats(&self, other: &Self) -> bool {
+        match (&self.clue.change, &other.clue.change) {
+            (Change::Failures(one, shares), Change::Failures(other, same)) => one == other && shares == same,
+            (one, other) => one.shift().is_some() && one.shift() == other.shift(),
+        }
+    }
+
+    fn severity(&self) -> Severity {
+        if let Some(shift) = self.clue.change.shift() {
+            return Slowdown::of_ms(shift.call_times_ms().unwrap_or(shift.request_times_ms())).severity();
+        }
+        let Change::Failures(of, shares) = self.clue.change else { return Severity::Medium };
+
+        let FailureCounts { shares: [before, now], worst_instance } = self.failure_counts(of, shares);
+        severity_of_failures(worst_instance.map_or(now.value() - before.value(), |worst| worst.rise()))
+    }
+
+    pub(super) fn failure_counts(&self, of: &Operation<String>, [mut before, mut now]: [Share; 2]) -> FailureCounts {
+        let contrast = self.contrast;
+        if of.peer.is_empty() {
+            let instance = self.clue.scope.instance();
+            let usual = if instance.is_some() { contrast.now } else { contrast.normal };
+            now.all += contrast.now.inner_spans(of, |own| instance.is_none_or(|instance| instance == own));
+            before.all += usual.inner_spans(of, |own| instance != Some(own));
+        }
+
+        // The shares of instances lack the successes of inner spans.
+        let worst_instance = InstanceFailures::worst(contrast, &self.clue, of).filter(|worst| {
+            contrast.now.inner_spans(of, |_| true) == 0
+                && severity_of_failures(worst.rise()) > severity_of_failures(now.value() - before.value())
+        });
+
+        // That the calls of failed requests fail says nothing, so all calls are counted.
+        let is_by_outcome = matches!(contrast.baseline, Baseline::Successes | Baseline::FastRequests);
+        FailureCounts {
+            shares: if is_by_outcome { [Share::default(), before.plus(now)] } else { [before, now] },
+            worst_instance,
+        }
+    }
+}
