@@ -1,9 +1,9 @@
 //! Groups cycles by kind and object, and keeps the best example of each.
 
-use crate::cycle::{Cycle, Doubts};
+use crate::cycle::{Cycle, Doubts, Event};
 use crate::example::{example, span_of};
 use crate::remedy::remedy;
-use crate::request::{Handler, Request, SpanKey};
+use crate::request::{Handler, Request, SpanKey, Step};
 use crate::value::digest;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{Certainty, Race, RaceKind, fingerprint};
@@ -24,8 +24,8 @@ struct Group<'a> {
 #[derive(Default)]
 pub(crate) struct Findings<'a> {
     groups: BTreeMap<(RaceKind, String), Group<'a>>,
-    /// The requests that are part of a race.
-    racing: HashSet<SpanKey>,
+    /// By request: the tables on which it is part of a race.
+    racing: foldhash::HashMap<SpanKey, HashSet<u64>>,
 }
 
 fn certainty(cycle: &Cycle<'_>) -> Certainty {
@@ -40,7 +40,12 @@ impl<'a> Findings<'a> {
     pub(crate) fn add(&mut self, cycle: Option<Cycle<'a>>) {
         let Some(cycle) = cycle else { return };
         let requests = cycle.requests();
-        self.racing.extend(requests.iter().map(|request| request.key));
+        for event in cycle.events() {
+            let tables = self.racing.entry(event.request().key).or_default();
+            if let Event::Access(step) = event {
+                tables.insert(step.site.table);
+            }
+        }
 
         let group = match self.groups.entry((cycle.kind, cycle.object.clone())) {
             Entry::Vacant(entry) => entry.insert(Group::of(cycle)),
@@ -61,7 +66,12 @@ impl<'a> Findings<'a> {
     }
 
     pub(crate) fn has_request(&self, request: &Request) -> bool {
-        self.racing.contains(&request.key)
+        self.racing.contains_key(&request.key)
+    }
+
+    /// A race on another table is no substitute, since the user may accept that one as harmless.
+    pub(crate) fn has_table_of(&self, step: Step<'_>) -> bool {
+        self.racing.get(&step.request.key).is_some_and(|tables| tables.contains(&step.site.table))
     }
 
     /// The best evidence first. A write of few columns is deliberate, so it ranks above one that saves a whole row.

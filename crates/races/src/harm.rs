@@ -1,5 +1,6 @@
 //! A race is only observed if the stale write stayed. This looks for what may have made up for it.
 
+use crate::conflicts::NEIGHBORS;
 use crate::cycle::Doubts;
 use crate::request::{Request, Step};
 use crate::rows::Overlap;
@@ -9,7 +10,7 @@ use causet_traces::statements::{SqlOperand, SqlVerb};
 /// What is missing to know that a write, which follows a read that missed another request, did lasting harm.
 pub(crate) fn harm(read: Step<'_>, write: Step<'_>, other: &Request) -> Doubts {
     // A stale value that the application has read is in its later writes too.
-    let mut later_of_other = other.writes().filter(|step| step.end > write.horizon.max(write.end));
+    let mut later_of_other = writes_near(other, write.end).filter(|step| step.end > write.horizon.max(write.end));
     let is_replaced = write.later().any(|own| undoes(own, write) || read.used().is_embedded() && replaces(own, write))
         || read.until(write).any(|own| compensates(own, write))
         || later_of_other.any(|theirs| undoes(theirs, write) || replaces(theirs, write));
@@ -24,7 +25,11 @@ pub(crate) fn harm(read: Step<'_>, write: Step<'_>, other: &Request) -> Doubts {
     let is_verified = write.changes().any(|change| change.value.is_relative())
         && write.later().any(|again| again.transaction == write.transaction && again.repeats(&read));
 
-    let is_guarded = read.later().any(|own| own.index != write.index && is_claim_against(own, other));
+    let is_guarded = read
+        .later()
+        .filter(|own| own.is_write())
+        .take(NEIGHBORS)
+        .any(|own| own.index != write.index && is_claim_against(own, other));
     Doubts::unless(!is_replaced && !is_corrected && !is_verified && !is_guarded, MissingFact::Harm)
 }
 
@@ -35,9 +40,17 @@ pub(crate) fn is_claim_against(write: Step<'_>, other: &Request) -> bool {
         |rival: Step<'_>| write.meets(&rival) >= Overlap::Likely || write.is_like(&rival) && write.shares_value(&rival);
     matches!(write.verb(), SqlVerb::Update | SqlVerb::Delete)
         && !write.is_key_value()
-        && other
-            .writes()
+        && writes_near(other, write.start)
             .any(|rival| rival.verb() == SqlVerb::Update && is_same_row(rival) && write.is_guarded_against(&rival))
+}
+
+/// Two batches of thousands of rows must not cost their product.
+fn writes_near(request: &Request, time: u64) -> impl Iterator<Item = Step<'_>> {
+    let middle = request.accesses.partition_point(|access| access.start < time);
+    let step = move |index| Step { request, index };
+    let is_write = |step: &Step<'_>| step.is_write() && step.is_effective;
+    let earlier = (0..middle).rev().map(step).filter(is_write).take(NEIGHBORS);
+    earlier.chain((middle..request.accesses.len()).map(step).filter(is_write).take(NEIGHBORS))
 }
 
 /// Whether a step may remove the row of a write, or takes its increment back.

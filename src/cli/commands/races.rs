@@ -24,8 +24,8 @@ pub(in crate::cli) struct Arguments {
     /// Also report reads followed by writes that nothing visible protects; these never fail the run
     #[arg(long)]
     predict: bool,
-    /// SQL with the unique constraints for --predict, such as the output of `pg_dump --schema-only`
-    #[arg(long, value_name = "FILE")]
+    /// The unique constraints for --predict: a folder of migrations, or the output of `pg_dump --schema-only`
+    #[arg(long, value_name = "PATH")]
     schema: Option<PathBuf>,
     /// By how much the clocks of any two processes differ at most, such as 2ms; 0ms on one machine
     #[arg(long, value_name = "DURATION", value_parser = units::duration)]

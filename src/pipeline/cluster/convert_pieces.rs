@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 /// Where the pieces go.
 enum Sink {
     Output,
-    File(ConvertedFile),
+    File(Box<ConvertedFile>),
     /// A file for each piece, of which so many are written.
     Folder(OutputFolder, usize),
 }
@@ -24,7 +24,7 @@ impl Sink {
         let id = format.entry.id;
         match (path, format.concatenates) {
             (None, true) => Ok(Self::Output),
-            (Some(path), true) => ConvertedFile::create(path).map(Self::File),
+            (Some(path), true) => ConvertedFile::create(path).map(|file| Self::File(Box::new(file))),
             (Some(path), false) if !path.exists() => {
                 context.note(&format!(
                     "one file of {id} would not fit into memory; {} becomes a folder of files",

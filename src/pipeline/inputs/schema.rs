@@ -68,6 +68,6 @@ fn version(name: &str) -> Vec<u64> {
 
 /// `down`, `3_users.down`, or Flyway's `U3__users`.
 fn undoes(stem: &str) -> bool {
-    matches!(stem.rsplit(['.', '-']).next(), Some("down" | "rollback" | "revert"))
+    matches!(stem.rsplit(['.', '-']).next(), Some("down" | "rollback" | "revert" | "undo"))
         || stem.strip_prefix('U').is_some_and(|rest| !version(rest).is_empty())
 }

@@ -22,6 +22,8 @@ const MIGRATIONS: &[[&str; 2]] = &[
         "CREATE UNIQUE INDEX i ON t (k); ALTER TABLE t ADD CONSTRAINT c UNIQUE USING INDEX i",
         "ALTER TABLE t DROP CONSTRAINT c",
     ],
+    ["CREATE TABLE app.t (k int UNIQUE)", "DROP TABLE t"],
+    ["CREATE TABLE t (k int UNIQUE)", "ALTER TABLE t DROP k; CREATE TABLE IF NOT EXISTS t (k int UNIQUE)"],
     ["CREATE TABLE archive.t (k int, UNIQUE NULLS NOT DISTINCT (k))", "CREATE TABLE public.t (k int)"],
     ["COPY t FROM stdin;\nit's\n\\.\nALTER TABLE t ADD UNIQUE (k);\n-- +goose Down\nDROP TABLE t", "DROP TABLE u, t"],
 ];

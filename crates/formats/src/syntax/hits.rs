@@ -42,13 +42,24 @@ impl HitsPage {
     /// What some responses lack together, if anything.
     #[doc(hidden)]
     pub fn shortfall(pages: &[Self]) -> Option<String> {
-        let parts = pages.iter().filter(|page| page.is_part());
-        let page_size = parts.clone().map(|page| page.hits.len()).max()?;
-        let Self { total, is_lower_bound, .. } = parts.max_by_key(|page| page.total)?;
+        // Each total is that of another search.
+        let mut totals = HashSet::default();
+        pages
+            .iter()
+            .filter(|page| page.is_part() && totals.insert(page.total))
+            .find_map(|page| page.shortfall_among(pages))
+    }
 
-        // A complete response that is too long to be the last page belongs to another search.
-        let pages = pages.iter().filter(|page| page.total == 0 || page.hits.len() <= page_size);
+    fn shortfall_among(&self, all: &[Self]) -> Option<String> {
+        let Self { total, is_lower_bound, .. } = self;
+        let pages = all.iter().filter(|page| [0, *total].contains(&page.total));
+        let page_size = pages.clone().map(|page| page.hits.len()).max()?;
         let found = pages.clone().flat_map(|page| &page.hits).collect::<HashSet<_>>().len();
+
+        // A search that excludes the hits so far has the rest as its total.
+        if found < *total && found > 0 && all.iter().any(|next| next.total == total - found) {
+            return None;
+        }
         let has_last_page = pages.clone().any(|page| page.hits.len() < page_size);
 
         let at_least = if *is_lower_bound { "at least " } else { "" };

@@ -209,14 +209,22 @@ impl<'a> KeySpans<'a> {
                         .max(self.clocks.finished(&span.moments, &other.moments));
                     let trouble = match order {
                         Finished::No => Trouble::Conflict,
-                        Finished::WithinResolution => continue,
-                        Finished::Yes | Finished::Unknown => Trouble::Unordered,
+                        Finished::WithinResolution if !self.may_overlap_stranger(span, &candidates[..started]) => {
+                            continue;
+                        }
+                        Finished::WithinResolution | Finished::Yes | Finished::Unknown => Trouble::Unordered,
                     };
                     note(&mut worst, Breach { trouble, span, other: Some(other) });
                 }
             }
         }
         worst
+    }
+
+    /// The last to finish may be an awaited call of the same trace, which says nothing about other traces.
+    fn may_overlap_stranger(&self, span: &Sighting, earlier: &[&Sighting]) -> bool {
+        let near = earlier.iter().rev().take_while(|other| Modality::Possibly.at_most(self.gap(other, span), -1));
+        near.map(|other| other.moments.trace_id).any(|trace| trace != span.moments.trace_id)
     }
 
     /// Of the spans that finish before a span starts, the one with the largest value decides.

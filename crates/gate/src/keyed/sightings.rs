@@ -56,10 +56,12 @@ impl Sightings {
             attributes: HashMap::default(),
             texts: HashMap::default(),
             has_columns: false,
+            needs_commit: false,
         };
         let is_before = matches!(rule.demand, Demand::Before);
         found.subjects = reader.side(&subject, partner.as_ref().filter(|_| is_before));
         if let Some(partner) = &partner {
+            reader.needs_commit = true;
             found.partners = reader.side(partner, Some(&subject).filter(|_| !is_before));
         }
 
@@ -123,6 +125,8 @@ struct Reader<'a> {
     times: SpanTimes<'a>,
     statements: Statements,
     transactions: StatementSpans<'a>,
+    /// A write that may have had no effect can demand a partner, but can't be one.
+    needs_commit: bool,
     attributes: HashMap<&'a str, Option<Sym>>,
     texts: HashMap<Sym, Arc<str>>,
     has_columns: bool,
@@ -141,6 +145,7 @@ impl<'a> Reader<'a> {
             if answer == Some(false) || self.transactions.is_rolled_back(span) || self.is_inner_layer(span, condition) {
                 continue;
             }
+            let answer = answer.filter(|_| !(self.needs_commit && self.transactions.is_uncommitted(span)));
             match answer.and(self.key(span)).zip(self.sighting(span, ancestors.as_deref())) {
                 Some((key, sighting)) => side.by_key.add(&key, &sighting),
                 None => unplaced.push(span.index()),

@@ -143,7 +143,7 @@ fn unplaced(rule: &KeyedRule<'_>, side: &Side) -> Option<String> {
     let number =
         if let Demand::Increasing { field } = rule.demand { format!(", a number in `{field}`") } else { String::new() };
     Some(format!(
-        "the key `{}`{number} or other data is missing in {spans}; narrow the condition, or record it (for a column: the parameters of statements)",
+        "the key `{}`{number}, a commit or other data is missing in {spans}; narrow the condition, or record it (for a column: the parameters of statements)",
         rule.by.join("`, `")
     ))
 }

@@ -15,7 +15,7 @@ use causet_traces::statements::{SqlOperand, SqlVerb};
 
 pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
     for claim in conflicts.requests().flat_map(Request::attempts).filter(|step| may_be_lost_claim(*step)) {
-        if !findings.has_request(claim.request) {
+        if !findings.has_table_of(claim) {
             let winners = conflicts.rivals(claim, claim.start).into_iter().filter(|rival| excludes(*rival, claim));
             findings.add(Cycle::best(winners.filter_map(|winner| cycle(conflicts, claim, winner))));
         }

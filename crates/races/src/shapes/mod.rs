@@ -1,10 +1,11 @@
 //! The kinds of cycles. Each module looks for its own, and knows the correct code that resembles it.
 //!
-//! They ask `rows.rs` which accesses meet and `conflicts.rs` for their order, and collect what is not recorded as `Doubts`. A
+//! They ask `rows.rs` which accesses meet and `order.rs` for their order, and collect what is not recorded as `Doubts`. A
 //! cycle without any doubt is observed.
 
 mod claims;
 mod derived;
+mod functions;
 mod inserts;
 mod locks;
 mod messages;
@@ -19,7 +20,7 @@ mod updates;
 use crate::conflicts::Conflicts;
 use crate::findings::Findings;
 
-pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 14] = [
+pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 15] = [
     updates::find,
     inserts::find,
     skew::find,
@@ -31,7 +32,8 @@ pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 14] = [
     repeats::find,
     resources::find,
     refusals::find,
-    // These examine the requests that are in no race so far.
+    functions::find,
+    // These examine the tables on which a request is in no race so far.
     claims::find,
     unclear::find,
     stale::find,

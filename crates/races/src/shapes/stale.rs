@@ -38,15 +38,18 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
     let mut examined = HashSet::default();
     for request in conflicts.requests().filter(|request| writes_of(request).next().is_some()) {
         for step in selections_of(request) {
-            if findings.has_request(request) {
-                break;
+            if findings.has_table_of(step) {
+                continue;
             }
             for rival in conflicts.rivals(step, step.end) {
                 let other = rival.request;
                 let pair = [request.key.min(other.key), request.key.max(other.key)];
                 if !examined.contains(&pair) && step.covers(rival) >= Overlap::Likely {
                     examined.insert(pair);
-                    findings.add(cycle(conflicts, request, other).or_else(|| cycle(conflicts, other, request)));
+                    findings.add(
+                        cycle(conflicts, findings, request, other)
+                            .or_else(|| cycle(conflicts, findings, other, request)),
+                    );
                 }
             }
         }
@@ -88,8 +91,15 @@ fn meetings<'a>(reader: &'a Request, writer: &'a Request) -> impl Iterator<Item 
     })
 }
 
-fn cycle<'a>(conflicts: &Conflicts<'a>, stale: &'a Request, other: &'a Request) -> Option<Cycle<'a>> {
-    let misses = meetings(stale, other).filter_map(|[step, write]| miss(conflicts, step, write));
+fn cycle<'a>(
+    conflicts: &Conflicts<'a>,
+    known: &Findings<'a>,
+    stale: &'a Request,
+    other: &'a Request,
+) -> Option<Cycle<'a>> {
+    let misses = meetings(stale, other)
+        .filter(|[step, _]| !known.has_table_of(*step))
+        .filter_map(|[step, write]| miss(conflicts, step, write));
     let misses: Vec<Dependency<'a>> = misses.take(NEIGHBORS).collect();
     if misses.is_empty() {
         return None;
@@ -173,7 +183,7 @@ fn miss<'a>(conflicts: &Conflicts<'a>, step: Step<'a>, write: Step<'a>) -> Optio
         || step.until(next_write).any(|again| !again.used().is_embedded() && is_second_look(again))
         || step.later().any(|again| rechecks(again, step) && is_second_look(again))
         || next_write.subqueries().any(|again| again.index > step.index && again.used().role == UseRole::Condition && is_second_look(again))
-        || step.later_attempts().any(|own| is_claim_against(own, write.request) || yields_to_key(own))
+        || step.later_attempts().filter(|own| own.is_write()).take(NEIGHBORS).any(|own| is_claim_against(own, write.request) || yields_to_key(own))
         // The workers of a queue skip the rows that others have locked.
         || step.used().locks && step.used().has_limit && write.verb() != SqlVerb::Insert;
     (!is_protected).then_some(Dependency { from: step, relation: Relation::Missed, to: write, overlap, doubts })

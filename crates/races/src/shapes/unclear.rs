@@ -21,7 +21,7 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
         conflicts.requests().flat_map(Request::steps).filter(|step| step.may_write() && !step.lacks_parameters());
     for write in writes.filter(|write| !write.is_watched && !write.is_script()) {
         let may_be_unclear = write.is_key_value() || write.inputs().any(|read| read.is_unclear());
-        if may_be_unclear && !findings.has_request(write.request) {
+        if may_be_unclear && !findings.has_table_of(write) {
             let mut rivals = conflicts.neighbors(write).into_iter().filter(|rival| rival.may_write());
             findings.add(rivals.find_map(|rival| cycle(conflicts, write, rival)));
         }

@@ -217,7 +217,7 @@ impl Report {
     /// what a run has lost. What depends on the absence of a span is then unknown.
     #[doc(hidden)]
     pub fn is_partial(&self) -> bool {
-        self.inputs.iter().any(|input| input.spans > 0 && !input.skipped.is_empty())
+        self.inputs.iter().any(|input| (input.spans > 0 || input.operations == 0) && !input.skipped.is_empty())
     }
 
     /// If findings or changes could fail the run, unreadable parts of the traces leave it undecided, and so does a

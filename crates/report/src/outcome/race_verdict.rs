@@ -10,7 +10,7 @@ use crate::units::{counted, show_count as count};
 use std::collections::BTreeSet;
 
 /// A part of the name of an instrumentation scope, and what makes that library record parameters. The first match counts.
-const PARAMETER_OPTIONS: [[&str; 2]; 13] = [
+const PARAMETER_OPTIONS: [[&str; 2]; 12] = [
     ["instrumentation.psycopg", "pass `capture_parameters=True` to `instrument`"],
     ["instrumentation.asyncpg", "use `AsyncPGInstrumentor(capture_parameters=True)`"],
     ["instrumentation.sqlalchemy", "also instrument the driver, with `capture_parameters=True`"],
@@ -23,7 +23,6 @@ const PARAMETER_OPTIONS: [[&str; 2]; 13] = [
     ["EntityFrameworkCore", "set OTEL_DOTNET_EXPERIMENTAL_EFCORE_ENABLE_TRACE_DB_QUERY_PARAMETERS=true"],
     ["otelpgx", "use `otelpgx.WithIncludeQueryParameters()`"],
     ["gorm.io", "remove `WithoutQueryVariables()`"],
-    ["", "switch them on in the driver's instrumentation"],
 ];
 
 impl Race {
@@ -73,10 +72,13 @@ impl RaceCoverage {
         )
     }
 
-    /// The writes that could not be examined, each of which makes the result inconclusive.
+    /// What could not be examined. Each makes the result inconclusive.
     fn gaps(&self) -> Vec<String> {
-        let options = self.scopes_without_parameters.iter().filter_map(|scope| {
-            PARAMETER_OPTIONS.iter().find(|[part, _]| scope.contains(part)).map(|[_, option]| *option)
+        let options = self.scopes_without_parameters.iter().map(|scope| {
+            PARAMETER_OPTIONS
+                .iter()
+                .find(|[part, _]| scope.contains(part))
+                .map_or("switch them on in the driver's instrumentation", |[_, option]| *option)
         });
         let without_parameters = format!(
             "without parameters, so that the rows are unknown; {} (`causet explain recording-races`)",
@@ -94,6 +96,10 @@ impl RaceCoverage {
         gaps.into_iter()
             .filter(|(number, _)| *number > 0)
             .map(|(number, text)| format!("{} {text}", counted(number, "write")))
+            .chain(
+                self.is_sampled
+                    .then(|| "the traces are sampled, and a race only shows if all its requests were kept".to_owned()),
+            )
             .collect()
     }
 
@@ -113,9 +119,6 @@ impl RaceCoverage {
             warnings.push(format!(
                 "{writes} before an error or a retry taken as rolled back, because no commit is recorded"
             ));
-        }
-        if self.is_sampled {
-            warnings.push("the traces are sampled, and a race only shows if all its requests were kept".to_owned());
         }
         warnings
     }

@@ -81,11 +81,15 @@ const HARMLESS_OF_OURS: &[&str] = &[
     "unread",
 ];
 
-/// Of the conventions, Vercel's SDK, Google's ADK, Langfuse, LangSmith, MLflow and Traceloop; the last seven are OpenInference's.
+/// Of the conventions, Vercel's SDK, Google's ADK and the libraries of these names; the last seven are OpenInference's.
 const MODEL_NAMESPACES: &[&str] = &[
     "gen_ai",
     "ai",
     "gcp.vertex.agent",
+    "braintrust",
+    "crewai",
+    "genkit",
+    "lmnr",
     "langfuse",
     "langsmith",
     "mlflow",
@@ -154,6 +158,7 @@ const CONTENTS: &[&str] = &[
     "querystring",
     "sql",
     "statement",
+    "transcript",
     "variables",
 ];
 
@@ -167,6 +172,11 @@ const OTHER_CONTENTS: &[&str] = &[
     "redis.raw_command",
     "url.fragment",
     "url.password",
+    // Pydantic AI and Logfire use no namespace.
+    "final_result",
+    "request_data",
+    "response_data",
+    "tool_response",
 ];
 
 /// After a word for contents, these describe them: `http.request.body.size`.
@@ -216,7 +226,7 @@ impl Exposure {
 
 /// The rest of a name in a namespace.
 fn within<'a>(namespace: &str, name: &'a str) -> Option<&'a str> {
-    name.strip_prefix(namespace)?.strip_prefix('.')
+    name.strip_prefix(namespace)?.strip_prefix(['.', ':'])
 }
 
 fn is_listed(harmless: &[&str], rest: &str) -> bool {

@@ -94,6 +94,13 @@ impl Visitor for Mentions {
                 let name = Qualified::of(&function.name).name;
                 self.has_aggregate |= function.over.is_none() && AGGREGATES.contains(&&*name);
                 self.has_clock |= CLOCKS.contains(&&*name);
+
+                if let FunctionArguments::List(list) = &function.args
+                    && let [FunctionArg::Unnamed(FunctionArgExpr::QualifiedWildcard(table)), ..] = &list.args[..]
+                    && name != "count"
+                {
+                    self.columns.push(Qualified { qualifier: Some(Qualified::of(table).name), name: "*".to_owned() });
+                }
             }
         }
         ControlFlow::Continue(())

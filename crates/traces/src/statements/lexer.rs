@@ -45,7 +45,15 @@ impl Flavor {
                     || lexeme.is_any(&["q", "nq"]) && next.text.starts_with('\'')
             }
         };
-        lexemes.windows(2).position(|pair| is_doubtful(&pair[0], &pair[1]))
+
+        // A quote that was not escaped, as in `'O'Brien'`, ends its string early and leaves another open.
+        let is_unbalanced = lexemes.last().is_some_and(|last| last.token == Token::EOF);
+        let ends_early = |string: &Lexeme<'_>, next: &Lexeme<'_>| {
+            let is_name =
+                matches!(&next.token, Token::Word(word) if word.keyword == sqlparser::keywords::Keyword::NoKeyword);
+            string.text.ends_with('\'') && is_name && (is_unbalanced || !next.follows_space)
+        };
+        lexemes.windows(2).position(|pair| is_doubtful(&pair[0], &pair[1]) || ends_early(&pair[0], &pair[1]))
     }
 }
 

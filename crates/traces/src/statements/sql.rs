@@ -21,12 +21,13 @@ const WRITES: [&str; 3] = ["INSERT", "UPDATE", "DELETE"];
 
 pub(super) fn template(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Template {
     let is_block = is_anonymous_block(lexemes);
+    let is_conditional = is_block && lexemes.iter().any(|lexeme| lexeme.is_any(&["IF", "CASE", "LOOP", "EXCEPTION"]));
 
     let mut steps = Vec::new();
     let mut first_slot = 0;
     for lexemes in lexemes.split(|lexeme| lexeme.is(";")).filter(|lexemes| !lexemes.is_empty()) {
         let statement = OneStatement { lexemes, first_slot, flavor };
-        steps.extend(if is_block { statement.in_block() } else { statement.steps() });
+        steps.extend(if is_block { statement.in_block(is_conditional) } else { statement.steps() });
         first_slot += count_slots(lexemes);
     }
 
@@ -59,7 +60,8 @@ impl OneStatement<'_> {
         match &*self.lexemes[0].text.to_uppercase() {
             _ if self.flavor == Flavor::Json => vec![StatementStep::Unreadable { may_write: true }],
             "SELECT" | "WITH" | "(" | "INSERT" | "REPLACE" | "UPDATE" | "DELETE" => {
-                self.called_functions().into_iter().chain(self.table_uses(None)).collect()
+                let steps = Vec::from_iter(self.called_functions().into_iter().chain(self.table_uses(None)));
+                if steps.is_empty() && self.calls_stored_function() { vec![StatementStep::CallFunction] } else { steps }
             }
             "BEGIN" | "START" => [StatementStep::Begin].into_iter().chain(self.isolation()).collect(),
             "COMMIT" | "END" => vec![StatementStep::Commit],
@@ -81,12 +83,13 @@ impl OneStatement<'_> {
     }
 
     /// The write in a statement of PL/pgSQL. The block's conditions and handlers decide whether it takes effect.
-    fn in_block(self) -> Vec<StatementStep> {
+    fn in_block(self, is_conditional: bool) -> Vec<StatementStep> {
         let Some(start) = self.find(&WRITES) else { return Vec::new() };
         let end = self.find(&["RETURNING"]).filter(|end| *end > start).unwrap_or(self.lexemes.len());
 
         let first_slot = self.first_slot + count_slots(&self.lexemes[..start]);
-        Self { lexemes: &self.lexemes[start..end], first_slot, ..self }.table_uses(Some(IfPresent::MaybeSkip))
+        Self { lexemes: &self.lexemes[start..end], first_slot, ..self }
+            .table_uses(is_conditional.then_some(IfPresent::MaybeSkip))
     }
 
     fn temporary_table(self) -> Option<String> {
@@ -129,6 +132,12 @@ impl OneStatement<'_> {
             _ => None,
         });
         steps.collect()
+    }
+
+    /// PostgreSQL's own functions begin with `pg_`.
+    fn calls_stored_function(self) -> bool {
+        let name = self.find(&["("]).and_then(|at| self.lexemes[..at].last()?.name());
+        count_slots(self.lexemes) > 0 && name.is_some_and(|name| !name.starts_with("pg_"))
     }
 
     fn operand(self, at: usize) -> SqlOperand {

@@ -205,6 +205,8 @@ impl Walk {
         let mut scope = self.scope(select.from.iter(), select.selection.as_ref(), context)?;
         for Qualified { qualifier, name } in &projected {
             for owner in scope.owners(qualifier.as_deref()) {
+                // As in `row_to_json(accounts)`.
+                owner.used.projected.is_all |= qualifier.is_none() && *name == owner.alias;
                 match &**name {
                     "*" => owner.used.projected.is_all = true,
                     _ => _ = owner.used.projected.names.insert(name.clone()),

@@ -78,6 +78,8 @@ pub enum StatementStep {
     /// Sets a variable of the application, by which row-level security may select a tenant.
     SetVariable(SqlOperand),
 
+    /// Names no table, but passes values to a function that may read or write any.
+    CallFunction,
     /// Could not be parsed, or has effects that its text does not show.
     Unreadable {
         /// Whether it may change rows.

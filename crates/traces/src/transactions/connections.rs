@@ -149,8 +149,10 @@ impl Call<'_> {
                 *holds_lock |= is_command && used.if_present != IfPresent::Unspecified;
                 transaction.add(access, span.start(), &mut work.accesses);
             }
-            StatementStep::Unreadable { may_write: false } => {
-                let used = Arc::new(TableUse { role: UseRole::NotUnderstood, ..TableUse::default() });
+            StatementStep::Unreadable { may_write: false } | StatementStep::CallFunction => {
+                let role =
+                    if matches!(step, StatementStep::CallFunction) { UseRole::Script } else { UseRole::NotUnderstood };
+                let used = Arc::new(TableUse { role, ..TableUse::default() });
                 let access = TableAccess { is_locked: *holds_lock, ..access_of(&used) };
                 transaction.add(access, span.start(), &mut work.accesses);
             }

@@ -12,6 +12,7 @@ pub struct StatementSpans<'a> {
     has_several_libraries: bool,
     read_traces: HashSet<usize>,
     rolled_back: HashSet<usize>,
+    uncommitted: HashSet<usize>,
     outer_siblings: HashMap<usize, usize>,
 }
 
@@ -31,6 +32,7 @@ impl<'a> StatementSpans<'a> {
             reader,
             read_traces: HashSet::default(),
             rolled_back: HashSet::default(),
+            uncommitted: HashSet::default(),
             outer_siblings: HashMap::default(),
         }
     }
@@ -39,6 +41,12 @@ impl<'a> StatementSpans<'a> {
     pub fn is_rolled_back(&mut self, span: StoredSpan<'_>) -> bool {
         self.read_trace_of(span);
         self.rolled_back.contains(&span.index())
+    }
+
+    /// Whether it is a write that failed, or whose request failed while its transaction was open.
+    pub fn is_uncommitted(&mut self, span: StoredSpan<'_>) -> bool {
+        self.read_trace_of(span);
+        self.uncommitted.contains(&span.index())
     }
 
     /// The sibling that records the same statement and encloses this span, as that of SQLAlchemy encloses its driver's.
@@ -62,6 +70,14 @@ impl<'a> StatementSpans<'a> {
             let pairs = work.statements.iter().flat_map(|layers| layers.spans.windows(2));
             let siblings = pairs.filter(|pair| pair[0].parent() == pair[1].parent());
             self.outer_siblings.extend(siblings.map(|pair| (pair[0].index(), pair[1].index())));
+
+            let abandoned = work
+                .accesses
+                .iter()
+                .filter(|access| access.is_in_transaction && access.fate == WriteFate::PresumedRolledBack);
+            for write in abandoned.chain(&work.failed).filter(|access| access.is_write()) {
+                self.uncommitted.extend(work.statements[write.statement].spans.iter().map(|span| span.index()));
+            }
 
             for accesses in work.accesses.chunk_by(|one, next| one.statement == next.statement) {
                 let mut writes = accesses.iter().filter(|access| access.is_write()).peekable();

@@ -29,14 +29,23 @@ impl UniqueKeys {
                 self.rename_table(&table, pair)
             }),
             ("drop", "table") => words.items().try_for_each(|mut item| {
-                self.0.remove(&item.qualified_name()?);
+                let table = self.resolved(item.qualified_name()?);
+                self.0.remove(&table);
                 Some(())
             }),
             ("drop", "index") => words.items().try_for_each(|item| self.drop_index(item)),
 
-            // A block decides at run time what it does.
+            // A block decides at run time what it does, so a key that it may drop protects nothing.
             ("do", _) => {
                 let body: String = words.0.iter().map(|lexeme| lexeme.text.to_uppercase()).collect();
+                if body.contains("DROP") {
+                    let body = body.to_lowercase();
+                    let names: Vec<&str> =
+                        body.split(|letter: char| !letter.is_alphanumeric() && letter != '_').collect();
+                    self.0
+                        .values_mut()
+                        .for_each(|keys| keys.retain(|key| key.names.iter().all(|name| !names.contains(&&**name))));
+                }
                 ["UNIQUE", "PRIMARY", "DROP"].iter().all(|word| !body.contains(word)).then_some(())
             }
             _ => (!words.has(&["UNIQUE", "PRIMARY"])).then_some(()),
@@ -44,7 +53,12 @@ impl UniqueKeys {
     }
 
     fn create_table(&mut self, mut words: Cursor<'_>) -> Option<()> {
+        let keeps_existing = words.is_at(&["IF"]);
         let table = words.qualified_name()?;
+        if keeps_existing && self.0.contains_key(&table) {
+            return Some(());
+        }
+
         let keys = self.0.entry(table.clone()).or_default();
         if !words.is_at(&["("]) {
             return Some(());

@@ -147,7 +147,8 @@ fn is_route_of(route: &str, path: &str) -> bool {
         if pattern.contains('*') {
             return true;
         }
-        if segments.next() != Some(pattern) && !pattern.contains([':', '<', '{', '(']) {
+        let Some(segment) = segments.next() else { return pattern.ends_with('?') };
+        if segment != pattern && !pattern.contains([':', '<', '{', '(']) {
             return false;
         }
     }
