@@ -3,6 +3,7 @@
 //! | what | belongs to | where |
 //! |---|---|---|
 //! | the error of a caller | the call that failed first, even if a span between them is missing | `blame` |
+//! | the error of a span that waits for a batch or job | that batch or job, if it failed | `blame`, `waiters` |
 //! | a cancelled call | the call beside it whose failure ended it | `blame` |
 //! | a timeout | the span that used most of the time until then, however deep, or the call that it waited for | `blame`, `timeouts` |
 //! | a failed attempt, and the pause until the next | the callee that refused | `retries` |
@@ -57,6 +58,7 @@ impl Family {
             let retries = Retries::new(store, calls, &erring);
             let mut blame = Blame::new(store, calls, &erring, &retries, &inner_errors);
             inner_errors.complete(&mut blame, store, calls, &erring);
+            blame.pass_to_shared(store, self);
             let wrappers = wrappers(store, self, calls);
             Account { reduced, inner_errors, erring, wrappers, blame, retries, idle }
         })
@@ -228,8 +230,8 @@ fn erring(store: &SpanStore, calls: &Family) -> FixedBitSet {
         let Some(caller) = calls.upwards(failed).nth(1) else { continue };
         let is_retry =
             |other: StoredSpan<'_>| other.name() == failed.name() && other.start() > failed.start() + failed.duration();
-        let is_sending = caller.kind() == SpanKind::Producer && failed.kind() == SpanKind::Client;
-        let is_silent = (caller.kind() == SpanKind::Client || is_sending) && caller.status() == StatusCode::Unset;
+        let is_sending = calls.kind(caller) == SpanKind::Producer && calls.kind(failed) == SpanKind::Client;
+        let is_silent = (calls.kind(caller) == SpanKind::Client || is_sending) && caller.status() == StatusCode::Unset;
         if is_silent && !calls.children_of(caller).take(FAR).any(is_retry) {
             erring.insert(caller.index());
         }
@@ -238,7 +240,7 @@ fn erring(store: &SpanStore, calls: &Family) -> FixedBitSet {
     for call in erring.clone().ones().map(|span| store.span(span)) {
         let mut above = calls.upwards(call).skip(1);
         if let (Some(server), Some(client)) = (above.next(), above.next())
-            && (server.kind(), client.kind()) == (SpanKind::Server, SpanKind::Client)
+            && (calls.kind(server), calls.kind(client)) == (SpanKind::Server, SpanKind::Client)
             && client.has_failed()
             && server.duration() <= client.duration() + promptly(client)
         {

@@ -41,7 +41,7 @@ impl Family {
     #[doc(hidden)]
     #[inline]
     pub fn answer<'a>(&self, client: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
-        if client.kind() != SpanKind::Client {
+        if self.kind(client) != SpanKind::Client {
             return None;
         }
         let visits = self.children_of(client).filter(|child| child.kind() == SpanKind::Server);

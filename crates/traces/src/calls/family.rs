@@ -42,7 +42,22 @@ impl Family {
         let children = kept().map(|span| (parent[span as usize], span)).filter(|(parent, _)| *parent != Self::NONE);
         let by_trace = kept().map(|span| (store.span(span as usize).trace() as u32, span));
         let (children, by_trace) = (Lists::new(parent.len(), children), Lists::new(self.roots.len(), by_trace));
-        Self { parent, children, by_trace, roots: self.roots.clone(), inner, ..Self::default() }
+        Self {
+            parent,
+            children,
+            by_trace,
+            roots: self.roots.clone(),
+            inner,
+            waiters: self.waiters.clone(),
+            ..Self::default()
+        }
+    }
+
+    /// The same spans with other parents, among which there is no cycle.
+    pub(super) fn with_parents(&self, parent: Vec<u32>) -> Self {
+        let children = parent.iter().copied().zip(0..).filter(|(parent, _)| *parent != Self::NONE);
+        let children = Lists::new(parent.len(), children);
+        Self { parent, children, by_trace: self.by_trace.clone(), roots: self.roots.clone(), ..Self::default() }
     }
 
     /// Whether this family is reduced, and may differ from that of all spans.

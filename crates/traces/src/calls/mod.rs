@@ -8,6 +8,7 @@
 //!   end fails (`ends.rs`). [`ServiceGraph`] has the calls between services.
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]). It is *undecided* if its
 //!   fields contradict each other, or if nothing shows that it succeeded (`undecided.rs`).
+//! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -38,6 +39,7 @@ mod table;
 mod timeouts;
 #[doc(hidden)]
 pub mod undecided;
+mod waiters;
 #[doc(hidden)]
 pub mod waiting;
 mod work;
@@ -84,7 +86,7 @@ mod tests;
 
 use crate::store::Lists;
 use fixedbitset::FixedBitSet;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 /// The parent and the children of each span.
 #[derive(Clone, Debug, Default)]
@@ -100,6 +102,9 @@ pub struct Family {
     pub(crate) circular: Vec<u32>,
     /// In a [reduced](Self::reduced) family: the spans that are no visits or calls. They have a parent, but are nobody's child.
     inner: FixedBitSet,
+    /// Only in a family [by waits](Self::by_waits), and in its reduced one.
+    waiters: Option<Arc<waiters::Waiters>>,
+    by_waits: OnceLock<Option<Box<Self>>>,
     failed: OnceLock<FixedBitSet>,
     addresses: OnceLock<Addresses>,
     works: OnceLock<Works>,

@@ -20,8 +20,8 @@ impl Family {
     #[doc(hidden)]
     #[inline]
     pub fn is_inside(&self, span: StoredSpan<'_>) -> bool {
-        let is_own = |parent: StoredSpan<'_>| parent.resource_id() == span.resource_id() && span.links().len() == 0;
-        self.is_inner(span) || span.kind() == SpanKind::Internal && self.upwards(span).nth(1).is_some_and(is_own)
+        let is_own = |parent: StoredSpan<'_>| parent.resource_id() == span.resource_id() && !self.has_senders(span);
+        self.is_inner(span) || self.kind(span) == SpanKind::Internal && self.upwards(span).nth(1).is_some_and(is_own)
     }
 
     /// The visits and calls, and the inner spans that are `kept` as if they were calls. O(spans).
@@ -51,20 +51,20 @@ fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBit
     let is_call = |span: StoredSpan<'_>| {
         let mut children = family.children_of(span);
         // Some tracers give a query no kind, and some libraries wrap that of their driver.
-        if is_query[span] && children.clone().all(|child| child.kind() != SpanKind::Client) {
+        if is_query[span] && children.clone().all(|child| family.kind(child) != SpanKind::Client) {
             return true;
         }
-        let has_no_kind = span.kind() == SpanKind::Unspecified;
+        let has_no_kind = family.kind(span) == SpanKind::Unspecified;
         match family.children(span.index()).is_empty() {
             true => span.has_failed() && (has_no_kind || remote_address(&failures.reason(span)).is_some()),
             false => has_no_kind && children.any(|child| child.resource_id() != span.resource_id()),
         }
     };
-    let is_inner = |span: StoredSpan<'_>, owner: StoredSpan<'_>| match span.kind() {
+    let is_inner = |span: StoredSpan<'_>, owner: StoredSpan<'_>| match family.kind(span) {
         SpanKind::Client | SpanKind::Producer | SpanKind::Consumer => false,
-        _ if span.resource_id() != owner.resource_id() || span.links().len() > 0 => false,
+        _ if span.resource_id() != owner.resource_id() || family.has_senders(span) => false,
         // A framework and the server around it may both record the request.
-        SpanKind::Server => !matches!(owner.kind(), SpanKind::Client | SpanKind::Producer),
+        SpanKind::Server => !matches!(family.kind(owner), SpanKind::Client | SpanKind::Producer),
         SpanKind::Internal | SpanKind::Unspecified => {
             let is_background = owner.is_timed() && span.start() + span.duration() / 2 > owner.end() + promptly(owner);
             !(is_background

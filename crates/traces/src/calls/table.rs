@@ -6,7 +6,8 @@
 //!
 //! - their identity, and their operation with its peer,
 //! - the service and the kind of their caller in another process,
-//! - being inner, inside, a wrapper or idle, having failed at either end, and carrying an error.
+//! - being inner, inside, a wrapper or idle, having failed at either end, and carrying an error,
+//! - the kind that they act as, and sharing a batch or job.
 //!
 //! An analysis decides what it wants of each class, and then only adds up times.
 
@@ -107,15 +108,16 @@ fn walk(store: &SpanStore, family: &Family) -> (Classes, Vec<u64>) {
                 account.is_idle(span),
                 account.carries_error(span),
                 failed.contains(span.index()),
+                calls.shared(span).is_some(),
             ];
             let key = [
                 alone.of(span) as u32,
                 works.number(span) as u32,
                 caller.map_or(NOBODY, |caller| caller.service().index() as u32),
-                caller.map_or(NOBODY, |caller| caller.kind() as u32),
+                caller.map_or(NOBODY, |caller| calls.kind(caller) as u32),
                 callee,
                 if calls.omits_spans() { called_service(family, span) } else { callee },
-                flags.iter().fold(0, |bits, flag| bits << 1 | u32::from(*flag)),
+                flags.iter().fold(calls.kind(span) as u32, |bits, flag| bits << 1 | u32::from(*flag)),
             ];
             classifier.add(span.index(), &key);
         }

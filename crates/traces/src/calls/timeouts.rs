@@ -56,7 +56,7 @@ pub(super) fn holder<'a>(family: &Family, retries: &Retries, expired: StoredSpan
             let start = offset(span, call).min(time);
             ((call.service(), call.name()), (call, (start, start.saturating_add(ns).min(time))))
         };
-        let calls = family.children_of(span).filter(|call| call.kind() != SpanKind::Consumer);
+        let calls = family.children_of(span).filter(|call| family.kind(*call) != SpanKind::Consumer);
         let kinds = grouped(calls.map(stretch));
         let mut all: Vec<(u64, u64)> = kinds.iter().flat_map(|(_, calls)| calls).map(|(_, at)| *at).collect();
         let own = time - covered(&mut all);

@@ -1,4 +1,4 @@
-//! When a span waited for its child. Self times, critical paths and the causal order follow this definition.
+//! When a span waited for another; `waiters.rs` says for which. Self times, critical paths and the causal order follow this definition.
 //!
 //! - A child that runs beyond its parent is truncated to it, as in Jaeger and CRISP.
 //! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
@@ -62,12 +62,37 @@ pub fn ends_inside(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
 
 /// Nothing if the parent did not wait.
 #[inline(always)]
-#[doc(hidden)]
-pub fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait> {
-    let moved = moved(parent, child)?;
-    let (start, end) = (parent.start(), parent.start() + parent.duration());
+pub(super) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait> {
+    overlap(parent, child, moved(parent, child)?, StoredSpan::duration)
+}
+
+impl Family {
+    /// The spans that a span waited for, and when: its children, and the batch or job of its trace that it shares.
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn awaited<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = (StoredSpan<'a>, Wait)> {
+        let is_handed_off = |child: &StoredSpan<'_>| {
+            self.waiters.is_some() && self.kind(*child) == SpanKind::Consumer && child.kind() != SpanKind::Consumer
+        };
+        let children = self.children_of(span).filter(move |child| !is_handed_off(child));
+        let children = children.filter_map(move |child| Some((child, moved(span, child)?)));
+        let shared = self.shared(span).filter(|shared| shared.trace() == span.trace()).map(|shared| (shared, 0));
+        children
+            .chain(shared)
+            .filter_map(move |(other, moved)| Some((other, overlap(span, other, moved, |of| self.duration(of))?)))
+    }
+}
+
+#[inline(always)]
+fn overlap<'a>(
+    parent: StoredSpan<'a>,
+    child: StoredSpan<'a>,
+    moved: i64,
+    duration: impl Fn(StoredSpan<'a>) -> u64,
+) -> Option<Wait> {
+    let (start, end) = (parent.start(), parent.start() + duration(parent));
     let clipped = |time: u64| time.wrapping_add_signed(moved).clamp(start, end);
-    let wait = Wait { start: clipped(child.start()), end: clipped(child.start() + child.duration()), moved };
+    let wait = Wait { start: clipped(child.start()), end: clipped(child.start() + duration(child)), moved };
     (wait.start < wait.end).then_some(wait)
 }
 
@@ -75,12 +100,8 @@ pub fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait> {
 #[inline]
 pub(crate) fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64)>) -> u64 {
     waits.clear();
-    for child in family.children_of(span) {
-        if let Some(wait) = wait(span, child) {
-            waits.push((wait.start, wait.end));
-        }
-    }
-    span.duration() - covered(waits)
+    family.awaited(span).for_each(|(_, wait)| waits.push((wait.start, wait.end)));
+    span.duration().saturating_sub(covered(waits))
 }
 
 /// The spans of a trace, each with the nanoseconds that convert its times to the clock of its root span. O(spans).

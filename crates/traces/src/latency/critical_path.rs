@@ -1,11 +1,11 @@
 //! The critical path of a span: what its end waited for.
 //!
 //! The path is found backwards from the span's end. The span waited for the child that ended last before the current
-//! point; the search continues at that child's start. Time that no child covers is the span's own. `waiting.rs` defines
-//! when a span waits for a child. (The rule of CRISP, Zhang et al., USENIX ATC 2022, but without quadratic rescans.)
+//! point; the search continues at that child's start. Time that no child covers is the span's own. `waiters.rs` defines
+//! who waits for whom. (The rule of CRISP, Zhang et al., USENIX ATC 2022, but without quadratic rescans.)
 
 use crate::calls::Family;
-use crate::calls::waiting::{Wait, precedes, wait};
+use crate::calls::waiting::{Wait, precedes};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use std::cmp::Reverse;
 
@@ -41,17 +41,14 @@ impl Frame {
     fn new(store: &SpanStore, family: &Family, span: usize, [floor, now]: [u64; 2], children: &mut Waits) -> Self {
         let parent = store.span(span);
         let first = children.len();
-        for child in family.children_of(parent) {
-            // The part after `now` is not waited for either.
-            if let Some(wait) = wait(parent, child).filter(|wait| wait.start < now) {
-                children.push((child.index(), Wait { end: wait.end.min(now), ..wait }));
-            }
-        }
+        // The part after `now` is not waited for either.
+        let awaited = family.awaited(parent).filter(|(_, wait)| wait.start < now);
+        awaited.for_each(|(child, wait)| children.push((child.index(), Wait { end: wait.end.min(now), ..wait })));
         if children.len() > first + 1 {
             prefer_servers(family, parent, children, first);
             children[first..].sort_unstable_by_key(|(child, wait)| (wait.end, Reverse((wait.start, *child))));
         }
-        Self { span, now, start: parent.start().max(floor), duration: parent.duration(), first }
+        Self { span, now, start: parent.start().max(floor), duration: family.duration(parent), first }
     }
 
     /// The child that the span waited for last before `now`.
@@ -112,6 +109,8 @@ pub(super) struct PathSearch {
     path: Vec<PathSegment>,
     children: Waits,
     stack: Vec<Frame>,
+    /// The shared spans on the path. Each is entered once, since links may form a circle.
+    entered: foldhash::HashSet<usize>,
 }
 
 impl PathSearch {
@@ -126,13 +125,18 @@ fn search_backwards(
     store: &SpanStore,
     family: &Family,
     root: usize,
-    PathSearch { path, children, stack }: &mut PathSearch,
+    PathSearch { path, children, stack, entered }: &mut PathSearch,
 ) {
+    let family = family.by_waits(store);
     path.clear();
-    let end = store.span(root).start() + store.span(root).duration();
+    entered.clear();
+    let end = store.span(root).start() + family.duration(store.span(root));
     stack.push(Frame::new(store, family, root, [0, end], children));
     while let Some(frame) = stack.last_mut() {
         let waited_for = frame.next(children);
+        if waited_for.is_some_and(|(child, _)| family.parent(child) != Some(frame.span) && !entered.insert(child)) {
+            continue;
+        }
         let from = waited_for.map_or(frame.start, |(_, wait)| wait.end);
         if from < frame.now {
             path.push(PathSegment { span: frame.span, from, to: frame.now });

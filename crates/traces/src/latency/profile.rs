@@ -55,7 +55,7 @@ impl CriticalPaths {
                 let mut at = segment.span;
                 while node_of[at] == NONE {
                     way.push(at);
-                    match family.parent(at) {
+                    match family.by_waits(store).parent(at) {
                         Some(parent) => at = parent,
                         None => break,
                     }

@@ -9,13 +9,13 @@ use crate::store::SpanStore;
 /// children. O(n log n).
 pub fn self_times(store: &SpanStore, family: &Family) -> Vec<u64> {
     let mut waits = Vec::new();
-    store.iter().map(|span| own_time(family, span, &mut waits)).collect()
+    store.iter().map(|span| own_time(family.by_waits(store), span, &mut waits)).collect()
 }
 
 impl CausalOutline {
     /// The self time of each span of the store that this is about, computed once; see [`self_times`].
     pub fn self_times(&self, store: &SpanStore) -> &[u64] {
-        let family = self.family();
+        let family = self.family().by_waits(store);
         let times = match family.reduced(store).omits_spans() {
             false => &family.table(store).own_ns,
             true => self.self_times.get_or_init(|| self_times(store, family)),

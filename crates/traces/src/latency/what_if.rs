@@ -5,7 +5,7 @@
 //! after it, as far as nothing else is waited for.
 
 use crate::calls::Family;
-use crate::calls::waiting::{precedes, wait};
+use crate::calls::waiting::precedes;
 use crate::store::SpanStore;
 
 /// The spans under a root span that it waited for, directly or not.
@@ -16,6 +16,8 @@ pub(super) struct Schedule {
 
 struct Step {
     span: u32,
+    /// Each span that shares a batch or job has a copy of it. Copies have no copies, since links may form a circle.
+    is_copy: bool,
     duration: u64,
     /// By start.
     children: Vec<Child>,
@@ -33,22 +35,25 @@ struct Child {
 impl Schedule {
     /// Nothing if there are more than `most` spans. O(n log n).
     pub(super) fn new(store: &SpanStore, family: &Family, root: u32, most: usize) -> Option<Self> {
-        let step = |span: u32| Step {
+        let family = family.by_waits(store);
+        let step = |span: u32, is_copy| Step {
             span,
-            duration: store.span(span as usize).duration(),
+            is_copy,
+            duration: family.duration(store.span(span as usize)),
             children: Vec::new(),
             by_end: Vec::new(),
         };
-        let mut steps = vec![step(root)];
+        let mut steps = vec![step(root, false)];
         let mut at = 0;
         while at < steps.len() {
             let parent = store.span(steps[at].span as usize);
             let mut children = Vec::new();
-            for &child in family.children(parent.index()) {
-                if let Some(wait) = wait(parent, store.span(child as usize)) {
+            for (child, wait) in family.awaited(parent) {
+                let is_shared = family.parent(child.index()) != Some(parent.index());
+                if !(is_shared && steps[at].is_copy) {
                     let (start, end) = (wait.start - parent.start(), wait.end - parent.start());
                     children.push(Child { step: steps.len() as u32, start, end });
-                    steps.push(step(child));
+                    steps.push(step(child.index() as u32, is_shared || steps[at].is_copy));
                 }
             }
             if steps.len() > most {
@@ -205,7 +210,7 @@ mod tests {
             let store = random_store(seed);
             for root in 0..store.len() as u32 {
                 let schedule = Schedule::new(&store, &Family::new(&store), root, usize::MAX).unwrap();
-                let duration = store.span(root as usize).duration();
+                let duration = Family::new(&store).by_waits(&store).duration(store.span(root as usize));
                 assert_eq!(schedule.duration_if_faster(|_| false), duration, "seed {seed}, span {root}");
                 assert!(schedule.duration_if_faster(|span| span % 2 == 0) <= duration, "seed {seed}, span {root}");
             }

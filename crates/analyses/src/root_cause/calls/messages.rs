@@ -5,8 +5,10 @@
 //! fastest in each direction are assumed to take equally long, as in NTP. Otherwise, the fastest is taken not to have waited.
 
 use super::parties::{Parties, Party};
-use crate::calls::Family;
+use crate::calls::{Account, Family};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan, Sym};
+use causet_checkers::order::Sort;
+use foldhash::HashMap;
 use std::collections::BTreeMap;
 
 /// A message that was handled.
@@ -20,9 +22,9 @@ pub(crate) struct Message {
 /// The messages of a store.
 pub(crate) struct Messages {
     /// By the span that handles them.
-    handled: BTreeMap<u32, Message>,
+    handled: HashMap<u32, Message>,
     /// By the span that sent a message: one that handles it.
-    handlers: BTreeMap<u32, u32>,
+    handlers: HashMap<u32, u32>,
     pub fastest: Fastest<Sym>,
 }
 
@@ -38,10 +40,12 @@ impl Messages {
         parties: &Parties,
         known: Option<&Fastest<Sym>>,
     ) -> Self {
+        let (classes, account) = (family.table(store).classes(), family.account(store));
         let (devices, family) = (family.devices(store), family.reduced(store));
         let sender = |handler: StoredSpan<'a>| {
-            let is_sender =
-                |sender: &StoredSpan<'_>| sender.kind() == SpanKind::Producer || sender.process() != handler.process();
+            let is_sender = |sender: &StoredSpan<'_>| {
+                family.kind(*sender) == SpanKind::Producer || sender.process() != handler.process()
+            };
             let linked = linked.of(handler.index() as u32).iter().map(|&sender| store.span(sender as usize));
             let parent = family.parent(handler.index()).map(|parent| store.span(parent)).filter(is_sender);
             // Of a batch, the last message counts: the others also waited until the batch was complete.
@@ -49,8 +53,8 @@ impl Messages {
             let last = last.filter(|sender| devices.are_comparable(*sender, handler));
             last.filter(|sender| sender.start() > 0 && handler.start() > 0).map(|sender| [sender, handler])
         };
-        let handlers: Vec<_> = store.classes().select(store, |span| span.kind() == SpanKind::Consumer).collect();
-        let sent: Vec<_> = handlers.iter().copied().filter_map(sender).collect();
+        let handlers: Vec<_> = classes.select(store, |span| family.kind(span) == SpanKind::Consumer).collect();
+        let sent = first_deliveries(handlers.iter().copied().filter_map(sender).collect(), family, account);
         let difference = |[sender, handler]: [StoredSpan<'_>; 2]| {
             handler.start().cast_signed().saturating_sub(sender.start().cast_signed())
         };
@@ -81,11 +85,30 @@ impl Messages {
     /// The message that a span handles.
     #[inline]
     pub(crate) fn handled_by(&self, span: StoredSpan<'_>) -> Option<Message> {
-        if span.kind() != SpanKind::Consumer {
-            return None;
-        }
         self.handled.get(&(span.index() as u32)).copied()
     }
+}
+
+/// A message that failed is delivered again after a pause, which is no wait in a queue. The pairs are of sender and handler.
+fn first_deliveries<'a>(
+    mut sent: Vec<[StoredSpan<'a>; 2]>,
+    calls: &Family,
+    account: &Account,
+) -> Vec<[StoredSpan<'a>; 2]> {
+    let has_error = |handler: StoredSpan<'a>| {
+        account.is_origin(handler)
+            || calls.children_of(handler).chain([handler]).any(|span| account.carries_error(span))
+    };
+
+    sent.order_by_number(|[_, handler]| handler.start());
+    let mut failed_at = HashMap::default();
+    sent.retain(|[sender, handler]| {
+        let message = (sender.index(), handler.service(), handler.name());
+        let is_first = failed_at.remove(&message).is_none_or(|end| handler.start() < end);
+        failed_at.extend(has_error(*handler).then_some((message, handler.end())));
+        is_first
+    });
+    sent
 }
 
 /// How much the clock of the receiver is ahead of the sender's.

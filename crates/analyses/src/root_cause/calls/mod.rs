@@ -65,6 +65,8 @@ pub(super) type Few<T> = smallvec::SmallVec<[T; 4]>;
 /// A visit or call with its calls.
 pub(super) struct Step<'a> {
     pub span: StoredSpan<'a>,
+    /// The kind that it acts as.
+    pub kind: SpanKind,
     pub request: Request,
     pub operation: Operation<Sym>,
     /// By start. Of several attempts, only the last one is a call.
@@ -81,7 +83,7 @@ impl Step<'_> {
 
     /// Whether the span calls other services without client spans.
     pub(super) fn calls_directly(&self) -> bool {
-        let is_visit = matches!(self.span.kind(), SpanKind::Server | SpanKind::Consumer | SpanKind::Internal);
+        let is_visit = matches!(self.kind, SpanKind::Server | SpanKind::Consumer | SpanKind::Internal);
         is_visit && self.callee.is_some_and(|callee| callee.kind() == SpanKind::Server)
     }
 }
@@ -100,6 +102,7 @@ impl<'a> Calls<'a> {
         known: Option<&Setting<Sym>>,
         familiar: &HashSet<Footing<'_>>,
     ) -> Self {
+        let all_spans = all_spans.by_waits(store);
         let (family, linked) = (all_spans.reduced(store), linked_spans(store));
         let parties = Parties::new(store, family, &linked, known.map(|known| (&known.processes, &known.clusters)));
         let (databases, failures) = (Databases::new(store), Failures::new(store));
@@ -153,16 +156,17 @@ impl<'a> Calls<'a> {
     /// A span with its calls.
     #[inline]
     pub(super) fn step(&self, request: Request, span: StoredSpan<'a>) -> Step<'a> {
-        let mut children = Few::new();
+        let (kind, mut children) = (self.family.kind(span), Few::new());
         for child in self.family.children_of(span) {
-            if !is_leaked(span, child) && self.account.retried_at(child).is_none() {
+            // The steps of a workflow may come long after its start.
+            if (kind != span.kind() || !is_leaked(span, child)) && self.account.retried_at(child).is_none() {
                 children.push(child);
             }
         }
         if children.len() > 1 {
             children.sort_by_key(|child| (child.start(), Reverse(child.end())));
         }
-        Step { span, request, operation: self.operation(span), callee: self.callee(span), children }
+        Step { span, kind, request, operation: self.operation(span), callee: self.callee(span), children }
     }
 
     /// The first child of a span that belongs to another service.
@@ -217,7 +221,7 @@ impl<'a> Calls<'a> {
 
     /// Who does the work of a span, or fails to: whom it calls, or else its own party.
     pub(super) fn worker(&self, step: &Step<'_>) -> Party<Sym> {
-        match (step.callee, step.span.kind()) {
+        match (step.callee, step.kind) {
             (None, _) | (_, SpanKind::Producer) => self.targets.worker(self, step.span, step.operation),
             (Some(callee), SpanKind::Client) => self.party(callee),
             (Some(callee), SpanKind::Unspecified) if !step.span.has_failed() => self.party(callee),
@@ -242,8 +246,8 @@ impl<'a> Calls<'a> {
         for child in self.family.children_of(span) {
             let (is_local, times) =
                 (child.resource_id() == span.resource_id(), [child.start(), child.start() + child.duration()]);
-            match child.kind() {
-                SpanKind::Consumer if !is_local || span.kind() == SpanKind::Producer => {}
+            match self.family.kind(child) {
+                SpanKind::Consumer if !is_local || self.family.kind(span) == SpanKind::Producer => {}
                 _ if is_local => local.push(times.map(|time| time.clamp(start, end)).into()),
                 _ => remote.push(times.into()),
             }

@@ -49,7 +49,7 @@ impl Calls<'_> {
         let (store, family) = (self.store, self.family);
         let Some(root) = family.roots()[trace] else { return };
         let (request, spans) = (self.request(store.span(root as usize)), family.by_trace().of(trace as u32));
-        let is_head = |at: &u32| *at != root && store.span(*at as usize).links().len() > 0;
+        let is_head = |at: &u32| *at != root && family.has_senders(store.span(*at as usize));
         if !store.has_links() || !spans.iter().any(is_head) {
             return visit(request, spans);
         }

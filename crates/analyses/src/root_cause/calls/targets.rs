@@ -74,7 +74,7 @@ fn reached(calls: &Calls<'_>) -> BTreeMap<Operation, Reached<Sym>> {
     };
     let all = calls.classes.collect(calls.store, operation, |reached: &mut Reached<Sym>, span| {
         reached.successes += u64::from(!span.has_failed());
-        if let Some(callee) = calls.callee(span).filter(|_| span.kind() != SpanKind::Producer) {
+        if let Some(callee) = calls.callee(span).filter(|_| calls.family.kind(span) != SpanKind::Producer) {
             reached.answered += 1;
             reached.add_callee(Party::process(callee.process()));
         }

@@ -1,6 +1,5 @@
 //! What the spans of a cause say in their own words: the inner span, the error, an event.
 
-use crate::calls::waiting::wait;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
 use crate::statistics::{collected, covered};
@@ -82,7 +81,7 @@ pub(super) fn inner_span<'a>(
     others: &[StoredSpan<'a>],
 ) -> Option<InnerSpan<'a>> {
     let self_time = |span: StoredSpan<'_>| {
-        let waits = calls.all_spans.children_of(span).filter_map(|child| wait(span, child));
+        let waits = calls.all_spans.awaited(span).map(|(_, wait)| wait);
         span.duration().saturating_sub(covered(&mut waits.map(|wait| (wait.start, wait.end)).collect::<Vec<_>>()))
     };
     let spans = slow.iter().flat_map(|visit| calls.with_inner_spans(*visit));

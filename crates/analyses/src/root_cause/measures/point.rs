@@ -1,7 +1,7 @@
 //! The points that a visit can reach: its calls, and their roles.
 
 use crate::calls::Operation;
-use crate::store::{SpanKind, StoredSpan};
+use crate::store::SpanKind;
 use serde::{Deserialize, Serialize};
 
 /// A point in an operation: after a certain call, or before the first one.
@@ -37,8 +37,8 @@ pub(crate) enum Role {
 }
 
 impl Role {
-    pub(super) fn of(span: StoredSpan<'_>) -> Self {
-        match span.kind() {
+    pub(super) fn of(kind: SpanKind) -> Self {
+        match kind {
             SpanKind::Client => Self::Call,
             SpanKind::Producer => Self::Message,
             _ => Self::Visit,

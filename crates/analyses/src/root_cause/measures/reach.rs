@@ -73,7 +73,7 @@ fn follow<'a>(
 
 /// Visits the points that a span reached.
 pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl FnMut(Reach<'a>)) {
-    let (role, span) = (Role::of(step.span), step.span);
+    let (role, span) = (Role::of(step.kind), step.span);
     let handler = (role == Role::Message).then(|| calls.messages.handler(span).or(step.callee)).flatten();
     let made = if role == Role::Message { handler.as_slice() } else { &step.children };
     let is_excused = has_reason(calls, step);
@@ -99,7 +99,7 @@ fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
     account.carries_error(span) && account.because(span).is_some()
         || account.is_interrupted(span)
         || step.children.last().is_some_and(|last| account.is_idle(*last) || calls.is_handled(*last))
-        || Role::of(span) != Role::Visit && is_unsent()
+        || Role::of(step.kind) != Role::Visit && is_unsent()
 }
 
 fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {

@@ -133,7 +133,7 @@ impl Measurement {
 /// not its own.
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
-    if !span.is_timed() || calls.account.is_idle(span) {
+    if !span.is_timed() || calls.account.is_idle(span) || calls.family.shared(span).is_some() {
         return None;
     }
     let party = calls.party(span);
@@ -148,7 +148,7 @@ pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement>
     let (ns, peer) = (calls.own_time(span), calls.names.peer(span));
     // Some tracers give the client span of a database the name of the database as its service.
     let has_peer = ![Sym::EMPTY, party.service].contains(&peer.name);
-    Some(match step.callee.filter(|callee| !is_message(*callee)) {
+    Some(match step.callee.filter(|callee| !is_message(calls, *callee)) {
         Some(callee) if step.calls_directly() => own(Some([callee.service(), calls.names.work(callee)]), ns),
         Some(callee) => gap(callee.service(), calls.names.work(callee), calls.party(callee).instance, ns),
         None if !has_peer || wraps_call(calls, step) => own(None, ns),
@@ -159,16 +159,19 @@ pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement>
 }
 
 #[inline]
-fn is_message(child: StoredSpan<'_>) -> bool {
-    child.kind() == SpanKind::Consumer
+fn is_message(calls: &Calls<'_>, child: StoredSpan<'_>) -> bool {
+    calls.family.kind(child) == SpanKind::Consumer
 }
 
 /// Whether a span names a peer, but leaves the call that goes over the network to a child, as some libraries do.
 #[inline]
 pub(crate) fn wraps_call(calls: &Calls<'_>, step: &Step<'_>) -> bool {
     let names_peer = |span: StoredSpan<'_>| calls.names.peer(span).name != Sym::EMPTY;
-    let is_call = |child: StoredSpan<'_>| !is_message(child) && (names_peer(child) || calls.callee(child).is_some());
-    step.callee.is_none_or(is_message) && names_peer(step.span) && step.children.iter().copied().any(is_call)
+    let is_call =
+        |child: StoredSpan<'_>| !is_message(calls, child) && (names_peer(child) || calls.callee(child).is_some());
+    step.callee.is_none_or(|callee| is_message(calls, callee))
+        && names_peer(step.span)
+        && step.children.iter().copied().any(is_call)
 }
 
 /// The wait of the message that a span handles.

@@ -151,7 +151,7 @@ impl<'a> Walk<'_, 'a> {
             party: calls.party(span),
             version: calls.parties.version(span),
             worker: calls.worker(step),
-            waits_for_worker: span.kind() != SpanKind::Producer,
+            waits_for_worker: step.kind != SpanKind::Producer,
             is_origin: calls.is_origin(span),
         };
         let number = self.reduction.number(Note::Step(actor));
@@ -177,7 +177,7 @@ impl<'a> Walk<'_, 'a> {
         if let Some((succession, ns)) = Succession::of(step) {
             reduction.note(Note::Called(actor.operation, succession), ns);
         }
-        for child in step.children.iter().filter(|child| child.kind() == SpanKind::Server) {
+        for child in step.children.iter().filter(|child| calls.family.kind(**child) == SpanKind::Server) {
             if !actor.waits_for_worker || child.service() != actor.worker.service {
                 reduction.note(Note::Awaited { caller: actor.operation.service, callee: child.service() }, 0);
             }
