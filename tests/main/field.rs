@@ -54,6 +54,11 @@ pub(crate) fn run(topic: &str) {
 }
 
 #[test]
+fn batches_workflows_and_streams() {
+    run("waiting");
+}
+
+#[test]
 fn spans_that_follow_the_conventions() {
     run("conventions");
 }

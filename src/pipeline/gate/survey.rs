@@ -17,6 +17,8 @@ pub(super) struct Survey {
     /// The numbers of spans that are missing although a child is there, and that have no known duration.
     pub missing: usize,
     pub open: usize,
+    /// The requests that failed below a root without a status.
+    pub hidden_failures: usize,
     pub undecided: Undecided,
     /// The fields of tables that nothing has read.
     pub unread: BTreeSet<String>,
@@ -34,7 +36,8 @@ impl Survey {
         let tallies = |store: &SpanStore, graph: &CausalOutline| {
             Tallies::new(&View::new(store, graph, &plan.thresholds).of_all_traces(is_final), &plan.thresholds)
         };
-        let missing = complete::missing_parents(store, graph.family());
+        let family = graph.family();
+        let missing = complete::missing_parents(store, family);
         let counts_missing = plan.loaded.config.traces.incomplete == Incomplete::Fail;
         let order = std::cell::LazyCell::new(|| CausalGraph::new(store));
         let knows_findings = plan.baseline.is_some() || !plan.suppressions.is_empty();
@@ -44,6 +47,10 @@ impl Survey {
             incomplete: IncompleteTraces::of(store),
             missing: missing.len(),
             open: store.iter().filter(|span| !span.is_timed()).count(),
+            hidden_failures: family
+                .requests(store)
+                .filter(|root| !root.has_failed() && family.has_failed_request(*root))
+                .count(),
             undecided: Undecided::among(store, 0..store.len()),
             unread: store.unread_fields().into_iter().map(str::to_owned).collect(),
             inner_names: if knows_findings { InnerNames::of(store, graph.family()) } else { InnerNames::default() },
@@ -57,6 +64,7 @@ impl Survey {
     pub(super) fn merge(&mut self, other: Self) {
         self.incomplete.merge(&other.incomplete);
         self.missing += other.missing;
+        self.hidden_failures += other.hidden_failures;
         self.open += other.open;
         self.undecided.merge(other.undecided);
         self.inner_names.merge(other.inner_names);

@@ -306,6 +306,15 @@ impl Run<'_> {
             let message = format!("the parents of some spans are missing: {} in all", survey.missing);
             self.warn("traces".to_owned(), message);
         }
+        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
+        if survey.hidden_failures > 0 && expressions.any(|that| that.contains("requests.error_rate")) {
+            let message = format!(
+                "`requests.error_rate` takes a root span without a status for a success, although its call failed in {}; \
+                 use `errors.rate` of the called service",
+                crate::units::counted(survey.hidden_failures as u64, "trace"),
+            );
+            self.warn("traces".to_owned(), message);
+        }
         for message in self.plan.expectations.iter().flat_map(|planned| planned.that.other_names(store)) {
             self.warn("traces".to_owned(), message);
         }

@@ -68,7 +68,9 @@ pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
         let usual = quantile(&durations, 0.5).unwrap_or(0);
         traces.iter().map(|root| (*root, Slowdown::of_ns([usual, duration(*root)]).reaches(2.0))).collect()
     };
-    let failed = |traces: &[u32]| traces.iter().map(|root| (*root, store.span(*root as usize).has_failed())).collect();
+    let failed = |traces: &[u32]| {
+        traces.iter().map(|root| (*root, family.has_failed_request(store.span(*root as usize)))).collect()
+    };
     let groups: [(TraceGroup, Mark<'_>); 2] = [(TraceGroup::Slow, &slow), (TraceGroup::Failed, &failed)];
     let mut found = Vec::new();
     for (group, mark) in groups {

@@ -216,13 +216,14 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
         // Asynchronous work may take far longer than the root that began it.
         let parts = members.iter().map(|member| store.span(*member as usize));
         let longest = parts.max_by_key(|part| (account.busy(*part), std::cmp::Reverse((part.start(), part.id()))));
-        let top = longest.filter(|part| account.busy(*part) / 2 > account.busy(span)).unwrap_or(span);
+        let top =
+            longest.filter(|part| span.is_timed() && account.busy(*part) / 2 > account.busy(span)).unwrap_or(span);
         Some(SlowTrace {
             trace_id: format!("{:032x}", span.trace_id()),
             prefix: prefix(store, span.trace_id()),
             root: span_ref(store, root),
             duration_ns,
-            root_ns: span.duration(),
+            root_ns: graph.family().by_waits(store).duration(span),
             spans: members.len() as u64,
             errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
             critical_path: path_steps(store, graph, top.index(), |span| !account.is_idle(span)),
@@ -250,7 +251,7 @@ pub(super) fn path_steps(
     let (segments, omitted): (Vec<PathSegment>, Vec<PathSegment>) =
         critical_path(store, graph.family(), root).into_iter().partition(|segment| counts(store.span(segment.span)));
     let omitted_ns = omitted.iter().map(|segment| segment.to - segment.from).sum();
-    let whole = store.span(root).duration().saturating_sub(omitted_ns).max(1) as f64;
+    let whole = graph.family().by_waits(store).duration(store.span(root)).saturating_sub(omitted_ns).max(1) as f64;
     let segments = segments.into_iter().map(|segment| (Operation::of(store.span(segment.span)), segment));
     let step = |(_, segments): (_, Vec<PathSegment>)| {
         let self_ns = segments.iter().map(|segment| segment.to - segment.from).sum();

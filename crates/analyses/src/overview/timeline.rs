@@ -16,7 +16,7 @@ const SECOND: u64 = 1_000_000_000;
 pub fn timeline(store: &SpanStore, family: &Family) -> Option<Timeline> {
     let (account, polls) = (family.account(store), family.idle_polls(store));
     let timed = family.requests(store).filter(|root| root.start() >= SECOND && !polls[root.trace()]);
-    let traces = sorted(timed.map(|root| (root.start(), account.busy(root), root.has_failed())));
+    let traces = sorted(timed.map(|root| (root.start(), account.busy(root), family.has_failed_request(root))));
     let (first, last) = (traces.first()?.0, traces.last()?.0);
     if traces.len() < LEAST || last - first < SECOND {
         return None;

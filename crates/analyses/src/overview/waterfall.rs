@@ -113,7 +113,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         start_ns,
         end_ns,
         duration_ns: end_ns - start_ns,
-        root_ns: root.map_or(0, |root| store.span(root).duration()),
+        root_ns: root.map_or(0, |root| graph.family().by_waits(store).duration(store.span(root))),
         spans_total: rows.len() as u64,
         errors: rows.iter().filter(|row| row.error).count() as u64,
         rows,

@@ -71,6 +71,8 @@ pub(crate) struct Story<'a> {
     pub work: Option<MoreWork<'a>>,
     /// The calls per second, normally and now, if they have surged.
     pub rates: Option<[f64; 2]>,
+    /// The route of the callee, or the call that timed out, where the name in the clue would mislead.
+    pub call: Option<String>,
     pub trend: Trend,
     pub remarks: Vec<Remark>,
 }
@@ -90,6 +92,7 @@ pub(crate) enum Remark {
     Error {
         code: Option<String>,
         message: Option<String>,
+        raised_at: Option<String>,
     },
     TimeoutAfter {
         ns: u64,
@@ -115,6 +118,8 @@ pub(crate) enum Remark {
         attribute: Option<[String; 2]>,
         share: f64,
     },
+    /// So many calls are far slower than any normal one, but too few for a proof.
+    Outliers(usize),
     Grows,
     Over {
         ns: u64,
@@ -243,6 +248,7 @@ impl<'a> Story<'a> {
             is_network: suspect.facts.slowness.is_network(),
             work: None,
             rates: None,
+            call: None,
             trend: Trend::Rose,
             remarks: Vec::new(),
         }

@@ -1,15 +1,17 @@
 //! From the suspects of a comparison to the causes that are reported: services, instances, nodes of clusters, and hosts.
 
 use super::calls::parties::Column;
-use super::cause::{Cause, Location, Story};
+use super::cause::{Cause, Location, Remark, Story};
 use super::clue::{Change, Clue, Scope};
 use super::contrast::Contrast;
 use super::evidence::{host, load, work};
 use super::measures::timing::{End, Place};
 use super::rules::Rule;
+use super::shift::MIN_EFFECT;
+use super::significance::MIN_REQUESTS;
 use super::suspect::{Facts, Suspect};
 use super::{MAX_CAUSES, confidence, score};
-use crate::change::MAX_WEIGHT;
+use crate::change::{HIGH_SLOWDOWN, MAX_WEIGHT, Slowdown};
 use crate::outcome::{Confidence, RootCause};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
@@ -66,6 +68,23 @@ pub(super) fn among<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Vec<Caus
         cause.confidence = cause.confidence.min(Confidence::Medium);
     }
     causes
+}
+
+/// A place with a few calls that are far slower than any normal one. That proves nothing, but is no good news either.
+pub(super) fn outliers<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Option<Cause<'a>> {
+    let mut clues = all.iter().flat_map(|suspect| suspect.clues.iter().map(move |clue| (suspect, clue)));
+    clues.find_map(|(suspect, clue)| {
+        let Change::Timing(place, shift) = &clue.change else { return None };
+        let slowest_ms = *contrast.normal.timings.get(place)?.all.ascending_ms().last()?;
+        let is_far = |ms: &&f64| Slowdown::of_ms([slowest_ms.max(shift.request_ms), **ms]).reaches(HIGH_SLOWDOWN);
+        let calls = contrast.now.timings.get(place)?.all.ascending_ms().iter().rev().take_while(is_far).count();
+
+        (calls >= MIN_REQUESTS && !clue.is_proven && shift.effect.ln() > MIN_EFFECT).then(|| {
+            let mut cause = Cause { confidence: Confidence::Low, ..Cause::new(contrast, suspect, clue) };
+            cause.story.remarks.push(Remark::Outliers(calls));
+            cause
+        })
+    })
 }
 
 /// Both ends of a call are suspects, but only the caller decides how much it asks for.

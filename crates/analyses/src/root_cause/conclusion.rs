@@ -113,6 +113,11 @@ impl<'a> Conclusion<'a> {
                 self.tell_once(known, Told { cause, seen_in, has_fallen });
             }
         }
+
+        if contrast.baseline == Baseline::Reference && self.told.is_empty() && harmless.is_empty() {
+            let outliers = causes::outliers(contrast, suspects);
+            self.told.extend(outliers.map(|cause| Told { seen_in: cause.service.clone(), cause, has_fallen: false }));
+        }
     }
 
     fn covers(&self, cause: &Cause<'_>) -> bool {

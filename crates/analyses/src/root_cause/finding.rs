@@ -1,6 +1,6 @@
 //! The edge: fills the released types from causes. A likely cause is also a finding, so that headlines and `--fail-on` see it.
 
-use super::cause::{Cause, FailureCounts, Passing, Story};
+use super::cause::{Cause, FailureCounts, Passing, Remark, Story};
 use super::clue::Change;
 use super::measures::point::Point;
 use super::measures::timing::Place;
@@ -178,6 +178,10 @@ fn numbers(cause: &Cause<'_>) -> Vec<Evidence> {
     all.extend(story.work.map(|work| evidence("amount", work.means, work.attribute)));
     all.extend(story.rates.map(|rates| evidence("rate", rates, "calls/s")));
     all.extend(cause.lasted_ns.map(|ns| single(RootCause::LASTED, ns as f64 / 1e9, "s")));
+    all.extend(story.remarks.iter().filter_map(|remark| match remark {
+        Remark::Outliers(calls) => Some(single(RootCause::OUTLIERS, *calls as f64, "calls")),
+        _ => None,
+    }));
     let graver = cause.graver.iter().flat_map(|graver| numbers(graver));
     all.extend(graver.map(|number| Evidence { name: format!("also-{}", number.name), ..number }));
     all

@@ -32,6 +32,7 @@ rules! {
     Chore = "chore": "A call that is a whole trace matters only by what it could add to a request.",
     Fluctuation = "fluctuation": "The worst period of any recording could look like this.",
     WrongStatement = "wrong-statement": "A statement that has never worked is the fault of its caller.",
+    Departure = "departure": "A user who cancels is no fault, nor is a stream that ends at its deadline.",
     Impatience = "impatience": "A timeout on a callee that is as fast as ever is the fault of its caller.",
 
     // Symptoms.

@@ -100,7 +100,12 @@ fn change(story: &Story<'_>) -> String {
         Change::MoreCalls(Point { of, after: [_, call] }, [before, now], shift) => {
             let digits = (-now.log10().floor()).max(1.0) as usize;
             let number = format!("{now:.digits$} times on average, normally {before:.digits$}");
-            format!("`{}` calls `{}` {number}; its duration {}", of.name, quoted(call), slower(shift))
+            format!(
+                "`{}` calls `{}` {number}; its duration {}",
+                of.name,
+                quoted(story.call.as_ref().unwrap_or(call)),
+                slower(shift)
+            )
         }
         Change::Sequential(of, overlap @ Overlap { sequential, at_once: [before, now] }, shift) => {
             let how = match overlap.is_one_by_one() {
@@ -179,9 +184,14 @@ fn failures(story: &Story<'_>, of: &Operation<String>, shares: [Share; 2]) -> St
         if is_one_of_several { format!("{} to {}", operation(story, of), of.peer) } else { operation(story, of) };
 
     match failing.and_then(|failing| failing.overlong_ns()).map(show_duration) {
-        Some(time) if failing.is_some_and(|failing| contrast.is_impatience(of, failing)) => {
-            format!("it times out on {subject}, whose slower calls take {time} as usual, in {often}")
-        }
+        Some(time) if failing.is_some_and(|failing| contrast.is_impatience(of, failing)) => match &story.call {
+            Some(call) => format!(
+                "it times out on `{}`, although the work below it is as fast as usual, {} times",
+                quoted(call),
+                counted[1].some
+            ),
+            None => format!("it times out on {subject}, whose slower calls take {time} as usual, in {often}"),
+        },
         Some(time) => format!("{subject} takes {time} on average, so that callers time out, in {often}"),
         None => format!("{subject} fails in {often}"),
     }
@@ -190,9 +200,14 @@ fn failures(story: &Story<'_>, of: &Operation<String>, shares: [Share; 2]) -> St
 /// With the punctuation that joins it.
 fn remark(remark: &Remark, story: &Story<'_>) -> String {
     match remark {
-        Remark::Error { code, message } => {
-            let parts = code.clone().into_iter().chain(message.as_ref().map(|message| format!("`{message}`")));
-            format!(", with {}", Vec::from_iter(parts).join(" and "))
+        Remark::Error { code, message, raised_at } => {
+            // The messages of gRPC begin with their code.
+            let code = code
+                .clone()
+                .filter(|code| !message.as_ref().is_some_and(|message| message.contains(&format!("{code}: "))));
+            let parts = code.into_iter().chain(message.as_ref().map(|message| format!("`{message}`")));
+            let place = raised_at.as_ref().map(|place| format!(" at {}", quoted(place))).unwrap_or_default();
+            format!(", with {}{place}", Vec::from_iter(parts).join(" and "))
         }
         Remark::TimeoutAfter { ns } => format!("; the timeout comes after {}", show_duration(*ns)),
         Remark::RetryDelay { ns } => format!("; each retry delays the caller by {}", show_duration(*ns)),
@@ -214,6 +229,9 @@ fn remark(remark: &Remark, story: &Story<'_>) -> String {
             format!("; new load{source}{operation} takes {:.0} % of its time", 100.0 * share)
         }
 
+        Remark::Outliers(calls) => {
+            format!("; {calls} calls are far slower than any normal one, but so few may be chance")
+        }
         Remark::Grows => "; it grows steadily from the start".to_owned(),
         Remark::Over { ns, resembles_warm_up } => {
             let what = if story.trend == Trend::Fell { "the slow period" } else { "this" };

@@ -185,8 +185,10 @@ impl<'a> Scene<'a, '_> {
             Change::Timing(Place::Gap { service, .. }, _) => service == worker,
             change => matches!(change, Change::Unanswered(..)),
         };
+        // Messages that fail are delivered again, and others wait behind them.
+        let is_message = matches!(clue.change, Change::Timing(Place::Gap { is_message: true, .. }, _));
         let holds_workers = |other: &&&Clue<'a>| match &other.change {
-            Change::Failures(of, _) => of.service == worker && self.fails_late(other),
+            Change::Failures(of, _) => of.service == worker && (is_message || self.fails_late(other)),
             Change::Timing(Place::Gap { caller, service, is_message: false, .. }, shift) => {
                 // A worker that has stopped answering has made too few calls to show it, so those of others count too.
                 let is_met = caller == worker || !clue.is_timing() && shift.is_of_most_calls();

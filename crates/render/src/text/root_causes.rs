@@ -113,6 +113,14 @@ fn no_cause(out: &mut String, report: &Report, look: &Look) {
     let Some(traces) = analysis.summary.map(|summary| summary.traces).filter(|_| is_searched) else { return };
     match passing(report) {
         Some(line) => headline(out, (ODD, "no incident"), &line, look),
+        None if let Some(Finding { span, title, .. }) = worst_error(report) => {
+            headline(
+                out,
+                (ODD, "no cause found"),
+                &format!("; the worst error is in {} `{}`: {title}", span.service, span.operation),
+                look,
+            );
+        }
         None if analysis.findings.iter().any(|finding| finding.rule == Finding::PASSING) => {
             put!(out, "{ODD}no cause found{ODD:#}: a slowdown has ended, but the findings below show other problems");
         }
@@ -128,6 +136,15 @@ fn no_cause(out: &mut String, report: &Report, look: &Look) {
     for line in wrapped(&compared, width(look)) {
         put!(out, "{DIM}{line}{DIM:#}");
     }
+}
+
+fn worst_error(report: &Report) -> Option<&Finding> {
+    let errors = report
+        .analysis
+        .findings
+        .iter()
+        .filter(|finding| finding.rule == "error-status" && finding.severity > Severity::Low);
+    errors.min_by_key(|finding| std::cmp::Reverse((finding.severity, finding.count)))
 }
 
 /// The rest of a line about a warm-up or a brief slowdown, unless something worse was found.
@@ -183,6 +200,7 @@ pub(crate) fn verdict(report: &Report, cause: &RootCause) -> String {
 
     let verdict = match cause.confidence {
         _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
+        _ if cause.evidence.iter().any(|number| number.name == RootCause::OUTLIERS) => "has some very slow calls",
         Confidence::High => "is the likely cause",
         Confidence::Medium => "is the possible cause",
         Confidence::Low => "changed, but is probably not the cause",

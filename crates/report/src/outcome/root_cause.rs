@@ -48,6 +48,9 @@ impl RootCause {
     /// The name of the evidence that says how many seconds it lasted. Only a cause that is over has it.
     #[doc(hidden)]
     pub const LASTED: &str = "lasted";
+    /// The name of the evidence that counts very slow calls, where they are too few to prove a change.
+    #[doc(hidden)]
+    pub const OUTLIERS: &str = "outliers";
     /// The fault of a service that is not slower, but asks for more or is asked for more.
     #[doc(hidden)]
     pub const MORE_WORK: &str = "more-work";

@@ -167,7 +167,12 @@ impl Account {
     /// Whether the request went on after an error: a caller did not fail, or failed later because of another call.
     pub fn is_survived(&self, family: &Family, origin: StoredSpan<'_>) -> bool {
         let first = self.timed_out(origin).unwrap_or(origin);
-        let mut calls = family.upwards(first).zip(family.upwards(first).skip(1)).take(FAR);
+        // A driver's span without a status says nothing about the outcome.
+        let is_driver = |span: StoredSpan<'_>| {
+            span.parent() == 0 && span.kind() == SpanKind::Internal && span.status() == StatusCode::Unset
+        };
+        let calls = family.upwards(first).zip(family.upwards(first).skip(1)).take(FAR);
+        let mut calls = calls.filter(|(call, caller)| !is_driver(*caller) || self.retried_at(*call).is_some());
         !self.carries_error(first)
             || calls.any(|(call, caller)| {
                 let is_next = |other: &StoredSpan<'_>| {

@@ -24,6 +24,8 @@ pub struct Failures {
     /// OpenTracing's `error`.
     flag: Option<Sym>,
     error_type: Option<Sym>,
+    /// Where Node's gRPC instrumentation has the message of a status.
+    grpc_message: Option<Sym>,
     exception: Option<Sym>,
     escaped: Option<Sym>,
     echo: Option<Sym>,
@@ -84,6 +86,7 @@ impl Failures {
             unread: store.key(UNREAD_KEY),
             flag: store.key("error"),
             error_type: store.key("error.type"),
+            grpc_message: store.key("grpc.error_message"),
             exception: store.event_name("exception"),
             escaped: store.key("exception.escaped"),
             echo: store.key("asgi.event.type"),
@@ -203,7 +206,9 @@ impl Failures {
     #[doc(hidden)]
     pub fn reason<'a>(&self, span: StoredSpan<'a>) -> Cow<'a, str> {
         let store = span.store();
-        let status = store.text(span.status_message());
+        let status = match (span.status_message(), self.grpc_message.and_then(|key| span.attribute(key))) {
+            (Sym::EMPTY, Some(Any::Str(message))) | (message, _) => store.text(message),
+        };
         let event = span.events().filter(|event| Some(event.name) == self.exception).last();
         let text = |key: &Sym| match store.attributes().find(event?.attributes, *key) {
             Some(Any::Str(text)) if text != Sym::EMPTY => Some(store.text(text)),

@@ -1,7 +1,7 @@
 //! What the spans of traces mean. The overview, the detectors, `diff`, root causes, `query` and the gate all use these
 //! definitions:
 //!
-//! - A *request* is one trace. It has the duration and the outcome of its root span.
+//! - A *request* is one trace. It has the duration of its root span, and the outcome of its topmost call.
 //! - An *operation* is the spans of one service with one name. Comparisons also separate statements, routes and tasks
 //!   (`work.rs`), and peers by their address or service (`identity.rs`).
 //! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
@@ -35,6 +35,7 @@ mod request;
 mod retries;
 mod sampling;
 mod service_graph;
+mod stacks;
 mod table;
 mod timeouts;
 #[doc(hidden)]
@@ -75,6 +76,10 @@ pub use request::RequestKinds;
 #[doc(hidden)]
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
+#[doc(hidden)]
+pub use stacks::raised_at;
+#[doc(hidden)]
+pub use timeouts::Departure;
 #[doc(hidden)]
 pub use work::Works;
 

@@ -98,7 +98,7 @@ impl ResponseCodes {
         self.keys.iter().filter_map(class).max_by_key(|(class, _)| *class)
     }
 
-    /// A code of a span that does not mean success, in words: `HTTP 503`.
+    /// A code of a span that does not mean success, in words: `HTTP 503`, or gRPC's `UNAVAILABLE`.
     pub(super) fn describe_error(&self, span: StoredSpan<'_>) -> Option<String> {
         self.keys.iter().find_map(|&(key, protocol)| {
             let code = span.attribute(key)?;
@@ -106,6 +106,9 @@ impl ResponseCodes {
             match (protocol, number, code) {
                 (Protocol::Http, number, _) => number.filter(|code| *code >= 400).map(|code| format!("{name} {code}")),
                 _ if grpc_code(span.store(), code) == Some(0) => None,
+                (Protocol::Rpc, ..) if let Some(code) = grpc_code(span.store(), code) => {
+                    Some(GRPC_NAMES[code as usize].to_owned())
+                }
                 (Protocol::Database, ..) if self.class(span, protocol, code) == CodeClass::Fine => None,
                 (.., Any::Str(text)) if text != Sym::EMPTY => Some(format!("{name} {}", span.store().text(text))),
                 _ => number.map(|code| format!("{name} {code}")),

@@ -1,10 +1,10 @@
-//! A request: what one trace records. Its root span gives it its operation, its duration and its outcome.
+//! A request: what one trace records. Its root span gives it its operation and its duration, and its topmost call its outcome.
 
 use super::call::FAR;
 use super::{Call, Family};
 use crate::statements::databases::text;
 use crate::statistics::{hashed, mixed};
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 
 /// Attributes that tell apart the requests of one span name, the most specific first. They are part of the class of a span …
 const ROUTES: [&str; 3] = ["graphql.operation.name", "http.route", "rpc.method"];
@@ -137,6 +137,27 @@ impl Family {
     #[doc(hidden)]
     pub fn requests<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
         self.roots().iter().flatten().map(|&root| store.span(root as usize))
+    }
+
+    /// The span that has the outcome of a request. That is its root, unless the root is a driver's span without a status, and
+    /// one of its calls failed for good.
+    #[doc(hidden)]
+    pub fn outcome<'a>(&self, root: StoredSpan<'a>) -> StoredSpan<'a> {
+        let store = root.store();
+        if root.kind() != SpanKind::Internal || root.status() != StatusCode::Unset || root.has_failed() {
+            return root;
+        }
+
+        let calls = self.reduced(store);
+        let is_request = |call: &StoredSpan<'_>| matches!(calls.kind(*call), SpanKind::Client | SpanKind::Server);
+        let mut failed = calls.children_of(root).filter(is_request).filter(|call| calls.has_failed(*call));
+        failed.find(|call| self.account(store).retried_at(*call).is_none()).unwrap_or(root)
+    }
+
+    /// Whether the request of a root has failed.
+    #[doc(hidden)]
+    pub fn has_failed_request(&self, root: StoredSpan<'_>) -> bool {
+        root.has_failed() || self.outcome(root).index() != root.index()
     }
 
     /// How long the request took that this span stands for. A lost root lasted as long as the parts that it waited for.

@@ -19,11 +19,42 @@ pub(super) fn is_timer(span: StoredSpan<'_>) -> bool {
     limits.any(|limit| (limit - limit / 200..=limit + limit / 100 + 2 * MS).contains(&span.duration()))
 }
 
+/// How the one who began a trace has ended it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Departure {
+    /// The user has left.
+    Cancelled,
+    /// A call that no request waits for has reached its deadline, as a subscription does.
+    Expired,
+}
+
 impl Failures {
     /// Whether the error of a span says that its time ran out.
     #[doc(hidden)]
     pub fn has_timed_out(&self, span: StoredSpan<'_>) -> bool {
         matches!(self.ending(span), Ending::TimedOut | Ending::Deadline)
+    }
+
+    /// How a failed span was ended from the top of its trace, if it was. `calls` is a reduced family.
+    #[doc(hidden)]
+    pub fn departure(&self, calls: &Family, span: StoredSpan<'_>) -> Option<Departure> {
+        let way: Vec<StoredSpan<'_>> = calls.upwards(span).take(FAR).collect();
+        let top = *way.last().filter(|top| top.parent() == 0)?;
+
+        let is_own_call = top.kind() == SpanKind::Client && way.len() <= 2 && !self.has_http_code(top);
+        if is_own_call && self.ending(top) == Ending::Deadline {
+            return Some(Departure::Expired);
+        }
+
+        // A caller with a timeout of its own answers with an error, or goes on without the result.
+        let is_cancelled = |span: StoredSpan<'_>| self.ending(span) == Ending::Cancelled;
+        let has_left = !top.has_failed() || is_cancelled(top);
+        let ended_together = way.windows(2).all(|pair| {
+            offset(pair[1], pair[0]).saturating_add(pair[0].duration()).saturating_add(promptly(pair[1]))
+                >= pair[1].duration()
+        });
+        (is_cancelled(span) && has_left && ended_together).then_some(Departure::Cancelled)
     }
 }
 

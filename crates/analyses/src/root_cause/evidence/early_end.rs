@@ -5,6 +5,7 @@
 
 use super::repertoire::Repertoires;
 use super::{direct, failures};
+use crate::calls::Operation;
 use crate::change;
 use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
@@ -111,7 +112,14 @@ pub(crate) fn clues<'a>(contrast: Contrast<'a>, repertoires: &Repertoires<'a>) -
         // If the called service still makes all its own calls, and its other callers continue after it, it did its
         // work.
         let did_its_work = callers.contains(&**answered) && !stopping.contains(&**answered) && !others();
-        if answered.is_empty() || did_its_work { &*point.of.service } else { &**answered }
+        // A message has no response that could have stopped its sender.
+        let sent = Operation { name: point.after[1].clone(), ..point.of.clone() };
+        let is_message = now.namesakes(&sent).any(|(of, _)| {
+            now.points
+                .get(&Point { of: of.clone(), after: Default::default() })
+                .is_some_and(|call| call.role == Role::Message)
+        });
+        if answered.is_empty() || did_its_work || is_message { &*point.of.service } else { &**answered }
     };
     let usual_callee = |point: &Point<String>| {
         let calls = repertoires.get(&point.of)?.calls.iter();

@@ -55,7 +55,18 @@ pub(crate) fn clues(contrast: Contrast<'_>) -> Vec<Clue<'_>> {
             family.into_iter().zip(are_real).filter(|(of, is_real)| *is_real && of.clue.is_proven).map(|(of, _)| of),
         );
     }
-    found.into_iter().map(|candidate| candidate.clue).collect()
+    found.into_iter().filter(|candidate| !is_departure(contrast, candidate)).map(|candidate| candidate.clue).collect()
+}
+
+/// Users also leave because a service is slow, and a deadline is a fault for a call that usually succeeds.
+fn is_departure(contrast: Contrast<'_>, Candidate { clue, failing, .. }: &Candidate<'_>) -> bool {
+    let Change::Failures(of, [before, now]) = clue.change else { return false };
+    let is_late =
+        contrast.usual_durations(of).is_some() && contrast.is_longer_than_usual(of, failing.mean_failure_ns());
+    let has_succeeded = 2 * before.some < before.all || 2 * now.some < now.all;
+
+    let departures = failing.cancelled + if has_succeeded { 0 } else { failing.expired };
+    2 * departures > failing.share.some && !is_late && Rule::Departure.applies_to(clue.service)
 }
 
 /// Each known operation, and all operations of each service together. The latter finds errors that are spread thinly, and those

@@ -11,6 +11,7 @@ use crate::root_cause::clue::Change;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::scope::Separator;
 use crate::statistics::{quantile, sorted};
+use crate::store::StoredSpan;
 
 /// Shorter times between two attempts are not worth a mention.
 const NOTABLE_RETRY_NS: u64 = 50_000_000;
@@ -57,6 +58,12 @@ fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, ..
 
             let failing = story.contrast.now.failures.get(operation)?;
             if failing.overlong_ns().is_some() {
+                let far_above = |span: &StoredSpan<'a>| {
+                    let call = calls.account.timed_out(*span)?;
+                    calls.callee(call).filter(|callee| callee.index() != span.index() && call.index() != span.index())
+                };
+                story.call = prevailing_work(calls, bad.iter().map(far_above));
+
                 let waited = sorted(bad.iter().filter_map(|span| Some(calls.account.timed_out(*span)?.duration())));
                 remarks.extend(quantile(&waited, 0.5).map(|ns| Remark::TimeoutAfter { ns }));
             }
@@ -79,8 +86,20 @@ fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, ..
             }
             inner.map(|inner| inner.name)
         }
+        Change::MoreCalls(point, ..) => {
+            let made = bad.iter().flat_map(|visit| calls.family.children_of(*visit));
+            let repeated = made.filter(|call| calls.names.text(calls.names.work(*call)) == point.after[1]);
+            story.call = prevailing_work(calls, repeated.map(|call| calls.callee(call)))
+                .filter(|route| route.contains(&point.after[1]));
+            None
+        }
         _ => None,
     }
+}
+
+fn prevailing_work<'a>(calls: &Calls<'a>, spans: impl Iterator<Item = Option<StoredSpan<'a>>>) -> Option<String> {
+    quotes::prevailing(spans.map(|span| (span.map(|span| calls.names.text(calls.names.work(span))), 1)))
+        .map(str::to_owned)
 }
 
 /// Says where a change is, unless the name of the suspect does.

@@ -59,8 +59,13 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
             let parts = times.into_iter().map(|(span, ns)| (calls.store.span(span), ns)).collect();
             bad.push(BadTrace { root, failed: false, excess: busy - median, parts });
         }
-        if root.has_failed() {
-            bad.push(BadTrace { root, failed: true, excess: 0, parts: first_errors(calls, root) });
+        if calls.all_spans.has_failed_request(root) {
+            bad.push(BadTrace {
+                root,
+                failed: true,
+                excess: 0,
+                parts: first_errors(calls, calls.all_spans.outcome(root)),
+            });
         }
     }
     bad

@@ -1,5 +1,6 @@
 //! What the spans of a cause say in their own words: the inner span, the error, an event.
 
+use crate::calls::raised_at;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
 use crate::statistics::{collected, covered};
@@ -150,12 +151,22 @@ pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option
         let message = reason.map(|reason| quoted(&reason));
 
         let kind = [&code, &message].map(|part| part.as_deref().map(shape));
-        (kind != [None, None]).then_some((kind, Remark::Error { code, message }))
+        (kind != [None, None])
+            .then_some((kind, Remark::Error { code, message, raised_at: stack(first).and_then(raised_at) }))
     };
     let errors: Vec<_> = origins.iter().filter_map(said).collect();
     let groups = collected(errors.iter().map(|(kind, error)| (kind, error)), Vec::push);
     let (_, errors) = groups.into_iter().rev().max_by_key(|(_, errors)| errors.len())?;
     Some(errors[0].clone())
+}
+
+fn stack(span: StoredSpan<'_>) -> Option<&str> {
+    let (store, key) = (span.store(), span.store().key("exception.stacktrace")?);
+    let Any::Str(text) = span.events().filter_map(|event| store.attributes().find(event.attributes, key)).last()?
+    else {
+        return None;
+    };
+    Some(store.text(text))
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
-use crate::calls::remote_address;
+use crate::calls::{Departure, remote_address};
 use crate::root_cause::add_all;
 use crate::root_cause::calls::parties::Party;
 use crate::root_cause::calls::request::Seen;
@@ -43,6 +43,11 @@ pub(crate) struct Failing<T: Ord> {
     waiters: BTreeMap<T, u64>,
     /// How many of the failures say that a circuit breaker is open.
     broken_circuits: u64,
+    /// How many of the failures are each kind of [`Departure`].
+    #[serde(default)]
+    pub cancelled: u64,
+    #[serde(default)]
+    pub expired: u64,
     /// By who did the work: the operation's own service, or the one that it called; empty if unknown.
     pub workers: BTreeMap<Party<T>, Share>,
     /// By the instance that made the call, if another one was to do the work.
@@ -62,6 +67,8 @@ pub(crate) struct Failure {
     is_decisive: bool,
     is_of_request: bool,
     is_broken_circuit: bool,
+    is_cancelled: bool,
+    is_expired: bool,
 }
 
 impl Failure {
@@ -72,13 +79,16 @@ impl Failure {
         let root = calls.family.roots()[span.trace()].map(|root| calls.store.span(root as usize));
         let reason = calls.failures.reason(account.inner_error(span).unwrap_or(span));
         let lower = reason.to_ascii_lowercase();
+        let departure = calls.failures.departure(calls.family, waiter.unwrap_or(span));
         Self {
+            is_cancelled: departure == Some(Departure::Cancelled),
+            is_expired: departure == Some(Departure::Expired),
             waiter: waiter.map(|waiter| waiter.service()),
             address: remote_address(&reason),
             is_survived: delay_ns <= step.request.duration_ns / 10 && account.is_survived(calls.family, span),
             is_overlong: waiter.is_some() && !span.has_failed(),
             is_unanswered: step.children.is_empty(),
-            is_decisive: root.is_some_and(|root| account.origin(root).index() == span.index()),
+            is_decisive: root.is_some_and(|root| account.origin(calls.all_spans.outcome(root)).index() == span.index()),
             is_of_request: calls.databases.runs_statement(span) || waits_for_pool,
             is_broken_circuit: OPEN_CIRCUIT.iter().any(|word| lower.contains(word)),
         }
@@ -100,6 +110,8 @@ impl Failing<Sym> {
         self.of_request += u64::from(failure.is_of_request);
         self.decisive += u64::from(failure.is_decisive);
         self.broken_circuits += u64::from(failure.is_broken_circuit);
+        self.cancelled += u64::from(failure.is_cancelled);
+        self.expired += u64::from(failure.is_expired);
         if let Some(waiter) = failure.waiter {
             self.timeouts += 1;
             *self.waiters.entry(waiter).or_default() += 1;
@@ -115,6 +127,8 @@ impl Failing<String> {
         self.share.merge(other.share);
         self.survived += other.survived;
         self.timeouts += other.timeouts;
+        self.cancelled += other.cancelled;
+        self.expired += other.expired;
         self.decisive += other.decisive;
         self.failed_ns = self.failed_ns.saturating_add(other.failed_ns);
         self.of_request += other.of_request;

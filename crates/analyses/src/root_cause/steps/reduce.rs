@@ -75,7 +75,7 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
         sampled_as: calls.kinds.of(root),
         busy_ns: calls.account.busy(root),
         weight: calls.sampling.weight(root),
-        has_failed: root.has_failed(),
+        has_failed: calls.all_spans.has_failed_request(root),
         has_error: false,
     };
     let roots = calls.family.roots().iter().map(|at| at.map(|at| root(calls.store.span(at as usize))));
@@ -89,7 +89,7 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
         {
             root.has_error = true;
             // GraphQL answers 200, and lists the errors of its resolvers in the response.
-            let mut above = calls.all_spans.upwards(origin).take(MAX_DEPTH);
+            let mut above = calls.all_spans.upwards(calls.account.first_error(origin)).take(MAX_DEPTH);
             root.has_failed |=
                 resolvers.is_some_and(|key| above.any(|span| span.has_failed() && span.attribute(key).is_some()));
         }
