@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the published findings in examples/findings and their controls, and prints the figures of docs/findings.md.
+"""Runs the bugs in examples/findings and their controls, and prints the table of docs/published-bugs.md.
 
 The head of each file says how:
 

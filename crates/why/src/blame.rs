@@ -1,5 +1,9 @@
 //! Chooses the fault that brought a mistake out: the disturbance that is closest to the data, and the recorded fault
 //! behind it. Where a test has recorded all its faults, no other one is named.
+//!
+//! Crashes and losses rank before delays, above all those that hit the node that took the write, at the time of the write. The
+//! fault is unknown after a server's call that failed or has no span at its receiver, and after fewer than four losses that are
+//! only presumed. If a sum lacks several messages, the fault is that of the last one, and the steps begin at the first.
 
 use super::clues::Clues;
 use super::disturbances::{Disturbance, Trouble};

@@ -2,6 +2,14 @@
 //!
 //! Without a trail, the same questions are asked of the routes. These only limit who can have had the value, so fewer
 //! questions have an answer.
+//!
+//! No node is named if the place leaves a choice: between two servers that each acted alone, between a server that lacks a value
+//! and those that it asked, or between a server and a client that moves its session or takes its operation through several phases.
+//! An early acknowledgment does not explain a result from long after most replicas, and the one that answered, had the value on disk.
+//!
+//! The confidence is not high if a second server that had the value restarted too, or if a repeated write and its result went
+//! through different servers. Nor is it high if the only server with the value kept sending messages without it to the server that
+//! answered, because it may have dropped the value.
 
 use super::accesses::is_service;
 use super::clues::Clues;

@@ -2,6 +2,12 @@
 //!
 //! A *step* is the own time of a visit, or the time of a call outside its callee. Steps do not contain each other, so a fault
 //! changes few of them. If most are slower, also beside those of the most affected service, they share a cause that no span shows.
+//!
+//! Only steps of at least 1 ms count. The slowdown is general if all of this is true:
+//!
+//! - Most steps, and at least 4, take 1.25 times as long.
+//! - Without the most affected service, half of the steps, or 4, still do.
+//! - No step takes twice as long as the median factor and the upper quartile of the delays explain.
 
 use super::changes::severity_of_number;
 use crate::calls::Family;
