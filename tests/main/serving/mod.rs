@@ -2,10 +2,14 @@
 
 mod amnesia;
 mod commands;
+#[cfg(feature = "collect")]
+mod compose;
 mod disks;
 mod files;
 mod folders;
+mod joined_reads;
 mod members;
+mod pipelines;
 mod runs;
 mod spans;
 mod team;

@@ -3,9 +3,11 @@
 use super::ServeOptions;
 use super::input::{Call, Input, Standing};
 use super::options::Layout;
+use super::pipelined;
 use super::replies::{Outbox, ReplyBudget};
 use super::resp::{self, Frame};
 use super::secret::Secret;
+use crate::algorithms::cache::{interface::GET_MANY, is_cache};
 use crate::node::{ClientOperation, Response, SystemInfo};
 use crate::trace_context::TraceParent;
 use std::path::PathBuf;
@@ -39,6 +41,8 @@ pub(super) struct Gateway {
     pub(super) layout: Layout,
     pub(super) largest: usize,
     pub(super) files: Option<PathBuf>,
+    /// Whether one operation may read several keys. A complete recording is a history, which needs one for each.
+    pub(super) joins_reads: bool,
     /// A key of no meaning, and its signature of the secret: so the comparison takes constant time.
     password: Option<(Secret, Vec<u8>)>,
     /// The slots without a connection. The last one is used first, so that servers see few different clients.
@@ -66,6 +70,7 @@ impl Gateway {
             layout,
             largest: if about.entry.id == "filestore" { LARGEST_FILE } else { LARGEST_VALUE },
             files: options.files.clone(),
+            joins_reads: is_cache(about) && (options.spans.is_empty() || options.sample < 1.0),
             password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),
             free: Mutex::new((0..layout.each).rev().collect()),
             large: Semaphore::new(MOST_LARGE),
@@ -198,27 +203,26 @@ impl Session {
             let mut used = 0;
             while !self.ends {
                 let most = if self.is_admitted { 2 * gateway.largest + SMALL } else { SMALL };
-                let reply = match resp::request(&input[used..], most) {
+                match resp::request(&input[used..], most) {
                     Ok(None) => break,
                     Ok(Some((words, length))) => {
                         used += length;
                         if self.is_admitted {
                             until = tokio::time::Instant::now() + PATIENCE;
                         }
-                        let Some((name, arguments)) = words.split_first() else { continue };
-                        tokio::select! {
-                        biased;
-                        replied = self.command(name, arguments) => replied.unwrap_or_else(Frame::Error),
-                        () = abandoned(stream), if !name.eq_ignore_ascii_case(b"MAPREDUCE") => return None,
-                        }
+                        let may_be_abandoned =
+                            words.first().is_some_and(|name| !name.eq_ignore_ascii_case(b"MAPREDUCE"));
+                        used += tokio::select! {
+                            biased;
+                            further = self.respond(&words, &input[used..], &mut output) => further,
+                            () = abandoned(stream), if may_be_abandoned => return None,
+                        };
                     }
                     Err(why) => {
                         self.ends = true;
-                        Frame::Error(format!("ERR Protocol error: {why}"))
+                        Frame::Error(format!("ERR Protocol error: {why}")).write(self.version, &mut output);
                     }
-                };
-                reply.write(self.version, &mut output);
-                drop(reply);
+                }
                 if output.len() > SMALL {
                     outbox.send(std::mem::take(&mut output)).await?;
                 }
@@ -229,10 +233,30 @@ impl Session {
         Some(())
     }
 
+    /// Appends the reply to a command, and to those in the input after it that share its operation. Returns how many bytes
+    /// of that input are done.
+    async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], output: &mut Vec<u8>) -> usize {
+        // A caller's span is the parent of one command only.
+        let may_join = self.gateway.joins_reads && self.is_admitted && !self.is_in_transaction && self.parent.is_none();
+        if may_join && let Some(run) = pipelined::gets(words, after) {
+            let mut done = 0;
+            for (reply, get) in self.get_together(&run).await.into_iter().zip(&run) {
+                reply.write(self.version, output);
+                done = get.end;
+            }
+            return done;
+        }
+
+        if let Some((name, arguments)) = words.split_first() {
+            self.command(name, arguments).await.unwrap_or_else(Frame::Error).write(self.version, output);
+        }
+        0
+    }
+
     /// Has the system's client perform an operation; `None` if it has no such operation.
     pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
         operation.level = self.level.map(Into::into);
-        let is_read = matches!(&*operation.function, "get" | "read");
+        let is_read = matches!(&*operation.function, "get" | "read" | GET_MANY);
         let _permit = if is_read { self.gateway.reads.acquire().await.ok() } else { None };
         let (reply, response) = oneshot::channel();
         let call =

@@ -1,7 +1,9 @@
 //! The commands of clients, as operations of the system.
 
 use super::clients::Session;
+use super::pipelined::{Get, LONGEST_KEY, MOST_KEYS};
 use super::resp::Frame;
+use crate::algorithms::cache::{interface::GET_MANY, is_cache};
 use crate::algorithms::common::{bytes_of, text_of};
 use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Response};
@@ -19,7 +21,6 @@ const NO_INTEGER: &str = "ERR value is not an integer or out of range";
 /// The most bytes in the values that one `MGET` returns, and how many of them it may collect without waiting for its turn.
 const MAX_COLLECTED_BYTES: usize = 16 << 20;
 const FEW_BYTES: usize = 16 << 10;
-const LONGEST_KEY: usize = 4096;
 /// How often a command that reads and then writes begins again because another was faster.
 const MOST_CONFLICTS: usize = 1000;
 
@@ -221,6 +222,10 @@ impl Session {
         if operation.function == "members" || operation.function == "transfer" && operation.input.as_int().is_some() {
             return Err("ERR CALL can't change the servers of a cluster; in raft, MEMBERS can".to_owned());
         }
+        // No model has this operation, so it must not get into a recorded history.
+        if operation.function == GET_MANY && is_cache(self.gateway.about) {
+            return Err("ERR CALL can't read several keys; MGET can".to_owned());
+        }
         if operation.input.as_str().is_some_and(|text| text.starts_with('\0')) && operation.function == "count" {
             return Err("ERR the text begins with a zero byte".to_owned());
         }
@@ -299,26 +304,49 @@ impl Session {
         number(&self.update(key, add).await?.1).map(Frame::Int)
     }
 
+    /// The values of the first keys, at least one: as many as one operation returns.
+    async fn get_some(&mut self, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>, String> {
+        if !self.gateway.joins_reads {
+            return Ok(vec![bytes(&self.on("get", keys[0], Value::Nil).await?)]);
+        }
+
+        let keys = Value::list(keys.iter().take(MOST_KEYS).map(|key| value(key)));
+        let values = self.perform(ClientOperation::new(GET_MANY, None, keys)).await?;
+        let values = values.as_list().filter(|values| !values.is_empty()).ok_or(FAILED)?;
+        Ok(values.iter().map(bytes).collect())
+    }
+
+    /// The replies to the first commands of a run, at least one.
+    pub(super) async fn get_together(&mut self, run: &[Get]) -> Vec<Frame> {
+        let keys: Vec<&[u8]> = run.iter().map(|get| &*get.key).collect();
+        match self.get_some(&keys).await {
+            Ok(values) => values.into_iter().map(|found| found.map_or(Frame::Nil, Frame::Bytes)).collect(),
+            Err(why) => run.iter().map(|_| Frame::Error(why.clone())).collect(),
+        }
+    }
+
     /// Reads one key after the other.
     async fn get_all(&mut self, keys: &[&[u8]]) -> Replied {
         let gateway = self.gateway.clone();
         let (mut values, mut collected, mut turn) = (Vec::new(), 0, None);
-        for key in keys {
-            let mut found = bytes(&self.on("get", key, Value::Nil).await?);
-            if turn.is_none() && collected + found.as_ref().map_or(0, Vec::len) > FEW_BYTES {
+        while values.len() < keys.len() {
+            let found = self.get_some(&keys[values.len()..]).await?;
+            let size: usize = found.iter().flatten().map(Vec::len).sum();
+            if turn.is_none() && collected + size > FEW_BYTES {
                 turn = gateway.collecting.try_acquire().ok();
                 if turn.is_none() {
                     // Any number of connections may wait here, so they must not hold a large value.
                     drop(found);
                     turn = gateway.collecting.acquire().await.ok();
-                    found = bytes(&self.on("get", key, Value::Nil).await?);
+                    continue;
                 }
             }
-            collected += found.as_ref().map_or(0, Vec::len);
+
+            collected += size;
             if collected > MAX_COLLECTED_BYTES {
                 return Err(format!("ERR the values have more than {MAX_COLLECTED_BYTES} bytes; ask for fewer keys"));
             }
-            values.push(found.map_or(Frame::Nil, Frame::Bytes));
+            values.extend(found.into_iter().map(|found| found.map_or(Frame::Nil, Frame::Bytes)));
         }
         Ok(Frame::List(values))
     }

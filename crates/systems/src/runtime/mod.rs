@@ -22,6 +22,7 @@ mod jobs;
 mod members;
 mod options;
 mod peers;
+mod pipelined;
 mod replies;
 #[doc(hidden)]
 pub mod resp;

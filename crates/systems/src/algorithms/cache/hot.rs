@@ -40,9 +40,9 @@ impl Hot {
         self.count(key);
         self.now += 1;
         let (value, used) = self.values.get_mut(key)?;
-        self.used.remove(used);
+        let key = self.used.remove(used).expect("each value has a time of use");
         *used = self.now;
-        self.used.insert(self.now, key.to_owned());
+        self.used.insert(self.now, key);
         Some(value.clone())
     }
 

@@ -1,13 +1,14 @@
 //! The messages between the nodes of the cache, and the records of its servers.
 
 use super::Table;
-use crate::algorithms::common::{Ask, ClientMessage, Kv, Reply, asks_and_replies};
+use super::interface::{Answer, Interface, Keys};
+use crate::algorithms::common::{Ask, ClientMessage, Datum, Reply, Request, Result};
 use crate::algorithms::raft;
 use crate::node::carries;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-/// A message.
+/// A message. Reads of several keys have variants of their own, because stored scripts quote the others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Message {
@@ -16,6 +17,16 @@ pub enum Message {
     Reply(Reply),
     /// A message of the replicated log.
     Raft(raft::Message<Table>),
+    /// A client's read of several keys.
+    ReadMany {
+        sequence: u64,
+        keys: Vec<String>,
+    },
+    /// The values of the first of these keys.
+    Values {
+        sequence: u64,
+        values: Vec<Datum>,
+    },
 }
 
 /// A record of the replicated log; there are no others.
@@ -24,7 +35,46 @@ pub type Record = raft::Record<Table>;
 carries!(Message::Raft(raft::Message<Table>));
 
 impl ClientMessage for Message {
-    asks_and_replies!(Kv);
+    type Machine = Interface;
+
+    fn ask(Ask { sequence, request }: Ask<Interface>, _: u64) -> Self {
+        let request = match request {
+            Request::Read(Keys::Many(keys)) => return Self::ReadMany { sequence, keys },
+            Request::Read(Keys::One(key)) => Request::Read(key),
+            Request::Write(change) => Request::Write(change),
+            Request::Members(voters) => Request::Members(voters),
+            Request::Transfer(leader) => Request::Transfer(leader),
+        };
+        Self::Ask(Ask { sequence, request })
+    }
+
+    fn reply(Reply { sequence, result }: Reply<Interface>) -> Self {
+        let result = match result {
+            Result::Done(Answer::Many(values)) => return Self::Values { sequence, values },
+            Result::Done(Answer::One(value)) => Result::Done(value),
+            Result::Redirect(leader) => Result::Redirect(leader),
+            Result::Busy => Result::Busy,
+            Result::Refused => Result::Refused,
+        };
+        Self::Reply(Reply { sequence, result })
+    }
+
+    fn into_reply(self) -> Option<(Reply<Interface>, u64)> {
+        let reply = match self {
+            Self::Values { sequence, values } => Reply { sequence, result: Result::Done(Answer::Many(values)) },
+            Self::Reply(Reply { sequence, result }) => {
+                let result = match result {
+                    Result::Done(value) => Result::Done(Answer::One(value)),
+                    Result::Redirect(leader) => Result::Redirect(leader),
+                    Result::Busy => Result::Busy,
+                    Result::Refused => Result::Refused,
+                };
+                Reply { sequence, result }
+            }
+            _ => return None,
+        };
+        Some((reply, 0))
+    }
 
     fn name(&self) -> &'static str {
         match self {

@@ -3,8 +3,8 @@
 //! The rows of a replicated table are on the disk of each server; the hottest ones are also in memory. Reads are
 //! linearizable at any server: it asks the leader for the read index (Ongaro's thesis, 2014, §6.4), waits until it has
 //! applied the log up to there, and only then looks into its cache. A write that is applied removes its key from the
-//! cache. Modules: `hot` (which keys are in memory), `table` (the state machine), `message`; the replicated log is
-//! [`raft`], nested in each server.
+//! cache. Modules: `reads`, `hot` (which keys are in memory), `table` (the state machine), `interface` (what clients can
+//! ask), `message`; the replicated log is [`raft`], nested in each server.
 //!
 //! Deviations from a production system: the state machine keeps all rows in memory too, so that Raft can take snapshots
 //! of them; hence a restarted server writes its rows again, and a damaged row is replaced from there. The membership
@@ -12,9 +12,11 @@
 
 mod about;
 mod hot;
+pub(crate) mod interface;
 mod invariants;
 mod message;
 mod mutants;
+mod reads;
 mod table;
 
 use super::common::{
@@ -25,7 +27,9 @@ use super::raft;
 use crate::node::{Algorithm, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Setup, Timer, codec};
 use about::ABOUT;
 use hot::Hot;
+use interface::{Answer, Keys};
 use message::{Message, Record};
+use reads::{Load, Read};
 use std::collections::{BTreeMap, BTreeSet};
 use table::Table;
 
@@ -44,7 +48,7 @@ pub struct Server {
     raft: raft::Server<Table>,
     hot: Hot,
     /// Reads that wait for the read index, by their number.
-    reads: BTreeMap<u64, (Waiting, String)>,
+    reads: BTreeMap<u64, Read>,
     last_read: u64,
     /// The keys whose rows are on disk, with the index of the log as of which each was written.
     rows: BTreeMap<String, Index>,
@@ -55,14 +59,6 @@ pub struct Server {
     /// Clients that wait for a write: the client and the number of its request.
     waiting: BTreeMap<(u16, u64), Waiting>,
     step: Step,
-}
-
-/// A row that is being read from disk.
-#[derive(Debug, Default)]
-struct Load {
-    readers: Vec<Waiting>,
-    /// A write was applied to the row since.
-    replaced: bool,
 }
 
 /// What happened in the last step, for the invariants.
@@ -84,7 +80,7 @@ impl Server {
     fn ask(&mut self, client: NodeId, ask: Ask, out: &mut Out<'_>) {
         let sequence = ask.sequence;
         match ask.request {
-            Request::Read(key) => self.read(client, sequence, key, out),
+            Request::Read(key) => self.read(client, sequence, Keys::One(key), out),
             Request::Write(change) => self.write(Command { client: client.0, sequence, change }, out),
             Request::Members(_) | Request::Transfer(_) => {
                 answer(Waiting::new(client, sequence, out), Result::Refused, out);
@@ -105,7 +101,7 @@ impl Server {
         }
         let waiting = Waiting::new(client, sequence, out);
         if let Some(Applied::Before(result)) = known {
-            return answer(waiting, Result::Done(result), out);
+            return answer(waiting, Result::Done(Answer::One(result)), out);
         }
         if self.waiting.insert((command.client, sequence), waiting).is_some() {
             // The client tries again, but the first attempt is still under way.
@@ -146,74 +142,6 @@ impl Server {
                 }
             }
         }
-    }
-
-    /// A client's read: it waits for the read index, at any server.
-    fn read(&mut self, client: NodeId, sequence: u64, key: String, out: &mut Out<'_>) {
-        self.step.asked = Some((client.0, sequence));
-        if self.raft.leader().is_none() {
-            return redirect(client, sequence, None, out);
-        }
-        let waiting = Waiting::new(client, sequence, out);
-        if self.setup.has(&mutants::NO_READ_INDEX)
-            && let Some(value) = self.hot.get(&key)
-        {
-            return self.answer_read(waiting, value, out);
-        }
-        // A client has one operation at a time, so it does not wait for an earlier read any more.
-        self.reads.retain(|_, (earlier, _)| earlier.client != client);
-        self.last_read += 1;
-        let id = self.last_read;
-        self.reads.insert(id, (waiting, key));
-        out.nested(LOG, |out| self.raft.await_read(id, out));
-    }
-
-    /// The server has applied everything that a read must see.
-    fn readable(&mut self, id: u64, out: &mut Out<'_>) {
-        let Some((waiting, key)) = self.reads.remove(&id) else { return };
-        if let Some(value) = self.hot.get(&key) {
-            return self.answer_read(waiting, value, out);
-        }
-        out.resume(waiting.span);
-        out.note("miss", [("client", waiting.client.into())]);
-        let waiting = Waiting::new(waiting.client, waiting.sequence, out);
-        let load = self.loads.entry(key.clone()).or_default();
-        load.readers.push(waiting);
-        if load.readers.len() == 1 {
-            out.load_blob(row(&key));
-        }
-    }
-
-    /// A row was read from disk.
-    fn loaded(&mut self, key: &str, bytes: Option<&[u8]>, out: &mut Out<'_>) {
-        let Some(load) = self.loads.remove(key) else { return };
-        if load.replaced && !self.setup.has(&mutants::STALE_FILL) {
-            // Some of the readers may have to see the new value.
-            self.loads.insert(key.to_owned(), Load { replaced: false, ..load });
-            return out.load_blob(row(key));
-        }
-        // A row that is damaged, or not the one that was written last (since the disk is full, say), is replaced.
-        let expected = self.rows.get(key).copied();
-        let any = self.setup.has(&mutants::STALE_FILL);
-        let value = match bytes.map(codec::decode::<(Index, Datum)>) {
-            None if any || expected.is_none() => Datum::Nil,
-            Some(Ok(((index, value), _))) if any || expected == Some(index) => value,
-            _ => {
-                out.note("repair", []);
-                self.write_row(key, out);
-                self.raft.state().get(&key.to_owned())
-            }
-        };
-        let evicted = self.hot.offer(key, value.clone());
-        out.note("fill", [("evicts", u64::from(evicted.is_some()).into())]);
-        for waiting in load.readers {
-            self.answer_read(waiting, value.clone(), out);
-        }
-    }
-
-    fn answer_read(&mut self, waiting: Waiting, value: Datum, out: &mut Out<'_>) {
-        self.step.answered.push((waiting.client.0, waiting.sequence));
-        answer(waiting, Result::Done(value), out);
     }
 
     /// Brings a row on disk up to date with the state machine.
@@ -269,7 +197,7 @@ impl Server {
         if let Some(waiting) = self.waiting.remove(&(command.client, command.sequence))
             && let Applied::Now(result) | Applied::Before(result) = result
         {
-            answer(waiting, Result::Done(result), out);
+            answer(waiting, Result::Done(Answer::One(result)), out);
         }
     }
 
@@ -305,6 +233,9 @@ impl Process for Server {
         }
         match input {
             NodeInput::Message { from, message: Message::Ask(ask) } => self.ask(from, ask, out),
+            NodeInput::Message { from, message: Message::ReadMany { sequence, keys } } => {
+                self.read(from, sequence, Keys::Many(keys), out);
+            }
             NodeInput::Timer(Timer { name: "batch", part: Part::OWN, .. }) => self.propose(out),
             NodeInput::Blob { name, bytes } => {
                 if let Some(key) = name.strip_prefix("row/") {
@@ -327,6 +258,12 @@ impl Process for Server {
     fn roles(&self) -> Vec<String> {
         self.raft.roles()
     }
+}
+
+/// Whether a system is this one. A user's own system may have the same name.
+#[cfg(feature = "serve")]
+pub(crate) fn is_cache(about: &crate::node::SystemInfo) -> bool {
+    std::ptr::eq(about, SYSTEM.about)
 }
 
 /// The system.

@@ -48,7 +48,8 @@ impl Datum {
         Some(Self::of(value)).filter(|datum| *datum != Self::Nil || value.is_nil())
     }
 
-    fn size(&self) -> usize {
+    /// The approximate size in bytes, for limits.
+    pub(crate) fn size(&self) -> usize {
         match self {
             Self::Text(text) => text.len(),
             _ => 8,
