@@ -1,4 +1,4 @@
-//! Three servers on loopback, and what they cost. It reads `/proc`, so it needs Linux.
+//! Servers on loopback, and what they cost. It reads `/proc`, so it needs Linux.
 
 use std::fs::{self, File};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -14,7 +14,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// `command` gets the number of a server, the addresses for servers and for clients, and its folder.
-    fn start(command: impl Fn(usize, &[SocketAddr], SocketAddr, &Path) -> Command) -> Self {
+    fn start(count: usize, command: impl Fn(usize, &[SocketAddr], SocketAddr, &Path) -> Command) -> Self {
         let free = [(); 6].map(|()| TcpListener::bind("127.0.0.1:0").unwrap()).map(|port| port.local_addr().unwrap());
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("serve-{}", free[0].port()));
         fs::create_dir_all(&folder).unwrap();
@@ -23,7 +23,7 @@ impl Cluster {
             let mut command = command(at + 1, &free[..3], free[3 + at], &folder.join(at.to_string()));
             command.stdout(Stdio::null()).stderr(log).spawn().expect("the server starts")
         };
-        let cluster = Self { servers: (0..3).map(start).collect(), addresses: free[3..].to_vec(), folder };
+        let cluster = Self { servers: (0..count).map(start).collect(), addresses: free[3..3 + count].to_vec(), folder };
         std::thread::sleep(Duration::from_secs(2));
         assert!(
             cluster.addresses.iter().all(|address| TcpStream::connect(address).is_ok()),
@@ -34,7 +34,7 @@ impl Cluster {
 
     /// With `sample`, spans go to a file.
     pub fn causet(binary: &str, system: &str, sample: Option<&str>) -> Self {
-        Self::start(|number, peers, clients, data| {
+        Self::start(3, |number, peers, clients, data| {
             let cluster = format!("n1={},n2={},n3={}", peers[0], peers[1], peers[2]);
             let mut command = Command::new(binary);
             command.args(["serve", system, "--id", &format!("n{number}"), "--cluster", &cluster]);
@@ -47,13 +47,23 @@ impl Cluster {
     }
 
     pub fn etcd(binary: &str) -> Self {
-        Self::start(|number, peers, clients, data| {
+        Self::start(3, |number, peers, clients, data| {
             let cluster = format!("n1=http://{},n2=http://{},n3=http://{}", peers[0], peers[1], peers[2]);
             let (peer, clients) = (format!("http://{}", peers[number - 1]), format!("http://{clients}"));
             let mut command = Command::new(binary);
             command.args(["--name", &format!("n{number}"), "--initial-cluster", &cluster, "--data-dir"]).arg(data);
             command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
             command.args(["--listen-client-urls", &clients, "--advertise-client-urls", &clients]);
+            command
+        })
+    }
+
+    /// One server without replicas, which writes nothing to disk.
+    pub fn redis(binary: &str) -> Self {
+        Self::start(1, |_, _, clients, data| {
+            let mut command = Command::new(binary);
+            command.args(["--bind", "127.0.0.1", "--port", &clients.port().to_string(), "--save", ""]);
+            command.arg("--dir").arg(data.parent().unwrap());
             command
         })
     }

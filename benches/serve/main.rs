@@ -1,12 +1,14 @@
 //! The included systems as three real servers with fsync: throughput and latency, Raft beside etcd, the time to a new
-//! leader, the cost of tracing, and growth.
+//! leader, the cost of tracing, growth, and the cache beside Redis.
 //!
-//! `cargo bench --bench serve -- [--binary PATH] [--etcd PATH] [--only WORD] [--seconds N] [--clients N]`
+//! `cargo bench --bench serve -- [--binary PATH] [--etcd PATH] [--redis PATH] [--only WORD] [--seconds N] [--clients N]
+//! [--reads N]`
 
 #![expect(clippy::disallowed_methods, reason = "benchmarks measure time")]
 
 mod cluster;
 mod load;
+mod pipelines;
 
 use cluster::Cluster;
 use load::{Measured, Requests, VALUE, key, measure};
@@ -90,6 +92,9 @@ fn main() {
     if let Some(etcd) = option("--etcd").filter(|_| wanted("etcd", "")) {
         let (ours, theirs) = (Cluster::causet(&bench.binary, "raft", None), Cluster::etcd(&etcd));
         bench.compare([("etcd put", &theirs, Requests::EtcdPuts), ("raft SET", &ours, SET)]);
+    }
+    if let Some(redis) = option("--redis").filter(|_| wanted("redis", "")) {
+        pipelines::compare(&bench.binary, &redis, number("--reads", 10_000_000) as u32, TURNS);
     }
     for sample in ["0.01", "1"].into_iter().filter(|sample| wanted("tracing", &format!("tracing-{sample}"))) {
         let [plain, traced] = [None, Some(sample)].map(|sample| Cluster::causet(&bench.binary, "raft", sample));
