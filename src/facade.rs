@@ -193,7 +193,6 @@ pub mod node {
 
 /// The report as plain data: verdicts, findings, counterexamples.
 pub mod outcome {
-    pub use causet_report::outcome::MatchingTrace;
     pub use causet_report::outcome::{
         Analysis, Answer, Aspect, Bottleneck, CallChange, CallStats, CausalSummary, Certainty, ChangeKind, Changes,
         CheckResult, Circumstances, Comparison, Concurrent, Confidence, Dependency, Difference, Distinction,
@@ -213,6 +212,7 @@ pub mod outcome {
         path_from,
     };
     pub use causet_report::outcome::{DiskChange, LogLine, ViolationPeriod};
+    pub use causet_report::outcome::{MatchingTrace, SelectionValue};
     pub use causet_report::outcome::{
         PairCoverage, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference, RowDifferenceKind,
     };

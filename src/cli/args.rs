@@ -135,7 +135,7 @@ impl Inputs {
 /// A period in which traces start.
 #[derive(Clone, Debug, Args)]
 pub(super) struct Period {
-    /// Only traces that start at this time or later: 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
+    /// Only traces that start at this time or later: 12:00:00, 2026-01-31, 2026-01-31T12:00:00Z, nanoseconds since 1970, or relative
     /// to the latest span in the data (for a backend: to now): -90s, -1h, -2d
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub since: Option<Moment>,
@@ -148,7 +148,7 @@ pub(super) struct Period {
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Filters")]
 pub(super) struct Filters {
-    /// Only the traces in which a span meets this condition, as in `causet query`; if repeated, all of them
+    /// Only the traces in which a span matches, such as KeyError, '>200ms' or region=eu (`causet explain search`); if repeated, all of them
     #[arg(long = "where", value_name = "CONDITION")]
     pub conditions: Vec<String>,
     /// Only this trace, which `analyze` shows span by span, with attributes if -v is given; the beginning of its id, or a `traceparent`

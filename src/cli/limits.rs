@@ -133,7 +133,8 @@ pub(super) fn report<R: Into<FullReport>>(
         let context =
             context.with_privacy(Arc::clone(&destinations.privacy)).with_tables(destinations.show_tables(command));
         let report: FullReport = work(&context, &known)?.into();
-        Ok(filled!(FullReport { exhibits: context.take_exhibits(), ..report }))
+        let (exhibits, glance) = context.take_exhibits();
+        Ok(filled!(FullReport { exhibits, glance, ..report }))
     });
     Ok(match report {
         Ok(report) => destinations.deliver(report),

@@ -3,7 +3,7 @@
 
 use crate::conditions::syntax::{self, NodeKind};
 use crate::formats::input::{self, IgnoreRules, InputPlace};
-use crate::pipeline::{TracePrefix, quoted, spelled_out};
+use crate::pipeline::{TracePrefix, has_comparison};
 
 /// The digits of a 64-bit id. Fewer could be a date, or a word such as `feed`.
 const MIN_ID_DIGITS: usize = 16;
@@ -26,10 +26,7 @@ fn advice(input: &str) -> Option<String> {
     // `day=1/spans`, `day=*`, `env=prod.json` and `C:\traces` have the form of a tag.
     let has_extension = input.rsplit_once('.').is_some_and(|(_, end)| end.chars().all(char::is_alphabetic));
     let is_path = !input.contains(' ') && (has_extension || input.contains(['/', '\\', '*']));
-    match spelled_out(input).filter(|_| !is_path) {
-        Some(condition) => Some(format!("a condition follows --where; perhaps {}", quoted(&condition))),
-        None => is_condition(input).then(|| "a condition follows --where".to_owned()),
-    }
+    (has_comparison(input) && !is_path || is_condition(input)).then(|| "a condition follows --where".to_owned())
 }
 
 fn is_condition(input: &str) -> bool {

@@ -2,13 +2,26 @@
 
 use super::commands::Cli;
 use super::help::HEAD;
-use crate::pipeline::{quoted, spelled_out};
+use crate::pipeline::{TraceOrder, has_comparison, quoted};
 use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command, CommandFactory, Error};
 use std::ffi::OsString;
 
 const MAX_EXAMPLES: usize = 3;
+
+/// Our options, each with the names that other tools have for it.
+const SYNONYMS: [(&str, &[&str]); 6] = [
+    ("reference", &["baseline", "base", "normal", "against", "compare"]),
+    ("where", &["filter", "search", "grep", "query"]),
+    ("since", &["from", "start", "after"]),
+    ("until", &["to", "end", "before"]),
+    ("sort", &["sort-by", "order-by"]),
+    ("limit", &["top"]),
+];
+
+/// An example with one of these has a name or a time that the user's traces lack.
+const MADE_UP: [&str; 6] = ["--trace-id", "--service", "--reference", "--schema", "ancestor(", "causet diff"];
 
 /// Adds tips to an error of clap. They lead further than the usage does.
 pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
@@ -21,10 +34,36 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
     };
 
     if !tips.is_empty() {
-        let tips = tips.into_iter().map(StyledStr::from).collect();
+        let typed = words.iter().skip(1).filter_map(|word| word.to_str());
+        let mut before_options = typed.take_while(|word| !word.starts_with('-'));
+        let input =
+            before_options.find(|word| command.find_subcommand(word).is_none() && std::path::Path::new(word).exists());
+        let tips = tips.into_iter().map(|tip| StyledStr::from(with_input(tip, input))).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }
     error
+}
+
+/// An example with the user's input in the place of its own.
+fn with_input(example: String, input: Option<&str>) -> String {
+    let own = example.strip_prefix("causet ").and_then(|rest| rest.split(' ').nth(1));
+    let own = own.filter(|word| word.starts_with("traces") || word.starts_with("history."));
+    match own.zip(input) {
+        Some((own, input)) if !MADE_UP.iter().any(|part| example.contains(part)) => {
+            example.replacen(own, &quoted(input), 1)
+        }
+        _ => example,
+    }
+}
+
+/// What a verb has instead of an option that users expect.
+fn replacement(verb: &Command, typed: &str) -> Option<String> {
+    if verb.get_name() == "gate" && ["expect", "assert"].contains(&typed) {
+        return Some("expectations are [[expect]] tables in causet.toml; see `causet explain gate`".to_owned());
+    }
+    let (name, _) = SYNONYMS.into_iter().find(|(_, others)| others.contains(&typed))?;
+    let option = verb.get_arguments().find(|option| option.get_long() == Some(name))?;
+    Some(format!("use `--{name} {}`", option.get_value_names()?.first()?))
 }
 
 fn for_verb(error: &mut Error, command: &Command) -> Vec<String> {
@@ -43,19 +82,20 @@ fn for_option(error: &mut Error, verb: &Command, words: &[OsString]) -> Vec<Stri
     let typed = name_in(error, ContextKind::InvalidArg).unwrap_or_default();
     let suggested = name_in(error, ContextKind::SuggestedArg);
     let examples = examples(&after_help(verb), &typed);
-    if suggested.as_ref().is_some_and(|option| is_typo(&typed, option)) {
+    let replacement = replacement(verb, &typed);
+    if replacement.is_none() && suggested.as_ref().is_some_and(|option| is_typo(&typed, option)) {
         return examples;
     }
 
     // The value says more than a part of the name: `--format json` is `--report`, not `--input-format`.
     let by_value = value_of(&typed, words).and_then(|value| for_value(verb, value));
-    if suggested.is_some_and(|option| by_value.is_some() || !is_part(&typed, &option)) {
+    if suggested.is_some_and(|option| replacement.is_some() || by_value.is_some() || !is_part(&typed, &option)) {
         // clap has put its suggestion into the usage too.
         let usage = verb.clone().bin_name(format!("causet {}", verb.get_name())).render_usage();
         error.remove(ContextKind::SuggestedArg);
         error.insert(ContextKind::Usage, ContextValue::StyledStr(usage));
     }
-    by_value.into_iter().chain(examples).collect()
+    replacement.map_or_else(|| by_value.into_iter().chain(examples).collect(), |tip| vec![tip])
 }
 
 /// Names the options of a verb that take this value, the required ones first.
@@ -71,12 +111,13 @@ fn for_value(verb: &Command, value: &str) -> Option<String> {
 fn with_value(option: &Arg, value: &str) -> Option<String> {
     let knows = |word| option.get_possible_values().iter().any(|known| known.matches(word, false));
     let name = option.get_long()?;
-    if knows(value) {
+    if knows(value) || name == "sort" && TraceOrder::named(value).is_ok() {
         return Some(format!("--{name} {value}"));
     }
     // With a colon, it may be a header or a login, which no message repeats.
     if name == "where" && !value.contains(':') {
-        return Some(format!("--where {}", quoted(&spelled_out(value)?)));
+        let is_safe = !value.contains("password") && !value.contains(['\'', '{']);
+        return (is_safe && has_comparison(value)).then(|| format!("--where {}", quoted(value)));
     }
 
     let (_, extension) = value.rsplit_once('.')?;

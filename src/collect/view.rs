@@ -16,6 +16,8 @@ use tokio::sync::watch;
 
 pub(crate) struct Viewer {
     pub inputs: Inputs,
+    /// The paths of normal traces, which analyses compare with.
+    pub reference: Vec<String>,
     /// 0 is any free port.
     pub port: u16,
     /// The memory for one request.
@@ -31,7 +33,7 @@ impl Viewer {
         started(address);
 
         let hosts = Arc::new(Hosts::new(std::iter::empty(), None)?);
-        let pages = Arc::new(SearchPages::new(self.inputs, context.clone(), self.max_bytes));
+        let pages = Arc::new(SearchPages::new(self.inputs, self.reference, context.clone(), self.max_bytes));
         let counters = Arc::default();
         let refusals = Arc::new(Refusals::new(&counters, context));
 

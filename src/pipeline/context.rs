@@ -16,7 +16,9 @@ use crate::store::SpanStore;
 use crate::units::show_size;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_report::outcome::Glance;
 use causet_traces::private::Privacy;
+use causet_traces::statements::SqlIsolation;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -89,10 +91,14 @@ pub struct Context {
     conditions: TraceConditions,
     /// How many traces an analysis in memory lists, if the slowest few are not enough.
     pub(crate) listed_traces: Option<usize>,
+    /// What `[races]` says about the system, for the races that other verbs show.
+    pub(super) isolation: Option<SqlIsolation>,
+    pub(super) clock_uncertainty: Option<Duration>,
     /// What backends are asked for, and the time that its relative times count from.
     search: Arc<(Filter, Option<u64>)>,
     /// Collects what the `html` page shows, if there will be one.
     exhibits: Option<Arc<Mutex<Exhibits>>>,
+    glance: Arc<Mutex<Glance>>,
     shows_tables: bool,
     privacy: Arc<Privacy>,
     /// The watching thread exits when the last clone is dropped.
@@ -114,8 +120,11 @@ impl Default for Context {
             reading,
             conditions: TraceConditions::default(),
             listed_traces: None,
+            isolation: None,
+            clock_uncertainty: None,
             search,
             exhibits: None,
+            glance: Arc::default(),
             shows_tables: true,
             privacy,
             watched,
@@ -152,7 +161,11 @@ impl Context {
 
     /// The same context with what a configuration says about reading inputs, and about private values.
     #[must_use]
-    pub(crate) fn configured(self, loaded: &Loaded) -> Self {
+    pub(crate) fn configured(mut self, loaded: &Loaded) -> Self {
+        if let Some(races) = &loaded.races {
+            self.isolation = races.isolation();
+            self.clock_uncertainty = races.clock_uncertainty.as_ref().map(|duration| duration.value);
+        }
         self.privacy.hide_attributes(&loaded.private.attributes.set);
         self.with_reading(|reading| loaded.set_mappings(reading))
     }
@@ -210,7 +223,7 @@ impl Context {
     /// The same context, in which checks and analyses keep the histories and traces that the `html` page shows.
     #[must_use]
     pub(crate) fn with_exhibits(&self) -> Self {
-        Self { exhibits: Some(Arc::default()), ..self.clone() }
+        Self { exhibits: Some(Arc::default()), glance: Arc::default(), ..self.clone() }
     }
 
     /// The same context for reports that do or do not show the tables of an overview.
@@ -232,9 +245,15 @@ impl Context {
         Some(self.exhibits.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
+    pub(super) fn glance(&self) -> MutexGuard<'_, Glance> {
+        self.glance.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Hands over what was kept.
-    pub(crate) fn take_exhibits(&self) -> Exhibits {
-        self.exhibits().map(|mut exhibits| std::mem::take(&mut *exhibits)).unwrap_or_default()
+    pub(crate) fn take_exhibits(&self) -> (Exhibits, Glance) {
+        self.exhibits()
+            .map(|mut exhibits| (std::mem::take(&mut *exhibits), std::mem::take(&mut *self.glance())))
+            .unwrap_or_default()
     }
 
     pub(super) fn reading(&self) -> &Arc<ReadOptions> {

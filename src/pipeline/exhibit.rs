@@ -1,7 +1,9 @@
 //! Collects the histories and traces that the `html` page shows, if the [`Context`] asks for them.
 
 use super::check::why::{Checked, Surroundings};
+use super::glance::exhibit_glance;
 use super::{Context, Data, read_bytes};
+use crate::conditions::ExceptionField;
 use crate::lab::{Experiment, files};
 use crate::outcome::{
     Answer, CheckResult, FaultWindow, FullReport, OperationStatus, ShownHistory, ShownKey, ShownMoment, ShownOperation,
@@ -40,11 +42,13 @@ impl Context {
     /// Shows some of the traces that a report is about.
     pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &FullReport) {
         if let Some(mut exhibits) = self.exhibits().filter(|_| self.stopped().is_none() && !store.is_empty()) {
-            overview::exhibit_traces(store, report, TRACES, self.privacy(), &mut exhibits);
+            let mut glance = self.glance();
+            exhibit_glance(store, self.privacy(), &mut glance);
+            overview::exhibit_traces(store, report, TRACES, self.privacy(), &mut exhibits, &mut glance);
         }
     }
 
-    /// By span id, the attributes in the first trace that was collected, perhaps with those of the resources.
+    /// By span id, the attributes and exceptions in the first trace that was collected, perhaps with those of the resources.
     pub(crate) fn exhibited_attributes(&self, with_resources: bool) -> BTreeMap<String, BTreeMap<String, String>> {
         let mut by_span = BTreeMap::new();
         let Some(exhibits) = self.exhibits() else { return by_span };
@@ -52,7 +56,11 @@ impl Context {
         for span in exhibits.traces.iter().take(1).flat_map(|trace| &trace.spans) {
             let of_resource = exhibits.resources[span.resource].iter().filter(|_| with_resources);
             let notes = (!span.notes.is_empty()).then(|| ("(note)".to_owned(), span.notes.join("; ")));
-            by_span.insert(span.id.clone(), of_resource.chain(&span.attributes).cloned().chain(notes).collect());
+            let of_events = span.events.iter().flat_map(|(_, _, pairs)| pairs);
+            let of_exception = of_events.filter(|(key, _)| ExceptionField::named(key).is_some());
+
+            let all = of_exception.chain(of_resource).chain(&span.attributes).cloned().chain(notes).collect();
+            by_span.insert(span.id.clone(), all);
         }
         by_span
     }

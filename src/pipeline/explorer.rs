@@ -12,13 +12,15 @@ use super::{
 };
 use crate::formats::input;
 use crate::outcome::{FullReport, InputError};
+use crate::query::split_fields;
 use crate::report::search::SearchTerms;
 use crate::store::Synopsis;
+use serde_json::Value;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// A shorter beginning of an id might select a good part of a store.
-const MIN_ID_DIGITS: usize = 8;
+pub(crate) const MIN_ID_DIGITS: usize = 8;
 /// With more spans than this, a search reads only what the index selects.
 const SMALL_SPANS: u64 = 10_000;
 
@@ -130,7 +132,35 @@ impl Explorer {
         self.query(QueryOptions { traces: Some(order), limit: Some(limit), ..scope.query() })
     }
 
-    pub(crate) fn query(&self, mut options: QueryOptions) -> Result<FullReport, String> {
+    /// The first `limit` groups of the spans in the scope. `by` has fields with commas between them.
+    pub(crate) fn groups(
+        &self,
+        scope: &Scope,
+        by: Option<&str>,
+        sort: Option<&str>,
+        limit: usize,
+    ) -> Result<FullReport, String> {
+        let privacy = self.context.privacy();
+        let mut report = self.query(QueryOptions {
+            by: by.map(split_fields).unwrap_or_default(),
+            sort: sort.map(str::to_owned),
+            limit: Some(limit),
+            conceals_groups: by.is_some() && !privacy.shows_values(),
+            ..scope.query()
+        })?;
+
+        // On the command line, the owner of the data has asked for the groups by name. Here anyone may have.
+        for value in report.rows.iter_mut().flatten().flat_map(|row| row.fields.values_mut()) {
+            match value {
+                Value::String(text) => *text = privacy.text(text),
+                Value::Array(_) | Value::Object(_) => *value = privacy.stand_in(&value.to_string()).into(),
+                _ => {}
+            }
+        }
+        Ok(report)
+    }
+
+    fn query(&self, mut options: QueryOptions) -> Result<FullReport, String> {
         self.check_public(&options)?;
         let context = self.context.clone().searching(&mut options.filter, &self.inputs.paths);
 
@@ -213,7 +243,7 @@ impl Explorer {
     ) -> Result<FullReport, String> {
         let privacy = self.context.privacy();
         let mut report = result.map_err(|message| privacy.text(&message))?;
-        report.exhibits = context.take_exhibits();
+        (report.exhibits, report.glance) = context.take_exhibits();
         privacy.conceal(&mut report);
         Ok(report)
     }

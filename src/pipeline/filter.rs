@@ -69,15 +69,25 @@ pub(super) fn id_begins_with(trace: u128, digits: &str) -> bool {
 pub enum Moment {
     /// Nanoseconds since 1970.
     At(u64),
-    /// Nanoseconds before the start of the latest span.
+    /// Nanoseconds before the start of the latest span. The last day of the range, 584 years back, stands for the times of day.
     Before(u64),
 }
+
+const DAY_NS: u64 = 86_400_000_000_000;
+/// A time of day depends on the latest span too, and the released [`Moment`] can't get a variant for it.
+const TIMES_OF_DAY: std::ops::Range<u64> = u64::MAX - DAY_NS..u64::MAX;
 
 impl Moment {
     /// Nanoseconds since 1970, if a relative time counts from this one.
     pub(super) fn counted_from(self, latest: u64) -> u64 {
         match self {
             Self::At(time) => time,
+            Self::Before(code) if TIMES_OF_DAY.contains(&code) => {
+                let time = (latest - latest % DAY_NS).saturating_add(code - TIMES_OF_DAY.start);
+                // In traces that end soon after midnight, 23:55 is on the day before.
+                let is_far_ahead = time.saturating_sub(latest) > DAY_NS / 2;
+                time.checked_sub(DAY_NS).filter(|_| is_far_ahead).unwrap_or(time)
+            }
             Self::Before(back) => latest.saturating_sub(back),
         }
     }
@@ -93,12 +103,20 @@ impl FromStr for Moment {
         if let Some(Ok(back)) = text.strip_prefix('-').map(duration) {
             return Ok(Self::Before(u64::try_from(back.as_nanos()).unwrap_or(u64::MAX)));
         }
+
+        let text = text.trim_end_matches(" UTC");
+        if text.contains(':')
+            && let Ok(time) = format!("1970-01-01T{}Z", text.trim_end_matches('Z')).parse::<jiff::Timestamp>()
+        {
+            return Ok(Self::Before(TIMES_OF_DAY.start + time.as_nanosecond() as u64));
+        }
+
         let utc =
             |time: jiff::civil::DateTime| time.to_zoned(jiff::tz::TimeZone::UTC).ok().map(|time| time.timestamp());
         let timestamp = text.parse::<jiff::Timestamp>().ok().or_else(|| text.parse().ok().and_then(utc));
         let nanos = timestamp.and_then(|time| u64::try_from(time.as_nanosecond()).ok());
         nanos.map(Self::At).ok_or_else(|| {
-            "expected a time (UTC) such as 2026-01-31 or 2026-01-31T12:00:00Z, nanoseconds since 1970, or -1h for an hour \
+            "expected a time (UTC) such as 12:00:00, 2026-01-31 or 2026-01-31T12:00:00Z, nanoseconds since 1970, or -1h for an hour \
              before the latest span"
                 .to_owned()
         })

@@ -28,14 +28,15 @@ mod exhibit;
 pub(crate) mod explorer;
 mod filter;
 mod gate;
+mod glance;
 mod inputs;
 pub(crate) mod kept;
 mod memory;
 mod output_file;
 mod races;
 mod released;
+mod search;
 mod shell;
-mod shorthand;
 mod spill;
 pub(crate) mod systems;
 mod trace_conditions;
@@ -63,6 +64,8 @@ pub use filter::{Filter, Moment, TracePrefix};
 pub use gate::baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use gate::plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
 #[cfg(feature = "collect")]
+pub(crate) use glance::exhibit_glance;
+#[cfg(feature = "collect")]
 pub(crate) use inputs::merged::FILES_PER_MERGE;
 #[doc(hidden)]
 pub use inputs::pushdown::{Scale, fits, read_if_fitting, read_selected};
@@ -72,8 +75,8 @@ pub use output_file::{OutputFile, discard_unfinished};
 pub(crate) use races::races_in;
 pub use races::{RaceOptions, races};
 pub use released::{check, check_each, gate};
+pub(crate) use search::has_comparison;
 pub(crate) use shell::quoted;
-pub(crate) use shorthand::spelled_out;
 pub(crate) use systems::demo::demonstrate_in_full;
 pub use systems::demo::{Demonstration, demonstrate};
 pub use systems::sealed::explain_sealed;

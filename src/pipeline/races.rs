@@ -12,6 +12,9 @@ use causet_traces::statements::SqlIsolation;
 use std::path::PathBuf;
 use std::time::Duration;
 
+/// In more spans, the search for races would keep the reader of a page waiting.
+const MAX_RACE_SPANS: usize = 300_000;
+
 /// The options of [`races`].
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -36,12 +39,13 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
             recording.merge(options.record(&repaired.store, &Family::new(&repaired.store), context));
             Ok(())
         });
-    let (recording, mut report) = match recorded {
+    let (recording, mut report, spans) = match recorded {
         Ok(((recording, repairs), data)) => {
             data.note_histories(context);
             let mut report = FullReport::from(data.report("races"));
             report.add_repairs(repairs);
-            (recording, report)
+            // A page shows the traces of the races.
+            (recording, report, context.has_page().then_some(data.spans))
         }
         Err(message) => {
             let errors = vec![InputError { path: "traces".to_owned(), position: None, message }];
@@ -51,6 +55,9 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
 
     if report.errors.is_empty() {
         options.search(recording, context, &mut report);
+    }
+    if let Some(spans) = spans {
+        context.exhibit_traces(&spans.repaired().store, &report);
     }
 
     // An unreadable part may have the other half of a race.
@@ -63,13 +70,36 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
     report
 }
 
-/// The races among spans that are in memory, with the default options.
+/// The races among spans that are in memory, without predictions.
 pub(crate) fn races_in(spans: &SpanStore, context: &Context) -> FullReport {
     let store = &*spans.repaired().store;
     let mut report = FullReport::from(Report::new("races"));
-    let options = RaceOptions::default();
+    let options = RaceOptions {
+        isolation: context.isolation,
+        clock_uncertainty: context.clock_uncertainty,
+        ..RaceOptions::default()
+    };
     options.search(options.record(store, &Family::new(store), context), context, &mut report);
     report
+}
+
+/// Shows the races in the `recorded` spans that have an example among the `analyzed` ones. A selection alone might lack the other
+/// half of a race.
+pub(super) fn exhibit_races(recorded: &SpanStore, analyzed: &SpanStore, report: &FullReport, context: &Context) {
+    if !context.has_page() || report.analysis.trace.is_some() {
+        return;
+    }
+    let mut glance = context.glance();
+    if recorded.len() > MAX_RACE_SPANS {
+        glance.omits_races = report.has_overlapping_writes;
+        return;
+    }
+
+    let mut found = races_in(recorded, context);
+    context.privacy().conceal(&mut found);
+    let is_analyzed = |id: &str| u128::from_str_radix(id, 16).is_ok_and(|id| analyzed.traces().contains(&id));
+    glance.races = found.races.unwrap_or_default();
+    glance.races.retain(|race| race.example.requests.iter().any(|request| is_analyzed(&request.span.trace_id)));
 }
 
 impl RaceOptions {

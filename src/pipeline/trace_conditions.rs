@@ -1,10 +1,9 @@
 //! `--where` for the verbs that work on whole traces.
 
 use super::filter::{Filter, Selection};
-use super::shell::quoted;
-use super::shorthand::spelled_out;
-use crate::conditions::syntax::{self, Node, SyntaxError};
-use crate::conditions::{attribute_keys, keys_in, other_names, predicate};
+use super::search::{self, predicate};
+use crate::conditions::syntax::{Node, SyntaxError};
+use crate::conditions::{attribute_keys, concerns_symptoms, keys_in, other_names};
 use crate::outcome::{Extent, FilterFlag};
 use crate::store::SpanStore;
 use foldhash::HashSet;
@@ -29,7 +28,7 @@ impl TraceConditions {
     pub(crate) fn new(texts: &[String]) -> Result<Self, String> {
         let mut all = Self::default();
         for text in texts {
-            let syntax = syntax::parse(text).map_err(|error| located(text, error))?;
+            let syntax = search::parse(text).map_err(|error| located(text, error))?;
             all.conditions.push(Condition { text: text.clone(), syntax });
         }
         Ok(all)
@@ -37,6 +36,10 @@ impl TraceConditions {
 
     pub(crate) fn is_empty(&self) -> bool {
         self.conditions.is_empty()
+    }
+
+    pub(super) fn concern_symptoms(&self) -> bool {
+        self.conditions.iter().any(|condition| concerns_symptoms(&condition.syntax))
     }
 
     /// Conditions see the names as recorded, as in `query`, so this takes the spans before any renaming.
@@ -124,6 +127,5 @@ pub(super) fn missing_namespace(key: &str, known: &[&str]) -> Option<String> {
 /// The message for a mistake in a condition, with its column.
 pub(super) fn located(condition: &str, (at, message): SyntaxError) -> String {
     let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
-    let correction = spelled_out(condition).map(|whole| format!("; perhaps {}", quoted(&whole))).unwrap_or_default();
-    format!("--where `{condition}`, column {column}: {message}{correction}")
+    format!("--where `{condition}`, column {column}: {message}")
 }

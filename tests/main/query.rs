@@ -211,7 +211,7 @@ fn mistakes_and_empty_results_have_their_exit_codes() {
         (&["--by", "servce"], 0, "did you mean `service`?"),
         (&["--by", "service,"], 2, "--by: expected service"),
         (&["--by", "attribute(a)"], 2, "expected a key in quotes"),
-        (&["--where", "'é' = 1"], 2, "column 5: expected `==`"),
+        (&["--where", "'é' = 1"], 2, "column 5: expected a word, key=value"),
         (&["--where", "service == 'shp'"], 2, "did you mean `shop`?"),
         (&["--service", "shp"], 2, "similar: `shop`"),
         (&["--report", "junit"], 2, "use text, json, ndjson or csv"),

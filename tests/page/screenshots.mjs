@@ -30,6 +30,6 @@ await take("traces", report(INCIDENT), "#traces", async (page) => {
   await page.locator(".spans").evaluate((board) => board.scrollTo(0, 0));
 });
 await take("cause", report(["analyze", "testdata/rides/locked-table.jsonl.zst"]), "main", async (page) => {
-  await page.addStyleTag({ content: "main>:not(#top,#causes){display:none}" });
+  await page.addStyleTag({ content: "main>:not(#top,#causes,#durations){display:none}main{display:flow-root}" });
 });
 await browser.close();

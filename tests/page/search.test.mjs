@@ -2,10 +2,11 @@
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { get } from "node:http";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
-import { CAUSET, REPOSITORY, input, launch, open } from "./browser.mjs";
+import { CAUSET, REPOSITORY, input, launch, open, report } from "./browser.mjs";
 import { attributes, span } from "./inputs.mjs";
 
 /** More than a page embeds. */
@@ -34,9 +35,9 @@ after(async () => {
   for (const server of servers) server.kill();
 });
 
-/** Starts a server, and returns its address. @param {string} path */
-async function view(path) {
-  const server = spawn(CAUSET, ["view", path], { cwd: REPOSITORY, stdio: ["ignore", "ignore", "pipe"] });
+/** Starts a server, and returns its address. @param {string[]} words */
+async function view(...words) {
+  const server = spawn(CAUSET, ["view", ...words], { cwd: REPOSITORY, stdio: ["ignore", "ignore", "pipe"] });
   servers.push(server);
   for await (const line of createInterface({ input: server.stderr })) {
     const [address] = line.match(/http:\/\/127\.0\.0\.1:\d+/) ?? [];
@@ -55,8 +56,8 @@ async function follow(control) {
 }
 
 /** @param {import("playwright-core").Page} page @param {string} condition */
-async function submit(page, condition, button = "Search") {
-  await page.getByLabel("where").fill(condition);
+async function submit(page, condition, button = "List") {
+  await page.getByRole("searchbox").fill(condition);
   await follow(page.getByRole("button", { name: button, exact: true }));
 }
 
@@ -79,9 +80,11 @@ test("view: a search leads to any trace, and to its attributes", async () => {
 
 test("view: a list says what it omits, and two of its traces are compared", async () => {
   const { page, problems } = await open(browser, `${shop}/attributes`, { viewport: { width: 390, height: 800 } });
-  await follow(page.getByRole("button", { name: 'attribute("order")' }));
+  await follow(page.getByRole("link", { name: "order", exact: true }));
+  assert.match(await page.locator("#groups").innerText(), /showing 100 of 1,501/);
+  await submit(page, "order=k-*");
   assert.match(await page.locator("#found").innerText(), /showing 20 of 1,500/);
-  await follow(page.getByRole("button", { name: "List 100" }));
+  await follow(page.getByRole("link", { name: "List 100" }));
   assert.equal(await page.locator("#found tbody tr").count(), 100);
   assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 390);
 
@@ -98,7 +101,7 @@ test("view: a mistake keeps what was typed, as text", async () => {
   const { page, problems } = await open(browser, `${shop}/attributes`);
   await submit(page, MARKUP);
   assert.match(await page.getByRole("alert").innerText(), /column/);
-  assert.equal(await page.getByLabel("where").inputValue(), MARKUP);
+  assert.equal(await page.getByRole("searchbox").inputValue(), MARKUP);
 
   await submit(page, 'attribute("db.statement") ~ "*s*"');
   assert.match(await page.getByRole("alert").innerText(), /--show-values/);
@@ -113,5 +116,97 @@ test("view: another host name is refused", async () => {
 test("view: a history shows its verdict and its lines", async () => {
   const { page, problems } = await open(browser, await view("testdata/cli/input/register.jsonl"));
   assert.match(await page.locator("#findings").innerText(), /but the value was 2.*register\.jsonl:\d/s);
+  assert.deepEqual(problems, []);
+});
+
+const BROWSE = "testdata/field/browse";
+
+/** Drags over the top of the plot, from beside its left edge to beyond its right one. @param {import("playwright-core").Page} page */
+async function dragOverSlowTraces(page) {
+  const plot = await page.locator(".plot").boundingBox();
+  assert.ok(plot && plot.y + plot.height < 800, "the plot is on the first screen");
+  await page.mouse.move(plot.x - 3, plot.y + plot.height * 0.35);
+  await page.mouse.down();
+  await page.mouse.move(plot.x + plot.width + 3, plot.y - 3, { steps: 3 });
+  await page.mouse.up();
+  await page.waitForURL(/where=trace\.duration/);
+  await page.waitForSelector("body.ready");
+}
+
+test("view: a dragged region is compared with the other traces, and is in the address", async () => {
+  const { page, problems } = await open(browser, await view(`${BROWSE}/one-slow.jsonl.zst`));
+  assert.equal(await page.getByRole("searchbox").count(), 1);
+  await dragOverSlowTraces(page);
+  await page.reload();
+  await page.locator(".plot rect").waitFor();
+  assert.match(await page.locator("h1").innerText(), /menu-2/);
+  assert.ok((await page.locator("#cause-1 .versus dt").count()) <= 3);
+
+  await follow(page.locator("#selection").getByRole("link", { name: "menu-2" }));
+  assert.match(await page.getByRole("searchbox").inputValue(), /^trace\.duration>=\S+ \S+=menu-2$/);
+  await page.goBack();
+  assert.match(await page.getByRole("searchbox").inputValue(), /^trace\.duration>=\S+$/);
+  assert.deepEqual(problems, []);
+});
+
+test("view: exceptions have their whole stack, and groups are sorted and selected by clicks", async () => {
+  const { page, problems } = await open(browser, await view(`${BROWSE}/thrown.jsonl.zst`));
+  const click = (/** @type {string} */ name) => follow(page.getByRole("link", { name, exact: true }));
+  await page.getByText("ZeroDivisionError at portions.py:73 6 spans").click();
+  assert.match(await page.locator("#exception-1 pre").innerText(), /^Traceback.{2000,}portions\.py", line 73/s);
+
+  await click("operation");
+  await click("p99");
+  assert.deepEqual(await page.locator("#groups td:nth-child(2)").allTextContents(), ["GET /page", "GET", "GET /item"]);
+  await click("10 seconds");
+  await click("2026-09-21 14:13:30");
+  assert.match(await page.locator(".counts").innerText(), /\b10 traces/);
+
+  await submit(page, "", "List");
+  await click("errors");
+  assert.deepEqual((await page.locator("td[data-l=errors]").allTextContents()).slice(9, 11), ["3", "0"]);
+  await submit(page, "c963cfe0", "Analyze");
+  assert.equal(await page.locator(".traces.single").count(), 1);
+  assert.deepEqual(problems, []);
+});
+
+test("view: values and keys with markup stay text, and private ones have no groups", async () => {
+  const { page, problems } = await open(browser, `${shop}/groups?${new URLSearchParams({ by: `note,${MARKUP}` })}`);
+  await follow(page.locator("td").getByRole("link", { name: MARKUP }));
+  assert.match(await page.locator(".counts").innerText(), /1,500 traces/);
+  assert.deepEqual(problems, []);
+  assert.equal((await fetch(`${shop}/groups?by=db.statement`)).status, 400);
+});
+
+test("view: a reference is compared with", async () => {
+  const { page } = await open(browser, await view("testdata/rides/locked-table.jsonl.zst", "--reference", "testdata/rides/refused-connections.jsonl.zst"));
+  assert.match(await page.locator("#changes").innerText(), /^Against the reference/);
+});
+
+test("a race is the headline, and leads to its traces", async () => {
+  const path = `${BROWSE}/lost.jsonl`;
+  for (const address of [await view(path), report(["analyze", path]), report(["races", path])]) {
+    const { page, problems } = await open(browser, address);
+    assert.match(await page.locator("h1").innerText(), /cards\.stamps/);
+    await page.locator(".race th a").last().click();
+    await page.locator(".detail").waitFor();
+    assert.deepEqual(problems, []);
+  }
+});
+
+test("a file has the language of the command line", async () => {
+  const { page, problems } = await open(browser, report(["analyze", `${BROWSE}/thrown.jsonl.zst`]));
+  for (const line of readFileSync(`${REPOSITORY}/${BROWSE}/searches.txt`, "utf8").trim().split("\n")) {
+    await page.getByRole("searchbox").fill(line.slice(line.indexOf(" ") + 1));
+    assert.equal(parseInt(await page.locator("#bar output").innerText()), parseInt(line), line);
+  }
+  assert.deepEqual(problems, []);
+});
+
+test("a file lists the traces of a dragged region, also after a reload", async () => {
+  const { page, problems } = await open(browser, report(["analyze", `${BROWSE}/one-slow.jsonl.zst`]));
+  await dragOverSlowTraces(page);
+  await page.reload();
+  assert.match(await page.locator(".side .note").innerText(), /^[1-9]\d* of \d+ traces/);
   assert.deepEqual(problems, []);
 });

@@ -186,7 +186,7 @@ scenario("the cause is on top, with the services, the reference and an example",
   assert.match(await text(page, ".detail"), /reference: p50 .*db\.\w+/s);
   const rows = await number(page, "#operations tbody tr");
   await page.getByRole("button", { name: "payments", exact: true }).press("Enter");
-  assert.equal(await page.locator("#filter").inputValue(), "payments");
+  assert.equal(await page.locator("#filter").inputValue(), "service=payments");
   const left = await number(page, "#operations tbody tr:visible");
   assert.ok(left > 0 && left < rows / 2, `${left} of ${rows}`);
   assert.match(await text(page, ".side .note"), /^\d+ of 60 traces/);
@@ -243,16 +243,16 @@ scenario("a waterfall folds, zooms, and shows the critical path, attributes and 
 });
 
 scenario("traces are searched by attribute, duration and failure", PAGES.orders, async (page) => {
-  for (const [query, traces, spans] of [["item=sku-2", 1, undefined], [">70ms", 3, 2], ["error", 3, 1], ["stock >70ms", 0, 0], ["attempt=2", 3, 1]]) {
-    await page.getByLabel("Search spans").fill(`${query}`);
+  for (const [query, traces, spans] of [["item=sku-2", 1, undefined], [">70ms", 3, 2], ["error", 3, 1], ["stock >70ms", 0, 0], ["retry", 3, 1]]) {
+    await page.getByRole("searchbox").fill(`${query}`);
     assert.equal(await number(page, ".list button"), traces, `${query}`);
     if (spans !== undefined) assert.equal(await number(page, ".match"), spans, `${query}`);
   }
-  await page.getByLabel("Search spans").fill("sku-1");
+  await page.getByRole("searchbox").fill("item=sku-1");
   await page.keyboard.press("Enter");
   assert.match(await text(page, "[aria-selected]"), /stock reserve/);
   assert.match(await text(page, ".waterfall h3 + p"), /0{31}1$/);
-  await page.getByLabel("Search spans").fill("");
+  await page.getByRole("searchbox").fill("");
   await page.locator(".list button").first().focus();
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
   assert.equal(await page.locator(".list button").nth(1).getAttribute("aria-current"), "true");

@@ -405,6 +405,11 @@ pub(super) fn measured(value: f64, unit: &str) -> String {
 
 /// The name of a number, in the words of the text.
 pub(super) fn title_of(evidence: &str, service: &str) -> String {
+    // The prefix marks the numbers of a second change in the same service.
+    if let Some(name) = evidence.strip_prefix("also-") {
+        return format!("{} (second change)", title_of(name, service));
+    }
+
     let (what, statistic) = match evidence.rsplit_once('-') {
         Some((what, "median")) => (what, ", median"),
         Some((what, "p95")) => (what, ", 95th percentile"),
@@ -447,7 +452,7 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
     }
 }
 
-fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
+pub(super) fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
     let requests = &race.example.requests;
     let mut places =
         requests.iter().flat_map(|request| &request.steps).filter_map(|step| step.code.as_ref()?.rsplit_once(':'));

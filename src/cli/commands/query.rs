@@ -11,16 +11,18 @@ const LISTED_TRACES: usize = 20;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "A condition compares service, operation, kind, status or attribute(\"key\") with text by ==, != or ~ (a glob),
-or duration or attribute(\"key\") with a number; and, or, not and parentheses combine conditions.
-parent(…), ancestor(…), child(…) and descendant(…) ask whether such a relative meets a condition.
+    after_help = "In --where, a word searches names and messages, `failed` selects errors, >200ms a duration, and key=value a service,
+operation, kind, status or attribute; * matches any text. A space, and, or, not and parentheses combine them.
+parent(…), ancestor(…), child(…) and descendant(…) ask about the relatives of a span. See `causet explain search`.
 Reports: text, json, ndjson, csv.
 
 Examples:
   causet query traces/ --where failed --traces
-  causet query traces.jsonl --by service,operation
+  causet query traces.jsonl --by service,operation --sort p99
   causet query traces/ --sort slowest --limit 5
-  causet query traces/ --where 'kind == \"server\" and duration > 500ms' --by http.route
+  causet query traces/ --where failed --by exception.type,exception.place
+  causet query traces/ --by 'time(1m)'
+  causet query traces/ --where 'kind=server duration > 500ms' --by http.route
   causet query traces/ --where 'attribute(\"db.system\") and ancestor(\"checkout\")' --by operation
   causet query traces/ --by gen_ai.request.model --sum gen_ai.usage.input_tokens
   causet query traces/ --since -1h --by k8s.pod.name --report csv=pods.csv"
@@ -31,10 +33,10 @@ pub(in crate::cli) struct Arguments {
     /// List the traces with a matching span, instead of groups
     #[arg(long)]
     traces: bool,
-    /// Which traces come first; implies --traces [default: slowest]
-    #[arg(long, value_enum, value_name = "ORDER")]
-    sort: Option<TraceOrder>,
-    /// Group by service, operation, kind, status, or attributes of spans and resources; repeatable [default: one group]
+    /// Sort groups by a column, such as p99 or errors [default: count]; or traces by slowest, latest, spans, errors or matches
+    #[arg(long, value_name = "COLUMN")]
+    sort: Option<String>,
+    /// Group by service, operation, kind, status, time(1m), exception.type, exception.place or attributes; repeatable [default: one group]
     #[arg(long, alias = "group-by", value_name = "FIELD,…")]
     by: Vec<String>,
     /// Add the sum of these numeric attributes in each group; repeatable
@@ -54,7 +56,7 @@ pub(in crate::cli) struct Arguments {
 #[derive(Clone, Debug, clap::Args)]
 #[command(next_help_heading = "Filters")]
 struct Filters {
-    /// Only spans that meet this condition, as in `causet explain gate`; if repeated, all of them
+    /// Only spans that match, such as KeyError, '>200ms' or region=eu; if repeated, all of them
     #[arg(long = "where", value_name = "CONDITION")]
     conditions: Vec<String>,
     /// Only spans of this trace: the beginning of its id, or a `traceparent`
@@ -75,7 +77,12 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         args.filters.clone();
     let fields = |lists: &[String]| lists.iter().flat_map(|list| split_fields(list)).collect::<Vec<_>>();
     let is_selection = !(conditions.is_empty() && service.is_empty() && operation.is_empty() && trace_id.is_none());
-    let lists_traces = args.traces || args.sort.is_some();
+
+    // An order that only traces have implies --traces.
+    let is_of_groups = |name: &&String| !args.traces && (*name == "errors" || fields(&args.by).contains(name));
+    let order = args.sort.as_ref().filter(|name| !is_of_groups(name)).and_then(|name| TraceOrder::named(name).ok());
+    let lists_traces = args.traces || order.is_some();
+
     let mut options = QueryOptions {
         conditions,
         by: fields(&args.by),
@@ -83,7 +90,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         percentiles: fields(&args.percentiles),
         filter: Filter { trace: trace_id, services: service, operations: operation, since, until, reference: None },
         limit: args.reporting.limit.or(lists_traces.then_some(LISTED_TRACES)).filter(|limit| *limit > 0),
-        traces: lists_traces.then(|| args.sort.unwrap_or_default()),
+        traces: lists_traces.then(|| order.unwrap_or_default()),
+        sort: args.sort.clone().filter(|_| order.is_none()),
         with_example: is_selection,
         conceals_groups: false,
     };

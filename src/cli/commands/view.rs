@@ -5,6 +5,8 @@ use crate::cli::notes::note;
 use crate::cli::serving::{self, Served};
 use crate::cli::{browser, limits};
 use crate::collect::view::Viewer;
+use crate::pipeline::Inputs;
+use crate::pipeline::explorer::check_inputs;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(
@@ -12,6 +14,7 @@ use crate::collect::view::Viewer;
 
 Examples:
   causet view traces.jsonl --open
+  causet view today/ --reference yesterday/
   causet view store/ --port 8080"
 )]
 #[command(mut_arg("inputs", |inputs| inputs.help(serving::INPUTS)))]
@@ -19,6 +22,9 @@ Examples:
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,
+    /// Traces of the same system in normal operation, to compare with; repeatable
+    #[arg(long, value_name = "INPUT")]
+    reference: Vec<String>,
     /// Port to listen on [default: any free one]
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
@@ -31,11 +37,16 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let served = Served::new(&args.inputs, &args.configuration)?;
-    crate::pipeline::explorer::check_inputs(&served.inputs)?;
+    check_inputs(&Inputs { paths: [&served.inputs.paths[..], &args.reference].concat(), ..served.inputs.clone() })?;
 
     limits::serve(global, |context| {
         let context = served.context(context, global);
-        let viewer = Viewer { inputs: served.inputs, port: args.port.unwrap_or(0), max_bytes: global.max_memory };
+        let viewer = Viewer {
+            inputs: served.inputs,
+            reference: args.reference.clone(),
+            port: args.port.unwrap_or(0),
+            max_bytes: global.max_memory,
+        };
         viewer.run(&context, |address| {
             let address = format!("http://{address}");
             note(&format!("page on {address}"));

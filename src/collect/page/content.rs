@@ -3,7 +3,9 @@
 use crate::collect::live::Snapshot;
 use crate::outcome::{Answer, CheckResult, Exhibits};
 use crate::overview::{Choice, exhibit_traces};
+use crate::pipeline::exhibit_glance;
 use crate::report::{counted, findings_in_words, live, moment};
+use causet_report::outcome::Glance;
 use causet_traces::private::Privacy;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -50,8 +52,12 @@ fn draw(Snapshot { data, mut report, one_in }: Snapshot, results: &Results, priv
     report.results.extend(results.iter().map(dated));
     report.inputs.clear();
     let mut exhibits = Exhibits::default();
-    exhibit_traces(&data.spans.repaired().store, &report, TRACES, privacy, &mut exhibits);
+    let store = data.spans.repaired().store;
+    let mut glance = Glance::default();
+    exhibit_glance(&store, privacy, &mut glance);
+    exhibit_traces(&store, &report, TRACES, privacy, &mut exhibits, &mut glance);
     report.exhibits = exhibits;
+    report.glance = glance;
     let known: BTreeSet<u128> = data.spans.traces().iter().copied().collect();
     let is_known = |id: &str| u128::from_str_radix(id, 16).is_ok_and(|id| known.contains(&id));
     live::content(&report, &headline.join("; "), one_in, &is_known)

@@ -98,7 +98,7 @@ impl Page {
             hosts: Arc::clone(&receiver.hosts),
             refusals: Arc::clone(&receiver.refusals),
             readiness: receiver.segments.as_ref().map(Segments::readiness),
-            search: Arc::new(SearchPages::new(store, receiver.context.clone(), Some(SEARCH_BYTES))),
+            search: Arc::new(SearchPages::new(store, Vec::new(), receiver.context.clone(), Some(SEARCH_BYTES))),
             context: receiver.context.clone(),
         }
     }

@@ -3,7 +3,7 @@
 use super::response::{html, text};
 use crate::collect::receive::protocol::Body;
 use crate::outcome::ShownTrace;
-use crate::pipeline::explorer::{Explorer, Scope};
+use crate::pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
 use crate::pipeline::{CheckRequest, Context, Data, Inputs, TraceOrder};
 use crate::report::search::{self, MAX_TRACES, SearchForm};
 use causet_checkers::budget::Stop;
@@ -14,12 +14,14 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, oneshot};
 
 const LISTED_TRACES: usize = 20;
+const LISTED_GROUPS: usize = 100;
 /// A larger input opens with a search, because its analysis would keep the user waiting.
 const MAX_OVERVIEW_SPANS: u64 = 300_000;
 
 pub(in crate::collect) enum Route {
     Overview,
     Search,
+    Groups,
     Attributes,
     Analysis,
     Comparison,
@@ -31,6 +33,7 @@ impl Route {
     pub(in crate::collect) fn of(path: &str) -> Option<Self> {
         Some(match path {
             "/search" => Self::Search,
+            "/groups" => Self::Groups,
             "/attributes" => Self::Attributes,
             "/analysis" => Self::Analysis,
             "/compare" => Self::Comparison,
@@ -57,20 +60,24 @@ impl Parameters {
                 "since" => parameters.form.since = value,
                 "until" => parameters.form.until = value,
                 "id" | "trace" => parameters.trace_ids.push(value),
-                "sort" if value == "slowest" || value == "latest" => parameters.form.latest_first = value == "latest",
-                "sort" => return Err("sort: expected slowest or latest".to_owned()),
+                "by" => parameters.form.by = Some(value),
+                "sort" => parameters.form.sort = Some(value),
                 "limit" => {
                     let limit = value.parse().ok().filter(|limit| (1..=MAX_TRACES).contains(limit));
                     parameters.limit = Some(limit.ok_or_else(|| format!("limit: expected 1 to {MAX_TRACES}"))?);
                 }
                 _ => {
                     return Err(format!(
-                        "unknown parameter `{name}`; a search takes where, since, until, sort and limit"
+                        "unknown parameter `{name}`; a search takes where, since, until, by, sort and limit"
                     ));
                 }
             }
         }
         Ok(parameters)
+    }
+
+    fn order(&self) -> Result<TraceOrder, String> {
+        self.form.sort.as_deref().map_or(Ok(TraceOrder::default()), TraceOrder::named)
     }
 
     fn scope(&self) -> Result<Scope, String> {
@@ -80,6 +87,7 @@ impl Parameters {
 
 pub(in crate::collect) struct SearchPages {
     inputs: Inputs,
+    reference: Vec<String>,
     context: Context,
     max_bytes: Option<u64>,
     /// Requests take turns, which bounds the memory. Each kind has its own queue, because an analysis may take minutes.
@@ -91,9 +99,15 @@ pub(in crate::collect) struct SearchPages {
 }
 
 impl SearchPages {
-    pub(in crate::collect) fn new(inputs: Inputs, context: Context, max_bytes: Option<u64>) -> Self {
+    pub(in crate::collect) fn new(
+        inputs: Inputs,
+        reference: Vec<String>,
+        context: Context,
+        max_bytes: Option<u64>,
+    ) -> Self {
         Self {
             inputs,
+            reference,
             context,
             max_bytes,
             searching: Arc::default(),
@@ -123,7 +137,7 @@ impl SearchPages {
                 &self.analyzing
             }
             Route::Trace(_) | Route::Comparison => &self.fetching,
-            Route::Overview | Route::Search | Route::Attributes => &self.searching,
+            Route::Overview | Route::Search | Route::Groups | Route::Attributes => &self.searching,
         };
         let turn = Arc::clone(queue).lock_owned().await;
 
@@ -137,7 +151,7 @@ impl SearchPages {
                 *self.latest_analysis.blocking_lock() = explorer.context.stop().clone();
             }
 
-            let _ = sender.send(answer(&explorer, &route, &query));
+            let _ = sender.send(answer(&explorer, &self.reference, &route, &query));
             drop(turn);
         });
         receiver.await.unwrap_or_else(|_| text(StatusCode::INTERNAL_SERVER_ERROR, "text/plain", "failed\n".to_owned()))
@@ -151,7 +165,7 @@ fn is_embedded_elsewhere(request: &Request<Incoming>) -> bool {
         && headers.get("sec-fetch-dest").is_some_and(|destination| destination != "document")
 }
 
-fn answer(explorer: &Explorer, route: &Route, query: &str) -> Response<Body> {
+fn answer(explorer: &Explorer, reference: &[String], route: &Route, query: &str) -> Response<Body> {
     let parameters = match Parameters::parse(query) {
         Ok(parameters) => parameters,
         // Links to a trace are passed around, and other programs append their own parameters.
@@ -160,10 +174,19 @@ fn answer(explorer: &Explorer, route: &Route, query: &str) -> Response<Body> {
     };
 
     let page = match route {
-        Route::Overview if explorer.estimated_spans() > MAX_OVERVIEW_SPANS => results(explorer, &parameters),
+        Route::Groups => groups(explorer, &parameters),
+        Route::Overview | Route::Search | Route::Analysis if parameters.form.by.is_some() => {
+            Err("by: only /groups has groups".to_owned())
+        }
+        Route::Search | Route::Analysis if let Some(page) = typed_trace(explorer, &parameters.form.condition) => {
+            Ok(page)
+        }
+        Route::Overview if reference.is_empty() && explorer.estimated_spans() > MAX_OVERVIEW_SPANS => {
+            results(explorer, &parameters)
+        }
         Route::Search => results(explorer, &parameters),
-        Route::Overview | Route::Analysis => analysis(explorer, &parameters),
-        Route::Attributes => explorer.terms().map(|terms| search::terms(&terms)),
+        Route::Overview | Route::Analysis => analysis(explorer, reference, &parameters),
+        Route::Attributes => terms(explorer, &parameters.form),
         Route::Comparison => comparison(explorer, &parameters.trace_ids),
         Route::Trace(id) => return trace(explorer, id.as_ref().or(parameters.trace_ids.first()).map_or("", |id| id)),
     };
@@ -177,13 +200,33 @@ fn bad_request(form: &SearchForm, message: &str) -> Response<Body> {
 }
 
 fn results(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
-    let order = if parameters.form.latest_first { TraceOrder::Latest } else { TraceOrder::Slowest };
-    let report = explorer.search(&parameters.scope()?, order, parameters.limit.unwrap_or(LISTED_TRACES))?;
+    let report =
+        explorer.search(&parameters.scope()?, parameters.order()?, parameters.limit.unwrap_or(LISTED_TRACES))?;
     Ok(search::results(&parameters.form, &report))
 }
 
-fn analysis(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
-    let mut report = explorer.analyze(&parameters.scope()?, &[])?;
+fn groups(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
+    let (form, limit) = (&parameters.form, parameters.limit.unwrap_or(LISTED_GROUPS));
+    let report = explorer.groups(&parameters.scope()?, form.by.as_deref(), form.sort.as_deref(), limit)?;
+    Ok(search::groups(form, &report))
+}
+
+fn terms(explorer: &Explorer, form: &SearchForm) -> Result<String, String> {
+    let mut terms = explorer.terms()?;
+    terms.attributes.retain(|key| explorer.context.privacy().is_public(key));
+    Ok(search::terms(form, &terms))
+}
+
+/// The page of a trace, if a search is just its id. An index finds that without reading the other traces.
+fn typed_trace(explorer: &Explorer, search: &str) -> Option<String> {
+    let id = Some(search.trim()).filter(|id| id.len() >= MIN_ID_DIGITS)?;
+    Some(search::report(&SearchForm::default(), &explorer.trace(id).ok()??))
+}
+
+fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) -> Result<String, String> {
+    // Saved addresses have an order, although an analysis lists the most telling traces first.
+    parameters.order()?;
+    let mut report = explorer.analyze(&parameters.scope()?, reference)?;
 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);
     if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {

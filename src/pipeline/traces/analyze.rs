@@ -1,6 +1,7 @@
 //! Analyzes traces: overview, causal order, critical paths, findings and root causes.
 
 use super::listing::{TraceList, TraceOrder};
+use super::selection::SelectionContrast;
 use crate::calls::Family;
 use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
@@ -11,8 +12,10 @@ use crate::overview::{
     LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
 };
 use crate::pipeline::filter::Selection;
+use crate::pipeline::glance;
 use crate::pipeline::inputs::repair::leaked_contexts;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
+use crate::pipeline::races::exhibit_races;
 use crate::pipeline::{Context, Data, Filter};
 use crate::root_cause::{self, Traffic};
 use crate::store::repair::Renaming;
@@ -82,10 +85,12 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
     let (mut store, mut part) = (repaired.store, Part::default());
     let mut options = Cow::Borrowed(options);
     let selected = context.selected_traces(&data.spans)?;
+    let (mut contrast, mut plot) = (None, None);
     if !options.filter.is_empty() || !selected.is_everything() {
         context.begin("filtering");
-        let Selection { keep, reference: window, trace, account } =
-            selected.narrow(options.filter.select(&store)?, &store, &options.filter);
+        let filtered = options.filter.select(&store)?;
+        let in_scope = filtered.keep.clone();
+        let Selection { keep, reference: window, trace, account } = selected.narrow(filtered, &store, &options.filter);
         if options.filter.reference.is_some() {
             if !store.has_empty_inputs() {
                 options.filter.check_window(&account)?;
@@ -94,6 +99,12 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
             store.iter().for_each(|span| traces[span.trace()] = window[span.index()]);
             options.to_mut().compare_with_traces(&store, &traces);
         }
+
+        if !selected.is_everything() && context.stopped().is_none() {
+            contrast = options.search.then(|| SelectionContrast::of(&store, &in_scope, &keep)).flatten();
+            plot = context.has_page().then(|| glance::plot(&store, |span| in_scope[span], |span| keep[span])).flatten();
+        }
+
         report.filtered = Some(account);
         part.links = trace.map(|trace| links_of_trace(&store, trace));
         part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
@@ -110,13 +121,21 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
         report.traces = Some(list.finish());
     }
     look(&store, part, &options, context, &mut report);
+    if let Some(contrast) = contrast.filter(|_| report.cause.is_none()) {
+        report.selection_values = Some(contrast.explain(&mut report.analysis, context));
+    }
     report.note_losses();
     note_undecided(&store, &options, context, &mut report);
     Proviso::note(&store, context);
     if options.fail_on.is_some() && report.cause.is_none() {
         report.cause = Proviso::denial(&store, context.reading()).map(|detail| Unknown::new("missing-data", &detail));
     }
+
+    exhibit_races(&data.spans, &store, &report, context);
     context.exhibit_traces(&store, &report);
+    if plot.is_some() {
+        context.glance().plot = plot;
+    }
     Ok(report)
 }
 

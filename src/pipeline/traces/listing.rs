@@ -16,13 +16,28 @@ pub enum TraceOrder {
     #[value(alias = "duration")]
     Slowest,
     /// Those that started last
+    #[value(alias = "start")]
     Latest,
+    /// Those with the most spans
+    Spans,
+    /// Those with the most failed spans
+    Errors,
+    /// Those with the most matching spans
+    Matches,
+}
+
+impl TraceOrder {
+    /// The order with this name, or by this column.
+    pub(crate) fn named(name: &str) -> Result<Self, String> {
+        clap::ValueEnum::from_str(name, true)
+            .map_err(|_| "sort: expected slowest, latest, spans, errors or matches".to_owned())
+    }
 }
 
 /// The id breaks ties, so that the list does not depend on the order of the input.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    nanos: Reverse<u64>,
+    value: Reverse<u64>,
     trace_id: u128,
 }
 
@@ -62,11 +77,14 @@ impl TraceList {
     fn offer(&mut self, trace_id: u128, totals: &Totals) -> bool {
         let start_ns = totals.start.unwrap_or(0);
         let duration_ns = totals.start.map_or(0, |start| totals.end.saturating_sub(start));
-        let nanos = match self.order {
+        let value = match self.order {
             TraceOrder::Slowest => duration_ns,
             TraceOrder::Latest => start_ns,
+            TraceOrder::Spans => totals.spans.into(),
+            TraceOrder::Errors => totals.errors.into(),
+            TraceOrder::Matches => totals.matches.into(),
         };
-        let rank = Rank { nanos: Reverse(nanos), trace_id };
+        let rank = Rank { value: Reverse(value), trace_id };
 
         if self.traces.len() >= self.limit {
             if self.traces.last_key_value().is_none_or(|(last, _)| *last < rank) {

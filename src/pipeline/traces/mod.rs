@@ -7,3 +7,4 @@ pub(super) mod division;
 pub(super) mod listing;
 pub(super) mod order;
 pub(super) mod query;
+pub(super) mod selection;

@@ -1,16 +1,17 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
 use super::listing::{TraceList, TraceOrder};
-use crate::conditions::syntax::{self, Node};
+use crate::conditions::syntax::Node;
 use crate::conditions::{
-    attribute, attribute_keys, concerns_outcome, concerns_relatives, is_similar, keys_in, number_in, other_names,
-    predicate,
+    attribute, attribute_keys, concerns_outcome, concerns_relatives, event_keys_in, is_similar, keys_in, number_in,
+    other_names,
 };
 use crate::formats::traces::parquet::OutlineNeeds;
 use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, MatchingTrace, QueryRow, RemarkKind, Repair, Unknown};
+use crate::pipeline::search::{self, predicate};
 use crate::pipeline::trace_conditions::{located, missing_namespace};
 use crate::pipeline::{Context, Data, Filter};
-use crate::query::{AttributeMeasure, Groups, SpanField};
+use crate::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use crate::registry::suggest;
 use crate::store::{Any, SpanStore};
 use rayon::prelude::*;
@@ -20,9 +21,9 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct QueryOptions {
-    /// Conditions in the syntax of the gate, such as `kind == "server" and duration > 1s`. A span must meet all of them.
+    /// Conditions as for `--where`, such as `kind == "server" and duration > 1s`. A span must meet all of them.
     pub conditions: Vec<String>,
-    /// The fields to group by: `service`, `operation`, `kind`, `status`, the key of an attribute, or `attribute("key")`.
+    /// The fields to group by: `service`, `operation`, `kind`, `status`, `exception.type`, `time(1m)`, the key of an attribute, or `attribute("key")`.
     pub by: Vec<String>,
     /// The keys of numeric attributes to sum in each group, in the column `sum(KEY)`.
     pub sums: Vec<String>,
@@ -34,6 +35,8 @@ pub struct QueryOptions {
     pub limit: Option<usize>,
     /// Lists the traces of the matching spans in [`FullReport::traces`], in this order, instead of groups.
     pub traces: Option<TraceOrder>,
+    /// The column that groups are sorted by; `None`: their time if they have one, or else their size.
+    pub sort: Option<String>,
     /// Whether groups come with the slowest of these traces.
     pub(crate) with_example: bool,
     /// Whether the private values in the names of groups will be hidden. Only whole spans show which those are.
@@ -50,11 +53,11 @@ impl QueryOptions {
             return Err("--traces lists traces instead of groups; omit --by, --sum and --percentiles".to_owned());
         }
 
-        let conditions = self.conditions.iter().map(|text| syntax::parse(text).map_err(|error| located(text, error)));
+        let conditions = self.conditions.iter().map(|text| search::parse(text).map_err(|error| located(text, error)));
         let mut by = Vec::new();
         for text in &self.by {
             let field = SpanField::parse(text).map_err(|message| format!("--by: {message}"))?;
-            if !by.contains(&field) {
+            if !by.iter().any(|known: &SpanField| known.name() == field.name()) {
                 by.push(field);
             }
         }
@@ -71,7 +74,17 @@ impl QueryOptions {
                 measures.push(measure);
             }
         }
+        self.group_order(&by, &measures)?;
         Ok((conditions.collect::<Result<_, _>>()?, by, measures))
+    }
+
+    fn group_order(&self, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Option<GroupOrder>, String> {
+        if self.sort.is_some() && self.traces.is_some() {
+            return Err("--sort: traces are sorted by slowest, latest, spans, errors or matches".to_owned());
+        }
+        let time = by.iter().find(|field| matches!(field, SpanField::Time { .. })).map(SpanField::name);
+        let order = self.sort.clone().or(time).map(|column| GroupOrder::parse(&column, by, measures));
+        order.transpose().map_err(|message| format!("--sort: {message}"))
     }
 }
 
@@ -144,11 +157,19 @@ impl<'a> QueryTally<'a> {
         self.parsed.1.iter().filter_map(|field| if let SpanField::Attribute(key) = field { Some(&**key) } else { None })
     }
 
+    /// The attributes that the query looks for in events too, which outlines lack.
+    fn event_keys(&self) -> Vec<&str> {
+        let (conditions, by, _) = &self.parsed;
+        let grouped =
+            by.iter().filter_map(|field| if let SpanField::Exception(part) = field { Some(part.key()) } else { None });
+        conditions.iter().flat_map(event_keys_in).chain(grouped).collect()
+    }
+
     /// The keys of all attributes that the query reads.
     pub(crate) fn keys(&self) -> BTreeSet<&str> {
         let (conditions, _, measures) = &self.parsed;
         let keys = self.grouped_keys().chain(conditions.iter().flat_map(keys_in));
-        keys.chain(measures.iter().map(AttributeMeasure::key)).collect()
+        keys.chain(measures.iter().map(AttributeMeasure::key)).chain(self.event_keys()).collect()
     }
 
     /// `None` if the query needs whole spans.
@@ -157,7 +178,8 @@ impl<'a> QueryTally<'a> {
         let needs_outcomes =
             conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
         let keys = self.keys().into_iter().map(str::to_owned).collect();
-        let needs_whole_spans = self.options.conceals_groups || conditions.iter().any(concerns_relatives);
+        let needs_whole_spans =
+            self.options.conceals_groups || !self.event_keys().is_empty() || conditions.iter().any(concerns_relatives);
         (!needs_whole_spans).then_some(OutlineNeeds { keys, needs_outcomes })
     }
 
@@ -213,7 +235,7 @@ impl<'a> QueryTally<'a> {
             return Ok(report);
         }
         report.remark("--by", RemarkKind::Warning, absent(store, self.grouped_keys().collect()));
-        let Self { options, parsed: (conditions, _, measures), groups, mut filtered, .. } = self;
+        let Self { options, parsed: (conditions, by, measures), groups, mut filtered, .. } = self;
         report.add_repairs(self.repairs);
         let rounded = groups.has_rounded().then(|| "those of large groups are rounded by less than 1 %".to_owned());
 
@@ -221,7 +243,11 @@ impl<'a> QueryTally<'a> {
         let (table, omitted) = match report.traces.as_ref().filter(|_| options.traces.is_some()) {
             Some(traces) => (MatchingTrace::TABLE, filtered.matching.traces - traces.len() as u64),
             None => {
-                let (rows, omitted) = groups.rows(options.limit.unwrap_or(usize::MAX));
+                let limit = options.limit.unwrap_or(usize::MAX);
+                let (rows, omitted) = match options.group_order(&by, &measures)? {
+                    Some(order) => order.rows(groups, limit),
+                    None => groups.rows(limit),
+                };
                 report.rows = Some(rows);
                 (QueryRow::TABLE, omitted as u64)
             }
@@ -339,6 +365,7 @@ fn absent(store: &SpanStore, mut keys: Vec<&str>) -> Vec<String> {
     let names = || SpanField::BUILT_IN.into_iter().map(|(name, _)| name).chain(known.iter().copied());
     let warning = |key: &str| {
         let hint = match names().find(|name| is_similar(name, key)) {
+            _ if ["time", "minute", "hour"].contains(&key) => "; --by 'time(1m)' groups by the minute".to_owned(),
             Some(similar) => format!("; did you mean `{similar}`?"),
             None => suggest(key, names()),
         };

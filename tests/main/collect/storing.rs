@@ -326,7 +326,7 @@ fn small_files_are_merged_while_they_are_read_and_the_page_finds_their_traces() 
         collector.metric("causet_merged_files_total") == 16
     });
     assert_eq!(files(&store, "parquet").len(), 3);
-    assert!(collector.get("/", "").1.contains("<form id=\"find\" action=\"/trace\""));
+    assert!(collector.get("/", "").1.contains("<form id=\"search\" action=\"/analysis\""));
     for path in [format!("/trace/{:032x}", 25), format!("/trace?id={:016x}+", 170)] {
         let (status, page) = collector.get(&path, "");
         assert!(status == 200 && page.contains("GET /cart"), "{path}: {status}");

@@ -166,3 +166,29 @@ fn a_server_waits_for_its_input_and_answers_a_line_that_is_no_json() {
     assert_eq!(agent.call("search_traces", &json!({"limit": 5.0})), Ok(five));
     assert!(agent.call("search_traces", &json!({"limit": 5.5})).is_err());
 }
+
+#[test]
+fn an_agent_compares_two_files_of_a_folder_and_finds_the_line_that_raised() {
+    let desk = Desk::new("explore-folder");
+    std::fs::create_dir_all(desk.0.join("runs")).unwrap();
+    for file in ["runs/a.zst", "runs/b.zst"] {
+        std::fs::copy("testdata/field/browse/thrown.jsonl.zst", desk.0.join(file)).unwrap();
+    }
+
+    let mut agent = Agent::start(&desk, "runs");
+    for (tool, arguments, expected) in [
+        ("list_attributes", json!({}), "runs/b.zst"),
+        ("find_differences", json!({"base": "runs/a.zst"}), "compared 30 traces"),
+        ("group_spans", json!({"input": "runs/a.zst", "by": "time(10s)", "where": "late"}), "2026-09-21 14:13:"),
+        ("group_spans", json!({"by": "operation", "sort": "p99", "limit": 1}), "GET /page"),
+        (
+            "get_span",
+            json!({"trace_id": "c963cfe0", "span_id": "ac8be7d742840d2b"}),
+            "exception.place = portions.py:73",
+        ),
+    ] {
+        let text = agent.call(tool, &arguments).unwrap();
+        assert!(text.contains(expected), "{tool}: {text}");
+    }
+    assert!(agent.call("search_traces", &json!({"input": "runs/../runs/a.zst"})).is_err());
+}

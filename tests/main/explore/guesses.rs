@@ -39,7 +39,7 @@ fn an_unknown_word_gets_the_example_that_has_it() {
 }
 
 #[test]
-fn a_condition_in_shorthand_is_corrected_whole() {
+fn a_condition_in_shorthand_works_in_every_verb() {
     let desk = recorded("shorthand", &requests(6));
     for (shorthand, matches) in [
         ("tenant=1", 2),
@@ -47,20 +47,27 @@ fn a_condition_in_shorthand_is_corrected_whole() {
         ("db.system==post*", 6),
         ("kind=server", 6),
         ("service:web", 12),
-        ("{span.tenant>0}", 4),
+        ("@tenant:>0", 4),
         ("tenant!=null", 6),
     ] {
-        let [query, others @ ..] = ["query spans.jsonl", "analyze spans.jsonl", "diff spans.jsonl spans.parquet"]
-            .map(|verb| expect(&desk, &format!("{verb} --where {shorthand}"), 2, &[]));
-        let whole = advised(&query, "'", "'");
-        if !shorthand.contains(':') {
-            expect(&desk, &format!("query spans.jsonl --tag {shorthand}"), 2, &[&format!("--where {whole}")]);
+        expect(&desk, &format!("query spans.jsonl --where {shorthand}"), 0, &[&format!(": {matches} of 12 spans")]);
+        for verb in ["analyze spans.jsonl", "diff spans.jsonl spans.parquet"] {
+            expect(&desk, &format!("{verb} --where {shorthand}"), 0, &[&format!("where {shorthand}: ")]);
         }
-        assert!(others.iter().all(|hint| hint.contains(&whole)), "{others:?}");
-
-        let command = format!("query spans.jsonl --where {}", whole.replace(['\'', ' '], ""));
-        expect(&desk, &command, 0, &[&format!(": {matches} of 12 spans")]);
     }
+
+    expect(&desk, "query spans.jsonl --tag tenant=1", 2, &["--where tenant=1"]);
+    expect(&desk, "query spans.jsonl --where {span.tenant>0}", 2, &["perhaps 'tenant>0'"]);
+    expect(&desk, "query spans.jsonl --where servce=web", 2, &["`service`"]);
+}
+
+#[test]
+fn tips_name_the_option_and_the_input_of_the_user() {
+    let desk = recorded("own-input", &requests(6));
+    expect(&desk, "query spans.jsonl --errors", 2, &["causet query spans.jsonl --where failed"]);
+    expect(&desk, "query spans.jsonl --from 12:00", 2, &["--since TIME"]);
+    expect(&desk, "gate --expect x", 2, &["[[expect]]", "causet explain gate"]);
+    expect(&desk, "explain gate", 0, &[]);
 }
 
 #[test]
@@ -156,8 +163,8 @@ fn an_input_is_a_filter_only_if_it_names_no_file() {
 fn a_correction_repeats_no_password() {
     let desk = recorded("password", &requests(6));
     for condition in [format!("password={SECRET}"), format!("url=\"redis://ann:it's{SECRET}@localhost\"")] {
-        for option in ["", "--where", "--tag"] {
-            let hint = expect(&desk, &format!("query spans.jsonl {option} {condition}"), 2, &[]);
+        for (option, code) in [("", 2), ("--where", 4), ("--tag", 2)] {
+            let hint = expect(&desk, &format!("query spans.jsonl {option} {condition}"), code, &[]);
             assert!(!hint.contains(SECRET), "{hint}");
         }
     }

@@ -6,6 +6,7 @@ mod guesses;
 mod hints;
 mod ids;
 mod search;
+mod selections;
 
 use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
 

@@ -111,7 +111,7 @@ fn conditions_select_whole_traces_in_every_verb() {
     assert!(compared["filtered"]["matching"]["traces"] == 3 && compared["filtered"]["reference"]["traces"] == 3);
 
     expect(&desk, "diff some.jsonl spans.jsonl --where attribute('tenant')==2 --allow-empty", 3, &["one side only"]);
-    expect(&desk, "query spans.jsonl --where tenant==1", 2, &["write attribute(\"tenant\")"]);
+    expect(&desk, "query spans.jsonl --where tenant==1", 0, &["10 of 60 spans"]);
 
     for verb in ["analyze", "diff spans.jsonl", "convert --to otlp-json"] {
         expect(&desk, &format!("{verb} spans.jsonl --where failed"), 4, &[]);

@@ -10,7 +10,7 @@
 
 use crate::calls::{Failures, Family, RequestKinds};
 use crate::change::{CHANCE, Slowdown};
-use crate::outcome::{Distinction, TraceGroup};
+use crate::outcome::{Distinction, SelectionValue, TraceGroup};
 use crate::statistics::{grouped, quantile, sorted, two_sided};
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
@@ -88,6 +88,31 @@ pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
         }
     }
     found
+}
+
+/// The values that distinguish some traces from the others: first among requests of the same kind, and then among all, which
+/// shows if the selection prefers a route.
+#[doc(hidden)]
+pub fn selection_values(store: &SpanStore, family: &Family, is_selected: &[bool]) -> Vec<SelectionValue> {
+    let stratum = |roots: &[u32]| {
+        let traces: Vec<_> =
+            roots.iter().map(|root| (*root, is_selected[store.span(*root as usize).trace()])).collect();
+        let marked = traces.iter().filter(|(_, marked)| *marked).count() as u64;
+        (marked > 0 && marked < traces.len() as u64).then_some(Stratum { traces, marked })
+    };
+    let requests = kinds(store, family, family.requests(store).collect());
+    let pooled = Vec::from_iter(stratum(&requests.iter().map(|(_, root)| *root).collect::<Vec<_>>()));
+    let by_kind: Vec<Stratum> = grouped(requests.into_iter()).iter().filter_map(|(_, roots)| stratum(roots)).collect();
+
+    // As among failed traces, an attribute that only says that a request failed tells nothing new.
+    let found =
+        [by_kind, pooled].into_iter().flat_map(|strata| distinguish(store, family, TraceGroup::Failed, &strata));
+    let mut seen = HashSet::new();
+    let distinct = found.filter(|found| seen.insert(found.value.clone()));
+    let value = |Distinction { service, attribute, value, with, of, others_with, others, .. }| {
+        filled!(SelectionValue { service, attribute, value, selected_with: with, selected: of, others_with, others })
+    };
+    distinct.map(value).collect()
 }
 
 /// The service and the kind of each request, and the position of its root. One that a proxy could not forward belongs to those

@@ -14,6 +14,8 @@ pub mod structure;
 mod totals;
 
 pub use attributes::distinctions;
+#[doc(hidden)]
+pub use attributes::selection_values;
 pub use calls::Calls;
 pub use changes::changes;
 #[doc(hidden)]

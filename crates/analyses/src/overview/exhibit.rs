@@ -3,12 +3,13 @@
 use super::extent;
 use super::nodes::Nodes;
 use crate::calls::waiting::aligned;
-use crate::calls::{Failures, Family};
+use crate::calls::{Failures, Family, raised_at};
 use crate::latency::{critical_path, self_times};
-use crate::outcome::{CallChange, Exhibits, FullReport, Pairs, ShownSpan, ShownTrace};
+use crate::outcome::{CallChange, ExceptionGroup, Exhibits, FullReport, Glance, Pairs, ShownSpan, ShownTrace};
 use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_traces::conditions::ExceptionField;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,9 +43,10 @@ pub fn exhibit_traces(
     choice: Choice,
     privacy: &Privacy,
     exhibits: &mut Exhibits,
+    glance: &mut Glance,
 ) {
     let family = Family::new(store);
-    let (named, marked) = named(store, report);
+    let (named, marked) = named(store, report, glance);
     let mut copier = Copier {
         store,
         family: &family,
@@ -65,7 +67,9 @@ pub fn exhibit_traces(
     for ((trace, reason), traces, bytes) in named.chain(others) {
         let has_room = exhibits.traces.len() < traces && copier.bytes < bytes;
         if has_room && known.insert(format!("{:032x}", store.traces()[trace])) {
-            let shown = copier.trace(trace, &mut exhibits.resources);
+            let mut statuses = String::new();
+            let shown = copier.trace(trace, &mut exhibits.resources, &mut statuses);
+            glance.statuses.insert(shown.id.clone(), statuses);
             exhibits.traces.push(ShownTrace { reason, ..shown });
         }
     }
@@ -73,7 +77,7 @@ pub fn exhibit_traces(
 }
 
 /// The traces that a report names, the most important first, each with the reason; and the ids of the spans that it names.
-fn named(store: &SpanStore, report: &FullReport) -> (Vec<(usize, &'static str)>, BTreeSet<u64>) {
+fn named(store: &SpanStore, report: &FullReport, glance: &Glance) -> (Vec<(usize, &'static str)>, BTreeSet<u64>) {
     let analysis = &report.analysis;
     // The trace id, if it is known, the span id, and the reason.
     let mut wanted: Vec<(&str, &str, &'static str)> = Vec::new();
@@ -85,9 +89,12 @@ fn named(store: &SpanStore, report: &FullReport) -> (Vec<(usize, &'static str)>,
     let causes = analysis.root_causes.iter().flat_map(|cause| &cause.exemplars).map(|span| (span, "cause"));
     let expectations = report.gate.iter().flat_map(|gate| &gate.expectations).flat_map(|each| &each.exemplars);
     let changes = report.diff.iter().chain(&analysis.changes).flat_map(|changes| &changes.calls);
+    let racing = glance.races.iter().chain(report.races.iter().flatten()).flat_map(|race| &race.example.requests);
     let spans = causes
+        .chain(racing.map(|request| (&request.span, "race")))
         .chain(expectations.map(|span| (span, "expectation")))
         .chain(analysis.findings.iter().map(|finding| (&finding.span, "finding")))
+        .chain(glance.exceptions.iter().map(|group| (&group.example, "exception")))
         .chain(changes.filter(|call| !call.changed.is_empty()).map(|call| (&call.example, "change")))
         .chain(analysis.findings.iter().flat_map(|finding| &finding.exemplars).map(|span| (span, "finding")));
     wanted.extend(spans.map(|(span, reason)| (&*span.trace_id, &*span.span_id, reason)));
@@ -149,7 +156,7 @@ struct Copier<'a> {
 }
 
 impl Copier<'_> {
-    fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>) -> ShownTrace {
+    fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>, statuses: &mut String) -> ShownTrace {
         let (store, family) = (self.store, self.family);
         let all = aligned(store, family, family.by_trace().of(trace as u32));
         let (start, end) = extent(all.iter().copied());
@@ -176,6 +183,7 @@ impl Copier<'_> {
             span.notes.extend(missing(family.children(at).len() - children.len(), "children"));
             by_start(&mut children);
             todo.extend(children);
+            statuses.push_str(&store.span(at).status().id()[..1]);
             self.bytes += size(&span);
             spans.push(ShownSpan {
                 depth,
@@ -276,8 +284,17 @@ impl Copier<'_> {
     fn pairs(&self, span: StoredSpan<'_>, rows: Rows) -> Pairs {
         let all = self.store.attributes().pairs(rows).map(|(key, value)| (self.store.text(key), value));
         let more = all.len().saturating_sub(ITEMS);
-        let shown = all.take(ITEMS).map(|(name, value)| (cut(name), self.value(span, name, value, 0)));
-        shown.chain((more > 0).then(|| ("…".to_owned(), format!("{more} more")))).collect()
+        let mut shown: Pairs =
+            all.take(ITEMS).map(|(name, value)| (cut(name), self.value(span, name, value, 0))).collect();
+
+        let stack = shown.iter().position(|(name, _)| name == ExceptionField::Stack.name());
+        if let Some(at) = stack
+            && let Some(place) = raised_at(&shown[at].1)
+        {
+            shown.insert(at, (ExceptionField::Place.name().to_owned(), place));
+        }
+        shown.extend((more > 0).then(|| ("…".to_owned(), format!("{more} more"))));
+        shown
     }
 
     fn value(&self, span: StoredSpan<'_>, name: &str, value: Any, depth: usize) -> String {
@@ -296,7 +313,12 @@ impl Copier<'_> {
                 return format!("{{{}}}", self.items(rows, |key, item| self.field(span, name, key, item, depth + 1)));
             }
         };
-        cut(&self.privacy.attribute(name, &recorded, Some(span)))
+        let shown = self.privacy.attribute(name, &recorded, Some(span));
+        if name.ends_with(".stacktrace") || name == "error.stack" {
+            ExceptionGroup::bounded(shown)
+        } else {
+            cut(&shown)
+        }
     }
 
     /// A field of a map is as private as the map, or as an attribute with its dotted name.

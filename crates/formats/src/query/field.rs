@@ -1,7 +1,7 @@
 //! What spans are grouped by, and the values that it has in them.
 
-use crate::conditions::attribute;
 use crate::conditions::syntax::{self, Node, NodeKind};
+use crate::conditions::{ExceptionField, attribute};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use crate::traces::otlp::json_write::Plain;
 use foldhash::{HashMap, HashMapExt};
@@ -19,6 +19,12 @@ pub enum SpanField {
     Status,
     /// An attribute of the span, or else of its resource.
     Attribute(String),
+    Exception(ExceptionField),
+    /// The start of the span, rounded down to a multiple of `seconds`. It is named as it was written, such as `time(5m)`.
+    Time {
+        name: String,
+        seconds: u64,
+    },
 }
 
 /// The columns of a query's rows that are not fields.
@@ -35,6 +41,16 @@ impl SpanField {
         let text = text.trim();
         if let Some((_, field)) = Self::BUILT_IN.into_iter().find(|(name, _)| *name == text) {
             return Ok(field);
+        }
+        if let Some(part) = ExceptionField::named(text) {
+            return Ok(Self::Exception(part));
+        }
+        if let Some(step) = text.strip_prefix("time(").and_then(|rest| rest.strip_suffix(')')) {
+            let step =
+                causet_report::units::duration(step).ok().filter(|step| !step.is_zero() && step.subsec_nanos() == 0);
+            let step =
+                step.ok_or_else(|| format!("expected whole seconds, as in time(10s) or time(1h), found `{text}`"))?;
+            return Ok(Self::Time { name: text.to_owned(), seconds: step.as_secs() });
         }
         if text.is_empty() {
             return Err("expected service, operation, kind, status or the key of an attribute, found nothing".into());
@@ -58,6 +74,8 @@ impl SpanField {
                 let is_taken = taken.contains(&&**key) || built_in.any(|(name, _)| name == key);
                 if is_taken || key.starts_with("attribute(") { format!("attribute({key:?})") } else { key.clone() }
             }
+            Self::Exception(part) => part.name().to_owned(),
+            Self::Time { name, .. } => name.clone(),
             _ => built_in.find(|(_, field)| field == self).map_or("", |(name, _)| name).to_owned(),
         }
     }
@@ -79,6 +97,7 @@ impl SpanField {
     pub(super) fn values(&self, store: &SpanStore, spans: &[u32]) -> FieldValues {
         let key = match self {
             Self::Attribute(key) => store.key(key),
+            Self::Exception(part) => store.key(part.key()),
             _ => None,
         };
         let mut known: HashMap<Option<Cow<'_, str>>, u32> = HashMap::new();
@@ -117,7 +136,7 @@ impl SpanField {
             Self::Operation => Some(span.name().index()),
             Self::Kind => Some(span.kind() as usize),
             Self::Status => Some(span.status() as usize),
-            Self::Attribute(_) => None,
+            Self::Attribute(_) | Self::Exception(_) | Self::Time { .. } => None,
         }
     }
 
@@ -135,7 +154,10 @@ impl SpanField {
             Self::Operation => return text(span.name_text()),
             Self::Kind => return text(span.kind().id()),
             Self::Status => return text(span.status().id()),
-            Self::Attribute(_) => attribute(store, span, key?)?,
+            Self::Exception(part) if let Some(text) = part.of(span, key?) => return Some((text, None)),
+            Self::Exception(ExceptionField::Place) => return None,
+            Self::Time { seconds, .. } => return Some((interval(span.start(), *seconds)?.into(), None)),
+            Self::Attribute(_) | Self::Exception(_) => attribute(store, span, key?)?,
         };
         let shown = match value {
             Any::Empty => return None,
@@ -148,6 +170,12 @@ impl SpanField {
         };
         Some((shown.into(), Some(value)))
     }
+}
+
+/// The beginning of the interval that a time is in, in UTC.
+fn interval(nanos: u64, seconds: u64) -> Option<String> {
+    let start = jiff::Timestamp::from_second(i64::try_from(nanos / 1_000_000_000 / seconds * seconds).ok()?).ok()?;
+    (nanos > 0).then(|| start.strftime("%Y-%m-%d %H:%M:%S").to_string())
 }
 
 /// The text that a condition compares.

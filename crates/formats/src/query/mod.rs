@@ -6,6 +6,7 @@
 mod field;
 mod frame;
 mod group;
+mod order;
 
 pub use crate::conditions::attribute_keys;
 #[doc(hidden)]
@@ -13,3 +14,5 @@ pub use field::{SpanField, split_fields};
 pub use frame::{polars, span_frame};
 #[doc(hidden)]
 pub use group::{AttributeMeasure, Groups};
+#[doc(hidden)]
+pub use order::GroupOrder;

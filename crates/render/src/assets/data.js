@@ -12,6 +12,7 @@ import { one } from "./dom.js";
  * @property {string | null} node
  * @property {string} name
  * @property {string} kind
+ * @property {string} status
  * @property {number | null} start
  * @property {number | null} duration
  * @property {number} own
@@ -74,6 +75,8 @@ import { one } from "./dom.js";
  * @property {Trace[]} traces
  * @property {number} allTraces
  * @property {Pairs[]} resources
+ * @property {string[]} privateKeys
+ * @property {string[]} statuses For each trace, the first letter of the status of each span.
  * @property {Call[]} calls
  * @property {number} allCalls
  * @property {Normal[]} normal
@@ -94,5 +97,9 @@ export async function unpack(root) {
   for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
   const source = /** @type {ReadableStream<BufferSource>} */ (new Response(bytes).body);
   const json = await new Response(source.pipeThrough(new DecompressionStream("gzip"))).text();
-  return JSON.parse(json.replace(WILD, "\ufffd"));
+
+  /** @type {Data} */
+  const data = JSON.parse(json.replace(WILD, "\ufffd"));
+  data.traces.forEach(({ spans }, trace) => spans.forEach((span, at) => (span.status = ["ok", "error"].find(([letter]) => letter === data.statuses[trace][at]) ?? "unset")));
+  return data;
 }

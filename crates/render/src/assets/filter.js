@@ -1,13 +1,15 @@
 // The filter of the whole page, and the sorting and shortening of lists. They outlast new content of the live page.
 
-import { UNITS, all, button, html, one } from "./dom.js";
+import { UNITS, all, button, one } from "./dom.js";
 
 /** Sections that the filter has unfolded. @type {Set<HTMLDetailsElement>} */
 const unfolded = new Set();
 
-/** Hides the cards and rows that lack one of the words, and returns how many stay. @param {string} query */
+/** Hides the cards and rows that lack one of the words or names of a search, and returns how many stay. @param {string} query */
 export function applyFilter(query) {
-  const words = query.toLowerCase().split(/\s+/).filter(Boolean);
+  // Any other search is about spans, which cards and rows are not.
+  const plain = query.toLowerCase().replace(/(?<!\S)(service|operation)=|"/g, "");
+  const words = /[=<>~(*]|\b(and|or|not|failed|error|since|until|\d\d:\d\d)\b/.test(plain) ? [] : plain.split(/\s+/).filter(Boolean);
   document.body.classList.toggle("filtered", words.length > 0);
   for (const section of unfolded) section.open = false;
   unfolded.clear();
@@ -38,8 +40,18 @@ function numberIn(text) {
 /** By table: the column that it is sorted by, and the direction. @type {Map<string, [number, number]>} */
 const sortings = new Map();
 
+/** Marks the column that the address sorts by. @param {HTMLElement} table */
+function markServerOrder(table) {
+  const orderIn = (/** @type {string} */ address) => new URL(address, location.href).searchParams.get("sort");
+  for (const head of all("th:has(a)", table)) {
+    const order = orderIn(one("a", head)?.getAttribute("href") ?? "");
+    if (order === orderIn(location.href)) head.ariaSort = head.classList.contains("num") || order === "start" ? "descending" : "ascending";
+  }
+}
+
 export function makeSortable() {
   for (const table of /** @type {HTMLTableElement[]} */ (all("table.rows"))) {
+    markServerOrder(table);
     const [heads, body] = [all("th", table), table.tBodies[0]];
     const id = `${table.closest("[id]")?.id} ${heads.length}`;
     const sort = () => {
@@ -51,7 +63,7 @@ export function makeSortable() {
       body.append(...[...body.rows].sort((a, b) => direction * (isNumeric ? numberIn(text(a)) - numberIn(text(b)) : text(a).localeCompare(text(b), "en", { numeric: true }))));
     };
     heads.forEach((head, at) => {
-      if (!head.textContent || body.rows.length < 2) return;
+      if (!head.textContent || body.rows.length < 2 || one("a", head)) return;
       head.replaceChildren(button(head.textContent, () => {
         const [column, direction] = sortings.get(id) ?? [-1, 0];
         sortings.set(id, [at, column === at ? -direction : head.classList.contains("num") ? -1 : 1]);
@@ -79,16 +91,4 @@ export function shortenLists() {
     list.classList.add("brief");
     list.after(more);
   }
-}
-
-/** A field for the filter, which `/` leads to. @param {() => void} oninput */
-export function filterField(oninput) {
-  const field = html("input", { type: "search", id: "filter", placeholder: "Filter  /", "aria-label": "Filter findings, tables and traces", oninput });
-  addEventListener("keydown", (event) => {
-    if (event.key !== "/" || event.ctrlKey || event.metaKey || event.target instanceof HTMLInputElement) return;
-    event.preventDefault();
-    field.select();
-    field.focus();
-  });
-  return field;
 }

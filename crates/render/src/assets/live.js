@@ -19,7 +19,7 @@ function replace(main, content, enhance) {
   const across = all(".graph, .scroll", main).map(({ scrollLeft }) => scrollLeft);
   for (const details of all("details[id]", content)) details.toggleAttribute("open", folds.get(details.id) ?? details.hasAttribute("open"));
   const kept = one("#traces", content) && one("#traces:has(.traces)", main);
-  for (const part of all(":scope > :not(#rates, #ask)", main)) if (part !== kept) part.remove();
+  for (const part of all(":scope > :not(#rates)", main)) if (part !== kept) part.remove();
   const parts = all(":scope > *", content);
   const at = kept ? parts.findIndex(({ id }) => id === "traces") : -1;
   kept?.before(...parts.slice(0, at));
@@ -40,7 +40,7 @@ export function follow(address, main, enhance) {
   let [latest, isPaused, isConnected] = ["", false, true];
   let queue = Promise.resolve();
   const show = async () => {
-    const isBusy = `${getSelection()}` !== "" && !(document.activeElement instanceof HTMLInputElement);
+    const isBusy = one("#durations .chart:active") || (`${getSelection()}` !== "" && !(document.activeElement instanceof HTMLInputElement));
     if (isPaused || !latest || isBusy) return;
     const content = parse(latest);
     latest = "";

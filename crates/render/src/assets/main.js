@@ -3,14 +3,17 @@
 // `#ID` is a card, a step or a section; `#trace=ID&span=ID` a span; `#history=N&op=INDEX` an operation, and
 // `#history=N&mark=ID` the counterexample of a card.
 
-import { all, button, count, html, one } from "./dom.js";
+import { all, button, counted, html, onKeys, one } from "./dom.js";
 import { unpack } from "./data.js";
+import { spanTest } from "./search.js";
+import { isAnswered, isServed, linkTerms, searchField, searchFor, searchForm, searchWith, watchSearch } from "./box.js";
+import { showRegion, watchPlot } from "./region.js";
 import { HistoryView } from "./history.js";
 import { drawCycles } from "./cycle.js";
 import { drawExplanations } from "./spacetime.js";
 import { serviceGraph } from "./services.js";
 import { TraceView } from "./traces.js";
-import { applyFilter, filterField, makeSortable, shortenLists } from "./filter.js";
+import { applyFilter, makeSortable, shortenLists } from "./filter.js";
 import { follow } from "./live.js";
 
 const main = /** @type {HTMLElement} */ (one("main"));
@@ -23,19 +26,30 @@ let traceView;
 let traceOf = new Map();
 
 const matchCount = html("output");
-const field = filterField(filterPage);
 const navigation = html("div");
 
 function filterPage() {
-  const { shown, total } = applyFilter(field.value);
-  matchCount.value = field.value.trim() && total > 0 ? `${count(shown)} of ${count(total)}` : "";
+  const typed = isAnswered() ? "" : searchField.value.trim();
+  const { shown, total } = applyFilter(typed);
+  matchCount.value = shown < total ? `${shown} of ${total}` : "";
+  showRegion();
   if (!traceView) return;
-  traceView.filter = field.value;
+
+  traceView.isSelected = isAnswered();
+  try {
+    traceView.test = spanTest(searchField.value, traceView.data);
+    if (typed) matchCount.value = `${counted(traceView.matching().length, "trace")} in this page${isServed ? "; Enter searches all" : ""}`;
+  } catch (mistake) {
+    if (!(mistake instanceof SyntaxError)) throw mistake;
+    traceView.test = null;
+    if (typed) matchCount.value = mistake.message;
+  }
   traceView.refresh();
 }
 
-/** Leads the links to spans to their traces, if the page has them. @param {ParentNode} root */
+/** Leads the links to spans to their traces, if the page has them, and values to their searches. @param {ParentNode} root */
 function linkSpans(root) {
+  linkTerms(root);
   for (const link of all("a[data-span]", root)) {
     const trace = traceOf.get(link.dataset.trace || link.dataset.span || "");
     if (trace) link.setAttribute("href", `#trace=${trace}&span=${link.dataset.span}`);
@@ -53,6 +67,7 @@ function mount(id, view) {
 /** @param {import("./data.js").Data | null} data */
 function enhance(data) {
   navigation.replaceChildren(...all("#contents", main));
+  watchPlot();
   drawCycles();
   makeSortable();
   shortenLists();
@@ -68,8 +83,12 @@ function enhance(data) {
     const table = one("#services > .plain");
     if (table && data.calls.length > 0) {
       const graph = serviceGraph(data, (service) => {
-        field.value = field.value === service ? "" : service;
-        filterPage();
+        // A database has no spans of its own, but its callers name it.
+        const spans = data.traces.flatMap((trace) => trace.spans);
+        const isTraced = data.calls.some(({ caller }) => caller === service) || spans.some((span) => span.service === service);
+        const pair = isTraced ? undefined : spans.flatMap((span) => span.attributes).find(([, value]) => value === service);
+        const search = searchWith(pair?.[0] ?? "service", service) ?? "";
+        searchFor(search === searchField.value ? "" : search);
       });
       table.before(graph);
       graph.after(html("details", { id: "calls", open: isTableOpen, ontoggle: (event) => (isTableOpen = event.target.open) }, html("summary", {}, "The calls as a table"), table));
@@ -96,8 +115,8 @@ function navigate() {
   } else {
     const target = document.getElementById(hash);
     if (target?.closest("[hidden], .unmatched")) {
-      field.value = "";
-      filterPage();
+      searchField.value = searchField.defaultValue;
+      searchField.dispatchEvent(new Event("input"));
     }
     target?.closest(".brief")?.nextElementSibling?.dispatchEvent(new Event("click"));
     for (let details = target?.closest("details"); details; details = details.parentElement?.closest("details")) details.open = true;
@@ -119,10 +138,12 @@ function themeButton() {
   }, "Change between light and dark");
 }
 
-const topBar = html("div", { id: "bar" }, html("a", { href: "#top", class: "brand" }, "causet"), navigation, matchCount, field, themeButton());
+const topBar = html("div", { id: "bar" }, html("a", { href: "#top", class: "brand" }, "causet"), searchForm, themeButton(), html("div", { class: "below" }, navigation, matchCount));
+watchSearch(filterPage);
+if (!isServed) searchField.onkeydown = onKeys({ Enter: () => traceView?.nextMatch() });
 main.before(topBar);
 enhance(await unpack(main));
-if (eventsAddress) topBar.append(follow(eventsAddress, main, enhance));
+if (eventsAddress) searchForm.after(follow(eventsAddress, main, enhance));
 addEventListener("hashchange", navigate);
 // A link to where the address already points causes no event.
 addEventListener("click", ({ target }) => {

@@ -89,7 +89,7 @@ export function serviceGraph({ calls: known, allCalls, suspect, suspectSeenBy },
   const gap = Math.max(...columns.values()) < 4 ? 96 : 52;
   const leftOf = (/** @type {number} */ column) => Array.from({ length: column }, (_, at) => wide(at) + gap).reduce((a, b) => a + b, 2);
   const lefts = Array.from({ length: Math.max(...columns.values()) + 2 }, (_, column) => leftOf(column));
-  const status = html("p", { class: "status dim" }, "Choose a service to filter the page by it.");
+  const status = html("p", { class: "status dim" }, "Choose a service to select its traces.");
   const links = calls.map((call, at) => {
     const way = ways[at];
     const d = way.slice(1).map(({ column, y, name }, before) => {

@@ -1,6 +1,7 @@
 // One trace as a tree of spans on a time axis, with its critical path, attributes and events.
 
 import { Viewport, button, count, counted, duration, facts, fill, html, onKeys, onWidth, remember, scale, ticks, toggle } from "./dom.js";
+import { attributeTerm } from "./box.js";
 
 /** @typedef {import("./data.js").Span} Span */
 /** @typedef {{span: Span, parent: Row | undefined, below: number, isFolded: boolean, isCritical: boolean, hidesError: boolean, element?: HTMLElement}} Row */
@@ -195,6 +196,7 @@ export class Waterfall {
     ];
     /** @param {string} title @param {number} number @param {boolean} open @param {import("./dom.js").Child[]} content */
     const part = (title, number, open, ...content) => number > 0 && html("details", { open }, html("summary", {}, `${title} (${number})`), ...content);
+    const terms = (/** @type {import("./data.js").Pairs} */ pairs) => facts(pairs.map(([key, value]) => [key, this.data.privateKeys.includes(key) ? value : attributeTerm(key, value)]));
     const logs = span.events.filter(([, , pairs]) => logSeverity(pairs)).map(([time, message, pairs]) => {
       const level = logSeverity(pairs) ?? "";
       return html("p", {}, html("b", { class: ["ERROR", "FATAL"].includes(level) ? "error" : level === "WARN" ? "medium" : "dim" }, level), html("span", { class: "dim" }, ` at ${duration(time)} `), message);
@@ -205,8 +207,8 @@ export class Waterfall {
       html("p", {}, html("b", {}, `${serviceAndNode(span)} ${span.name}`), html("span", { class: "dim" }, ` ${span.kind} · span ${span.id} `),
         span.start !== null && button("Zoom to it", () => this.view.show(span.start ?? 0, (span.start ?? 0) + (span.duration ?? this.trace.duration) * 1.15))),
       html("p", {}, times.filter(Boolean).join(" · ")), span.error !== null && html("p", { class: "error" }, span.error || "failed"),
-      ...span.notes.map((note) => html("p", { class: "medium" }, note)), part("Logs", logs.length, true, ...logs), part("Attributes", span.attributes.length, true, facts(span.attributes)),
-      part("Events", events.length, events.length <= 5, ...events), part("Links", links.length, true, ...links), part("Resource", resource.length, false, facts(resource)));
+      ...span.notes.map((note) => html("p", { class: "medium" }, note)), part("Logs", logs.length, true, ...logs), part("Attributes", span.attributes.length, true, terms(span.attributes)),
+      part("Events", events.length, events.length <= 5, ...events), part("Links", links.length, true, ...links), part("Resource", resource.length, false, terms(resource)));
     this.link(element);
     return element;
   }

@@ -15,6 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of root causes.
 const SUSPECTS: usize = 3;
+/// Maximum number of measures of a cause.
+const MEASURES: usize = 3;
 /// Number of cards that begin unfolded.
 const UNFOLDED: usize = 2;
 
@@ -131,7 +133,7 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
             prose(refusal.map_or(&case.why, |step| &step.text))
         );
         match (case.counterexample, case.race) {
-            (_, Some(race)) => super::race::race(out, race),
+            (_, Some(race)) => super::race::race(out, race, links),
             (Some(example), _) => {
                 counterexample(out, &case.name, example, most.rows, at < svg::PICTURES.min(most.cases));
             }
@@ -201,11 +203,41 @@ pub(super) fn causes(out: &mut String, report: &Report, is_headline: bool, links
         );
         let shared = root_causes::shared(report, Some(cause)).filter(|_| at == 0);
         shared.into_iter().chain(root_causes::effects(cause)).for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));
-        let bars: String = cause.evidence.iter().filter_map(|number| versus(number, &cause.service)).collect();
+        let bars: String = measures(cause).iter().filter_map(|number| versus(number, &cause.service)).collect();
         put!(out, "<dl class=\"versus\">{bars}</dl>");
         links.examples(out, &cause.exemplars);
         out.push_str("</details>\n");
     }
+}
+
+/// What changed, and what that did to requests. Counts become shares, because the two sides differ in size.
+fn measures(cause: &RootCause) -> Vec<Evidence> {
+    let named = |name: &str| cause.evidence.iter().find(|number| number.name == name);
+    let growth = |number: &Evidence| number.value / number.baseline.unwrap_or(0.0).max(f64::MIN_POSITIVE);
+
+    let mut chosen: Vec<Evidence> = Vec::new();
+    for number in cause.evidence.iter().filter(|number| number.baseline.is_some()) {
+        let name = number.name.trim_start_matches("also-");
+        // The tail matters only if the median hides the change.
+        let median = number.name.strip_suffix("-p95").and_then(|what| named(&format!("{what}-median")));
+        if ["spans", "call-time"].contains(&name) || median.is_some_and(|median| growth(number) < 2.0 * growth(median))
+        {
+            continue;
+        }
+
+        let total = named(&number.name.replace(name, "spans")).filter(|total| total.unit == number.unit);
+        chosen.push(total.map_or_else(
+            || number.clone(),
+            |total| Evidence {
+                name: number.name.clone(),
+                value: number.value / total.value.max(1.0),
+                baseline: number.baseline.zip(total.baseline).map(|(part, all)| part / all.max(1.0)),
+                unit: "ratio".to_owned(),
+            },
+        ));
+    }
+    chosen.truncate(MEASURES);
+    chosen
 }
 
 /// A number and its normal value as two bars.

@@ -49,6 +49,9 @@ fn pack(report: &FullReport, cards: &[Card<'_>], share: f64) -> std::io::Result<
         histories: Vec<Columns<'a>>,
         traces: &'a [T],
         resources: &'a [R],
+        #[serde(rename = "privateKeys")]
+        private_keys: &'a [String],
+        statuses: Vec<Option<&'a String>>,
     }
     let exhibits = &report.exhibits;
     let part = |all: usize| (all as f64 * share) as usize;
@@ -68,6 +71,8 @@ fn pack(report: &FullReport, cards: &[Card<'_>], share: f64) -> std::io::Result<
         histories: histories.into_iter().map(|history| columns(history, cards, most)).collect(),
         traces,
         resources: &exhibits.resources[..resources],
+        private_keys: &report.glance.private_keys,
+        statuses: traces.iter().map(|trace| report.glance.statuses.get(&trace.id)).collect(),
     };
     let mut packer = BufWriter::with_capacity(1 << 16, GzEncoder::new(Vec::new(), Compression::new(3)));
     serde_json::to_writer(&mut packer, &data)?;

@@ -9,9 +9,12 @@ use std::sync::LazyLock;
 const STYLE: &str = include_str!("../assets/report.css");
 
 /// The modules of the script, each after those that it imports.
-const MODULES: [&str; 13] = [
+const MODULES: [&str; 16] = [
     include_str!("../assets/dom.js"),
     include_str!("../assets/data.js"),
+    include_str!("../assets/search.js"),
+    include_str!("../assets/box.js"),
+    include_str!("../assets/region.js"),
     include_str!("../assets/lanes.js"),
     include_str!("../assets/paint.js"),
     include_str!("../assets/history.js"),
@@ -26,7 +29,7 @@ const MODULES: [&str; 13] = [
 ];
 
 /// An upper bound for the size of the frame.
-pub(super) const SIZE: usize = 150_000;
+pub(super) const SIZE: usize = 170_000;
 
 /// All modules as one, without comments and indentation. They share one scope, so imports and exports are dropped; each
 /// takes one line.

@@ -1,6 +1,7 @@
 //! The pages of the collector: the same page as that of a report, with what only a running collector knows.
 
 use super::chart::{Series, chart};
+use super::form::SearchForm;
 use super::frame::{self, Home};
 use super::parts::{Links, name, table};
 use super::{Setting, main};
@@ -28,10 +29,8 @@ pub fn content(report: &FullReport, headline: &str, one_in: u64, served: &dyn Fn
         return waiting();
     }
     let links = Links { served: Some(served) };
-    main(
-        report,
-        &Setting { headline: Some(headline), lead: &window(report, one_in), traces: &latest(report, links), links },
-    )
+    let lead = window(report, one_in) + &SearchForm::default().breakdowns();
+    main(report, &Setting { headline: Some(headline), lead: &lead, traces: &latest(report, links), links })
 }
 
 /// Which traces the counts are about, and what they were compared with.
@@ -82,7 +81,7 @@ fn waiting() -> String {
 /// The whole live page.
 #[doc(hidden)]
 pub fn page(rates: &str, content: &str) -> String {
-    let forms = super::search::forms(&Default::default());
+    let forms = SearchForm::default().markup(true);
     frame::document("causet collect", &[&*forms, rates, content].concat(), Home::Server { follows: true })
 }
 

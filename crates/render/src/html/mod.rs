@@ -12,6 +12,8 @@ pub(super) mod chart;
 mod comparison;
 mod data;
 mod diff;
+mod exceptions;
+mod form;
 mod frame;
 mod levels;
 #[doc(hidden)]
@@ -23,6 +25,7 @@ mod plot;
 mod race;
 #[doc(hidden)]
 pub mod search;
+mod selection;
 pub(super) mod svg;
 mod tables;
 mod waterfall;
@@ -30,11 +33,11 @@ mod why;
 
 pub(super) use parts::{Links, name, table};
 
-use super::cases::{Case, Level, Weight, cases};
+use super::cases::{Case, Level, Weight, cases, of_race};
 use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
-use super::numbers::{count, share};
-use super::text::root_causes;
+use super::numbers::{count, counted, share};
+use super::text::{distinctions, root_causes};
 use super::{Look, Renderer, Syntax, filtered, lattice};
 use crate::outcome::{Answer, Confidence, FullReport, Report, Severity, Summary};
 use cards::Card;
@@ -68,7 +71,7 @@ struct Setting<'a> {
 fn render(report: &FullReport, _: &Look) -> String {
     let main = main(report, &Setting::default());
     frame::document(
-        &format!("causet {}: {}", report.command, cause(report).unwrap_or_else(|| headline(report))),
+        &format!("causet {}: {}", report.command, cause(report).unwrap_or_else(|| summary(report))),
         &main,
         frame::Home::File,
     )
@@ -76,7 +79,8 @@ fn render(report: &FullReport, _: &Look) -> String {
 
 /// The content of the page, with its data.
 fn main(report: &FullReport, setting: &Setting<'_>) -> String {
-    let all = cases(report);
+    let mut all = cases(report);
+    all.extend(report.glance.races.iter().map(|race| of_race(report, race)));
     let cards = cards::of(report, &all);
     let mut most = Most { cases: 100, rows: 200, text: 10_000 };
     let markup = loop {
@@ -93,12 +97,39 @@ fn main(report: &FullReport, setting: &Setting<'_>) -> String {
 fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
     let (mut page, links) = (Page::default(), setting.links);
     page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
-    page.part("races", "Races", Fold::Never, |out| cards::of_races(out, cards, links, most));
-    page.part("provoked", "Races", Fold::Never, |out| pairs::races(out, report, most.cases));
+    let races = |page: &mut Page| {
+        page.part("races", "Races", Fold::Never, |out| {
+            cards::of_races(out, cards, links, most);
+            if report.glance.omits_races {
+                put!(out, "<p>Writes overlap, but the page searches no input of this size for races. Run <code>causet races</code>.</p>");
+            }
+        });
+        page.part("provoked", "Races", Fold::Never, |out| pairs::races(out, report, most.cases));
+    };
+    let durations =
+        |page: &mut Page| page.part("durations", "Duration of traces", Fold::Never, |out| selection::plot(out, report));
+
+    // A page with a verdict begins with what is violated, and an investigation with the cause and the plot.
+    let is_investigation = report.gate.is_none() && report.results.is_empty();
+    let has_races_first = !is_investigation || cause(report).is_none();
+    if has_races_first {
+        races(&mut page);
+    }
     let is_headline = cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
+    if is_investigation {
+        durations(&mut page);
+        page.part("selection", distinctions::OF_SELECTION, Fold::Never, |out| selection::values(out, report));
+    }
+    if !has_races_first {
+        races(&mut page);
+    }
+
     let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
     page.part("findings", title, Fold::Never, |out| cards::open(out, report, cards, links, most));
+    page.part("exceptions", "Exceptions", Fold::Never, |out| {
+        exceptions::groups(out, &report.glance.exceptions, links, most.cases)
+    });
     page.part("levels", "Consistency levels", Fold::Never, |out| {
         levels::page(out, report);
         cards::of_levels(out, cards, links, most);
@@ -127,6 +158,9 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
         page.part("changes", "Against the reference", Fold::Open, |out| diff::page(out, diff, most.rows));
     }
     page.part("time", "Over time", Fold::Open, |out| plot::page(out, report));
+    if !is_investigation {
+        durations(&mut page);
+    }
     if report.analysis.trace.is_none() {
         traces(&mut page);
     }
@@ -142,6 +176,7 @@ fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &
         (Some(answer), _) => answer.id(),
         (None, Some(Level::Error)) => "error",
         (None, Some(Level::Warning)) => "unknown",
+        (None, _) if cause(report).is_some() => "unknown",
         (None, _) => "dim",
     };
     let config = report
@@ -151,7 +186,7 @@ fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &
         .map_or_else(String::new, |gate| format!("{} · ", gate.config));
     let command = escape(&format!("{config}causet {}", report.command));
     put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
-    let summary = setting.headline.map_or_else(|| headline(report), str::to_owned);
+    let summary = setting.headline.map_or_else(|| summary(report), str::to_owned);
     match what_is_wrong(report, cards, setting) {
         Some(wrong) => {
             put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary));
@@ -166,6 +201,17 @@ fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &
         put!(out, "<p class=\"dim\">{}</p>", escape(&shorten(&text, NAME * 2)));
     }
     out + setting.lead
+}
+
+/// The headline, with the races that only the page has.
+fn summary(report: &FullReport) -> String {
+    match report.glance.races.len() as u64 {
+        0 if cause(report).is_some() => headline(report).replace("no findings", "no other findings"),
+        0 => headline(report),
+        races => {
+            format!("{}; {}", counted(races, "race"), headline(report).replace("no findings", "no other findings"))
+        }
+    }
 }
 
 fn cause(report: &Report) -> Option<String> {
@@ -193,7 +239,10 @@ fn what_is_wrong(report: &Report, cards: &[Card<'_>], setting: &Setting<'_>) -> 
             .unwrap_or(&case.headline)
             .to_owned()
     };
-    let violation = violated().find(|case| !["findings", "changes"].contains(&&*case.group)).map(title);
+    let is_aside = |case: &Case<'_>| {
+        ["findings", "changes"].contains(&&*case.group) || case.race.is_some() && report.gate.is_none()
+    };
+    let violation = violated().find(|case| !is_aside(case)).map(title);
     violation.or(cause(report)).or_else(|| violated().next().map(title))
 }
 

@@ -109,6 +109,14 @@ pub(crate) fn name(text: &str) -> String {
     shorten(text, NAME).split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
 
+/// A value that the script makes a link to the search for `key=value`.
+pub(super) fn term(key: &str, value: &str) -> String {
+    if value.is_empty() || value.len() > NAME {
+        return name(value);
+    }
+    format!("<a data-key=\"{}\">{}</a>", escape(key), name(value))
+}
+
 /// A sentence in which the parts between backticks are shown as code.
 pub(super) fn prose(text: &str) -> String {
     let text = shorten(text, NAME * 2);
@@ -124,13 +132,25 @@ pub(super) fn prose(text: &str) -> String {
 /// A table with a maximum number of rows, without its empty columns. The first `texts` columns are text, the others
 /// numbers. Cells contain markup.
 pub(crate) fn table(out: &mut String, columns: &[&str], texts: usize, most: usize, rows: Vec<Vec<String>>) {
+    table_with_heads(out, columns, str::to_owned, texts, most, rows);
+}
+
+/// The same, with the markup that `head_of` makes of the name of each column.
+pub(super) fn table_with_heads(
+    out: &mut String,
+    columns: &[&str],
+    head_of: impl Fn(&str) -> String,
+    texts: usize,
+    most: usize,
+    rows: Vec<Vec<String>>,
+) {
     if rows.is_empty() {
         return;
     }
     let class = |at: usize| if at < texts { "" } else { " class=\"num\"" };
     let used: Vec<bool> = (0..columns.len()).map(|at| rows.iter().any(|row| !row[at].is_empty())).collect();
     let head = columns.iter().enumerate().filter(|(at, _)| used[*at]);
-    let head: String = head.map(|(at, name)| format!("<th{}>{name}</th>", class(at))).collect();
+    let head: String = head.map(|(at, name)| format!("<th{}>{}</th>", class(at), head_of(name))).collect();
     put!(out, "<div class=\"scroll\"><table class=\"rows\">\n<thead><tr>{head}</tr></thead>");
     let all = rows.len();
     for row in rows.into_iter().take(most) {

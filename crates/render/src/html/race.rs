@@ -1,14 +1,14 @@
 //! A race on the page: its requests side by side, with time running down, and its cycle.
 
 use super::argument;
-use super::parts::{name, prose};
+use super::parts::{Links, name, prose};
 use crate::markup::escape;
 use crate::outcome::{Race, RaceExample, Reason};
 use crate::races::{Boundary, STATEMENT_WIDTH, advice, boundaries, brief, notes};
 
-pub(super) fn race(out: &mut String, race: &Race) {
+pub(super) fn race(out: &mut String, race: &Race, links: Links<'_>) {
     put!(out, "<p>{}</p>", prose(&race.summary()));
-    side_by_side(out, &race.example);
+    side_by_side(out, &race.example, links);
     if race.example.requests.len() > 1 {
         argument::argument(out, &with_requests(&race.example), usize::MAX);
     }
@@ -20,10 +20,11 @@ pub(super) fn race(out: &mut String, race: &Race) {
 }
 
 /// A table with a row for each start and end, so that a step is as high as it lasted relative to the others.
-fn side_by_side(out: &mut String, example: &RaceExample) {
+fn side_by_side(out: &mut String, example: &RaceExample, links: Links<'_>) {
     out.push_str("<table class=\"race\"><thead><tr>");
     for (at, request) in example.requests.iter().enumerate() {
-        put!(out, "<th scope=\"col\">{} {}</th>", RaceExample::label(at), name(&request.span.operation));
+        let link = links.to(&request.span.trace_id, &request.span.span_id, &name(&request.span.operation));
+        put!(out, "<th scope=\"col\">{} {link}</th>", RaceExample::label(at));
     }
     out.push_str("</tr></thead>\n<tbody>");
 

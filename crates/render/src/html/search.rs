@@ -1,28 +1,22 @@
 //! The pages on which a server searches its whole input. They are plain forms, so each result has an address.
 
+#[doc(hidden)]
+pub use super::form::SearchForm;
+
 use super::frame::{self, Home};
-use super::parts::{Fold, Links, Page, name, omitted, table};
-use super::{Setting, main};
-use crate::headline::{headline, warnings};
+use super::parts::{Fold, Links, Page, name, omitted, table_with_heads, term};
+use super::{Setting, main, summary};
+use crate::headline::warnings;
 use crate::markup::escape;
 use crate::numbers::{count, counted, duration, moment};
-use crate::outcome::{FullReport, MatchingTrace, ShownTrace};
+use crate::outcome::{FullReport, MatchingTrace, QueryRow, ShownTrace};
+use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The most traces that one page lists.
 pub const MAX_TRACES: usize = 500;
 const MAX_NAMES: usize = 500;
 const MAX_WARNINGS: usize = 20;
-
-/// The fields of the search, as the user has typed them.
-#[derive(Default)]
-#[doc(hidden)]
-pub struct SearchForm {
-    pub condition: String,
-    pub since: String,
-    pub until: String,
-    pub latest_first: bool,
-}
 
 /// The names that conditions can use.
 #[derive(Default)]
@@ -32,55 +26,41 @@ pub struct SearchTerms {
     pub attributes: BTreeSet<String>,
 }
 
-/// The search and the field for a trace id, with which each served page begins.
-pub(super) fn forms(form: &SearchForm) -> String {
-    let fields = [
-        field("where", &form.condition, "Condition: failed or duration > 1s", 28),
-        field("since", &form.since, "since: -1h", 9),
-        field("until", &form.until, "until", 9),
-    ]
-    .concat();
-    let latest = if form.latest_first { " selected" } else { "" };
-
-    format!(
-        "<div id=\"ask\"><form id=\"search\" action=\"/search\" role=\"search\">{fields}\
-         <select name=\"sort\" aria-label=\"order\"><option>slowest</option><option{latest}>latest</option></select>\
-         <button>Search</button><button formaction=\"/analysis\">Analyze</button></form>\n\
-         <form id=\"find\" action=\"/trace\" role=\"search\"><input name=\"id\" size=\"20\" required \
-         placeholder=\"trace id\" aria-label=\"trace id\"><button>Find</button></form></div>\n"
-    )
+/// The way back, and the ways on.
+fn navigation(form: &SearchForm) -> String {
+    format!("<div class=\"ways\"><a href=\"/\">All traces</a>{}</div>\n", form.breakdowns())
 }
 
-fn field(name: &str, value: &str, example: &str, size: usize) -> String {
-    let (value, example) = (escape(value), escape(example));
-    format!("<input name=\"{name}\" aria-label=\"{name}\" value=\"{value}\" placeholder=\"{example}\" size=\"{size}\">")
+fn document(form: &str, title: &str, content: &str) -> String {
+    frame::document(&format!("causet: {title}"), &[form, content].concat(), Home::Server { follows: false })
 }
 
-const NAVIGATION: &str = "<p><a href=\"/\">← overview</a> · <a href=\"/attributes\">services and attributes</a></p>\n";
-
-fn document(form: &SearchForm, title: &str, content: &str) -> String {
-    frame::document(&format!("causet: {title}"), &(forms(form) + content), Home::Server { follows: false })
+fn heading(form: &SearchForm, title: &str) -> String {
+    format!("<h1>{}</h1>\n{}", escape(title), navigation(form))
 }
 
 fn titled(form: &SearchForm, title: &str, page: Page) -> String {
-    document(form, title, &page.finish(&format!("<h1>{}</h1>\n{NAVIGATION}", escape(title))))
+    document(&form.markup(false), title, &page.finish(&heading(form, title)))
 }
 
 /// The page of a report, whose links lead to any trace of the input.
 pub fn report(form: &SearchForm, report: &FullReport) -> String {
-    let mut lead = NAVIGATION.to_owned();
+    let mut lead = if report.results.is_empty() { navigation(form) } else { String::new() };
     if let Some(trace) = &report.analysis.trace {
         put!(
             lead,
-            "<form action=\"/compare\" class=\"tools\"><input type=\"hidden\" name=\"trace\" value=\"{}\">{}\
-             <button>Compare</button></form>",
-            escape(&trace.trace_id),
-            field("trace", "", "id of another trace", 20)
+            "<form action=\"/compare\" class=\"tools\"><input type=\"hidden\" name=\"trace\" value=\"{}\">\
+             <input name=\"trace\" aria-label=\"trace\" placeholder=\"id of another trace\"><button>Compare</button></form>",
+            escape(&trace.trace_id)
         );
     }
 
     let links = Links { served: Some(&|trace| !trace.is_empty()) };
-    document(form, &headline(report), &main(report, &Setting { lead: &lead, links, ..Setting::default() }))
+    document(
+        &form.markup(false),
+        &summary(report),
+        &main(report, &Setting { lead: &lead, links, ..Setting::default() }),
+    )
 }
 
 /// The traces that a search has found.
@@ -91,12 +71,52 @@ pub fn results(form: &SearchForm, report: &FullReport) -> String {
     let mut page = Page::default();
     page.part("warnings", "Warnings", Fold::Never, |out| gaps(out, report));
     if !traces.is_empty() {
-        page.part("found", "Traces", Fold::Never, |out| trace_list(out, traces, matching as usize));
+        page.part("found", "Traces", Fold::Never, |out| trace_list(out, form, traces, matching as usize));
     }
 
     let is_complete = report.cause.is_none() && report.errors.is_empty();
     let title = if is_complete { counted(matching, "matching trace") } else { "The search is incomplete".to_owned() };
+    document(&form.markup(true), &title, &page.finish(&heading(form, &title)))
+}
+
+/// The groups of the spans that a search has found. The server sorts them, since the page has only the first.
+pub fn groups(form: &SearchForm, report: &FullReport) -> String {
+    let rows = report.rows.as_deref().unwrap_or_default();
+    let (by, sort) = (form.by.as_deref().unwrap_or_default(), form.sort.as_deref().unwrap_or_default());
+    let columns: Vec<&str> =
+        report.by.iter().map(String::as_str).chain(["count", "errors", "p50", "p90", "p99"]).collect();
+    let head = |column: &str| form.link("/groups", &[["by", by], ["sort", column]], column);
+    let further: u64 = report.filtered.iter().flat_map(|filtered| filtered.rows.values()).sum();
+
+    let mut page = Page::default();
+    page.part("warnings", "Warnings", Fold::Never, |out| gaps(out, report));
+    page.part("groups", "Groups", Fold::Never, |out| {
+        let cells = rows.iter().map(|row| group_row(row, &report.by)).collect();
+        table_with_heads(out, &columns, head, report.by.len(), MAX_TRACES, cells);
+        omitted(out, rows.len(), rows.len() + further as usize);
+        if further > 0 && rows.len() < MAX_TRACES {
+            let more = [["by", by], ["sort", sort], ["limit", &MAX_TRACES.to_string()]];
+            put!(out, "<p>{}</p>", form.link("/groups", &more, "List more"));
+        }
+    });
+
+    let spans = counted(report.filtered.as_ref().map_or(0, |filtered| filtered.matching.spans), "span");
+    let title = match &report.by[..] {
+        _ if report.cause.is_some() || !report.errors.is_empty() => "The search is incomplete".to_owned(),
+        [] => spans,
+        fields => format!("{spans} by {}", fields.join(" and ")),
+    };
     titled(form, &title, page)
+}
+
+fn group_row(row: &QueryRow, by: &[String]) -> Vec<String> {
+    let values = by.iter().zip(row.values(by)).map(|(field, value)| match value {
+        Value::Null => "<span class=\"dim\">none</span>".to_owned(),
+        Value::String(text) => term(field, text),
+        other => term(field, &other.to_string()),
+    });
+    let percentiles = [row.p50_ns, row.p90_ns, row.p99_ns].map(|nanos| nanos.map(duration).unwrap_or_default());
+    values.chain([count(row.count), count(row.errors)]).chain(percentiles).collect()
 }
 
 /// All reasons why further traces may match.
@@ -112,16 +132,21 @@ fn gaps(out: &mut String, report: &FullReport) {
     omitted(out, MAX_WARNINGS, lines.len());
 }
 
-fn trace_list(out: &mut String, traces: &[MatchingTrace], matching: usize) {
+fn trace_list(out: &mut String, form: &SearchForm, traces: &[MatchingTrace], matching: usize) {
     let columns = ["root span", "start (UTC)", "duration", "spans", "errors", "matches"];
     out.push_str("<form action=\"/compare\">\n");
-    table(out, &columns, 2, MAX_TRACES, traces.iter().map(trace_row).collect());
+    let head = |column: &str| match column {
+        "root span" => column.to_owned(),
+        _ => form.link("/search", &[["sort", column.trim_end_matches(" (UTC)")]], column),
+    };
+    table_with_heads(out, &columns, head, 2, MAX_TRACES, traces.iter().map(trace_row).collect());
     omitted(out, traces.len(), matching);
 
     out.push_str("<p class=\"tools\"><button>Compare two selected traces</button>");
     let longer = matching.min(MAX_TRACES).min(5 * traces.len());
     if longer > traces.len() {
-        put!(out, "<button form=\"search\" name=\"limit\" value=\"{longer}\">List {longer}</button>");
+        let more = [["sort", form.sort.as_deref().unwrap_or_default()], ["limit", &longer.to_string()]];
+        out.push_str(&form.link("/search", &more, &format!("List {longer}")));
     }
     out.push_str("</p></form>\n");
 }
@@ -143,26 +168,21 @@ fn trace_row(trace: &MatchingTrace) -> Vec<String> {
     ]
 }
 
-/// The services and attributes, each as the condition that searches for it.
-pub fn terms(terms: &SearchTerms) -> String {
+/// The services, each as a search, and the attributes, each as a link to its values.
+pub fn terms(form: &SearchForm, terms: &SearchTerms) -> String {
+    let values = |key: &String| form.link("/groups", &[["by", &format!("attribute(\"{key}\")")]], key);
+
     let mut page = Page::default();
+    page.part("keys", "Attributes", Fold::Never, |out| chips(out, terms.attributes.iter().map(values)));
     page.part("names", "Services", Fold::Never, |out| {
-        conditions(out, terms.services.iter().map(|service| format!("service == {service:?}")));
+        chips(out, terms.services.iter().map(|name| term("service", name)))
     });
-    page.part("keys", "Attributes", Fold::Never, |out| {
-        conditions(out, terms.attributes.iter().map(|key| format!("attribute({key:?})")));
-    });
-    titled(&SearchForm::default(), "Services and attributes", page)
+    titled(form, "Services and attributes", page)
 }
 
-fn conditions(out: &mut String, conditions: impl ExactSizeIterator<Item = String>) {
-    let total = conditions.len();
-
-    out.push_str("<form action=\"/search\" class=\"tools\">\n");
-    for condition in conditions.take(MAX_NAMES) {
-        put!(out, "<button name=\"where\" value=\"{}\">{}</button>", escape(&condition), name(&condition));
-    }
-    out.push_str("</form>\n");
+fn chips(out: &mut String, links: impl ExactSizeIterator<Item = String>) {
+    let total = links.len();
+    put!(out, "<p class=\"chips\">{}</p>", links.take(MAX_NAMES).collect::<Vec<_>>().join(" "));
     omitted(out, MAX_NAMES, total);
 }
 
@@ -174,6 +194,10 @@ pub fn comparison(first: &ShownTrace, second: &ShownTrace) -> String {
 
 /// Says what is wrong with a request, and keeps what was typed.
 pub fn mistake(form: &SearchForm, message: &str) -> String {
-    let top = format!("<h1>No result</h1>\n<p class=\"error\" role=\"alert\">{}</p>\n{NAVIGATION}", escape(message));
-    document(form, "no result", &Page::default().finish(&top))
+    let top = format!(
+        "<h1>No result</h1>\n<p class=\"error\" role=\"alert\">{}</p>\n{}",
+        escape(message),
+        navigation(&SearchForm::default())
+    );
+    document(&form.markup(false), "no result", &Page::default().finish(&top))
 }

@@ -1,6 +1,6 @@
 //! The tables and lists of a page.
 
-use super::parts::{Fold, NAME, Page, name, omitted, table};
+use super::parts::{Fold, NAME, Page, name, omitted, table, term};
 use crate::cases::Case;
 use crate::headline::repairs;
 use crate::markup::{escape, shorten};
@@ -129,7 +129,7 @@ fn critical_path(out: &mut String, analysis: &Analysis, most: usize) {
         });
         let [root, p95, faster] = effect.unwrap_or_default();
         let share = format!("{:.1} %", row.share * 100.0);
-        vec![name(&row.service), name(&row.operation), root, share, slack, p95, faster]
+        vec![term("service", &row.service), term("operation", &row.operation), root, share, slack, p95, faster]
     };
     let columns = ["service", "operation", "root span", "share", "slack", "root p95", "if 2× as fast"];
     table(out, &columns, 3, most, tables.critical_path.iter().map(row).collect());
@@ -144,7 +144,8 @@ fn operations(out: &mut String, analysis: &Analysis, most: usize) {
     }
     let row = |row: &OperationStats| {
         let times = [row.p50_ns, row.p99_ns, row.max_ns].map(duration);
-        let texts = [name(&row.service), name(&row.operation), count(row.count), count(row.errors)];
+        let texts =
+            [term("service", &row.service), term("operation", &row.operation), count(row.count), count(row.errors)];
         texts.into_iter().chain(times).collect()
     };
     let columns = ["service", "operation", "calls", "errors", "p50", "p99", "max"];

@@ -3,7 +3,7 @@
 use super::shortened;
 use crate::Look;
 use crate::numbers::count;
-use crate::outcome::Distinction;
+use crate::outcome::{Distinction, FullReport};
 use crate::style::{DIM, HEAD};
 
 /// Attribute values that distinguish slow and failed traces.
@@ -18,6 +18,24 @@ pub(crate) fn distinctions(out: &mut String, all: &[Distinction], look: &Look, r
     }
 }
 
+/// The values that distinguish the traces of `--where` from the others.
+pub(crate) fn of_selection(out: &mut String, report: &FullReport, look: &Look) {
+    let Some(all) = report.selection_values.as_ref().filter(|all| !all.is_empty()) else { return };
+
+    put!(out, "{HEAD}{OF_SELECTION}{HEAD:#}");
+    for each in all.iter().take(if look.height.is_some() { 3 } else { usize::MAX }) {
+        let service = each.service.as_ref().map_or_else(String::new, |service| format!("{service} "));
+        let [with, of, others_with, others] =
+            [each.selected_with, each.selected, each.others_with, each.others].map(count);
+        let facts = format!("{with} of {of} selected, {others_with} of {others} others");
+
+        let room = look.width.saturating_sub(facts.len() + 3).max(16);
+        put!(out, " {}  {DIM}{facts}{DIM:#}", shortened(&format!("{service}{}={}", each.attribute, each.value), room));
+    }
+    put!(out);
+}
+
+pub(crate) const OF_SELECTION: &str = "What sets the selection apart";
 pub(crate) const IN_COMMON: &str = "What slow and failed traces have in common";
 
 /// An attribute with its value, and the traces that have it.

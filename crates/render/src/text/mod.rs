@@ -107,6 +107,7 @@ fn render(report: &FullReport, look: &Look) -> String {
 /// The cause and the findings in brief, then one trace or the overview.
 fn analysis(out: &mut String, report: &FullReport, summary: &Summary, look: &Look) {
     root_causes::text(out, report, look);
+    distinctions::of_selection(out, report, look);
     if let Some(worst) = report.analysis.findings.iter().map(|finding| finding.severity).max() {
         let style = if worst >= Severity::High { BAD } else { ODD };
         put!(out, "{style}{}{style:#}", headline::findings(report).unwrap_or_default());

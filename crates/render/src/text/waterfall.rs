@@ -94,7 +94,14 @@ fn rows(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, l
         if let Some(attributes) = report.span_attributes.get(&row.span.span_id) {
             put!(line, "   {:indent$}{DIM}span {}{DIM:#}", "", row.span.span_id);
             for (key, value) in attributes {
-                put!(line, "   {:indent$}{DIM}{key} ={DIM:#} {value}", "");
+                if key == "exception.stacktrace" {
+                    // Line ends have become spaces, but frames are indented.
+                    let frames = value.split("  ").map(str::trim).filter(|frame| !frame.is_empty());
+                    put!(line, "   {:indent$}{DIM}{key} ={DIM:#}", "");
+                    frames.for_each(|frame| put!(line, "   {:indent$}{DIM}│{DIM:#} {frame}", ""));
+                } else {
+                    put!(line, "   {:indent$}{DIM}{key} ={DIM:#} {value}", "");
+                }
             }
         }
         out.push_str(&line);

@@ -48,6 +48,9 @@ pub struct FullReport {
     #[serde(skip)]
     #[doc(hidden)]
     pub exhibits: super::Exhibits,
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub glance: super::Glance,
     /// The names of the fields that a query grouped by, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub by: Vec<String>,
@@ -60,6 +63,9 @@ pub struct FullReport {
     /// The traces that a query lists instead of groups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub traces: Option<Vec<super::MatchingTrace>>,
+    /// What distinguishes the traces that `--where` selects from the others; absent if they were not compared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub selection_values: Option<Vec<super::SelectionValue>>,
     /// What was wrong with the traces, and how the results allow for it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repairs: Vec<Repair>,

@@ -13,6 +13,7 @@ mod finding;
 mod fingerprint;
 mod full;
 mod gate;
+mod glance;
 mod input;
 mod issue;
 mod live_run;
@@ -51,6 +52,8 @@ pub use fingerprint::{fingerprint, path_from};
 pub use full::{FullReport, Remark, RemarkKind, Repair, TimedEvent};
 pub use gate::{Excuse, ExcuseKind, Expectation, Gap, Gate, Warning};
 #[doc(hidden)]
+pub use glance::{DurationPlot, ExceptionGroup, Glance, PlotCell};
+#[doc(hidden)]
 pub use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
@@ -62,7 +65,7 @@ pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
 pub use provoked::{
     PairCoverage, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference, RowDifferenceKind,
 };
-pub use query::{MatchingTrace, QueryRow};
+pub use query::{MatchingTrace, QueryRow, SelectionValue};
 pub use race::{
     Certainty, MissingFact, Race, RaceCoverage, RaceExample, RaceKind, RaceRequest, RaceStep, UnexaminedStatement,
 };

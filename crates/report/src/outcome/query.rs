@@ -64,3 +64,23 @@ impl MatchingTrace {
     #[doc(hidden)]
     pub const TABLE: &str = "traces";
 }
+
+/// The value of an attribute that is much more frequent in the selected traces than in the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct SelectionValue {
+    /// The service whose spans have the attribute; null for the root span.
+    pub service: Option<String>,
+    /// The key of the attribute.
+    pub attribute: String,
+    /// Its value.
+    pub value: String,
+    /// The selected traces with the value.
+    pub selected_with: u64,
+    /// The selected traces that were compared.
+    pub selected: u64,
+    /// The other traces with the value.
+    pub others_with: u64,
+    /// The other traces that were compared.
+    pub others: u64,
+}

@@ -6,12 +6,19 @@
 //! A condition on a span has three answers: it is unknown while the span has not ended, if its attributes were dropped, if it is
 //! about an outcome that is undecided, or if it depends on a relative that is missing.
 
+mod exceptions;
 mod numbers;
+mod periods;
 mod relatives;
 pub mod syntax;
+mod words;
 
 #[doc(hidden)]
+pub use exceptions::ExceptionField;
+#[doc(hidden)]
 pub use numbers::{AttributeNumbers, number_in, sum_of_numbers};
+#[doc(hidden)]
+pub use periods::trace_periods;
 
 use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
@@ -41,6 +48,10 @@ pub enum Condition {
     Never,
     /// A condition on relatives, with the answer of each span.
     Related(Vec<Option<bool>>),
+    /// A search for text, with the answer of each span.
+    Found(Vec<Option<bool>>),
+    /// A condition on whole traces, with the answer of each.
+    OfTrace(Vec<Option<bool>>),
 }
 
 /// A name that occurs in the data.
@@ -57,6 +68,7 @@ pub enum Field {
     Kind,
     Status,
     Attribute(Sym),
+    Exception(ExceptionField, Option<Sym>),
 }
 
 #[doc(hidden)]
@@ -130,7 +142,8 @@ impl<'a> Names<'a> {
         if let Some(sym) = self.store.key(key) {
             let is_of_events = ["log.", "exception."].iter().any(|prefix| key.starts_with(prefix));
             if is_of_events && !attribute_keys(self.store).contains(&key) {
-                return Err((at, format!("only events and logs have `{key}`, and conditions are about spans")));
+                let hint = ExceptionField::named(key).map(|_| format!("; write {key} == \"…\"")).unwrap_or_default();
+                return Err((at, format!("only events and logs have `{key}`, and conditions are about spans{hint}")));
             }
             return Ok(Some(sym));
         }
@@ -221,6 +234,10 @@ pub fn condition(node: &Node, names: &Names<'_>) -> Result<Condition, SyntaxErro
             Ok(names.attribute(key, node.at)?.map_or(Condition::Never, Condition::Has))
         }
         Syntax::Call(name, arguments) if name == "failed" && arguments.is_empty() => Ok(Condition::Failed),
+        Syntax::Call(name, arguments) if name == "text" => match &arguments[..] {
+            [Node { kind: Syntax::Text(text), .. }] => Ok(Condition::Found(words::answers(names.store, text))),
+            _ => Err((node.at, "expected text in quotes, as in text(\"connection refused\")".to_owned())),
+        },
         Syntax::Compare(operator, left, right) => comparison(*operator, left, right, names),
         Syntax::Call(name, arguments) => match (Relation::named(name), &arguments[..]) {
             (Some(relation), [inner]) => {
@@ -256,6 +273,24 @@ pub fn concerns_relatives(node: &Node) -> bool {
 #[doc(hidden)]
 pub fn concerns_outcome(node: &Node) -> bool {
     calls_in(node).iter().any(|(name, _)| matches!(*name, "failed" | "status"))
+}
+
+/// Whether an expression selects by what an incident changes: the outcome, the duration or the time.
+#[doc(hidden)]
+pub fn concerns_symptoms(node: &Node) -> bool {
+    let is_symptom =
+        |name| matches!(name, "duration" | "trace.duration" | "trace.start") || ExceptionField::named(name).is_some();
+    concerns_outcome(node) || calls_in(node).into_iter().any(|(name, _)| is_symptom(name))
+}
+
+/// The attributes that an expression looks for in events too.
+#[doc(hidden)]
+pub fn event_keys_in(node: &Node) -> Vec<&'static str> {
+    let keys = |name: &str| match name {
+        "text" => words::KEYS.to_vec(),
+        _ => ExceptionField::named(name).map(ExceptionField::key).into_iter().collect(),
+    };
+    calls_in(node).into_iter().flat_map(|(name, _)| keys(name)).collect()
 }
 
 /// The keys in the conditions of an expression that no span has.
@@ -317,16 +352,20 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
     let Syntax::Call(field, arguments) = &left.kind else {
         return Err((left.at, format!("expected one of {} before `{}`", FIELDS.join(", "), operator.sign())));
     };
-    if field == "duration" {
-        let nanos = duration(right)?;
-        if operator == Operator::Like {
+    match &**field {
+        "duration" | "trace.duration" | "trace.start" if operator == Operator::Like => {
             return Err((left.at, "`~` compares text; compare a duration with <, <=, >, >=, == or !=".to_owned()));
         }
-        return Ok(Condition::Duration(operator, nanos));
+        "duration" => return Ok(Condition::Duration(operator, duration(right)?)),
+        "trace.duration" => return periods::by_duration(names.store, operator, right).map(Condition::OfTrace),
+        "trace.start" => return periods::by_start(names.store, operator, right).map(Condition::OfTrace),
+        _ => {}
     }
+
+    let exception = ExceptionField::named(field);
     let attribute = match &**field {
         "attribute" => Some(attribute_key(left, arguments)?),
-        known if FIELDS.contains(&known) && arguments.is_empty() => None,
+        known if (FIELDS.contains(&known) || exception.is_some()) && arguments.is_empty() => None,
         _ if Relation::ALL.iter().any(|(name, _)| field.split('.').next() == Some(*name)) => {
             let name = field.split('.').next().unwrap_or_default();
             return Err((
@@ -373,6 +412,7 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
         (_, Some(Some(sym))) => Field::Attribute(sym),
         (_, Some(None)) if operator == Operator::NotEqual => return Ok(Condition::Not(Box::new(Condition::Never))),
         (_, Some(None)) => return Ok(Condition::Never),
+        _ if let Some(part) = exception => Field::Exception(part, names.store.key(part.key())),
         ("service", _) => Field::Service,
         ("operation", _) => Field::Operation,
         ("kind", _) => Field::Kind,
@@ -390,7 +430,7 @@ fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &N
         Field::Operation => ("operation", texts(&names.operations)),
         Field::Kind => ("kind", vec!["internal", "server", "client", "producer", "consumer", "unspecified"]),
         Field::Status => ("status", vec!["unset", "ok", "error"]),
-        Field::Attribute(_) => return Ok(()),
+        Field::Attribute(_) | Field::Exception(..) => return Ok(()),
     };
     if known.iter().any(|known| pattern.matches(known)) {
         return Ok(());
@@ -447,13 +487,15 @@ impl Condition {
             Self::Text(Field::Status, ..) if is_open && span.status() == StatusCode::Unset => None,
             Self::Text(field, wanted, pattern) => match (text_of(field, store, span), field) {
                 (Some(text), _) => Some(pattern.matches(&text) == *wanted),
+                (None, Field::Exception(..)) if is_open || span.dropped()[1] > 0 => None,
                 (None, Field::Attribute(key)) if attribute(store, span, *key).is_none() => {
                     (span.dropped()[0] == 0).then_some(!wanted)
                 }
                 (None, _) => Some(!wanted),
             },
             Self::Never => of_attribute(None),
-            Self::Related(answers) => answers[span.index()],
+            Self::Related(answers) | Self::Found(answers) => answers[span.index()],
+            Self::OfTrace(answers) => answers[span.trace()],
         }
     }
 }
@@ -484,6 +526,7 @@ fn text_of(field: &Field, store: &SpanStore, span: StoredSpan<'_>) -> Option<Str
         Field::Operation => span.name_text().to_owned(),
         Field::Kind => span.kind().id().to_owned(),
         Field::Status => span.status().id().to_owned(),
+        Field::Exception(part, key) => part.of(span, (*key)?)?.into_owned(),
         Field::Attribute(key) => match attribute(store, span, *key)? {
             Any::Str(sym) => store.text(sym).to_owned(),
             Any::Bool(value) => value.to_string(),

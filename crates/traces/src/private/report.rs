@@ -55,6 +55,7 @@ impl Privacy {
         let rows = take(&mut report.rows);
         let results = take(&mut report.results);
         let exhibits = take(&mut report.exhibits);
+        let glance = take(&mut report.glance);
         let span_attributes = take(&mut report.span_attributes);
 
         if let Some(concealed) = report.with_edited_texts(&|document| self.conceal_value(document)) {
@@ -64,6 +65,7 @@ impl Privacy {
         report.rows = rows;
         report.results = results;
         report.exhibits = exhibits;
+        report.glance = glance;
         report.span_attributes = span_attributes;
     }
 

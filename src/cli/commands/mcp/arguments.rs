@@ -56,27 +56,33 @@ impl Parameter {
 pub(super) const INPUT: Parameter = Parameter {
     name: "input",
     kind: "string",
-    description: "Only this one of the inputs, as list_attributes names it. Default: all.",
+    description: "Only this input or file, as list_attributes names it. Default: all.",
 };
 
 pub(super) const WHERE: Parameter = Parameter {
     name: "where",
     kind: "string",
-    description: "A condition on one span. Examples: failed; duration > 500ms; service == \"cart\" and operation ~ \"GET *\"; \
-         attribute(\"order.id\") == \"k-61\"; kind == \"client\" and not ancestor(\"checkout\")",
+    description: "A condition on one span. A word searches names and messages. Examples: KeyError; failed; >500ms; \
+         service=cart http.route=/api/*; order.id=k-61; kind=client and not ancestor(service=checkout)",
 };
 
 pub(super) const SINCE: Parameter = Parameter {
     name: "since",
     kind: "string",
-    description: "Only traces that start at this time or later: 2026-01-31T12:00:00Z, or -10m before the latest span.",
+    description: "Only traces that start at this time or later: 12:00:00, 2026-01-31T12:00:00Z, or -10m before the latest span.",
 };
 
 pub(super) const UNTIL: Parameter =
     Parameter { name: "until", kind: "string", description: "Only traces that start before this time." };
 
 pub(super) const SORT: Parameter =
-    Parameter { name: "sort", kind: "string", description: "slowest (default) or latest." };
+    Parameter { name: "sort", kind: "string", description: "slowest (default), latest, spans, errors or matches." };
+
+pub(super) const SORT_GROUPS: Parameter = Parameter {
+    name: "sort",
+    kind: "string",
+    description: "count (default), errors, p50, p90, p99, or a field of `by`.",
+};
 
 pub(super) const LIMIT: Parameter =
     Parameter { name: "limit", kind: "integer", description: "Maximum number of rows, from 1 to 1000. Default: 15." };
@@ -84,7 +90,8 @@ pub(super) const LIMIT: Parameter =
 pub(super) const BY: Parameter = Parameter {
     name: "by",
     kind: "string",
-    description: "Fields to group by, with commas: service, operation, kind, status, or keys of attributes.",
+    description: "Fields to group by, with commas: service, operation, kind, status, time(1m), exception.type, \
+         exception.place, or keys of attributes.",
 };
 
 pub(super) const TRACE_ID: Parameter =

@@ -4,19 +4,18 @@ use super::arguments::ToolArguments;
 use super::spans;
 use crate::cli::{args, passwords};
 use crate::config::Loaded;
+use crate::formats::input::{self, InputPlace};
 use crate::gate::rules::rules;
 use crate::outcome::FullReport;
 use crate::pipeline::explorer::{Explorer, Scope};
-use crate::pipeline::{self, CheckRequest, DiffOptions, QueryOptions, RaceOptions, TraceOrder};
-use crate::query::split_fields;
+use crate::pipeline::{self, CheckRequest, DiffOptions, Inputs, RaceOptions, TraceOrder};
 use crate::registry::no_such;
 use crate::report::{self, Look};
-use clap::ValueEnum;
-use serde_json::Value;
 use std::sync::Arc;
 
 const DEFAULT_ROWS: usize = 15;
 const MAX_ROWS: usize = 1000;
+const MAX_LISTED_FILES: usize = 20;
 
 /// A call whose arguments are valid.
 pub(super) struct Question<'a> {
@@ -35,11 +34,21 @@ impl<'a> Question<'a> {
         arguments: &'a ToolArguments,
         configuration: &'a Loaded,
     ) -> Result<Self, String> {
-        let paths = &mut explorer.inputs.paths;
-        let base = arguments.base.as_ref().map(|name| named_input(paths, name)).transpose()?;
-        if let Some(name) = &arguments.input {
-            *paths = vec![named_input(paths, name)?];
+        let inputs = &explorer.inputs;
+        let base = arguments.base.as_ref().map(|name| named_input(inputs, name)).transpose()?;
+        explorer.inputs.paths = match &arguments.input {
+            Some(name) => vec![named_input(inputs, name)?],
+            None => inputs.paths.clone(),
+        };
+        if let Some(base) = &base {
+            // The folder that has the base stands for its other files.
+            let inputs = &explorer.inputs;
+            let parts = |path: &String| Some(files_in(inputs, path)).filter(|files| files.contains(base));
+            explorer.inputs.paths =
+                inputs.paths.iter().flat_map(|path| parts(path).unwrap_or_else(|| vec![path.clone()])).collect();
         }
+
+        let paths = &mut explorer.inputs.paths;
         paths.retain(|path| Some(path) != base.as_ref());
         if paths.is_empty() {
             return Err("there is no other input to compare with `base`; `base_window` compares within one".to_owned());
@@ -78,10 +87,22 @@ impl<'a> Question<'a> {
     }
 }
 
-/// The input of the command line that an agent means. The agent knows it without its password.
-fn named_input(paths: &[String], name: &str) -> Result<String, String> {
-    let found = paths.iter().find(|path| passwords::hidden((*path).clone()) == name);
-    found.cloned().ok_or_else(|| no_such("input", name, paths.iter().map(String::as_str)))
+/// The files that are read for a folder or a glob.
+fn files_in(inputs: &Inputs, path: &str) -> Vec<String> {
+    let (places, _) = input::expand(&[path.to_owned()], &inputs.ignore, &|| true);
+    let files = places.iter().filter_map(|place| match place {
+        InputPlace::File { path, .. } => Some(path.display().to_string()),
+        _ => None,
+    });
+    files.filter(|file| file != path).collect()
+}
+
+/// The input of the command line that an agent means, or a file in one. The agent knows it without its password.
+fn named_input(inputs: &Inputs, name: &str) -> Result<String, String> {
+    let files = inputs.paths.iter().flat_map(|path| files_in(inputs, path));
+    let known: Vec<String> = inputs.paths.iter().cloned().chain(files).collect();
+    let found = known.iter().find(|path| passwords::hidden((*path).clone()) == name);
+    found.cloned().ok_or_else(|| no_such("input", name, known.iter().map(String::as_str)))
 }
 
 pub(super) fn list_attributes(question: &Question<'_>) -> Result<String, String> {
@@ -89,7 +110,14 @@ pub(super) fn list_attributes(question: &Question<'_>) -> Result<String, String>
     let terms = explorer.terms()?;
 
     let mut lines = vec!["inputs:".to_owned()];
-    lines.extend(explorer.inputs.paths.iter().map(|path| format!("  {path}")));
+    for path in &explorer.inputs.paths {
+        let files = files_in(&explorer.inputs, path);
+        lines.push(format!("  {path}"));
+        lines.extend(files.iter().take(MAX_LISTED_FILES).map(|file| format!("    {file}")));
+        lines.extend(
+            (files.len() > MAX_LISTED_FILES).then(|| format!("    … and {} more", files.len() - MAX_LISTED_FILES)),
+        );
+    }
     lines.push("services:".to_owned());
     lines.extend(terms.services.iter().map(|service| format!("  {service}")));
     lines.push("attributes:".to_owned());
@@ -101,30 +129,13 @@ pub(super) fn list_attributes(question: &Question<'_>) -> Result<String, String>
 }
 
 pub(super) fn search_traces(question: &Question<'_>) -> Result<String, String> {
-    let order = match &question.arguments.sort {
-        Some(name) => TraceOrder::from_str(name, true).map_err(|_| "sort: expected slowest or latest")?,
-        None => TraceOrder::default(),
-    };
+    let order = question.arguments.sort.as_deref().map(TraceOrder::named).transpose()?.unwrap_or_default();
     question.text(&question.explorer.search(&question.scope, order, question.limit)?, 0)
 }
 
 pub(super) fn group_spans(question: &Question<'_>) -> Result<String, String> {
-    let privacy = question.explorer.context.privacy();
-    let mut report = question.explorer.query(QueryOptions {
-        by: question.arguments.by.iter().flat_map(|list| split_fields(list)).collect(),
-        limit: Some(question.limit),
-        conceals_groups: question.arguments.by.is_some() && !privacy.shows_values(),
-        ..question.scope.query()
-    })?;
-
-    // On the command line, the user has asked for the groups by name. Here the agent has.
-    for value in report.rows.iter_mut().flatten().flat_map(|row| row.fields.values_mut()) {
-        match value {
-            Value::String(text) => *text = privacy.text(text),
-            Value::Array(_) | Value::Object(_) => *value = privacy.stand_in(&value.to_string()).into(),
-            _ => {}
-        }
-    }
+    let ToolArguments { by, sort, .. } = question.arguments;
+    let report = question.explorer.groups(&question.scope, by.as_deref(), sort.as_deref(), question.limit)?;
     question.text(&report, 0)
 }
 
@@ -139,7 +150,7 @@ pub(super) fn get_span(question: &Question<'_>) -> Result<String, String> {
 
 pub(super) fn find_causes(question: &Question<'_>) -> Result<String, String> {
     let report = question.explorer.analyze(&question.scope, question.base.as_slice())?;
-    Ok(question.text(&report, -1)? + &spans::examples(&report, question.limit))
+    Ok(question.text(&report, -1)? + &spans::examples(&report))
 }
 
 pub(super) fn find_races(question: &Question<'_>) -> Result<String, String> {
@@ -162,7 +173,7 @@ pub(super) fn find_differences(question: &Question<'_>) -> Result<String, String
     let report = pipeline::diff_paths(base.as_slice(), &explorer.inputs, &options, &|_| {}, &context);
 
     let report = explorer.concealed(report, &context)?;
-    Ok(question.text(&report, 0)? + &spans::examples(&report, question.limit))
+    Ok(question.text(&report, 0)? + &spans::examples(&report))
 }
 
 pub(super) fn check_history(question: &Question<'_>) -> Result<String, String> {

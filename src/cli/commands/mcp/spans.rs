@@ -1,11 +1,12 @@
 //! Traces and spans as text for an agent: with the ids that its next call needs, and without bars.
 
-use crate::outcome::{Exhibits, FullReport, Pairs, ShownSpan};
+use crate::outcome::{Exhibits, Finding, FullReport, Pairs, ShownSpan};
 use crate::report::{moment, tame};
 use crate::units::show_duration;
 
 /// So many steps of the critical path and failed spans precede the tree, which may not fit into one answer.
 const HIGHLIGHTS: usize = 5;
+const MAX_EXAMPLES: usize = 3;
 const MAX_INDENTATION: usize = 20;
 
 /// Recorded text can't begin a line of its own.
@@ -98,15 +99,29 @@ pub(super) fn span(exhibits: &Exhibits, id: &str) -> Option<String> {
 
 fn section(lines: &mut Vec<String>, title: &str, attributes: &Pairs) {
     lines.push(format!("{title}:"));
-    lines.extend(attributes.iter().map(|(key, value)| format!("  {key} = {value}")));
+    for (key, value) in attributes {
+        // An answer is continued by lines, so a stack in one line would lose its end.
+        if key.contains("stack") && value.contains('\n') {
+            lines.push(format!("  {key}:"));
+            lines.extend(value.lines().map(|line| format!("    | {}", line.replace('\t', "  "))));
+        } else {
+            lines.push(format!("  {key} = {value}"));
+        }
+    }
 }
 
-/// A span for the first cause, and one for each of the first findings.
-pub(super) fn examples(report: &FullReport, limit: usize) -> String {
+/// A span for the first cause, and one for each of the first kinds of findings.
+pub(super) fn examples(report: &FullReport) -> String {
     let cause = report.analysis.root_causes.first().and_then(|cause| Some(("the cause", cause.exemplars.first()?)));
-    let findings = report.analysis.findings.iter().map(|finding| (&*finding.rule, &finding.span));
+    let mut rules = std::collections::BTreeSet::from([Finding::CAUSE]);
+    let findings = report
+        .analysis
+        .findings
+        .iter()
+        .filter(|finding| rules.insert(&finding.rule))
+        .map(|finding| (&*finding.rule, &finding.span));
 
-    let lines = cause.into_iter().chain(findings).take(limit).map(|(subject, span)| {
+    let lines = cause.into_iter().chain(findings).take(MAX_EXAMPLES).map(|(subject, span)| {
         format!("example of {subject} in {}: trace {}, span {}", span.service, span.trace_id, span.span_id)
     });
     joined(lines.collect())

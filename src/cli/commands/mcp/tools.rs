@@ -1,8 +1,8 @@
 //! The list of tools. Their schemas and the checks of their arguments are derived from it.
 
 use super::arguments::{
-    BASE, BASE_WINDOW, BY, INPUT, LIMIT, MODEL, OFFSET, PREDICT, PROPERTY, Parameter, SINCE, SORT, SPAN_ID, TRACE_ID,
-    ToolArguments, UNTIL, WHERE,
+    BASE, BASE_WINDOW, BY, INPUT, LIMIT, MODEL, OFFSET, PREDICT, PROPERTY, Parameter, SINCE, SORT, SORT_GROUPS,
+    SPAN_ID, TRACE_ID, ToolArguments, UNTIL, WHERE,
 };
 use super::questions::{self, Question};
 use crate::registry::no_such;
@@ -35,7 +35,7 @@ pub(super) static ALL: &[ToolEntry] = &[
         name: "group_spans",
         description: "Counts, errors and latency percentiles of groups of spans. Also shows the values of an attribute.",
         required: &[],
-        optional: &[BY, WHERE, SINCE, UNTIL, LIMIT],
+        optional: &[BY, WHERE, SINCE, UNTIL, SORT_GROUPS, LIMIT],
         answer: questions::group_spans,
     },
     ToolEntry {
@@ -54,7 +54,8 @@ pub(super) static ALL: &[ToolEntry] = &[
     },
     ToolEntry {
         name: "find_causes",
-        description: "The likely root cause of slow or failed requests, and findings such as N+1 queries and retry storms.",
+        description: "The likely root cause of slow or failed requests, and findings such as N+1 queries and retry storms. \
+             With `where`, what distinguishes the matching traces from the others.",
         required: &[],
         optional: &[BASE, BASE_WINDOW, WHERE, SINCE, UNTIL, LIMIT],
         answer: questions::find_causes,

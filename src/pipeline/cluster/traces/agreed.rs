@@ -11,6 +11,7 @@ use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::trace_conditions::SelectedTraces;
 use crate::pipeline::traces::diff::Profile;
 use crate::pipeline::traces::division::{self, Divider};
+use crate::pipeline::traces::selection::SelectionContrast;
 use crate::pipeline::{AnalyzeOptions, Context, Filter, Inputs};
 use crate::store::repair::{Renaming, store_of_names};
 use crate::store::{SpanStore, Synopsis};
@@ -198,6 +199,21 @@ impl Agreed {
 
     pub(super) fn calls(&self, store: &SpanStore, family: &Family) -> CallTotals {
         if self.merges_calls() { CallTotals::of(Calls::new(store, family, |_| true)) } else { CallTotals::default() }
+    }
+
+    /// Compares the traces of the sample that conditions select with its other traces.
+    pub(super) fn contrast(&self, sample: &SpanStore, context: &Context) -> Result<Option<SelectionContrast>, String> {
+        if self.is_diff || context.conditions().is_empty() {
+            return Ok(None);
+        }
+        let side = &self.sides[0];
+        let (sample, _) = WaitingLogs::default().join(sample.clone());
+        let selected = side.selected_traces(&sample, context)?;
+
+        let store = sample.repaired().with_names(&side.renaming).store;
+        let filtered = side.filter.select_in_part(&store)?;
+        let in_scope = filtered.keep.clone();
+        Ok(SelectionContrast::of(&store, &in_scope, &selected.narrow(filtered, &store, &side.filter).keep))
     }
 
     /// The selected traces of one side among those that a task has received: without duplicates, with their logs, and repaired.

@@ -219,6 +219,7 @@ fn count(
         totals.merge(concluded.totals);
         if partition == SAMPLE {
             report.has_overlapping_writes = concluded.has_overlapping_writes;
+            report.selection_values = concluded.selection_values;
             report.analysis = concluded.analysis;
         }
     }

@@ -58,6 +58,7 @@ impl Reference {
 /// What a task of the last round says.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Concluded {
+    pub selection_values: Option<Vec<crate::outcome::SelectionValue>>,
     pub received: u64,
     pub totals: Totals,
     pub analysis: Analysis,
@@ -149,6 +150,7 @@ pub(super) fn conclude(
         drop(normal);
         concluded.totals = Totals::new(read, agreed, options, task)?.0;
     } else {
+        let contrast = if options.search { agreed.contrast(&read, task.context)? } else { None };
         let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
         if agreed.has_reference && counts.is_none() {
             let normal = if agreed.shares_inputs { read.clone() } else { normal };
@@ -162,6 +164,7 @@ pub(super) fn conclude(
         if let Some(counts) = counts {
             counts.compare(sample, &mut concluded.analysis);
         }
+        concluded.selection_values = contrast.map(|contrast| contrast.explain(&mut concluded.analysis, task.context));
     }
     task.unless_stopped()?;
     Ok(concluded)

@@ -1,0 +1,78 @@
+// Dragging a region in the plot of durations. The region is terms in the search box, so it can also be typed, and passed to `--where`.
+
+import { UNITS, clamp, duration, fill, html, one, svg } from "./dom.js";
+import { REGION_TERM, isServed, narrowed, searchFor, searchField } from "./box.js";
+
+/** A shorter drag is a click, and a thinner region is open in that direction. */
+const MIN_DRAG_PIXELS = 8;
+
+/** @typedef {{text: (share: number) => string, share: (text: string) => number}} Axis Shares go from 0 to 1, rightward and upward. */
+
+/** @param {HTMLElement} plot @returns {Record<string, Axis>} */
+function axesOf({ dataset }) {
+  const [first, last, shortest, longest] = [Number(dataset.first) / 1e6, Number(dataset.last) / 1e6, Number(dataset.shortest), Number(dataset.longest)];
+  return {
+    start: {
+      text: (share) => new Date(first + share * (last - first)).toISOString().slice(0, last - first > 600_000 ? 19 : 23),
+      share: (text) => (Date.parse(`${text}Z`) - first) / (last - first),
+    },
+    duration: {
+      text: (share) => duration(shortest * (longest / shortest) ** share).replace(" ", "").replace("µ", "u"),
+      share: (text) => Math.log((parseFloat(text) * UNITS[text.replace(/[\d.]/g, "")]) / shortest) / Math.log(longest / shortest),
+    },
+  };
+}
+
+/** @param {HTMLElement} plot @param {Record<string, number[]>} region */
+function drawRegion(plot, { start: [left, right], duration: [low, high] }) {
+  one("rect", plot)?.remove();
+  const [x, y, width, height] = [left, 1 - high, right - left, high - low].map((share) => `${100 * share}%`);
+  if (right > left && high > low && (right - left) * (high - low) < 1) plot.prepend(svg("rect", { x, y, width, height }));
+}
+
+/** Draws the region that the search box has. */
+export function showRegion() {
+  const [plot, note] = [one("#durations .plot"), one("#durations .note")];
+  if (!plot || !note) return;
+
+  /** @type {Record<string, number[]>} */
+  const region = { start: [0, 1], duration: [0, 1] };
+  for (const [, axis, sign, text] of searchField.value.matchAll(REGION_TERM)) region[axis][Number(sign === "<")] = clamp(axesOf(plot)[axis].share(text), 0, 1);
+  drawRegion(plot, region);
+
+  if (isServed) fill(note, ["Drag a region to compare its traces with the others."]);
+  else if (!searchField.value) fill(note, ["Drag a region to list its traces."]);
+  else fill(note, [html("a", { href: "#traces" }, "The matching traces"), " are below. For their cause, give this search to ", html("code", {}, "causet view"), " or ", html("code", {}, "causet analyze --where"), "."]);
+}
+
+export function watchPlot() {
+  const plot = one("#durations .plot");
+  const chart = plot?.parentElement;
+  if (!plot || !chart) return;
+  one("#durations")?.append(html("p", { class: "note" }));
+
+  /** @param {PointerEvent} from @param {PointerEvent} to */
+  const regionBetween = (from, to) => {
+    const { left, bottom, width, height } = plot.getBoundingClientRect();
+    const range = (/** @type {number[]} */ [a, b], /** @type {number} */ size) => (Math.abs(a - b) < MIN_DRAG_PIXELS ? [0, 1] : [Math.min(a, b), Math.max(a, b)].map((end) => clamp(end / size, 0, 1)));
+    return { start: range([from.clientX - left, to.clientX - left], width), duration: range([bottom - from.clientY, bottom - to.clientY], height) };
+  };
+
+  /** A side at the edge of the plot is open. @param {Record<string, number[]>} region */
+  const termsOf = (region) => Object.entries(region).flatMap(([axis, [from, to]]) => {
+    const { text } = axesOf(plot)[axis];
+    return [from > 0.01 && `trace.${axis}>=${text(from)}`, to < 0.99 && `trace.${axis}<${text(to)}`];
+  }).filter(Boolean).join(" ");
+
+  chart.onpointerdown = (down) => {
+    if (down.button !== 0) return;
+    chart.setPointerCapture(down.pointerId);
+    chart.onpointermove = (move) => drawRegion(plot, regionBetween(down, move));
+    chart.onpointerup = chart.onpointercancel = (up) => {
+      chart.onpointermove = chart.onpointerup = chart.onpointercancel = null;
+      const terms = up.type === "pointerup" && termsOf(regionBetween(down, up));
+      if (terms) searchFor(narrowed(searchField.value.replace(REGION_TERM, ""), terms));
+      else showRegion();
+    };
+  };
+}

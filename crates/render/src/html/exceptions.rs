@@ -1,0 +1,39 @@
+//! The exceptions in the traces, by type and place, each group with one stack.
+
+use super::parts::{Links, name, omitted, term};
+use crate::markup::escape;
+use crate::numbers::counted;
+use crate::outcome::ExceptionGroup;
+
+const MAX_GROUPS: usize = 30;
+
+pub(super) fn groups(out: &mut String, all: &[ExceptionGroup], links: Links<'_>, most: usize) {
+    let shown = &all[..all.len().min(most).min(MAX_GROUPS)];
+    if shown.is_empty() {
+        return;
+    }
+
+    out.push_str("<div class=\"cards\">\n");
+    for (number, ExceptionGroup { type_name, place, spans, example, message, stack }) in (1..).zip(shown) {
+        let at = if place.is_empty() { "" } else { " at " };
+        put!(
+            out,
+            "<details class=\"card\" id=\"exception-{number}\"><summary><h3>{}{at}{} <small>{} of {}</small></h3>\n<p>{}</p></summary>",
+            name(type_name),
+            name(place),
+            counted(*spans, "span"),
+            name(&example.service),
+            name(message)
+        );
+        if !stack.is_empty() {
+            let lines: Vec<String> = stack.lines().map(|line| escape(&line.replace('\t', "    "))).collect();
+            put!(out, "<pre tabindex=\"0\">{}</pre>", lines.join("<br>"));
+        }
+
+        links.examples(out, std::slice::from_ref(example));
+        let terms = [term("exception.type", type_name), term("exception.place", place)].join(at);
+        put!(out, "<p class=\"examples\">all traces with {terms}</p>\n</details>");
+    }
+    out.push_str("</div>\n");
+    omitted(out, shown.len(), all.len());
+}

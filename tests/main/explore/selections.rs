@@ -1,0 +1,113 @@
+//! The short forms of searches, groups in any order, and the comparison of a selection with the other traces.
+
+use super::{SECRET, expect, recorded, requests};
+use crate::partitions::TINY;
+use crate::sketch::Desk;
+use causet::outcome::FullReport;
+use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, QueryOptions, Scale};
+use serde_json::Value;
+
+const THROWN: &str = "testdata/field/browse/thrown.jsonl.zst";
+const ONE_SLOW: &str = "testdata/field/browse/one-slow.jsonl.zst";
+
+fn query(path: &str, change: impl FnOnce(&mut QueryOptions)) -> Result<FullReport, String> {
+    let (mut options, context) = (QueryOptions::default(), Context::default());
+    change(&mut options);
+    pipeline::query_inputs(&Inputs::new([path]), &options, Scale::of(&context), &|_| {}, &context)
+}
+
+fn copied(name: &str, path: &str) -> Desk {
+    let desk = Desk::new(&format!("explore-{name}"));
+    std::fs::copy(path, desk.0.join("spans.zst")).unwrap();
+    desk
+}
+
+#[test]
+fn second_questions() {
+    crate::field::run("browse");
+}
+
+/// Each line has a search and the number of its traces. The script of the page is tested with the same ones.
+#[test]
+fn searches_find_the_same_traces_in_any_format() {
+    let desk = copied("language", THROWN);
+    expect(&desk, "convert spans.zst --to parquet=spans.parquet", 0, &[]);
+
+    for line in std::fs::read_to_string("testdata/field/browse/searches.txt").unwrap().lines() {
+        let (traces, search) = line.split_once(' ').unwrap();
+        for path in [THROWN, desk.0.join("spans.parquet").to_str().unwrap()] {
+            let report = query(path, |options| options.conditions.push(search.to_owned())).unwrap();
+            assert_eq!(report.filtered.as_ref().unwrap().matching.traces.to_string(), traces, "{search} in {path}");
+        }
+
+        // While it is typed, each beginning is a search or a mistake.
+        for (at, _) in search.char_indices() {
+            let parsed = Context::default().with_conditions(&[search[..at].to_owned()]);
+            assert!(parsed.err().is_none_or(|message| message.contains("column")), "{search}");
+        }
+    }
+}
+
+#[test]
+fn a_word_does_not_search_private_attributes() {
+    let desk = recorded("word", &[requests(1).remove(1).with("http.request.body", SECRET)]);
+    expect(&desk, "query spans.jsonl --where LOGIN", 0, &["1 of 1 span"]);
+    expect(&desk, "query spans.jsonl --where hunter2", 4, &[]);
+}
+
+#[test]
+fn groups_are_sorted_before_they_are_cut() {
+    let desk = recorded("sorted", &requests(7));
+    for (column, tenant) in [("count", 1), ("p99", 1), ("tenant", 0), ("sum(tenant)", 2)] {
+        let command =
+            format!("query spans.jsonl --where kind=server --by tenant --sum tenant --sort {column} --limit 1 --json");
+        let report: Value = serde_json::from_str(&expect(&desk, &command, 0, &[])).unwrap();
+        assert_eq!(report["rows"][0]["tenant"], tenant, "{column}");
+        assert_eq!(report["filtered"]["rows"]["groups"], 2);
+    }
+    expect(&desk, "query spans.jsonl --by tenant --sort p95", 2, &["tenant, count, errors"]);
+    expect(&desk, "query spans.jsonl --traces --sort p99", 2, &["slowest"]);
+}
+
+#[test]
+fn groups_by_time_are_in_the_order_of_time() {
+    let report = query(THROWN, |options| options.by.push("time(10s)".to_owned())).unwrap();
+    let times: Vec<_> =
+        report.rows.iter().flatten().map(|row| &row.fields["time(10s)"].as_str().unwrap()[11..]).collect();
+    assert_eq!(times, ["14:13:20", "14:13:30", "14:13:40"]);
+}
+
+#[test]
+fn the_cause_of_a_selection_is_no_finding() {
+    let desk = copied("no-finding", ONE_SLOW);
+    expect(&desk, "convert spans.zst --where >400ms --to otlp-json=slow.jsonl", 0, &[]);
+    let [selected, alone] = ["spans.zst --where >400ms", "slow.jsonl"].map(|input| {
+        serde_json::from_str::<Value>(&desk.run(&format!("analyze {input} --fail-on low --json")).text).unwrap()
+    });
+
+    assert_eq!(selected["root_causes"][0]["instance"], "menu-2");
+    assert_eq!(selected["selection_values"][0]["value"], "menu-2");
+    assert_eq!(selected["verdict"], alone["verdict"]);
+    assert_eq!(selected["findings"].as_array().unwrap().len(), alone["findings"].as_array().unwrap().len());
+}
+
+#[test]
+fn a_selection_keeps_its_cause_in_partitions() {
+    let desk = Desk::new("explore-selection-in-parts");
+    let context = Context::default().with_conditions(&[">400ms".to_owned()]).unwrap();
+    let options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
+    let scale = Scale { sample_spans: Scale::of(&context).sample_spans, fitting_spans: 500, ..TINY };
+
+    let report = pipeline::analyze_in_partitions(&options, (&Inputs::new([ONE_SLOW]), &[]), (scale, &desk.0), &context);
+    assert_eq!(report.unwrap().unwrap().analysis.root_causes[0].instance.as_deref(), Some("menu-2"));
+}
+
+#[test]
+fn a_page_hides_a_stack_that_is_configured_as_private() {
+    let desk = copied("private-stack", THROWN);
+    expect(&desk, "analyze spans.zst --report html=-", 0, &["ZeroDivisionError at portions.py"]);
+
+    std::fs::write(desk.0.join("causet.toml"), "[private]\nattributes = ['exception.stacktrace']\n").unwrap();
+    let page = expect(&desk, "analyze spans.zst --report html=-", 0, &["ZeroDivisionError at ‹"]);
+    assert!(!page.contains("Traceback"));
+}
