@@ -3,8 +3,9 @@
 
 usage: score_selections.py CAUSET FOLDER
 
-It selects the traces with an error if they are at least 5, and their share is twice that in the reference. Otherwise it selects
-the slowest tenth. The analysis gets no reference. A cause is the first suspect of medium or high confidence.
+It selects the traces with an error if they are at least 5, and their share is twice that in the reference.
+Otherwise it selects the slowest tenth. The analysis gets no reference.
+A cause is the first suspect of medium or high confidence.
 """
 
 import json

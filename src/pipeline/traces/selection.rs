@@ -10,7 +10,7 @@ use crate::pipeline::Context;
 use crate::root_cause::{self, Traffic};
 use crate::statistics::mixed;
 use crate::store::SpanStore;
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 /// A larger side is sampled, which bounds the cost of a selection.
 const MAX_SPANS_OF_SIDE: usize = 50_000;
@@ -30,13 +30,15 @@ impl SelectionContrast {
     pub(crate) fn of(store: &SpanStore, in_scope: &[bool], is_selected: &[bool]) -> Option<Self> {
         let is_other: Vec<bool> = in_scope.iter().zip(is_selected).map(|(within, own)| *within && !own).collect();
         let (selected, others) = (sample(store, is_selected)?, sample(store, &is_other)?);
+        let matching = trace_ids(store, &selected);
+        let (selected, others) = (with_consumers(store, selected), with_consumers(store, others));
+        let suspect = trace_ids(store, &selected);
+
         let both = store.select(&selected.iter().zip(others).map(|(own, other)| *own || other).collect::<Vec<_>>());
         let selected = store.select(&selected);
-
-        let ids: HashSet<u128> = selected.traces().iter().copied().collect();
-        let is_selected: Vec<bool> = both.traces().iter().map(|id| ids.contains(id)).collect();
+        let is_selected: Vec<bool> = both.traces().iter().map(|id| matching.contains(id)).collect();
         let family = Family::new(&both);
-        let [normal] = Traffic::split(&both, &family, |trace| (!is_selected[trace]).then_some(0));
+        let [normal] = Traffic::split(&both, &family, |trace| (!suspect.contains(&both.traces()[trace])).then_some(0));
 
         let mut causes = Analysis::default();
         root_cause::compare(&selected, &Family::new(&selected), Some(&normal), &mut causes);
@@ -61,6 +63,28 @@ impl SelectionContrast {
         }
         self.values
     }
+}
+
+fn trace_ids(store: &SpanStore, is_marked: &[bool]) -> HashSet<u128> {
+    store.iter().filter(|span| is_marked[span.index()]).map(|span| span.trace_id()).collect()
+}
+
+/// Also marks the traces that link to marked ones. Without them, it would seem that nothing handles the messages of a side.
+fn with_consumers(store: &SpanStore, is_marked: Vec<bool>) -> Vec<bool> {
+    if !store.has_links() {
+        return is_marked;
+    }
+    let mut consumers: HashMap<u128, Vec<u128>> = HashMap::default();
+    for span in store.iter() {
+        span.links().for_each(|link| consumers.entry(link.trace_id).or_default().push(span.trace_id()));
+    }
+
+    let mut ids = trace_ids(store, &is_marked);
+    let mut pending: Vec<u128> = ids.iter().copied().collect();
+    while let Some(id) = pending.pop() {
+        pending.extend(consumers.remove(&id).into_iter().flatten().filter(|consumer| ids.insert(*consumer)));
+    }
+    store.iter().map(|span| ids.contains(&span.trace_id())).collect()
 }
 
 /// The search for causes names an instance that differs from its peers, but a selection may have no trace of those.
