@@ -7,4 +7,5 @@ mod partial;
 mod resources;
 mod spelling;
 mod transactions;
+mod waiting;
 mod whole_inputs;

@@ -26,8 +26,10 @@ impl<'a> Findings<'a> {
     /// Symptoms only get the rows that the other findings leave, and at least a third.
     pub(super) fn print(&self, out: &mut String, look: &Look, rows: usize) {
         put!(out, "\n{HEAD}Findings{HEAD:#}");
-        if self.groups.is_empty() {
+        if self.groups.is_empty() && self.analysis.root_causes.is_empty() {
             put!(out, " {GOOD}✓{GOOD:#} none");
+        } else if self.groups.is_empty() {
+            put!(out, " none");
         }
         let tops = self.groups.len().min(rows - (self.rows() - self.groups.len()).min(rows / 3));
         let (mut symptoms, mut shown) = (rows - tops, 0);

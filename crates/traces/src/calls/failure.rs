@@ -155,6 +155,12 @@ impl Failures {
         self.http_codes(span).any(|code| code == 404)
     }
 
+    /// HTTP 404, or gRPC's `NOT_FOUND`.
+    #[doc(hidden)]
+    pub fn is_not_found(&self, span: StoredSpan<'_>) -> bool {
+        self.has_code(span, 404, 5)
+    }
+
     /// Whether the response has an HTTP status of 4xx, which is no failure of a server.
     #[doc(hidden)]
     pub fn is_client_error(&self, span: StoredSpan<'_>) -> bool {
@@ -165,7 +171,7 @@ impl Failures {
     #[doc(hidden)]
     pub fn is_rejection(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| (400..500).contains(&code) && ![408, 409, 423, 425, 429, 499].contains(&code))
-            || self.has_code(span, 404, 5)
+            || self.is_not_found(span)
             || ["not found", "redis: nil", "cache miss"].iter().any(|text| self.reason(span).contains(text))
     }
 

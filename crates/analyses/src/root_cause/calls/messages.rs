@@ -56,7 +56,9 @@ impl Messages {
         let handlers: Vec<_> = classes.select(store, |span| family.kind(span) == SpanKind::Consumer).collect();
         let sent = first_deliveries(handlers.iter().copied().filter_map(sender).collect(), family, account);
         let difference = |[sender, handler]: [StoredSpan<'_>; 2]| {
-            handler.start().cast_signed().saturating_sub(sender.start().cast_signed())
+            // The call that hands work to an engine has a time of its own, which is no wait in the queue.
+            let sent_at = if family.kind(sender) == sender.kind() { sender.start() } else { sender.end() };
+            handler.start().cast_signed().saturating_sub(sent_at.cast_signed())
         };
         let way = |spans: [StoredSpan<'_>; 2]| spans.map(|span| Party::process(span.process()));
         let mut fastest = known.cloned().unwrap_or_default();

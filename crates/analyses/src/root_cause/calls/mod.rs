@@ -210,6 +210,16 @@ impl<'a> Calls<'a> {
             && self.databases.is_unique_violation(span, &self.failures.reason(span))
     }
 
+    /// Whether the error of an origin reaches a resolver of GraphQL.
+    pub(super) fn fails_resolver(&self, origin: StoredSpan<'_>) -> bool {
+        /// The limit avoids quadratic time on artificial traces.
+        const MAX_DEPTH: usize = 32;
+
+        let Some(field) = self.store.key("graphql.field.name") else { return false };
+        let mut above = self.all_spans.upwards(self.account.first_error(origin)).take(MAX_DEPTH);
+        above.any(|span| span.has_failed() && span.attribute(field).is_some())
+    }
+
     pub(super) fn declared(&self, span: StoredSpan<'_>) -> &Declared {
         &self.declared[self.classes.of(span)]
     }

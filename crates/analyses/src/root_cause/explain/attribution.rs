@@ -109,7 +109,9 @@ impl<'a> Inquiry<'a, '_> {
         let (calls, course) = (self.calls, self.course?);
         self.most(|span| {
             let root = calls.root(span);
-            calls.failures.is_rejection(root) && calls.failures.is_client_error(root)
+            // GraphQL lists the error of a resolver in a response with 200.
+            let is_listed = calls.failures.is_not_found(span) && !root.has_failed() && calls.fails_resolver(span);
+            is_listed || calls.failures.is_rejection(root) && calls.failures.is_client_error(root)
         })?;
 
         let is_of_clients = match self.separators.first().filter(|best| best.is_sharp()) {
@@ -146,10 +148,7 @@ impl<'a> Inquiry<'a, '_> {
         });
 
         let is_steady = self.contrast.baseline == Baseline::Reference && self.clue.scope == Scope::All;
-        is_steady
-            && are_few
-            && !is_any_broken
-            && self.most(|span| self.calls.failures.is_http_not_found(span)).is_some()
+        is_steady && are_few && !is_any_broken && self.most(|span| self.calls.failures.is_not_found(span)).is_some()
     }
 
     /// Calls to a host with another name lose time before or after the callee's span. A callee that is slower itself, or on some of

@@ -11,9 +11,6 @@ use indexmap::IndexSet;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-/// Errors are followed through so many callers. The limit avoids quadratic time on artificial traces.
-const MAX_DEPTH: usize = 32;
-
 impl Steps {
     /// Of the traces that are not wanted, it has only the roots. O(spans).
     pub(in crate::root_cause) fn new(calls: &Calls<'_>, is_wanted: impl Fn(usize) -> bool) -> Self {
@@ -81,7 +78,6 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
     let roots = calls.family.roots().iter().map(|at| at.map(|at| root(calls.store.span(at as usize))));
     let traces = calls.store.traces().iter().zip(calls.starts()).zip(roots);
     let mut traces: Vec<Trace> = traces.map(|((&id, start), root)| Trace { id, start, root }).collect();
-    let resolvers = calls.store.key("graphql.field.name");
     for origin in calls.account.origins().map(|span| calls.store.span(span)) {
         if let Some(root) = traces[origin.trace()].root.as_mut().filter(|root| !(root.has_error && root.has_failed))
             && !calls.is_handled(origin)
@@ -89,9 +85,7 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
         {
             root.has_error = true;
             // GraphQL answers 200, and lists the errors of its resolvers in the response.
-            let mut above = calls.all_spans.upwards(calls.account.first_error(origin)).take(MAX_DEPTH);
-            root.has_failed |=
-                resolvers.is_some_and(|key| above.any(|span| span.has_failed() && span.attribute(key).is_some()));
+            root.has_failed |= calls.fails_resolver(origin);
         }
     }
     traces
