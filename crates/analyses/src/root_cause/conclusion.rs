@@ -11,6 +11,7 @@ use super::explain::course::Course;
 use super::explain::sightings::Sightings;
 use super::explain::{details, impact, incident};
 use super::rules::Rule;
+use super::significance::MIN_REQUESTS;
 use super::suspect::Reach;
 use super::{MAX_CAUSES, causes, finding, monotonic, score};
 use crate::calls::Operation;
@@ -157,18 +158,11 @@ impl<'a> Conclusion<'a> {
     }
 
     fn standing(&self, told: &Told<'_>) -> Standing {
-        let lasting = || self.told.iter().filter(|other| !other.is_over());
-        let has_errors = lasting().any(Told::is_error);
-        let has_slowdown = lasting().any(|other| other.slows_requests(MEDIUM_SLOWDOWN));
-        let has_incident =
-            lasting().any(|other| other.slows_requests(HIGH_SLOWDOWN) && other.baseline() == Baseline::Period);
-
-        let service = &told.cause.service;
+        let is_superseded =
+            || self.told.iter().any(|other| other.supersedes(told)) && Rule::Superseded.applies_to(&told.cause.service);
         match told.cause.confidence {
             Confidence::Low => Standing::Unlikely,
-            _ if told.is_over() && has_errors && Rule::Over.applies_to(service) => Standing::Superseded,
-            _ if told.has_fallen && has_slowdown && Rule::Fallen.applies_to(service) => Standing::Superseded,
-            _ if told.is_chronic() && has_incident && Rule::Chronic.applies_to(service) => Standing::Superseded,
+            _ if is_superseded() => Standing::Superseded,
             _ => Standing::Likely,
         }
     }
@@ -232,6 +226,23 @@ impl Told<'_> {
 
     fn is_over(&self) -> bool {
         self.cause.lasted_ns.is_some()
+    }
+
+    /// Whether these are the errors of a handful of requests. Their share of a rare operation may be large.
+    fn is_rare(&self) -> bool {
+        matches!(self.cause.change(), Change::Failures(_, [_, now]) if now.affected_requests < MIN_REQUESTS as u64)
+    }
+
+    /// Whether this is the present incident, and the other is not.
+    fn supersedes(&self, other: &Self) -> bool {
+        !self.is_over()
+            && (other.is_over() && self.is_error()
+                || other.has_fallen && self.slows_requests(MEDIUM_SLOWDOWN)
+                || other.is_chronic() && self.slows_requests(HIGH_SLOWDOWN) && self.baseline() == Baseline::Period
+                || other.is_rare()
+                    && !self.is_rare()
+                    && self.cause.is_likely()
+                    && (self.is_error() || self.slows_requests(HIGH_SLOWDOWN)))
     }
 
     fn slows_requests(&self, factor: f64) -> bool {

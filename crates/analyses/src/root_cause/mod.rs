@@ -1,18 +1,41 @@
 //! Root causes: finds the service that slowed down others or made them fail.
 //!
-//! Traces are reduced to their visits and calls in one pass (`steps`), and counted as [`Traffic`], with one observation for each
-//! request. Each kind of evidence in [`RANKERS`] has its own file, and asks the same three questions about each change:
+//! The method compares two groups of requests, so it needs no knowledge about the system. As an example, `web` calls `cart`,
+//! which queries a database without spans. From 14:00 on, one query takes 300 ms instead of 5, and requests queue in `cart`.
 //!
-//! - *Is it real?* `significance` has exact tests on whole requests, and controls false discoveries among all of them.
-//! - *Does it matter?* `shift` and `share` measure the time and the failures that it adds to requests.
-//! - *Compared with what?* `contrast` lists the baselines. Without a reference, `unaided` finds them in the traces, with
-//!   the questions of `census`.
+//! 1. **Who waits for whom** (`calls`, `steps`). One parallel pass reduces each trace to its visits and calls, and gives each
+//!    stretch of time and each error to one *place*. The 300 ms belong to the call from `cart` to the database. `web` only waits,
+//!    so its own time does not change.
+//! 2. **Compared with what** (`contrast`). That is the user's reference, or else a baseline that `unaided` finds in the input.
+//!    `change_point` sums each place by block of time, and sees the query change its level at 14:00. Both periods are counted
+//!    as [`Traffic`].
+//! 3. **Clues** (`evidence`, with a file for each of the [`RANKERS`]). A change is *proven* if it is real and matters. Here two
+//!    are: the time of the query, and the gap between `web` and `cart`, which has the queue.
+//! 4. **Suspects** (`symptoms`, `score`). A slow call counts against both of its ends, so all three services are suspects. The
+//!    rule `slow-callee` makes the queue a symptom of the query, and passes its weight on to the database.
+//! 5. **Causes** (`causes`, `confidence`, `explain`). The best clue of each suspect becomes a `Cause`, which is data. The spans
+//!    add its onset, its error and the services that wait for it, and may pass the blame on. `conclusion` omits warm-ups,
+//!    and merges the causes of all comparisons.
+//! 6. **The edge.** `sentence` makes the words, "`SELECT …` calls from cart rose from 5 ms to 300 ms", and `finding` fills the
+//!    released types.
 //!
-//! `symptoms` then says which changes explain others, `score` whose fault they are, `confidence` how sure that is, and
-//! `conclusion` which of them are incidents. Since only changes count, no knowledge about the system is needed.
+//! Whatever makes a suspect rise or fall beyond its numbers is one of the `rules`, and writes a line to the debug log.
 //!
-//! `change_point` and `segmentation` find the periods of incidents. The `ladder` pools rare names, `scope` finds the value that
-//! separates bad calls from good ones, and `attribution` passes on the blame where the spans show who is responsible.
+//! # Is it real?
+//!
+//! Each request is one observation, however many calls it makes. `significance` has exact permutation tests of requests, and
+//! controls the false discovery rate within each kind of evidence: 2 % for places, and 0.5 % for instances, errors and missing calls.
+//!
+//! # Does it matter?
+//!
+//! `shift` and `share` measure the time and the failures that a change adds to requests, and causes are ranked mostly by these.
+//! Of several incidents, each is weighed by its number of traces relative to the longest.
+//!
+//! # What is one place?
+//!
+//! Calls are compared at the finest rung of a `ladder`: the statement or route, the statement's verb and table, the span's name, and
+//! last all other calls to one peer. A name with fewer than 5 calls moves up if its rung has 100 such names, or 10 that occur once
+//! and make up a quarter of its calls. An input uses the rungs of its reference.
 
 mod calls;
 mod cause;

@@ -41,11 +41,9 @@ rules! {
     SlowCallee = "slow-callee": "A service is slow while its callee is.",
     QueueBehindCallee = "queue-behind-callee": "Work queues in front of a service whose workers wait for a callee.",
     StalledCaller = "stalled-caller": "To a process that stalls, its callees only seem slow.",
-    Timeout = "timeout": "The cause of a timeout is what made the work slow.",
-    LikeTimeouts = "like-timeouts": "Timeouts without spans below them have the cause of those with spans.",
+    Timeout = "timeout": "The cause of a timeout is what made the work slow, or that of like timeouts.",
     Workaround = "workaround": "An operation does something else because its call fails.",
-    SkippedCallee = "skipped-callee": "A caller fails because it skips a service that has vanished.",
-    OpenBreaker = "open-breaker": "A caller fails behind the circuit breaker for a failing callee.",
+    SkippedCallee = "skipped-callee": "A caller fails because it skips a service that has vanished, or is behind an open breaker.",
     Overloaded = "overloaded": "A service is slow while a caller makes many more calls to it.",
 
     // Scores and suspects.
@@ -57,10 +55,8 @@ rules! {
     MinorInstances = "minor-instances": "Instances that are a little worse do not explain a change of the whole service.",
     WrongRoute = "wrong-route": "The caller asks for paths that its callee has never served.",
     WrongRequests = "wrong-requests": "Clients are rightly refused.",
-    FailureInBetween = "failure-in-between": "A host without spans turns successes into errors.",
-    DelayInBetween = "delay-in-between": "A host without spans delays the calls.",
-    HeldPool = "held-pool": "Blocked statements hold all connections.",
-    HeldWorkers = "held-workers": "Blocked calls hold all workers.",
+    HostInBetween = "host-in-between": "A host without spans delays the calls, or turns successes into errors.",
+    Held = "held": "Blocked calls hold all connections or workers.",
     Release = "release": "A new version appeared when the problem began.",
 
     // Confidence.
@@ -73,17 +69,14 @@ rules! {
 
     // Incidents.
     Precedent = "precedent": "The reference has an incident like this one.",
-    WarmUp = "warm-up": "A slowdown at the start fades.",
-    NewInstance = "new-instance": "A new instance warms up.",
+    WarmUp = "warm-up": "A slowdown fades after the start of the input, or of an instance.",
     Brief = "brief": "A mild slowdown is soon over.",
     Echo = "echo": "A minor change accompanies a harmless one.",
     KnownCallee = "known-callee": "An instance only differs in its calls to a known cause.",
     SameZone = "same-zone": "A zone stands for its hosts and instances.",
     SameQueue = "same-queue": "A queue has been explained already.",
     SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
-    Over = "over": "What is over ranks below errors that last.",
-    Fallen = "fallen": "A slow start ranks below a slowdown that lasts.",
-    Chronic = "chronic": "Errors that were always there rank below a severe incident.",
+    Superseded = "superseded": "What is over, rare, or was always there ranks below the present incident.",
 }
 
 static SWITCHED_OFF: LazyLock<Vec<String>> = LazyLock::new(|| {

@@ -230,7 +230,7 @@ impl<'a> Scene<'a, '_> {
         let alike = self
             .about(Topic::Timeouts)
             .take_while(|_| failing.lacks_spans())
-            .find(|other| other.service != clue.service && Rule::LikeTimeouts.applies_to(clue.service));
+            .find(|other| other.service != clue.service);
         alike.into_iter().chain(slowdown).max_by(|a, b| a.weight.total_cmp(&b.weight)).map(|cause| cause.service)
     }
 
@@ -276,7 +276,7 @@ impl<'a> Scene<'a, '_> {
             })
         };
         let vanished = self.about(Topic::Structure).find(is_skipped).map(|cause| cause.service);
-        Rule::SkippedCallee.finds(caller, vanished).or_else(|| Rule::OpenBreaker.finds(caller, behind_breaker()))
+        Rule::SkippedCallee.finds(caller, vanished.or_else(behind_breaker))
     }
 
     /// A service is slower while one of its callers makes many more calls to it.

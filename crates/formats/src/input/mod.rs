@@ -21,10 +21,10 @@ use crate::store::ReadPosition;
 use crate::stream::archive::escaped;
 use crate::stream::filter::LineFilter;
 pub(super) use crate::stream::filter::is_indented;
+#[doc(hidden)]
+pub use crate::stream::hits::HitsPage;
 use crate::stream::source::Watch;
 pub(crate) use crate::stream::window::MAX_SEARCH_BYTES;
-#[doc(hidden)]
-pub use crate::syntax::hits::HitsPage;
 use crate::text::hive::HivePartition;
 use crate::traces::otlp::segment;
 use crate::traces::otlp::segment::{FileKind, StoreName};

@@ -6,6 +6,7 @@ pub(super) mod blocks;
 pub(super) mod compression;
 pub(super) mod filter;
 pub(super) mod guard;
+pub(super) mod hits;
 pub(super) mod in_order;
 pub(super) mod lines;
 pub(super) mod source;

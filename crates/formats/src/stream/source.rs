@@ -59,7 +59,7 @@ pub struct Source {
     /// For the pages of an export: their shape, and whether the last one has a token for a further page.
     pub(crate) pages: Option<(crate::traces::records::PageShape, bool)>,
     /// The responses to a search among its documents.
-    pub(crate) hits: Vec<crate::syntax::hits::HitsPage>,
+    pub(crate) hits: Vec<crate::stream::hits::HitsPage>,
     /// A read without a result, which is taken for null although nothing shows that it means that.
     pub(crate) omitted_result: Option<Skip>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.

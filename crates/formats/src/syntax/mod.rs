@@ -4,7 +4,6 @@ pub(super) mod edn;
 mod edn_atoms;
 pub(super) mod edn_forms;
 pub(super) mod fressian;
-pub(super) mod hits;
 pub(super) mod json;
 pub(super) mod json_cursor;
 pub(super) mod literal;

@@ -47,12 +47,12 @@ impl<'a> Inquiry<'a, '_> {
         match self.clue.change {
             Change::Failures(..) => by(Rule::WrongRoute, self.wrong_route())
                 .or_else(|| self.wrong_requests())
-                .or_else(|| by(Rule::FailureInBetween, self.failure_in_between()))
-                .or_else(|| by(Rule::HeldPool, self.held_pool())),
+                .or_else(|| by(Rule::HostInBetween, self.failure_in_between()))
+                .or_else(|| by(Rule::Held, self.held_pool())),
             Change::EarlyEnd(..) => self.wrong_requests(),
-            Change::Timing(Place::Own { .. }, _) => by(Rule::HeldPool, self.held_pool()),
+            Change::Timing(Place::Own { .. }, _) => by(Rule::Held, self.held_pool()),
             Change::Timing(Place::Gap { .. }, _) => {
-                by(Rule::HeldWorkers, self.held_workers()).or_else(|| by(Rule::DelayInBetween, self.delay_in_between()))
+                by(Rule::Held, self.held_workers()).or_else(|| by(Rule::HostInBetween, self.delay_in_between()))
             }
             _ => None,
         }

@@ -19,7 +19,7 @@ pub(crate) fn passing(Story { contrast, clue, .. }: &Story<'_>, course: Course) 
     if let Some(ns) = Rule::WarmUp.finds(clue.service, at_start) {
         return Some(Passing::WarmUp { ns });
     }
-    if let Some(ns) = Rule::NewInstance.finds(clue.service, course.warm_up_ns.filter(|ns| *ns <= BRIEF_NS)) {
+    if let Some(ns) = Rule::WarmUp.finds(clue.service, course.warm_up_ns.filter(|ns| *ns <= BRIEF_NS)) {
         return Some(Passing::NewInstances { ns });
     }
 

@@ -18,7 +18,7 @@ mod values;
 mod vendors;
 
 use crate::options::spans::SpanMapping;
-use crate::syntax::hits::HitsPage;
+use crate::stream::hits::HitsPage;
 use crate::syntax::records::{self, Notation, Records};
 use crate::syntax::table;
 use crate::syntax::table::{Header, TableRows};
