@@ -1,4 +1,4 @@
-"""The simple baseline for root causes: the service whose own errors, or else whose own time, have risen most per trace."""
+"""The baseline for root causes: the service whose own errors, or else whose own time, have risen most per trace."""
 
 import json
 import subprocess
@@ -25,7 +25,9 @@ def spans_in(causet: str, path: Path) -> list[dict[str, Any]]:
     text = subprocess.run([causet, "convert", path, "--to", "otlp-json"], capture_output=True, check=True).stdout
     spans = []
     for group in (group for line in text.splitlines() for group in json.loads(line).get("resourceSpans", [])):
-        names = [pair["value"]["stringValue"] for pair in group["resource"]["attributes"] if pair["key"] == "service.name"]
+        names = [
+            pair["value"]["stringValue"] for pair in group["resource"]["attributes"] if pair["key"] == "service.name"
+        ]
         spans += [span | {"service": "".join(names)} for scope in group["scopeSpans"] for span in scope["spans"]]
     return spans
 

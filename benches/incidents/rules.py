@@ -1,7 +1,7 @@
 """Measures what each rule of root causes buys: switches it off, and counts the answers that change.
 
-A FOLDER has labelled recordings (truth.json), field cases (cases.json as a list), or incidents (labels.json). With --tests, the
-test executable also runs its properties without each rule that the folders do not justify.
+A FOLDER has labelled recordings (truth.json), field cases (cases.json as a list), or incidents (labels.json).
+With --tests, the test executable also runs its properties without each rule that the folders do not justify.
 """
 
 import argparse
@@ -20,7 +20,7 @@ from typing import Any
 from baseline import blamed
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-PROPERTIES = ["blame::", "root_cause::", "mixes::", "laws::monotonic"]
+PROPERTIES = ["blame::", "root_cause::", "mixes::", "incidents::", "laws::monotonic"]
 
 Run = subprocess.CompletedProcess[str]
 
@@ -64,7 +64,9 @@ def cases(folder: Path) -> Iterator[Case]:
     if (folder / "labels.json").exists():
         labels = json.loads((folder / "labels.json").read_text())
         for name, incident in json.loads(listing.read_text()).items():
-            yield Case(folder, "incidents", (*analyze, incident["file"]), partial(grade_cause, [labels[name]["service"]]))
+            yield Case(
+                folder, "incidents", (*analyze, incident["file"]), partial(grade_cause, [labels[name]["service"]])
+            )
     elif listing.exists():
         for case in json.loads(listing.read_text()):
             if case["args"][0] in ("analyze", "diff"):
@@ -76,18 +78,37 @@ def without(rules: list[str], command: list[str], folder: Path) -> Run:
     return subprocess.run(command, cwd=folder, env=os.environ | settings, capture_output=True, text=True, check=False)
 
 
-def ablate(causet: str, case: Case) -> tuple[int, dict[str, int]]:
-    """The grade with all rules, and without each that applies."""
+def suspects(run: Run) -> list[str]:
+    """Who is blamed, in which order, and how surely."""
+    if not run.stdout.startswith("{"):
+        return re.findall(r"^(?:.* \(confidence \w+\)|\d\. [^:]*)", run.stdout, re.MULTILINE)
+    causes = json.loads(run.stdout).get("root_causes", [])
+    return [f"{cause['service']} {cause.get('instance')} {cause['confidence']}" for cause in causes]
+
+
+@dataclass
+class Effect:
+    gain: int
+    changes_suspects: bool
+
+
+def ablate(causet: str, case: Case) -> tuple[int, dict[str, Effect]]:
+    """The grade with all rules, and the effect of each that applies."""
     command = [causet, *case.arguments]
     run = without([], command, case.folder)
-    applied = set(re.findall(r"rule ([a-z-]+), for ", run.stderr))
-    return case.grade(run), {rule: case.grade(without([rule], command, case.folder)) for rule in applied}
+    effects = {}
+    for rule in set(re.findall(r"rule ([a-z-]+), for ", run.stderr)):
+        other = without([rule], command, case.folder)
+        effects[rule] = Effect(case.grade(run) - case.grade(other), suspects(run) != suspects(other))
+    return case.grade(run), effects
 
 
 def failing_tests(executable: str, rules: list[str], filters: list[str]) -> list[str]:
     if not rules or not filters:
         return []
-    return re.findall(r"^test (\S+) \.\.\. FAILED", without(rules, [executable, *filters], REPOSITORY).stdout, re.MULTILINE)
+    return re.findall(
+        r"^test (\S+) \.\.\. FAILED", without(rules, [executable, "--include-ignored", *filters], REPOSITORY).stdout, re.MULTILINE
+    )
 
 
 def print_scores(causet: str, grades: dict[Case, int]) -> None:
@@ -98,7 +119,9 @@ def print_scores(causet: str, grades: dict[Case, int]) -> None:
     print("| folder | cases | number | right | right by the baseline |\n|---|---|---|---|---|")
     for (folder, group), results in groups.items():
         faults = [run for run in recordings(folder) if run["services"] and group == "faults, with one"]
-        simple = sum(blamed(causet, folder / run["reference"], folder / run["file"]) in run["services"] for run in faults)
+        simple = sum(
+            blamed(causet, folder / run["reference"], folder / run["file"]) in run["services"] for run in faults
+        )
         print(f"| {folder.name} | {group} | {len(results)} | {results.count(1)} | {simple if faults else ''} |")
 
 
@@ -115,15 +138,18 @@ def main() -> None:
     print_scores(args.causet, {case: grade for case, (grade, _) in results.items()})
 
     rules = re.findall(r' = "([a-z-]+)":', (REPOSITORY / "crates/analyses/src/root_cause/rules.rs").read_text())
-    gains = {rule: [grade - others[rule] for grade, others in results.values() if rule in others] for rule in rules}
+    effects = {rule: [each[rule] for _, each in results.values() if rule in each] for rule in rules}
+    gains = {rule: [effect.gain for effect in effects[rule]] for rule in rules}
     unproven = [rule for rule in rules if args.tests and sum(gains[rule]) <= 0]
     affected_tests = failing_tests(args.tests, unproven, PROPERTIES)
 
-    print("\n| rule | applies in | makes right | makes wrong | properties that need it |\n|---|---|---|---|---|")
+    print("\n| rule | applies in | changes suspects | makes right | makes wrong | properties that need it |")
+    print("|---" * 6 + "|")
     for rule in rules:
         better, worse = sum(gain > 0 for gain in gains[rule]), sum(gain < 0 for gain in gains[rule])
         needed = len(failing_tests(args.tests, [rule], affected_tests)) if rule in unproven else ""
-        print(f"| `{rule}` | {len(gains[rule])} | {better} | {worse} | {needed} |", flush=True)
+        changed = sum(effect.changes_suspects for effect in effects[rule])
+        print(f"| `{rule}` | {len(gains[rule])} | {changed} | {better} | {worse} | {needed} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -228,9 +228,9 @@ impl Explorer {
     /// Groups would show a hidden value, and a series of conditions would reveal it letter by letter.
     pub(crate) fn check_public(&self, options: &QueryOptions) -> Result<(), String> {
         match QueryTally::new(options)?.keys().into_iter().find(|key| !self.context.privacy().is_public(key)) {
-            Some(key) => {
-                Err(format!("`{key}` may have private values; to search it, start the server with --show-values"))
-            }
+            Some(key) => Err(format!(
+                "`{key}` may have private values, and this search reads it; to search it, start the server with --show-values"
+            )),
             None => Ok(()),
         }
     }

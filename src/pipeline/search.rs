@@ -208,7 +208,7 @@ impl<'a> SearchParser<'a> {
 
     fn negation(&mut self) -> Result<Node, SyntaxError> {
         let mut is_negated = false;
-        while self.takes_word(&["not", "NOT"]) {
+        while self.takes_word(&["not", "NOT"]) || !self.rest.starts_with("!=") && self.takes("!") {
             is_negated = !is_negated;
         }
         Ok(negated_if(is_negated, self.term()?))
@@ -263,6 +263,11 @@ impl<'a> SearchParser<'a> {
             None if FIELDS.contains(&word) => {
                 Err((at, format!("`{word}` is a field; compare by ==, !=, <, <=, > or >=, or a glob by ~ \"*text*\"")))
             }
+            None if matches!(word, "since" | "until")
+                && self.rest.starts_with(|first: char| first.is_ascii_digit()) =>
+            {
+                Err(self.expected("a time such as -5m or 14:13:35"))
+            }
             None => Ok(call(at, "text", Some(word))),
         }
     }
@@ -286,9 +291,27 @@ impl<'a> SearchParser<'a> {
         };
 
         *self = ahead;
-        let operator = sign.map_or(Operator::Equal, |(_, operator)| operator);
-        let value = Node { at, kind: NodeKind::Text(value) };
-        Some(Node { at, kind: NodeKind::Compare(operator, Box::new(call(at, name, None)), Box::new(value)) })
+        let compare = |operator, value: &str| {
+            let value = Node { at, kind: NodeKind::Text(value.to_owned()) };
+            Node { at, kind: NodeKind::Compare(operator, Box::new(call(at, name, None)), Box::new(value)) }
+        };
+        let Some(end) = sign.is_none().then(|| self.end_of_period(&value)).flatten() else {
+            return Some(compare(sign.map_or(Operator::Equal, |(_, operator)| operator), &value));
+        };
+        let until =
+            Node { at, kind: NodeKind::Or(vec![compare(Operator::Less, &end), compare(Operator::Equal, &end)]) };
+        Some(Node { at, kind: NodeKind::And(vec![compare(Operator::AtLeast, &value), until]) })
+    }
+
+    /// `to 14:13:55`, which has the date of its start.
+    fn end_of_period(&mut self, start: &str) -> Option<String> {
+        let mut ahead = *self;
+        let end = ahead.takes_word(&["to"]).then(|| ahead.measure()).filter(|end| end.parse::<Moment>().is_ok())?;
+        *self = ahead;
+        Some(match start.split_once('T') {
+            Some((date, _)) if !end.contains('T') => format!("{date}T{end}"),
+            _ => end,
+        })
     }
 
     /// A duration or a time, with the spaces that reports print in it: `1.20 s`, `2026-01-31 12:00:00 UTC`.

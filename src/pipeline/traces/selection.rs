@@ -44,7 +44,6 @@ impl SelectionContrast {
         root_cause::compare(&selected, &Family::new(&selected), Some(&normal), &mut causes);
         let mut values = selection_values(&both, &family, &is_selected);
         values.retain(|each| !CONNECTION_KEYS.contains(&&*each.attribute));
-        causes.root_causes.iter_mut().for_each(|cause| name_instance(cause, &values));
         Some(Self { causes, values })
     }
 
@@ -52,7 +51,10 @@ impl SelectionContrast {
     ///
     /// A selection such as one tenant has normal traces too, so a cause
     /// that was found within it stays. In a selection by symptom, such a cause only tells bad traces from worse ones.
-    pub(crate) fn explain(self, analysis: &mut Analysis, context: &Context) -> Vec<SelectionValue> {
+    pub(crate) fn explain(mut self, analysis: &mut Analysis, context: &Context) -> Vec<SelectionValue> {
+        let public = self.values.iter().filter(|each| context.privacy().is_public(&each.attribute));
+        self.causes.root_causes.iter_mut().for_each(|cause| name_instance(cause, public.clone()));
+
         let is_by_symptom = context.conditions().concern_symptoms();
         let has_cause = |of: &Analysis| of.root_causes.first().is_some_and(|cause| cause.confidence > Confidence::Low);
         let has_reference = analysis.compared.as_ref().is_some_and(|compared| !compared.searched);
@@ -88,8 +90,8 @@ fn with_consumers(store: &SpanStore, is_marked: Vec<bool>) -> Vec<bool> {
 }
 
 /// The search for causes names an instance that differs from its peers, but a selection may have no trace of those.
-fn name_instance(cause: &mut RootCause, values: &[SelectionValue]) {
-    let only = values.iter().find(|each| {
+fn name_instance<'a>(cause: &mut RootCause, mut values: impl Iterator<Item = &'a SelectionValue>) {
+    let only = values.find(|each| {
         each.service.as_ref() == Some(&cause.service)
             && INSTANCE_KEYS.contains(&&*each.attribute)
             && each.selected_with == each.selected

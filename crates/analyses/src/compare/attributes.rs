@@ -108,7 +108,11 @@ pub fn selection_values(store: &SpanStore, family: &Family, is_selected: &[bool]
     let found =
         [by_kind, pooled].into_iter().flat_map(|strata| distinguish(store, family, TraceGroup::Failed, &strata));
     let mut seen = HashSet::new();
-    let distinct = found.filter(|found| seen.insert(found.value.clone()));
+    // Two names of one host say the same, and two flags that are both `true` do not.
+    let distinct = found.filter(|found| {
+        let is_flag = found.value.parse::<bool>().is_ok() || found.value.parse::<f64>().is_ok();
+        seen.insert((is_flag.then(|| found.attribute.clone()), found.value.clone()))
+    });
     let value = |Distinction { service, attribute, value, with, of, others_with, others, .. }| {
         filled!(SelectionValue { service, attribute, value, selected_with: with, selected: of, others_with, others })
     };

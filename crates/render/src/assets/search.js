@@ -102,7 +102,7 @@ class SearchParser {
 
   /** @returns {SpanTest} */
   term() {
-    if (this.take(/^(not|NOT)(?![^\s(])/)) {
+    if (this.take(/^((not|NOT)(?![^\s(])|!(?!=))/)) {
       const inner = this.term();
       return (span, trace) => !inner(span, trace);
     }

@@ -43,18 +43,18 @@ impl Failures {
         let top = *way.last().filter(|top| top.parent() == 0)?;
 
         let is_own_call = top.kind() == SpanKind::Client && way.len() <= 2 && !self.has_http_code(top);
-        if is_own_call && self.ending(top) == Ending::Deadline {
+        if is_own_call && self.ending(top) == Ending::Deadline && is_timer(top) {
             return Some(Departure::Expired);
         }
 
-        // A caller with a timeout of its own answers with an error, or goes on without the result.
-        let is_cancelled = |span: StoredSpan<'_>| self.ending(span) == Ending::Cancelled;
-        let has_left = !top.has_failed() || is_cancelled(top);
+        // Only codes count: a message may as well speak of a cancelled order. And a caller with a timeout of its own answers
+        // with an error, or goes on without the result.
+        let has_left = self.has_cancel_code(top) || !top.has_failed() && self.has_cancel_code(span);
         let ended_together = way.windows(2).all(|pair| {
             offset(pair[1], pair[0]).saturating_add(pair[0].duration()).saturating_add(promptly(pair[1]))
                 >= pair[1].duration()
         });
-        (is_cancelled(span) && has_left && ended_together).then_some(Departure::Cancelled)
+        (self.ending(span) == Ending::Cancelled && has_left && ended_together).then_some(Departure::Cancelled)
     }
 }
 

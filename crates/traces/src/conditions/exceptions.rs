@@ -1,7 +1,7 @@
 //! The exception of a span as fields, for conditions and groups. SDKs record it as an event, and some formats as attributes.
 
 use crate::calls::raised_at;
-use crate::store::{Any, StoredSpan, Sym};
+use crate::store::{Any, Rows, StoredSpan, Sym};
 use std::borrow::Cow;
 
 /// A part of the exception of a span.
@@ -40,8 +40,13 @@ impl ExceptionField {
     #[doc(hidden)]
     pub fn of(self, span: StoredSpan<'_>, key: Sym) -> Option<Cow<'_, str>> {
         let store = span.store();
+        let is_exception = |rows: &Rows| {
+            let mut keys =
+                [Self::Type, Self::Message, Self::Stack].into_iter().filter_map(|part| store.key(part.key()));
+            keys.any(|key| store.attributes().find(*rows, key).is_some())
+        };
         let of_events =
-            || span.events().fold(None, |last, event| store.attributes().find(event.attributes, key).or(last));
+            || store.attributes().find(span.events().map(|event| event.attributes).filter(is_exception).last()?, key);
         let Any::Str(text) = span.attribute(key).or_else(of_events)? else { return None };
 
         let text = store.text(text);

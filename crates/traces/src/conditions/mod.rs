@@ -487,7 +487,7 @@ impl Condition {
             Self::Text(Field::Status, ..) if is_open && span.status() == StatusCode::Unset => None,
             Self::Text(field, wanted, pattern) => match (text_of(field, store, span), field) {
                 (Some(text), _) => Some(pattern.matches(&text) == *wanted),
-                (None, Field::Exception(..)) if is_open || span.dropped()[1] > 0 => None,
+                (None, Field::Exception(..)) if is_open || !words::is_complete(span) => None,
                 (None, Field::Attribute(key)) if attribute(store, span, *key).is_none() => {
                     (span.dropped()[0] == 0).then_some(!wanted)
                 }

@@ -25,15 +25,14 @@ pub(super) fn by_duration(
     value: &Node,
 ) -> Result<Vec<Option<bool>>, SyntaxError> {
     let nanos = super::duration(value)?;
-    let meets = |period: Range<u64>| operator.holds((period.end - period.start) as f64, nanos);
-    let mut answers: Vec<_> = trace_periods(store).into_iter().map(|period| period.map(meets)).collect();
+    let length = |period: Range<u64>| (period.end - period.start) as f64;
+    let mut lengths: Vec<_> = trace_periods(store).into_iter().map(|period| period.map(length)).collect();
 
     // A trace with a span that has not ended may take any time longer.
-    let at_length = operator.holds(f64::INFINITY, nanos);
     for span in store.iter().filter(|span| span.end() == 0) {
-        answers[span.trace()].take_if(|answer| *answer != at_length);
+        lengths[span.trace()].take_if(|length| *length <= nanos);
     }
-    Ok(answers)
+    Ok(lengths.into_iter().map(|length| Some(operator.holds(length?, nanos))).collect())
 }
 
 /// By trace: whether its start compares so with a value.

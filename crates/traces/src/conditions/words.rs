@@ -9,7 +9,7 @@ pub(super) const KEYS: [&str; 4] = ["error.type", "exception.message", "exceptio
 /// Fewer digits could be a number or a word.
 const MIN_ID_DIGITS: usize = 8;
 
-/// By span: whether it has the text. That is unknown if it may be in an event that was dropped.
+/// By span: whether it has the text. That is unknown if it may be in a part of the span that is not recorded.
 pub(super) fn answers(store: &SpanStore, text: &str) -> Vec<Option<bool>> {
     let wanted = text.to_lowercase();
     let keys: Vec<Sym> = KEYS.iter().filter_map(|key| store.key(key)).collect();
@@ -35,8 +35,12 @@ pub(super) fn answers(store: &SpanStore, text: &str) -> Vec<Option<bool>> {
         let own = [span.service(), span.name(), span.status_message()].into_iter().chain(values(span.attributes()));
         let of_events = span.events().flat_map(|event| values(event.attributes).chain([event.name]));
         let is_found = own.chain(of_events).any(&mut contains) || has_id(span);
-        let has_all_events = span.dropped()[1] == 0;
-        (is_found || has_all_events).then_some(is_found)
+        (is_found || is_complete(span)).then_some(is_found)
     };
     store.iter().map(answer).collect()
+}
+
+/// Whether a span has ended, and has lost no attribute or event.
+pub(super) fn is_complete(span: StoredSpan<'_>) -> bool {
+    span.end() != 0 && span.dropped()[..2] == [0, 0] && span.events().all(|event| event.dropped_attributes == 0)
 }

@@ -1,8 +1,8 @@
 //! The critical paths of all traces together: how long they stay in each operation, by call path.
 
 use super::critical_path::PathSearch;
-use crate::calls::{Family, Operation};
-use crate::store::{FlameStacks, Flames, SpanStore};
+use crate::calls::{Departure, Failures, Family, Operation};
+use crate::store::{FlameStacks, Flames, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use foldhash::{HashMap, HashMapExt};
 
@@ -11,7 +11,7 @@ const DEEPEST: u32 = 256;
 const NONE: u32 = u32::MAX;
 
 /// The time that critical paths spend in each operation, as a tree of calls. Each trace contributes the path of its longest
-/// root span, without the time in which it waits for work to arrive.
+/// root span, without the time in which it waits for work to arrive. A background stream that ends at its deadline has none.
 pub struct CriticalPaths {
     /// Parents before their children.
     nodes: Vec<Node>,
@@ -47,7 +47,10 @@ impl CriticalPaths {
         let mut node_of = vec![NONE; store.len()];
         let (mut way, mut search) = (Vec::new(), PathSearch::default());
         let (account, polls) = (family.account(store), family.idle_polls(store));
-        for root in family.requests(store).filter(|root| !polls[root.trace()]) {
+        let failures = Failures::new(store);
+        let is_stream =
+            |root: StoredSpan<'_>| root.has_failed() && failures.departure(family, root) == Some(Departure::Expired);
+        for root in family.requests(store).filter(|root| !polls[root.trace()] && !is_stream(*root)) {
             for segment in search.path(store, family, root.index()) {
                 if account.is_idle(store.span(segment.span)) {
                     continue;

@@ -80,6 +80,7 @@ impl Privacy {
                 for (field, value) in fields.iter_mut().filter(|(field, value)| !is_verbatim(field, value)) {
                     is_changed |= match (&attribute, field.as_str(), value) {
                         (Some(name), "value", Value::String(text)) => replace(self.attribute(name, text, None), text),
+                        (_, "instance" | "host", Value::String(text)) => replace(self.text(text), text),
                         (.., value) => self.conceal_value(value),
                     };
                 }
