@@ -78,6 +78,19 @@ fn groups_by_time_are_in_the_order_of_time() {
 }
 
 #[test]
+fn a_printed_period_includes_its_last_second() {
+    let rows = |condition: &str| {
+        let report = query(THROWN, |options| {
+            options.by.push("time(1s)".to_owned());
+            options.conditions.push(condition.to_owned());
+        });
+        report.unwrap().rows.unwrap().len()
+    };
+    assert_eq!(rows("2026-09-21 14:13:25 to 14:13:29"), rows("since 14:13:25 until 14:13:30"));
+    assert!(rows("14:13:25 to 14:13:29") > rows("14:13:25"));
+}
+
+#[test]
 fn the_cause_of_a_selection_is_no_finding() {
     let desk = copied("no-finding", ONE_SLOW);
     expect(&desk, "convert spans.zst --where >400ms --to otlp-json=slow.jsonl", 0, &[]);

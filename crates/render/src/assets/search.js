@@ -126,7 +126,7 @@ class SearchParser {
   measure() {
     const bound = this.take(/^(since|until)[ =](?=["']?-?\d)/)?.[1];
     if (bound) return this.start(bound === "since" ? ">=" : "<");
-    if (TIME.test(this.rest)) return this.start("=");
+    if (TIME.test(this.rest)) return this.period();
 
     const field = this.take(/^@?(duration|trace\.duration|trace\.start)(?![\w.]):?/)?.[1];
     if (!field && !/^[<>]/.test(this.rest)) return null;
@@ -150,6 +150,13 @@ class SearchParser {
     const [, day, clock = "00:00"] = this.take(TIME) ?? this.expect(/^["']?(\d{4}-\d\d-\d\d)(?!T)["']?/, "a time in UTC, such as 12:00:00");
     const time = Date.parse(`${day ?? new Date(this.latest).toISOString().slice(0, 10)}T${clock}Z`);
     return !day && time - this.latest > DAY_MS / 2 ? time - DAY_MS : time;
+  }
+
+  /** A time alone, or two with `to`. The last second is included. @returns {SpanTest} */
+  period() {
+    const from = this.time();
+    const to = this.take(/^to (?=\d)/) ? this.time() : from;
+    return (_, { start }) => start !== null && from <= start && start < to + 1000;
   }
 
   /** A start equals a time during one second. @param {string} sign @returns {SpanTest} */
