@@ -258,7 +258,7 @@ impl<'a> SearchParser<'a> {
         // In `checkout >200ms`, the sign begins another term: an attribute has no unit.
         let is_alone = !is_field(word) && self.text[..self.at()].ends_with(' ') && { *self }.without_field().is_some();
         match (!is_alone).then(|| self.sign()).flatten() {
-            Some(sign) => self.comparison(subject, sign),
+            Some(sign) => self.comparison(&subject, sign),
             None if is_call || name_of(&subject) == "failed" => Ok(subject),
             None if FIELDS.contains(&word) => {
                 Err((at, format!("`{word}` is a field; compare by ==, !=, <, <=, > or >=, or a glob by ~ \"*text*\"")))
@@ -332,7 +332,7 @@ impl<'a> SearchParser<'a> {
         Ok(Some(&self.advance(length + 2)[1..=length]))
     }
 
-    fn comparison(&mut self, field: Node, (sign, operator): (&str, Operator)) -> Result<Node, SyntaxError> {
+    fn comparison(&mut self, field: &Node, (sign, operator): (&str, Operator)) -> Result<Node, SyntaxError> {
         let (at, name) = (self.at(), name_of(&field));
         let quotation = self.quotation()?;
         let is_bare = quotation.is_none();

@@ -277,6 +277,8 @@ impl CheckOptions {
                     .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
             };
             match results {
+                // A model of the user's may find the result in any field.
+                Ok(results) if session.is_some() => self.add(results, report),
                 Ok(results) => self.add(source.unless_omitted(results), report),
                 Err(error) => {
                     let message = explain(&error, history);

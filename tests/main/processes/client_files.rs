@@ -82,7 +82,7 @@ def final_reads():\n    yield 'add-and-get', None, 0"
     });
     assert!(inputs[0] == inputs[1] && inputs[0] != inputs[2]);
 
-    finish(&mut project.run("--duration 500ms --model-option initial=5"), 1);
+    finish(&mut project.run("--duration 500ms --clients 1 --model-option initial=5"), 1);
     assert_eq!(verdicts(&finish(&mut project.run("--duration 500ms --workload bank"), 0)), ["constant-total holds"]);
 }
 

@@ -3,7 +3,7 @@
 
 use super::calls::Calls;
 use super::cause::{BlameShift, Cause, Passing, Trend};
-use super::clue::{Change, Clue, Scope};
+use super::clue::{Change, Clue};
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release::Release;
 use super::explain::attribution::{Attribution, Inquiry};
@@ -14,7 +14,6 @@ use super::rules::Rule;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Reach;
 use super::{MAX_CAUSES, causes, finding, monotonic, score};
-use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Finding};
 use causet_checkers::order::Sort;
@@ -67,7 +66,7 @@ impl<'a> Conclusion<'a> {
         let unranked = causes::unranked(contrast, suspects).into_iter().map(|cause| (cause, false));
         for (mut cause, is_ranked) in ranked.chain(unranked) {
             let clue = &cause.story.clue.clone();
-            if !is_ranked && self.covers(&cause) || !is_wanted(clue) || self.has_callee(known, &cause) {
+            if !is_ranked && self.covers(&cause) || !is_wanted(clue) {
                 continue;
             }
             cause.facts.reach = reach;
@@ -123,14 +122,6 @@ impl<'a> Conclusion<'a> {
 
     fn covers(&self, cause: &Cause<'_>) -> bool {
         cause.severity() <= self.most_severe.as_ref().and_then(Cause::severity)
-    }
-
-    /// An instance that only ran during an incident differs from the others in its calls to one of the first `known` causes.
-    fn has_callee(&self, known: usize, Cause { story, .. }: &Cause<'_>) -> bool {
-        let is_known = |callee: &str| self.told[..known].iter().any(|told| told.cause.service == callee);
-        story.clue.scope != Scope::All
-            && story.clue.callee(story.contrast.now).is_some_and(is_known)
-            && Rule::KnownCallee.applies_to(story.clue.service)
     }
 
     fn add_passing(&mut self, mut cause: Cause<'_>, passing: Passing) {
@@ -210,13 +201,8 @@ impl Told<'_> {
         self.cause.story.contrast.baseline
     }
 
-    /// The operation that fails, if it is about errors.
-    fn failing(&self) -> Option<&Operation<String>> {
-        if let Change::Failures(of, _) = self.cause.change() { Some(of) } else { None }
-    }
-
     fn is_error(&self) -> bool {
-        self.failing().is_some()
+        matches!(self.cause.change(), Change::Failures(..))
     }
 
     /// Whether these are errors that requests also have outside of an incident.
@@ -263,18 +249,6 @@ impl Told<'_> {
         // What explains a queue says nothing about the errors of its service.
         let is_explained = self.seen_in != known.service && self.seen_in == new.seen_in;
         if is_explained && (self.is_error() || !new.is_error()) && Rule::SameQueue.applies_to(&other.service) {
-            return true;
-        }
-
-        // The whole input dilutes the errors of an incident, and successes have no past. Both may blame the other end of a call.
-        let [part, whole] = [known, other].map(|cause| cause.story.contrast.now.traces);
-        let is_diluted =
-            other.story.contrast.has_reference() && whole.start_ns <= part.start_ns && part.end_ns <= whole.end_ns;
-        let is_same_link = self.failing().zip(new.failing()).is_some_and(|(one, next)| {
-            one == next || !one.peer.is_empty() && (&one.service, &one.peer) == (&next.service, &next.peer)
-        });
-        let blames_other_end = is_same_link && other.instance.is_none() && known.service != other.service;
-        if (is_diluted || new.is_chronic()) && blames_other_end && Rule::SameErrors.applies_to(&other.service) {
             return true;
         }
 

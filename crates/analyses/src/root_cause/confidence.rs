@@ -21,17 +21,11 @@ pub(super) fn of_suspect(contrast: Contrast<'_>, at: usize, suspects: &[Suspect<
         return Confidence::Low;
     }
     let suspect = &suspects[at];
-    // The duration of a whole operation includes its calls, which another suspect may have slowed down.
-    let is_whole = matches!(clue.change, Change::MoreCalls(..) | Change::Sequential(..));
-    let rival = suspects.get(1).filter(|second| is_whole || !is_independent(second, &suspects[..1]));
     let is_high = at == 0
         && contrast.has_reference()
         && reaches_requests(contrast, suspect, clue)
         && !has_unexplained_call(contrast, &[suspect.service], suspects)
-        && (has_sound_witness(contrast, suspect, suspects) || !Rule::StalledWitness.applies_to(suspect.service))
-        && rival.is_none_or(|rival| {
-            rival.facts.score() <= SYMPTOM * suspect.facts.score() || !Rule::CloseRival.applies_to(suspect.service)
-        });
+        && (has_sound_witness(contrast, suspect, suspects) || !Rule::StalledWitness.applies_to(suspect.service));
     if is_high { Confidence::High } else { Confidence::Medium }
 }
 

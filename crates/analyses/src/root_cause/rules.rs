@@ -42,7 +42,6 @@ rules! {
     QueueBehindCallee = "queue-behind-callee": "Work queues in front of a service whose workers wait for a callee.",
     StalledCaller = "stalled-caller": "To a process that stalls, its callees only seem slow.",
     Timeout = "timeout": "The cause of a timeout is what made the work slow, or that of like timeouts.",
-    Workaround = "workaround": "An operation does something else because its call fails.",
     SkippedCallee = "skipped-callee": "A caller fails because it skips a service that has vanished, or is behind an open breaker.",
     Overloaded = "overloaded": "A service is slow while a caller makes many more calls to it.",
 
@@ -65,17 +64,14 @@ rules! {
     EitherEnd = "either-end": "Time between two services may be lost by either.",
     UnexplainedCall = "unexplained-call": "Something below the suspect is wrong too.",
     StalledWitness = "stalled-witness": "Only a process that is slow itself has timed the suspect.",
-    CloseRival = "close-rival": "The second suspect is nearly as good.",
 
     // Incidents.
     Precedent = "precedent": "The reference has an incident like this one.",
     WarmUp = "warm-up": "A slowdown fades after the start of the input, or of an instance.",
     Brief = "brief": "A mild slowdown is soon over.",
     Echo = "echo": "A minor change accompanies a harmless one.",
-    KnownCallee = "known-callee": "An instance only differs in its calls to a known cause.",
     SameZone = "same-zone": "A zone stands for its hosts and instances.",
     SameQueue = "same-queue": "A queue has been explained already.",
-    SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
     Superseded = "superseded": "What is over, rare, or was always there ranks below the present incident.",
 }
 

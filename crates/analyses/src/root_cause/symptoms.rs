@@ -8,7 +8,6 @@ use super::measures::point::Point;
 use super::measures::timing::Place;
 use super::rules::Rule;
 use super::suspect::Suspect;
-use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
@@ -91,7 +90,6 @@ impl<'a> Scene<'a, '_> {
             by(Rule::SlowCallee, self.waits_for_slow_callee(clue))
                 .or_else(|| by(Rule::QueueBehindCallee, self.queues_behind_callee(clue)))
                 .or_else(|| by(Rule::Timeout, self.times_out(clue)))
-                .or_else(|| by(Rule::Workaround, self.works_around_failure(clue)))
                 .or_else(|| self.skips_callee(clue))
                 .or_else(|| self.is_overloaded(clue))
         };
@@ -232,32 +230,6 @@ impl<'a> Scene<'a, '_> {
             .take_while(|_| failing.lacks_spans())
             .find(|other| other.service != clue.service);
         alike.into_iter().chain(slowdown).max_by(|a, b| a.weight.total_cmp(&b.weight)).map(|cause| cause.service)
-    }
-
-    /// An operation whose call fails does something else instead: it asks the database if the cache is down.
-    fn works_around_failure(&self, clue: &Clue<'a>) -> Option<&'a str> {
-        let [service, name] = match clue.change {
-            Change::Timing(Place::Own { service, operation, .. }, _) if clue.scope == Scope::All => {
-                [service, operation]
-            }
-            Change::MoreCalls(Point { of, .. }, ..) | Change::EarlyEnd(Point { of, .. }, _) => [&of.service, &of.name],
-            _ => return None,
-        };
-        let operation = Operation { service: service.clone(), name: name.clone(), peer: String::new() };
-        let calls = &self.repertoires.get(&operation)?.calls;
-        let is_called = |cause: &Clue<'_>| {
-            let Change::Failures(failing, _) = cause.change else { return false };
-            let is_it = |[answered, call]: &[String; 2]| {
-                answered == cause.service || failing.service == *service && *call == failing.name
-            };
-            calls.keys().any(|point| is_it(&point.after))
-        };
-        // A stalled process makes its own calls time out.
-        let callees = self
-            .failing_callees(service)
-            .map(|(cause, _)| cause)
-            .filter(|cause| !(clue.is_timing() && self.fails_late(cause)));
-        callees.filter(|cause| cause.service != clue.service).find(|cause| is_called(cause)).map(|cause| cause.service)
     }
 
     /// A caller fails or stops early because it omits a call: as all callers of that service do, or behind a circuit breaker.

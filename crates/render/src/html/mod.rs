@@ -128,7 +128,7 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
     let title = if report.analysis.findings.is_empty() { "Problems" } else { "Findings" };
     page.part("findings", title, Fold::Never, |out| cards::open(out, report, cards, links, most));
     page.part("exceptions", "Exceptions", Fold::Never, |out| {
-        exceptions::groups(out, &report.glance.exceptions, links, most.cases)
+        exceptions::groups(out, &report.glance.exceptions, links, most.cases);
     });
     page.part("levels", "Consistency levels", Fold::Never, |out| {
         levels::page(out, report);

@@ -175,7 +175,7 @@ pub fn terms(form: &SearchForm, terms: &SearchTerms) -> String {
     let mut page = Page::default();
     page.part("keys", "Attributes", Fold::Never, |out| chips(out, terms.attributes.iter().map(values)));
     page.part("names", "Services", Fold::Never, |out| {
-        chips(out, terms.services.iter().map(|name| term("service", name)))
+        chips(out, terms.services.iter().map(|name| term("service", name)));
     });
     titled(form, "Services and attributes", page)
 }

@@ -162,11 +162,11 @@ impl<'a> Walk<'a> {
             (SpanKind::Client, SpanKind::Server) if child.duration() == 0 => self.workflow(parent, child),
             // A wrong clock could explain the late start, but not the duration.
             (SpanKind::Client, SpanKind::Server) if child.start() > parent.end() && outlasts() => {
-                self.hand_off(parent, child)
+                self.hand_off(parent, child);
             }
             (SpanKind::Internal, SpanKind::Internal) if !is_local && outlasts() => self.hand_off(parent, child),
             (SpanKind::Internal, _) if is_local && child.start() + child.duration() / 2 > parent.end() => {
-                self.nested(parent, child)
+                self.nested(parent, child);
             }
             _ => {}
         }
