@@ -245,7 +245,7 @@ impl<'a> SearchParser<'a> {
         if let Some((key, _)) = word.split_once(':').filter(|(key, _)| FIELDS.contains(key) || key.starts_with('@')) {
             self.advance(key.len() + 1);
             let sign = self.sign().unwrap_or(("=", Operator::Equal));
-            return self.comparison(field(at, key), sign);
+            return self.comparison(&field(at, key), sign);
         }
 
         let is_call = self.rest[word.len()..].starts_with('(');
@@ -260,6 +260,7 @@ impl<'a> SearchParser<'a> {
         match (!is_alone).then(|| self.sign()).flatten() {
             Some(sign) => self.comparison(&subject, sign),
             None if is_call || name_of(&subject) == "failed" => Ok(subject),
+            None if RELATIVES.contains(&word) => Ok(call(at, word, None)),
             None if FIELDS.contains(&word) => {
                 Err((at, format!("`{word}` is a field; compare by ==, !=, <, <=, > or >=, or a glob by ~ \"*text*\"")))
             }
@@ -333,7 +334,7 @@ impl<'a> SearchParser<'a> {
     }
 
     fn comparison(&mut self, field: &Node, (sign, operator): (&str, Operator)) -> Result<Node, SyntaxError> {
-        let (at, name) = (self.at(), name_of(&field));
+        let (at, name) = (self.at(), name_of(field));
         let quotation = self.quotation()?;
         let is_bare = quotation.is_none();
         let text = match quotation {

@@ -1,8 +1,8 @@
 //! The line that raised an exception, from the text of its stack.
 
 /// Parts of the paths of installed libraries and runtimes.
-const LIBRARIES: [&str; 7] =
-    ["-packages/", "/lib/python", "node_modules/", "node:", "/gems/", "/pkg/mod/", "java.base/"];
+const LIBRARIES: [&str; 8] =
+    ["-packages/", "/lib/python", ".pyx", "node_modules/", "node:", "/gems/", "/pkg/mod/", "java.base/"];
 
 /// The innermost frame of the application, or else of a library, as `views.py:41`. `stack` is an `exception.stacktrace`.
 #[doc(hidden)]
