@@ -107,7 +107,9 @@ def failing_tests(executable: str, rules: list[str], filters: list[str]) -> list
     if not rules or not filters:
         return []
     return re.findall(
-        r"^test (\S+) \.\.\. FAILED", without(rules, [executable, "--include-ignored", *filters], REPOSITORY).stdout, re.MULTILINE
+        r"^test (\S+) \.\.\. FAILED",
+        without(rules, [executable, "--include-ignored", *filters], REPOSITORY).stdout,
+        re.MULTILINE,
     )
 
 
