@@ -142,7 +142,9 @@ impl<'a> Fields<'a> {
 
     #[inline(always)]
     pub(super) fn says(self) -> Result<Says<'a>, String> {
-        let has_result = self.result().is_some();
+        // Our recorder for Go writes all other fields, and omits only an output that is null.
+        let has_all_others = self.key.is_some() && self.input.is_some() && self.status.is_some();
+        let has_result = has_all_others || self.result().is_some();
         let (Some(process), Some(function)) = (self.process, self.function) else {
             return Err("expected `process` and `f`".into());
         };
