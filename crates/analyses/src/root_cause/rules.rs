@@ -72,6 +72,7 @@ rules! {
     Echo = "echo": "A minor change accompanies a harmless one.",
     SameZone = "same-zone": "A zone stands for its hosts and instances.",
     SameQueue = "same-queue": "A queue has been explained already.",
+    SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
     Superseded = "superseded": "What is over, rare, or was always there ranks below the present incident.",
 }
 
