@@ -3,7 +3,7 @@
 
 use super::calls::Calls;
 use super::cause::{BlameShift, Cause, Passing, Trend};
-use super::clue::{Change, Clue};
+use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release::Release;
 use super::explain::attribution::{Attribution, Inquiry};
@@ -67,7 +67,7 @@ impl<'a> Conclusion<'a> {
         let unranked = causes::unranked(contrast, suspects).into_iter().map(|cause| (cause, false));
         for (mut cause, is_ranked) in ranked.chain(unranked) {
             let clue = &cause.story.clue.clone();
-            if !is_ranked && self.covers(&cause) || !is_wanted(clue) {
+            if !is_ranked && self.covers(&cause) || !is_wanted(clue) || self.has_callee(known, &cause) {
                 continue;
             }
             cause.facts.reach = reach;
@@ -123,6 +123,14 @@ impl<'a> Conclusion<'a> {
 
     fn covers(&self, cause: &Cause<'_>) -> bool {
         cause.severity() <= self.most_severe.as_ref().and_then(Cause::severity)
+    }
+
+    /// An instance that only ran during an incident differs from the others in its calls to one of the first `known` causes.
+    fn has_callee(&self, known: usize, Cause { story, .. }: &Cause<'_>) -> bool {
+        let is_known = |callee: &str| self.told[..known].iter().any(|told| told.cause.service == callee);
+        story.clue.scope != Scope::All
+            && story.clue.callee(story.contrast.now).is_some_and(is_known)
+            && Rule::KnownCallee.applies_to(story.clue.service)
     }
 
     fn add_passing(&mut self, mut cause: Cause<'_>, passing: Passing) {
@@ -231,7 +239,10 @@ impl Told<'_> {
             && (other.is_over() && self.is_error()
                 || other.has_fallen && self.slows_requests(MEDIUM_SLOWDOWN)
                 || other.is_chronic() && self.slows_requests(HIGH_SLOWDOWN) && self.baseline() == Baseline::Period
-                || other.is_rare() && !self.is_rare() && self.cause.is_likely() && self.is_error())
+                || other.is_rare()
+                    && !self.is_rare()
+                    && self.cause.is_likely()
+                    && (self.is_error() || self.slows_requests(HIGH_SLOWDOWN)))
     }
 
     fn slows_requests(&self, factor: f64) -> bool {

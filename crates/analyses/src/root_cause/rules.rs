@@ -70,6 +70,7 @@ rules! {
     WarmUp = "warm-up": "A slowdown fades after the start of the input, or of an instance.",
     Brief = "brief": "A mild slowdown is soon over.",
     Echo = "echo": "A minor change accompanies a harmless one.",
+    KnownCallee = "known-callee": "An instance only differs in its calls to a known cause.",
     SameZone = "same-zone": "A zone stands for its hosts and instances.",
     SameQueue = "same-queue": "A queue has been explained already.",
     SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
