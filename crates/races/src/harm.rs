@@ -9,6 +9,10 @@ use causet_traces::statements::{SqlOperand, SqlVerb};
 
 /// What is missing to know that a write, which follows a read that missed another request, did lasting harm.
 pub(crate) fn harm(read: Step<'_>, write: Step<'_>, other: &Request) -> Doubts {
+    // The result of a subquery only reaches its own statement.
+    let own_statement = read.later().take_while(|own| own.span_id == read.span_id).find(|own| own.is_write());
+    let write = own_statement.filter(|_| read.used().is_embedded()).unwrap_or(write);
+
     // A stale value that the application has read is in its later writes too.
     let mut later_of_other = writes_near(other, write.end).filter(|step| step.end > write.horizon.max(write.end));
     let is_replaced = write.later().any(|own| undoes(own, write) || read.used().is_embedded() && replaces(own, write))
