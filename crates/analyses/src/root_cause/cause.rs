@@ -101,6 +101,7 @@ pub(crate) enum Remark {
         ns: u64,
     },
     OtherErrorsOmitted,
+
     InnerSpan(String),
     /// An event that says why the spans are slow, the one that they wait for, or the one that ends their pause.
     Event(String),
@@ -118,6 +119,7 @@ pub(crate) enum Remark {
         attribute: Option<[String; 2]>,
         share: f64,
     },
+
     /// So many calls are far slower than any normal one, but too few for a proof.
     Outliers(usize),
     Grows,
