@@ -176,6 +176,29 @@ fn a_cache_is_filled_by_whichever_test_comes_first() {
 }
 
 #[test]
+fn no_selection_or_order_of_tests_that_share_a_cache_fails() {
+    let folder = &folder("cold");
+    for seed in 0..crate::sized(8, 200) {
+        let mut random = random(seed + 1);
+        let needs: Vec<Vec<_>> = (0..12).map(|test| (0..=test).map(|_| random(6)).collect()).collect();
+        let run = |file: &str, tests: &[usize]| {
+            let mut cached = std::collections::BTreeSet::new();
+            let requests = Vec::from_iter(tests.iter().map(|&test| {
+                let missed = needs[test].iter().filter(|id| cached.insert(**id));
+                missed.fold("200".to_owned(), |request, id| format!("{request};SELECT a FROM types WHERE id = {id}"))
+            }));
+            write(folder.join(file), tests.iter().copied().zip(requests.iter().map(String::as_str)));
+        };
+
+        let mut tests = Vec::from_iter(0..needs.len());
+        run("base", &tests);
+        tests.sort_by_cached_key(|_| random(1000));
+        run("head", &tests[random(12) as usize..]);
+        causet(0, folder, "diff base head --by-test --fail-on low");
+    }
+}
+
+#[test]
 fn a_form_that_is_no_longer_refused_fails_although_its_test_follows_another_redirect() {
     let folder = &folder("redirect");
     for (file, form, target) in [("base", "302", "GET /login"), ("head", "302;DELETE FROM t", "GET /list")] {

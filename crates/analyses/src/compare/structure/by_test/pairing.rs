@@ -81,46 +81,39 @@ impl TestRuns {
         TestComparison { changes: changes(sightings), ..comparison }
     }
 
-    /// The reads that no handler makes as a rule, and that the run makes no more often in all. They have only moved to the
-    /// test that now comes first.
-    fn cache_fills(&self, head: &Self) -> BTreeMap<&Statement, u64> {
-        let mut by_handler: BTreeMap<&String, Vec<&Behavior>> = BTreeMap::new();
+    /// The reads that neither a handler nor the application makes as a rule, and that the known tests make no more often in
+    /// all. They may only have moved to the test that now comes first.
+    fn cache_fills(&self, head: &Self) -> BTreeSet<&Statement> {
+        let mut by_handler: BTreeMap<&String, Vec<&Visit>> = BTreeMap::new();
         for (handler, visits) in self.tests.values().flatten() {
-            by_handler.entry(handler).or_default().extend(visits.iter().map(|visit| &visit.behavior));
+            by_handler.entry(handler).or_default().extend(visits);
         }
+        let all: Vec<&Visit> = by_handler.values().flatten().copied().collect();
+        let usual: BTreeSet<&Statement> = by_handler.values().chain([&all]).flat_map(|visits| usual(visits)).collect();
 
-        let mut totals = self.totals();
-        for behaviors in by_handler.values() {
-            let mut visits: BTreeMap<&Statement, usize> = BTreeMap::new();
-            for statement in behaviors.iter().flat_map(|behavior| BTreeSet::from_iter(behavior.statements())) {
-                let making = visits.entry(statement).or_default();
-                *making += 1;
-                if *making > 1 && 2 * *making > behaviors.len() {
-                    totals.remove(statement);
-                }
-            }
-        }
-
-        let now = head.totals();
-        totals.retain(|statement, before| !statement.is_write() && now.get(statement).is_some_and(|now| now <= before));
-
-        let mut fills = BTreeMap::new();
-        let calls = by_handler.into_values().flatten().flat_map(|behavior| &behavior.calls);
-        for call in calls.filter(|call| totals.contains_key(&*call.statement)) {
-            let most = fills.entry(&*call.statement).or_default();
-            *most = call.times.max(*most);
-        }
-        fills
+        let mut before = totals(self.tests.values());
+        let now = totals(self.tests.keys().filter_map(|test| head.tests.get(test)));
+        before.retain(|statement, before| now.get(statement).is_some_and(|now| now <= before));
+        before.into_keys().filter(|statement| !statement.is_write() && !usual.contains(statement)).collect()
     }
+}
 
-    fn totals(&self) -> BTreeMap<&Statement, u64> {
-        let mut totals = BTreeMap::new();
-        let visits = self.tests.values().flat_map(BTreeMap::values).flatten();
-        for call in visits.flat_map(|visit| &visit.behavior.calls) {
-            *totals.entry(&*call.statement).or_default() += call.times;
-        }
-        totals
+/// The statements that several of the visits make, and most of them.
+fn usual<'a>(visits: &[&'a Visit]) -> Vec<&'a Statement> {
+    let mut making: BTreeMap<&Statement, usize> = BTreeMap::new();
+    for statement in visits.iter().flat_map(|visit| BTreeSet::from_iter(visit.behavior.statements())) {
+        *making.entry(statement).or_default() += 1;
     }
+    making.retain(|_, making| *making > 1 && 2 * *making > visits.len());
+    making.into_keys().collect()
+}
+
+fn totals<'a>(runs: impl Iterator<Item = &'a TestRun>) -> BTreeMap<&'a Statement, u64> {
+    let mut totals = BTreeMap::new();
+    for call in runs.flat_map(BTreeMap::values).flatten().flat_map(|visit| &visit.behavior.calls) {
+        *totals.entry(&*call.statement).or_default() += call.times;
+    }
+    totals
 }
 
 /// A request that middleware refuses has reached no route, and is named by its path. If such requests are gone, and a route

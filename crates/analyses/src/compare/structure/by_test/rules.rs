@@ -2,7 +2,7 @@
 
 use super::{Behavior, Extent, Statement};
 use crate::outcome::TestChangeKind;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// One difference between two visits.
 #[derive(Clone)]
@@ -29,8 +29,8 @@ pub(super) struct Pair<'a> {
     pub before: &'a Behavior,
     pub now: &'a Behavior,
     pub is_get: bool,
-    /// The statements that fill a cache in whichever test comes first, each with the most times that a visit has run it.
-    pub cache_fills: &'a BTreeMap<&'a Statement, u64>,
+    /// The statements that fill a cache in whichever test comes first.
+    pub cache_fills: &'a BTreeSet<&'a Statement>,
 }
 
 impl<'a> Pair<'a> {
@@ -173,8 +173,7 @@ impl<'a> Pair<'a> {
 
             let has_name = |other: &Statement| other.name == statement.name;
             let is_more = call.times > before && self.now.times(has_name) > self.before.times(has_name);
-            let fills_cache = self.cache_fills.get(statement).is_some_and(|most| call.times <= *most);
-            if !is_more || fills_cache || before == 0 && self.replaces_loop(call.times) {
+            if !is_more || self.cache_fills.contains(statement) || before == 0 && self.replaces_loop(call.times) {
                 return None;
             }
 
