@@ -21,7 +21,7 @@ const MAX_RACE_SPANS: usize = 300_000;
 pub struct RaceOptions {
     /// Whether to also report reads followed by writes that nothing visible protects.
     pub predict: bool,
-    /// A dump or a folder of migrations with the unique constraints, which rule out predictions.
+    /// A dump or a folder of migrations with the unique constraints, which rule out predictions, and with views and triggers.
     pub schema: Option<PathBuf>,
     /// By how much the clocks of any two processes differ at most.
     pub clock_uncertainty: Option<Duration>,
@@ -134,7 +134,8 @@ impl RaceOptions {
         context.begin("races");
         let search = RaceSearch {
             clock_uncertainty: self.clock_uncertainty,
-            predict_with: self.predict.then_some(&keys),
+            schema: &keys,
+            predicts: self.predict,
             is_stopped: &|| context.stopped().is_some(),
         };
         let found = search.run(recording);

@@ -1,5 +1,6 @@
 //! Finds the writes that may conflict with an access.
 
+use crate::RaceSearch;
 use crate::cycle::{Doubts, Sent};
 use crate::request::{Access, Fate, Request, SpanKey, Step};
 use crate::rows::Overlap;
@@ -7,7 +8,7 @@ use crate::value::{Scalar, digest};
 use causet_checkers::order::Sort;
 use causet_report::outcome::MissingFact;
 use causet_traces::causal::before::ClockOrder;
-use causet_traces::statements::{SqlIsolation, SqlVerb};
+use causet_traces::statements::{DatabaseSchema, SqlIsolation, SqlVerb};
 use foldhash::{HashMap, HashSet};
 
 /// An access is compared with this many writes of each of its values, on either side in time. On a hot row the nearest writes
@@ -25,6 +26,7 @@ struct Posting {
 pub(crate) struct Conflicts<'a> {
     requests: &'a [Request],
     pub order: ClockOrder,
+    pub schema: &'a DatabaseSchema,
     /// Sorted by term and start.
     postings: Vec<Posting>,
     calls: HashMap<SpanKey, Sent<'a>>,
@@ -73,7 +75,9 @@ fn written_terms(write: Step<'_>) -> Vec<u64> {
 }
 
 impl<'a> Conflicts<'a> {
-    pub(crate) fn new(requests: &'a [Request], order: ClockOrder, is_stopped: &'a dyn Fn() -> bool) -> Self {
+    pub(crate) fn new(requests: &'a [Request], order: ClockOrder, search: &RaceSearch<'a>) -> Self {
+        let RaceSearch { schema, is_stopped, .. } = *search;
+
         // Most written values are never searched for.
         let accesses = requests.iter().flat_map(|request| &request.accesses);
         let searched: HashSet<u64> =
@@ -98,7 +102,7 @@ impl<'a> Conflicts<'a> {
         postings.sort_unstable_by_key(|posting| (posting.term, posting.start, posting.request, posting.access));
 
         let schemas_vary = requests.iter().any(|request| request.chose_schema);
-        Self { requests, order, postings, calls, schemas_vary, is_stopped }
+        Self { requests, order, schema, postings, calls, schemas_vary, is_stopped }
     }
 
     /// The requests in the order of their starts, until a limit is reached.

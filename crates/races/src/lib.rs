@@ -45,7 +45,7 @@ pub use record::RecordedRequests;
 
 use causet_checkers::order::Sort;
 use causet_report::outcome::{Race, RaceCoverage};
-use causet_traces::statements::UniqueKeys;
+use causet_traces::statements::DatabaseSchema;
 use conflicts::Conflicts;
 use findings::Findings;
 use std::time::Duration;
@@ -54,8 +54,10 @@ use std::time::Duration;
 pub struct RaceSearch<'a> {
     /// By how much any two clocks differ at most.
     pub clock_uncertainty: Option<Duration>,
-    /// The unique keys for predictions; `None` for no predictions.
-    pub predict_with: Option<&'a UniqueKeys>,
+    /// It is empty if the user has given none.
+    pub schema: &'a DatabaseSchema,
+    /// Whether to add predictions.
+    pub predicts: bool,
     /// Whether a limit was reached. The search then returns what it has.
     pub is_stopped: &'a dyn Fn() -> bool,
 }
@@ -75,13 +77,13 @@ impl RaceSearch<'_> {
         // The result must not depend on how the traces were divided into partitions.
         requests.order_by_key(|request| (request.start, request.key));
 
-        let conflicts = Conflicts::new(&requests, clocks.order(self.clock_uncertainty), self.is_stopped);
+        let conflicts = Conflicts::new(&requests, clocks.order(self.clock_uncertainty), self);
         let mut findings = Findings::default();
         for find in shapes::ALL {
             find(&conflicts, &mut findings);
         }
-        if let Some(keys) = self.predict_with {
-            predict::find(&conflicts, keys, &mut findings);
+        if self.predicts {
+            predict::find(&conflicts, self.schema, &mut findings);
         }
 
         FoundRaces { races: findings.ranked(), coverage: tally.coverage(&requests) }

@@ -6,9 +6,9 @@ use crate::findings::Findings;
 use crate::request::{Fate, Step};
 use crate::rows::Overlap;
 use causet_report::outcome::RaceKind;
-use causet_traces::statements::{IfPresent, SqlIsolation, SqlVerb, UniqueKeys};
+use causet_traces::statements::{DatabaseSchema, IfPresent, SqlIsolation, SqlVerb};
 
-pub(crate) fn find<'a>(conflicts: &Conflicts<'a>, keys: &UniqueKeys, findings: &mut Findings<'a>) {
+pub(crate) fn find<'a>(conflicts: &Conflicts<'a>, keys: &DatabaseSchema, findings: &mut Findings<'a>) {
     for write in conflicts.writes(SqlVerb::Update).chain(conflicts.writes(SqlVerb::Insert)) {
         let is_atomic = match write.used().if_present {
             IfPresent::MaybeSkip if write.verb() == SqlVerb::Insert => false,
@@ -39,7 +39,7 @@ fn of_update(write: Step<'_>) -> Option<Cycle<'_>> {
     Some(Cycle { columns: columns.filter(|_| !write.is_key_value()).collect(), ..prediction(kind, read, write) })
 }
 
-fn of_insert<'a>(insert: Step<'a>, keys: &UniqueKeys) -> Option<Cycle<'a>> {
+fn of_insert<'a>(insert: Step<'a>, keys: &DatabaseSchema) -> Option<Cycle<'a>> {
     let checks: Vec<Step<'a>> = insert.checks().map(|check| check.read).collect();
 
     // A check is superseded by a later one that tests at least its columns.

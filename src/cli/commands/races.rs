@@ -24,7 +24,7 @@ pub(in crate::cli) struct Arguments {
     /// Also report reads followed by writes that nothing visible protects; these never fail the run
     #[arg(long)]
     predict: bool,
-    /// The unique constraints for --predict: a folder of migrations, or the output of `pg_dump --schema-only`
+    /// The views and triggers, and the unique constraints for --predict: a folder of migrations, or the output of `pg_dump --schema-only`
     #[arg(long, value_name = "PATH")]
     schema: Option<PathBuf>,
     /// By how much the clocks of any two processes differ at most, such as 2ms; 0ms on one machine
@@ -52,9 +52,6 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             schema: args.schema.clone().or(configured.schema),
             clock_uncertainty: args.clock_uncertainty.or(configured.clock_uncertainty),
         };
-        if args.schema.is_some() && !options.predict {
-            return Err("--schema only affects predictions; add --predict".to_owned());
-        }
 
         let mut inputs = args.inputs.inputs(KeyMode::Auto)?;
         if let Some(plan) = &plan {

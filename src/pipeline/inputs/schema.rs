@@ -2,13 +2,13 @@
 
 use crate::formats::Source;
 use crate::outcome::{InputError, Warning};
-use causet_traces::statements::UniqueKeys;
+use causet_traces::statements::DatabaseSchema;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 #[derive(Default)]
 pub(crate) struct Schema {
-    pub keys: UniqueKeys,
+    pub keys: DatabaseSchema,
     /// The statements that could not be parsed.
     pub skipped: Vec<Warning>,
 }

@@ -13,7 +13,7 @@ use causet::calls::Family;
 use causet::outcome::{Race, RaceCoverage};
 use causet::store::{Any, NewSpan, SpanStore, StoreBuilder};
 use causet_races::{RaceSearch, RecordedRequests};
-use causet_traces::statements::UniqueKeys;
+use causet_traces::statements::DatabaseSchema;
 
 /// No time is a whole millisecond, which would look like a coarse clock.
 const EPOCH_NS: u64 = 1_700_000_000_000_000_123;
@@ -77,11 +77,13 @@ fn store(spans: &[Span]) -> SpanStore {
 }
 
 /// Searches groups of whole traces.
-fn search(groups: &[&[Span]], predict_with: Option<&UniqueKeys>) -> (Vec<Race>, RaceCoverage) {
+fn search(groups: &[&[Span]], predict_with: Option<&DatabaseSchema>) -> (Vec<Race>, RaceCoverage) {
     let mut recording = RecordedRequests::default();
     for store in groups.iter().map(|spans| store(spans)) {
         recording.merge(RecordedRequests::of(&store, &Family::new(&store), None, false, &|| false));
     }
-    let found = RaceSearch { clock_uncertainty: None, predict_with, is_stopped: &|| false }.run(recording);
+    let schema = &predict_with.cloned().unwrap_or_default();
+    let found = RaceSearch { clock_uncertainty: None, schema, predicts: predict_with.is_some(), is_stopped: &|| false }
+        .run(recording);
     (found.races, found.coverage)
 }

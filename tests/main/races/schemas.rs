@@ -2,7 +2,7 @@
 
 use super::{Span, store};
 use causet::pipeline::{Context, Inputs, RaceOptions, races};
-use causet_traces::statements::{Statements, UniqueKeys};
+use causet_traces::statements::{DatabaseSchema, Statements};
 use std::fs;
 
 /// A script that gives `t.k` a unique key, and one that takes it away.
@@ -28,13 +28,13 @@ const MIGRATIONS: &[[&str; 2]] = &[
     ["COPY t FROM stdin;\nit's\n\\.\nALTER TABLE t ADD UNIQUE (k);\n-- +goose Down\nDROP TABLE t", "DROP TABLE u, t"],
 ];
 
-pub(super) fn keys_of(script: &str) -> UniqueKeys {
-    let mut keys = UniqueKeys::default();
+pub(super) fn keys_of(script: &str) -> DatabaseSchema {
+    let mut keys = DatabaseSchema::default();
     assert!(keys.apply(script).is_empty(), "{script}");
     keys
 }
 
-fn has_key(keys: &UniqueKeys) -> bool {
+fn has_key(keys: &DatabaseSchema) -> bool {
     let store = store(&[Span::statement(0, 0, "postgresql", "SELECT 1 FROM t WHERE k = 1 AND gone IS NULL")]);
     let check = Statements::new(&store).read(store.span(0)).unwrap();
     check.template.table_uses().all(|used| keys.admit_one_row(used))
@@ -53,14 +53,14 @@ fn keys_come_and_go() {
 fn a_damaged_statement_is_named_and_costs_no_other_key() {
     let dump = "\\restrict abc\nCREATE TABLE a (id int);\nCREATE UNIQUE INDEX ON;\nCREATE TABLE t (k int UNIQUE)";
     for line_end in ["\n", "\r\n", "\r"] {
-        let mut keys = UniqueKeys::default();
+        let mut keys = DatabaseSchema::default();
         assert_eq!(keys.apply(&dump.replace('\n', line_end)), [3]);
         assert!(has_key(&keys));
     }
 
     for script in MIGRATIONS.as_flattened() {
         for end in 0..script.len() {
-            let mut keys = UniqueKeys::default();
+            let mut keys = DatabaseSchema::default();
             keys.apply(&script[..end]);
             assert!(keys.apply("CREATE TABLE t (k int UNIQUE)").is_empty() && has_key(&keys));
         }

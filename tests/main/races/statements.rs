@@ -2,7 +2,7 @@
 
 use super::{Span, search, store};
 use causet::node::Random;
-use causet_traces::statements::{Statements, UniqueKeys, replace_literals, shape, summary};
+use causet_traces::statements::{DatabaseSchema, Statements, replace_literals, shape, summary};
 
 const PYTHON: &str = "db.statement.parameters";
 
@@ -107,7 +107,10 @@ fn each_damaged_statement_is_counted() {
             ["postgresql", "mysql", "sqlite", "redis", "mongodb"][if text.len() > 200 { 0 } else { at as usize % 5 }];
         Span::statement(at / 4, at % 4 * 2, system, text).with(PYTHON, &splice(3, &mut random))
     });
-    assert_eq!(search(&[&spans.collect::<Vec<_>>()], Some(&UniqueKeys::default())).1.statements, texts.len() as u64);
+    assert_eq!(
+        search(&[&spans.collect::<Vec<_>>()], Some(&DatabaseSchema::default())).1.statements,
+        texts.len() as u64
+    );
 }
 
 #[test]

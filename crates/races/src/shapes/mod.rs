@@ -5,7 +5,7 @@
 
 mod claims;
 mod derived;
-mod functions;
+mod hidden;
 mod inserts;
 mod locks;
 mod messages;
@@ -32,7 +32,7 @@ pub(crate) const ALL: [for<'a> fn(&Conflicts<'a>, &mut Findings<'a>); 15] = [
     repeats::find,
     resources::find,
     refusals::find,
-    functions::find,
+    hidden::find,
     // These examine the tables on which a request is in no race so far.
     claims::find,
     unclear::find,

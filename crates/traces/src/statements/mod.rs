@@ -21,7 +21,7 @@ mod text;
 pub(crate) use command_line::CommandLine;
 pub use commands::KEY_COLUMN;
 pub(crate) use languages::{masked_shape, replace_values};
-pub use schema::UniqueKeys;
+pub use schema::DatabaseSchema;
 pub use template::*;
 pub use text::{replace_literals, shape, summary};
 

@@ -31,6 +31,14 @@ pub(super) fn template(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Template {
         first_slot += count_slots(lexemes);
     }
 
+    // The tests and variables of a block are not parsed, so its writes depend on a read that is hidden.
+    let decides = |pair: &[Lexeme<'_>]| {
+        pair[0].is_any(&["BEGIN", ";"]) && pair[1].is_any(&["IF", "CASE", "FOR", "WHILE", "LOOP", "SELECT"])
+    };
+    if is_block && !steps.is_empty() && lexemes.windows(2).any(decides) {
+        steps.insert(0, StatementStep::CallFunction);
+    }
+
     Template { shape: text::shape_of(lexemes, flavor), is_key_value: false, steps }
 }
 

@@ -1,13 +1,13 @@
 //! Applies `CREATE`, `ALTER`, `RENAME` and `DROP` to the keys. Each function returns `None` for what it can't read.
 
 use super::cursor::Cursor;
-use super::{Key, KeyColumn, Name, UniqueKeys};
+use super::{DatabaseSchema, Key, KeyColumn, Name};
 
 const KEY_WORDS: [&str; 3] = ["CONSTRAINT", "INDEX", "KEY"];
 /// What MySQL calls each primary key.
 const PRIMARY: &str = "primary";
 
-impl UniqueKeys {
+impl DatabaseSchema {
     pub(super) fn define(&mut self, mut words: Cursor<'_>) -> Option<()> {
         let verb = words.name().unwrap_or_default();
         while words.take(&["OR", "REPLACE", "UNLOGGED", "IGNORE"]) {}
@@ -22,7 +22,7 @@ impl UniqueKeys {
             }
             ("alter", "index") if words.has(&["RENAME"]) => {
                 let index = words.qualified_name()?;
-                self.0.values_mut().try_for_each(|keys| rename_key(keys, &index.own, words))
+                self.keys.values_mut().try_for_each(|keys| rename_key(keys, &index.own, words))
             }
             ("rename", "table") => words.items().try_for_each(|mut pair| {
                 let table = self.resolved(pair.qualified_name()?);
@@ -30,7 +30,7 @@ impl UniqueKeys {
             }),
             ("drop", "table") => words.items().try_for_each(|mut item| {
                 let table = self.resolved(item.qualified_name()?);
-                self.0.remove(&table);
+                self.keys.remove(&table);
                 Some(())
             }),
             ("drop", "index") => words.items().try_for_each(|item| self.drop_index(item)),
@@ -42,7 +42,7 @@ impl UniqueKeys {
                     let body = body.to_lowercase();
                     let names: Vec<&str> =
                         body.split(|letter: char| !letter.is_alphanumeric() && letter != '_').collect();
-                    self.0
+                    self.keys
                         .values_mut()
                         .for_each(|keys| keys.retain(|key| key.names.iter().all(|name| !names.contains(&&**name))));
                 }
@@ -55,11 +55,11 @@ impl UniqueKeys {
     fn create_table(&mut self, mut words: Cursor<'_>) -> Option<()> {
         let keeps_existing = words.is_at(&["IF"]);
         let table = words.qualified_name()?;
-        if keeps_existing && self.0.contains_key(&table) {
+        if keeps_existing && self.keys.contains_key(&table) {
             return Some(());
         }
 
-        let keys = self.0.entry(table.clone()).or_default();
+        let keys = self.keys.entry(table.clone()).or_default();
         if !words.is_at(&["("]) {
             return Some(());
         }
@@ -77,7 +77,7 @@ impl UniqueKeys {
         let columns = key_columns(&mut words)?;
         let restricted_by = words.skip_to("WHERE").into_iter().flat_map(|()| words.columns()).collect();
         let names = name.map_or_else(|| default_names(&table, &columns), |name| vec![name]);
-        self.0.entry(table).or_default().push(Key { names, columns, restricted_by });
+        self.keys.entry(table).or_default().push(Key { names, columns, restricted_by });
         Some(())
     }
 
@@ -86,7 +86,7 @@ impl UniqueKeys {
         let index = words.qualified_name()?;
         let named_table = if words.take(&["ON"]) { Some(self.resolved(words.qualified_name()?)) } else { None };
 
-        for (table, keys) in &mut self.0 {
+        for (table, keys) in &mut self.keys {
             if named_table.as_ref().is_none_or(|named| named == table) {
                 keys.retain(|key| !key.names.contains(&index.own));
             }
@@ -97,13 +97,13 @@ impl UniqueKeys {
     fn rename_table(&mut self, table: &Name, mut words: Cursor<'_>) -> Option<()> {
         words.take(&["TO", "AS"]);
         let Name { own, schema } = words.qualified_name()?;
-        let keys = self.0.remove(table).unwrap_or_default();
-        self.0.insert(Name { own, schema: schema.or_else(|| table.schema.clone()) }, keys);
+        let keys = self.keys.remove(table).unwrap_or_default();
+        self.keys.insert(Name { own, schema: schema.or_else(|| table.schema.clone()) }, keys);
         Some(())
     }
 
     fn alter_table(&mut self, table: &Name, mut words: Cursor<'_>) -> Option<()> {
-        let keys = self.0.entry(table.clone()).or_default();
+        let keys = self.keys.entry(table.clone()).or_default();
         let action = words.name()?;
         let is_column = words.take(&["COLUMN"]);
 

@@ -1,23 +1,29 @@
-//! The unique keys that a dump or a series of migrations leaves.
+//! The unique keys, views and triggers that a dump or a series of migrations leaves.
 //!
 //! Real schemas are full of types and options that a parser of SQL lacks, and none of them matters here. So `definitions`
 //! reads only the clauses about keys, from tokens.
 
 mod cursor;
 mod definitions;
+mod routines;
 
 use super::lexer::{Flavor, lex};
 use super::{RowCondition, TableUse};
 use cursor::Cursor;
+use routines::Routines;
 use sqlparser::tokenizer::Token;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// In the files of goose, dbmate and sql-migrate, what follows these comments undoes the migration.
 const DOWN_MARKS: [&str; 3] = ["-- +goose down", "-- migrate:down", "-- +migrate down"];
 
-/// The primary keys, unique constraints and unique indexes of each table.
+/// What a database enforces and does, beyond the statements that it gets.
 #[derive(Clone, Debug, Default)]
-pub struct UniqueKeys(BTreeMap<Name, Vec<Key>>);
+pub struct DatabaseSchema {
+    /// The primary keys, unique constraints and unique indexes of each table.
+    keys: BTreeMap<Name, Vec<Key>>,
+    routines: Routines,
+}
 
 /// The name of a table or an index.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,11 +61,13 @@ impl KeyColumn {
     }
 }
 
-impl UniqueKeys {
+impl DatabaseSchema {
     /// Applies a dump or a migration. Returns the lines, from 1, of the statements that may concern a key and were skipped.
     pub fn apply(&mut self, script: &str) -> Vec<usize> {
         // With the semicolon, a first `DO` block stays one statement.
         let text = format!(";{}", statements_of(script));
+        self.routines.apply(&text);
+
         let flavor = match () {
             () if text.contains("ENGINE=") || text.contains("TABLE `") => Flavor::MySql,
             () if text.contains("TABLE [") => Flavor::Sqlite,
@@ -79,13 +87,18 @@ impl UniqueKeys {
 
     /// Whether no table is known.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.keys.is_empty()
+    }
+
+    /// Whether one of two tables is a view of the other, or has a trigger that names it.
+    pub fn connects(&self, one: &str, other: &str) -> bool {
+        one != other && (self.routines.reaches(one, other) || self.routines.reaches(other, one))
     }
 
     /// Whether the database admits at most one row that meets the conditions of a read.
     pub fn admit_one_row(&self, read: &TableUse) -> bool {
         let table = self.resolved(Name::new(read.schema.clone(), read.table.clone()));
-        let mut keys = self.0.get(&table).into_iter().flatten();
+        let mut keys = self.keys.get(&table).into_iter().flatten();
         keys.any(|key| {
             key.restricted_by.is_subset(&read.tested)
                 && key.columns.iter().all(|column| read.equalities().any(|condition| column.is_fixed_by(condition)))
@@ -94,7 +107,7 @@ impl UniqueKeys {
 
     /// The search path is unknown, so a missing qualifier matches if only one table has the name.
     fn resolved(&self, name: Name) -> Name {
-        let later = self.0.range(Name::new(None, name.own.clone())..).map(|(table, _)| table);
+        let later = self.keys.range(Name::new(None, name.own.clone())..).map(|(table, _)| table);
         match Vec::from_iter(later.take_while(|table| table.own == name.own))[..] {
             [only] if only.schema.is_none() || name.schema.is_none() => only.clone(),
             _ => name,
