@@ -10,7 +10,7 @@ use causet::trace_context::{KeyRules, TraceParent, TraceState};
 use causet::{algorithms, config, gate, lab};
 use causet_checkers::history::History;
 use causet_traces::private::Privacy;
-use causet_traces::statements::{Statements, UniqueKeys, summary};
+use causet_traces::statements::{DatabaseSchema, Statements, summary};
 use std::path::Path;
 
 /// Reads bytes with a parser: the id of a format, or a name below.
@@ -34,7 +34,7 @@ pub fn examine(parser: &str, bytes: &[u8]) {
             }
         }
         "statement" => statement(&text()),
-        "schema" => drop(UniqueKeys::default().apply(&text())),
+        "schema" => drop(DatabaseSchema::default().apply(&text())),
         "script" => drop(lab::Script::read(&text(), algorithms::by_id)),
         "run-file" => drop(lab::files::read_run_file(&text(), algorithms::by_id)),
         "journal" => drop(causet::formats::journal::parse(bytes)),

@@ -5,6 +5,7 @@ use crate::calls::Family;
 use crate::compare::structure::TestRuns;
 use crate::outcome::{Answer, FullReport, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
 use crate::units::counted;
+use causet_report::outcome::Completeness;
 
 pub(crate) fn diff(
     base: &Inputs,
@@ -58,7 +59,7 @@ pub(super) fn compare(
     report: &mut FullReport,
 ) -> bool {
     let mut comparison = base.compare(head);
-    if report.is_partial() {
+    if report.completeness() == Completeness::Partial {
         let is_absence =
             |change: &TestChange| matches!(change.kind, TestChangeKind::LostLock | TestChangeKind::LostTransaction);
         if comparison.changes.extract_if(.., |change| is_absence(change)).count() > 0 {

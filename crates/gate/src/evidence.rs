@@ -29,7 +29,6 @@ pub(super) struct Facts {
     /// Whether a trace serves a call or a message. Then the others may be background work.
     pub has_requests: bool,
     pub max_weight: f64,
-    pub is_sample: bool,
 }
 
 /// About one metric or claim.
@@ -61,7 +60,6 @@ impl Evidence {
             has_undecided: !store.undecided_spans().is_clear(),
             has_requests: subject.family.serving_traces(store).contains(&true),
             max_weight: sampling.max_weight(),
-            is_sample: sampling.is_sample(store),
         };
         let mut evidence = Self { facts, leaves: BTreeMap::new() };
         evidence.gather(expression, subject, &Names::new(store))?;
@@ -97,7 +95,6 @@ impl Evidence {
         ours.has_open_spans |= theirs.has_open_spans;
         ours.has_undecided |= theirs.has_undecided;
         ours.has_requests |= theirs.has_requests;
-        ours.is_sample |= theirs.is_sample;
         ours.max_weight = ours.max_weight.max(theirs.max_weight);
         for (at, leaf) in other.leaves {
             match self.leaves.get_mut(&at) {

@@ -14,9 +14,10 @@ pub use super::subject::Observed;
 pub use super::subject::{Judged, Subject};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
+use crate::calls::Sampling;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
 use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, keys_in, other_names};
-use crate::outcome::{Answer, SpanRef};
+use crate::outcome::{Answer, Completeness, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
 
@@ -93,10 +94,11 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
 
 /// Judges an expectation.
 pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
+    let is_sample = Sampling::new(subject.store).is_sample(subject.store);
     let results = Results {
         findings: subject.findings,
         violations: subject.violations,
-        is_partial: false,
+        completeness: if is_sample { Completeness::Sampled } else { Completeness::Whole },
         stand_in: &|_| "…".to_owned(),
         is_private: &|_| false,
     };
@@ -160,15 +162,9 @@ impl Judge<'_> {
         leaf.strict.as_ref().filter(|_| may_be_faked).map_or(Ok(judged), |strict| self.leaf((node, call), strict, pass))
     }
 
-    /// Why whole traces may be absent, if they may.
-    fn lack(&self) -> Option<&'static str> {
-        let sampled = self.evidence.facts.is_sample.then_some("the traces are sampled");
-        sampled.or(self.results.is_partial.then_some("a part of the input is missing"))
-    }
-
     /// A failure that further traces could mend is unknown if traces may be absent.
     fn unless_partial(&self, judged: Judged, needs_more_traces: bool, pass: Answer) -> Judged {
-        match self.lack().filter(|_| needs_more_traces && judged.answer != pass) {
+        match self.results.completeness.lack().filter(|_| needs_more_traces && judged.answer != pass) {
             Some(lack) => {
                 Judged { answer: Answer::Unknown, detail: format!("{}; but {lack}", judged.detail), ..judged }
             }
@@ -194,7 +190,7 @@ impl Judge<'_> {
             (Shown::Keyed(seen), _) => {
                 let rule = KeyedRule::parse(call)?.expect("sightings are gathered for a rule by key");
                 let recording = Recording {
-                    lack: self.lack(),
+                    lack: self.results.completeness.lack(),
                     missing: leaf.missing,
                     stand_in: self.results.stand_in,
                     is_private: self.results.is_private,

@@ -34,8 +34,7 @@ pub struct Results<'a> {
     pub findings: &'a [Finding],
     /// `None` if there is no check.
     pub violations: Option<u64>,
-    /// Whether the account of an input says that a part of it is missing.
-    pub is_partial: bool,
+    pub completeness: crate::outcome::Completeness,
     /// What a report shows for a private value.
     pub stand_in: &'a dyn Fn(&str) -> String,
     /// Whether the values of an attribute are private.

@@ -36,7 +36,7 @@ pub fn diff_in_partitions(
                 &mut report,
             );
         }
-        report.note_losses();
+        report.note_completeness();
         report
     }))
 }

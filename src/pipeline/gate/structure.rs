@@ -8,6 +8,7 @@ use crate::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
 use crate::pipeline::{Context, Inputs, Plan, by_test, quoted};
 use crate::store::SpanStore;
 use crate::units::counted;
+use causet_report::outcome::Completeness;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
@@ -115,7 +116,8 @@ impl Run<'_> {
         let mut expectations = Vec::new();
         for HandlerDiff { handler, answer, mut lines, origin, example } in diffs {
             let lacks_a_fact = lines.iter().any(|line| line.starts_with('-'));
-            let may_be_lost = answer == Answer::Violated && lacks_a_fact && self.report.is_partial();
+            let may_be_lost =
+                answer == Answer::Violated && lacks_a_fact && self.report.completeness() == Completeness::Partial;
             let answer = if may_be_lost { Answer::Unknown } else { answer };
             if answer == Answer::Holds {
                 self.warn(

@@ -326,7 +326,7 @@ impl Run<'_> {
                     Results {
                         findings,
                         violations,
-                        is_partial: self.report.is_partial(),
+                        completeness: self.report.completeness(),
                         stand_in: &|value| self.context.privacy().stand_in(value),
                         is_private: &|name| !self.context.privacy().is_public(name),
                     },

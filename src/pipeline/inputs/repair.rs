@@ -5,6 +5,7 @@ use crate::calls::{Family, Sampling};
 use crate::outcome::Repair;
 use crate::store::SpanStore;
 use crate::store::repair::{Defect, Repaired};
+use causet_report::outcome::Completeness;
 
 /// The repairs for a report.
 pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
@@ -16,10 +17,13 @@ pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
             ("negative-duration", "the end is before the start; kept without a duration"),
             count(&|span| (1..span.start()).contains(&span.end())),
         ),
-        (
-            ("sampling", "rates and percentiles are weighted by `ot=th`; counts are of recorded spans"),
-            if sampling.max_weight() > 1.0 { count(&|span| sampling.weight(span) > 1.0) } else { 0 },
-        ),
+        if sampling.max_weight() > 1.0 {
+            let summary = "rates and percentiles are weighted by `ot=th`; counts are of recorded spans";
+            ((Completeness::SAMPLING, summary), count(&|span| sampling.weight(span) > 1.0))
+        } else {
+            let spans = if sampling.is_sample(&repaired.store) { repaired.store.len() } else { 0 };
+            ((Completeness::SAMPLING, "sampled by Jaeger; all numbers are of recorded spans"), spans)
+        },
     ];
     repaired
         .defects

@@ -124,7 +124,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
     if let Some(contrast) = contrast.filter(|_| report.cause.is_none()) {
         report.selection_values = Some(contrast.explain(&mut report.analysis, context));
     }
-    report.note_losses();
+    report.note_completeness();
     note_undecided(&store, &options, context, &mut report);
     Proviso::note(&store, context);
     if options.fail_on.is_some() && report.cause.is_none() {

@@ -203,7 +203,7 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     );
     let profiles = Profiles { base: base_profile, head: head_profile };
     add_changes(changes, &profiles, filter, report);
-    report.note_losses();
+    report.note_completeness();
     Proviso::note(head, context);
     let denial = || Proviso::denial(head, context.reading()).filter(|_| report.fail_on.is_some());
     match head.describe_undecided(0..head.len()).or_else(denial) {

@@ -61,6 +61,7 @@ fn a_sample_of_a_correct_execution_is_not_violated() {
         let sample = whole.into_iter().filter(|_| random.chance(0.5)).map(|span| Sketch { state: "ot=th:8", ..span });
         assert_verdict(&desk, &sample.collect::<Vec<_>>(), model, &[0, 3], seed);
         desk.expect("traces.count >= 48").assert_exit(&[3], seed);
+        assert!(desk.run("analyze spans.jsonl --fail-on high").text.contains("a rare failure may not be among them"));
         desk.expect("traces.count < 5").assert_exit(&[1], seed);
     }
 }

@@ -113,6 +113,9 @@ fn analysis(out: &mut String, report: &FullReport, summary: &Summary, look: &Loo
         put!(out, "{style}{}{style:#}", headline::findings(report).unwrap_or_default());
     }
     root_causes::not_searched(out, report, look);
+    if report.results.is_empty() && report.diff.is_none() {
+        headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
+    }
     repairs(out, report, look);
     match &report.analysis.trace {
         Some(trace) => {

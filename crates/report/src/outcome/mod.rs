@@ -6,6 +6,7 @@
 mod analysis;
 mod change;
 mod check;
+mod completeness;
 mod exhibit;
 mod fault;
 mod filtered;
@@ -41,6 +42,8 @@ pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction
 pub use check::{
     CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,
 };
+#[doc(hidden)]
+pub use completeness::Completeness;
 #[doc(hidden)]
 pub use exhibit::{
     Exhibits, Pairs, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace, nearest_to_marks,
@@ -214,13 +217,6 @@ impl Report {
             _ if expectation.is_excusable() && self.excuse(&expectation.fingerprint).is_some() => Answer::Holds,
             answer => answer,
         }))
-    }
-
-    /// Whether a part of the traces is known to be missing: a skipped piece, a further page, the rest of a backend's sample, or
-    /// what a run has lost. What depends on the absence of a span is then unknown.
-    #[doc(hidden)]
-    pub fn is_partial(&self) -> bool {
-        self.inputs.iter().any(|input| (input.spans > 0 || input.operations == 0) && !input.skipped.is_empty())
     }
 
     /// If findings or changes could fail the run, unreadable parts of the traces leave it undecided, and so does a

@@ -168,7 +168,7 @@ pub(super) fn analysis(
     let undecided = totals.undecided.take();
     let profiles = Profiles { base: normal.profile, head: std::mem::take(&mut totals.profile) };
     totals.replace_in(&mut report);
-    report.note_losses();
+    report.note_completeness();
     report.cause = report.cause.take().or(undecided.map(|detail| crate::outcome::Unknown::new("missing-data", detail)));
     Ok((report, ForDiff { base: survey.reference, profiles }))
 }
