@@ -5,6 +5,7 @@
 
 use super::inputs::pushdown::Catalog;
 use super::inputs::read::{can_be_read_only_once, scan_places};
+use super::traces::listing::TraceSort;
 use super::traces::query::QueryTally;
 use super::{
     AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, analyze_paths,
@@ -128,8 +129,12 @@ impl Explorer {
     }
 
     /// The first `limit` traces with a span in the scope.
-    pub(crate) fn search(&self, scope: &Scope, order: TraceOrder, limit: usize) -> Result<FullReport, String> {
-        self.query(QueryOptions { traces: Some(order), limit: Some(limit), ..scope.query() })
+    pub(crate) fn search(&self, scope: &Scope, sort: Option<&str>, limit: usize) -> Result<FullReport, String> {
+        // The error of the query would name a flag, which pages and tools do not have.
+        sort.map(TraceSort::parse).transpose()?;
+
+        let sort = sort.map(str::to_owned);
+        self.query(QueryOptions { traces: Some(TraceOrder::default()), sort, limit: Some(limit), ..scope.query() })
     }
 
     /// The first `limit` groups of the spans in the scope. `by` has fields with commas between them.

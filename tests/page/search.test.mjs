@@ -210,3 +210,48 @@ test("a file lists the traces of a dragged region, also after a reload", async (
   assert.match(await page.locator(".side .note").innerText(), /^[1-9]\d* of \d+ traces/);
   assert.deepEqual(problems, []);
 });
+
+test("the orders of a table and of the traces are in the address", async () => {
+  const path = `${BROWSE}/one-slow.jsonl.zst`;
+  for (const address of [report(["analyze", path]), await view(path)]) {
+    const { page, problems } = await open(browser, `${address}#operations`);
+    const shown = async (tab = page) => ({
+      rows: await tab.locator("#operations tbody tr").allTextContents(),
+      traces: await tab.locator(".side .list button").allTextContents(),
+    });
+    const before = await shown();
+
+    await page.locator("#operations").getByRole("button", { name: "p99" }).first().click({ clickCount: 2 });
+    await page.getByLabel("Order of the traces").selectOption("Latest");
+    const sorted = await shown();
+    assert.notDeepEqual(sorted.rows, before.rows);
+    assert.notDeepEqual(sorted.traces, before.traces);
+
+    // Typing rewrites the address of a file.
+    for (const text of ["menu", ""]) await page.getByRole("searchbox").fill(text);
+    assert.deepEqual(await shown((await open(browser, page.url())).page), sorted);
+    await page.reload();
+    await page.waitForSelector("body.ready");
+    assert.deepEqual(await shown(), sorted);
+
+    for (let step = 0; step < 3; step++) await page.goBack();
+    await page.waitForSelector("body.ready:not(:has(th[aria-sort]))");
+    assert.deepEqual(await shown(), before);
+    assert.deepEqual(problems, []);
+  }
+});
+
+test("view: a second click reverses the order of all traces or groups", async () => {
+  for (const { path, name, firsts } of [
+    { path: "search", name: "trace", firsts: [/0{31}1/, new RegExp(TRACES.toString(16).padStart(32, "0"))] },
+    { path: "groups?by=order", name: "order", firsts: [/^k-1\s/, /^k-999\s/] },
+  ]) {
+    const { page, problems } = await open(browser, `${shop}/${path}`);
+    for (const [click, direction] of ["ascending", "descending"].entries()) {
+      await follow(page.locator("th").getByRole("link", { name, exact: true }));
+      assert.equal(await page.locator(`th[aria-sort=${direction}]`).textContent(), name);
+      assert.match(await page.locator("tbody tr").first().innerText(), firsts[click]);
+    }
+    assert.deepEqual(problems, []);
+  }
+});

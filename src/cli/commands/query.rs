@@ -4,7 +4,7 @@ use crate::cli::args::{self, Global};
 use crate::cli::{limits, misplaced};
 use crate::formats::KeyMode;
 use crate::pipeline::{self, Filter, QueryOptions, Scale, TraceOrder, TracePrefix};
-use crate::query::split_fields;
+use crate::query::{GroupOrder, split_fields};
 
 /// Unlike groups, traces grow with the input, so every report has a limit unless `--limit 0` lifts it.
 const LISTED_TRACES: usize = 20;
@@ -33,7 +33,7 @@ pub(in crate::cli) struct Arguments {
     /// List the traces with a matching span, instead of groups
     #[arg(long)]
     traces: bool,
-    /// Sort groups by a column, such as p99 or errors [default: count]; or traces by slowest, latest, spans, errors or matches
+    /// Sort groups by a column, such as p99 or errors [default: count]; or traces by slowest, latest, spans, errors, matches, trace or root. Add :asc or :desc for the direction
     #[arg(long, value_name = "COLUMN")]
     sort: Option<String>,
     /// Group by service, operation, kind, status, time(1m), exception.type, exception.place or attributes; repeatable [default: one group]
@@ -79,9 +79,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let is_selection = !(conditions.is_empty() && service.is_empty() && operation.is_empty() && trace_id.is_none());
 
     // An order that only traces have implies --traces.
-    let is_of_groups = |name: &&String| !args.traces && (*name == "errors" || fields(&args.by).contains(name));
-    let order = args.sort.as_ref().filter(|name| !is_of_groups(name)).and_then(|name| TraceOrder::named(name).ok());
-    let lists_traces = args.traces || order.is_some();
+    let column = args.sort.as_deref().map(|text| GroupOrder::split_direction(text).0);
+    let is_of_groups = |name: &str| name == "errors" || fields(&args.by).iter().any(|field| field == name);
+    let lists_traces = args.traces || column.is_some_and(|name| !is_of_groups(name) && TraceOrder::named(name).is_ok());
 
     let mut options = QueryOptions {
         conditions,
@@ -90,8 +90,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         percentiles: fields(&args.percentiles),
         filter: Filter { trace: trace_id, services: service, operations: operation, since, until, reference: None },
         limit: args.reporting.limit.or(lists_traces.then_some(LISTED_TRACES)).filter(|limit| *limit > 0),
-        traces: lists_traces.then(|| order.unwrap_or_default()),
-        sort: args.sort.clone().filter(|_| order.is_none()),
+        traces: lists_traces.then(TraceOrder::default),
+        sort: args.sort.clone(),
         with_example: is_selection,
         conceals_groups: false,
     };

@@ -4,7 +4,7 @@ use super::response::{html, text};
 use crate::collect::receive::protocol::Body;
 use crate::outcome::ShownTrace;
 use crate::pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
-use crate::pipeline::{CheckRequest, Context, Data, Inputs, TraceOrder};
+use crate::pipeline::{CheckRequest, Context, Data, Inputs};
 use crate::report::search::{self, MAX_TRACES, SearchForm};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -62,6 +62,8 @@ impl Parameters {
                 "id" | "trace" => parameters.trace_ids.push(value),
                 "by" => parameters.form.by = Some(value),
                 "sort" => parameters.form.sort = Some(value),
+                // The script of the page keeps the orders of its own tables here.
+                "order" => {}
                 "limit" => {
                     let limit = value.parse().ok().filter(|limit| (1..=MAX_TRACES).contains(limit));
                     parameters.limit = Some(limit.ok_or_else(|| format!("limit: expected 1 to {MAX_TRACES}"))?);
@@ -74,10 +76,6 @@ impl Parameters {
             }
         }
         Ok(parameters)
-    }
-
-    fn order(&self) -> Result<TraceOrder, String> {
-        self.form.sort.as_deref().map_or(Ok(TraceOrder::default()), TraceOrder::named)
     }
 
     fn scope(&self) -> Result<Scope, String> {
@@ -200,8 +198,11 @@ fn bad_request(form: &SearchForm, message: &str) -> Response<Body> {
 }
 
 fn results(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
-    let report =
-        explorer.search(&parameters.scope()?, parameters.order()?, parameters.limit.unwrap_or(LISTED_TRACES))?;
+    let report = explorer.search(
+        &parameters.scope()?,
+        parameters.form.sort.as_deref(),
+        parameters.limit.unwrap_or(LISTED_TRACES),
+    )?;
     Ok(search::results(&parameters.form, &report))
 }
 

@@ -2,6 +2,7 @@
 
 use crate::calls::Family;
 use crate::outcome::MatchingTrace;
+use crate::query::GroupOrder;
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
 use std::cmp::Reverse;
@@ -24,25 +25,86 @@ pub enum TraceOrder {
     Errors,
     /// Those with the most matching spans
     Matches,
+    /// Those with the lowest ids
+    #[value(alias = "trace_id")]
+    Trace,
+    /// Those whose root spans come first by service, and then by operation
+    #[value(alias = "root span", alias = "root-span")]
+    Root,
 }
 
 impl TraceOrder {
     /// The order with this name, or by this column.
     pub(crate) fn named(name: &str) -> Result<Self, String> {
-        clap::ValueEnum::from_str(name, true)
-            .map_err(|_| "sort: expected slowest, latest, spans, errors or matches".to_owned())
+        clap::ValueEnum::from_str(name, true).map_err(|_| {
+            "sort: traces are sorted by slowest, latest, duration, start, spans, errors, matches, trace or root; \
+             :asc or :desc may follow"
+                .to_owned()
+        })
     }
 }
 
+/// The column of a [`TraceOrder`], in either direction.
+#[derive(Clone, Copy)]
+pub(crate) struct TraceSort {
+    column: TraceOrder,
+    ascends: bool,
+}
+
+impl From<TraceOrder> for TraceSort {
+    fn from(column: TraceOrder) -> Self {
+        Self { column, ascends: matches!(column, TraceOrder::Trace | TraceOrder::Root) }
+    }
+}
+
+impl TraceSort {
+    /// Parses `COLUMN`, `COLUMN:asc` or `COLUMN:desc`.
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+        let (name, ascends) = GroupOrder::split_direction(text);
+        let usual = Self::from(TraceOrder::named(name)?);
+        Ok(Self { ascends: ascends.unwrap_or(usual.ascends), ..usual })
+    }
+
+    fn rank(self, trace_id: u128, trace: &MatchingTrace) -> Rank {
+        let value = match self.column {
+            // A trace without times is neither the fastest nor the earliest.
+            TraceOrder::Slowest | TraceOrder::Latest if self.ascends && trace.start_ns == 0 => {
+                SortValue::Number(u128::MAX)
+            }
+            TraceOrder::Slowest => SortValue::Number(trace.duration_ns.into()),
+            TraceOrder::Latest => SortValue::Number(trace.start_ns.into()),
+            TraceOrder::Spans => SortValue::Number(trace.spans.into()),
+            TraceOrder::Errors => SortValue::Number(trace.errors.into()),
+            TraceOrder::Matches => SortValue::Number(trace.matches.into()),
+            TraceOrder::Trace => SortValue::Number(trace_id),
+            TraceOrder::Root => SortValue::Names(trace.service.clone(), trace.operation.clone()),
+        };
+        let value = if self.ascends { Directed::Ascending(value) } else { Directed::Descending(Reverse(value)) };
+        Rank { value, trace_id }
+    }
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum SortValue {
+    Number(u128),
+    Names(String, String),
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Directed {
+    Ascending(SortValue),
+    Descending(Reverse<SortValue>),
+}
+
 /// The id breaks ties, so that the list does not depend on the order of the input.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    value: Reverse<u64>,
+    value: Directed,
     trace_id: u128,
 }
 
 pub(crate) struct TraceList {
-    order: TraceOrder,
+    sort: TraceSort,
     limit: usize,
     traces: BTreeMap<Rank, MatchingTrace>,
 }
@@ -56,36 +118,57 @@ struct Totals {
     matches: u32,
 }
 
+impl Totals {
+    /// The row of the trace, still without its id and its names.
+    fn row(&self) -> MatchingTrace {
+        filled!(MatchingTrace {
+            start_ns: self.start.unwrap_or(0),
+            duration_ns: self.start.map_or(0, |start| self.end.saturating_sub(start)),
+            spans: self.spans.into(),
+            errors: self.errors.into(),
+            matches: self.matches.into(),
+        })
+    }
+}
+
 impl TraceList {
-    pub(crate) fn new(order: TraceOrder, limit: usize) -> Self {
-        Self { order, limit, traces: BTreeMap::new() }
+    pub(crate) fn new(sort: impl Into<TraceSort>, limit: usize) -> Self {
+        Self { sort: sort.into(), limit, traces: BTreeMap::new() }
+    }
+
+    /// Whether the order depends on the root of every matching trace, which only whole spans show.
+    pub(crate) fn needs_roots(&self) -> bool {
+        self.sort.column == TraceOrder::Root
     }
 
     /// Adds the traces of the matching spans. The store has whole traces that were not added before.
     pub(crate) fn add(&mut self, store: &SpanStore, matching: &[u32]) {
-        let mut is_changed = false;
-        for (totals, trace_id) in totals(store, matching).iter().zip(store.traces()) {
-            is_changed |= totals.matches > 0 && self.offer(*trace_id, totals);
+        let all = totals(store, matching);
+        let found = store.traces().iter().zip(&all).filter(|(_, totals)| totals.matches > 0);
+        let rows = found.map(|(trace_id, totals)| (*trace_id, totals.row()));
+
+        if self.needs_roots() {
+            let mut rows: Vec<(u128, MatchingTrace)> = rows.collect();
+            name_after_roots(store, rows.iter_mut().map(|(trace_id, trace)| (*trace_id, trace)).collect());
+            for (trace_id, trace) in rows {
+                self.offer(trace_id, trace);
+            }
+            return;
         }
 
+        // Finding roots takes time, so other orders name only the traces that stay.
+        let mut is_changed = false;
+        for (trace_id, trace) in rows {
+            is_changed |= self.offer(trace_id, trace);
+        }
         if is_changed {
             self.name_roots(store);
         }
     }
 
     /// Returns whether the trace is among the first so far.
-    fn offer(&mut self, trace_id: u128, totals: &Totals) -> bool {
-        let start_ns = totals.start.unwrap_or(0);
-        let duration_ns = totals.start.map_or(0, |start| totals.end.saturating_sub(start));
-        let value = match self.order {
-            TraceOrder::Slowest => duration_ns,
-            TraceOrder::Latest => start_ns,
-            TraceOrder::Spans => totals.spans.into(),
-            TraceOrder::Errors => totals.errors.into(),
-            TraceOrder::Matches => totals.matches.into(),
-        };
-        let rank = Rank { value: Reverse(value), trace_id };
-
+    fn offer(&mut self, trace_id: u128, trace: MatchingTrace) -> bool {
+        let rank = self.sort.rank(trace_id, &trace);
         if self.traces.len() >= self.limit {
             if self.traces.last_key_value().is_none_or(|(last, _)| *last < rank) {
                 return false;
@@ -93,13 +176,6 @@ impl TraceList {
             self.traces.pop_last();
         }
 
-        let trace = filled!(MatchingTrace {
-            start_ns,
-            duration_ns,
-            spans: totals.spans.into(),
-            errors: totals.errors.into(),
-            matches: totals.matches.into(),
-        });
         self.traces.insert(rank, trace);
         true
     }
@@ -108,22 +184,9 @@ impl TraceList {
         self.traces.keys().map(|rank| rank.trace_id)
     }
 
-    /// Names the listed traces that are in a store after their root spans, or after the handlers to which these forward them.
+    /// Names the listed traces that are in a store.
     pub(crate) fn name_roots(&mut self, store: &SpanStore) {
-        let mut listed: HashMap<u128, &mut MatchingTrace> =
-            self.traces.iter_mut().map(|(rank, trace)| (rank.trace_id, trace)).collect();
-        let is_listed: Vec<bool> = store.traces().iter().map(|id| listed.contains_key(id)).collect();
-        let store = &store.select(&store.iter().map(|span| is_listed[span.trace()]).collect::<Vec<_>>());
-        let family = Family::new(store);
-
-        for spans in family.by_trace().iter() {
-            let root = spans.iter().map(|span| store.span(*span as usize)).max_by_key(|span| precedence(*span));
-            let Some(handler) = root.map(|root| family.kinds(store).handler(&family, root)) else { continue };
-            if let Some(trace) = listed.get_mut(&handler.trace_id()) {
-                handler.service_text().clone_into(&mut trace.service);
-                handler.name_text().clone_into(&mut trace.operation);
-            }
-        }
+        name_after_roots(store, self.traces.iter_mut().map(|(rank, trace)| (rank.trace_id, trace)).collect());
     }
 
     pub(crate) fn finish(self) -> Vec<MatchingTrace> {
@@ -133,6 +196,22 @@ impl TraceList {
             traces.push(trace);
         }
         traces
+    }
+}
+
+/// Names traces after their root spans, or after the handlers to which these forward them.
+fn name_after_roots(store: &SpanStore, mut listed: HashMap<u128, &mut MatchingTrace>) {
+    let is_listed: Vec<bool> = store.traces().iter().map(|id| listed.contains_key(id)).collect();
+    let store = &store.select(&store.iter().map(|span| is_listed[span.trace()]).collect::<Vec<_>>());
+    let family = Family::new(store);
+
+    for spans in family.by_trace().iter() {
+        let root = spans.iter().map(|span| store.span(*span as usize)).max_by_key(|span| precedence(*span));
+        let Some(handler) = root.map(|root| family.kinds(store).handler(&family, root)) else { continue };
+        if let Some(trace) = listed.get_mut(&handler.trace_id()) {
+            handler.service_text().clone_into(&mut trace.service);
+            handler.name_text().clone_into(&mut trace.operation);
+        }
     }
 }
 

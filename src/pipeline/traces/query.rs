@@ -1,6 +1,6 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
-use super::listing::{TraceList, TraceOrder};
+use super::listing::{TraceList, TraceOrder, TraceSort};
 use crate::conditions::syntax::Node;
 use crate::conditions::{
     attribute, attribute_keys, concerns_outcome, concerns_relatives, event_keys_in, is_similar, keys_in, number_in,
@@ -36,6 +36,7 @@ pub struct QueryOptions {
     /// Lists the traces of the matching spans in [`FullReport::traces`], in this order, instead of groups.
     pub traces: Option<TraceOrder>,
     /// The column that groups are sorted by; `None`: their time if they have one, or else their size.
+    /// `:asc` or `:desc` may follow. In a list of traces, it replaces the order of `traces`.
     pub sort: Option<String>,
     /// Whether groups come with the slowest of these traces.
     pub(crate) with_example: bool,
@@ -74,14 +75,21 @@ impl QueryOptions {
                 measures.push(measure);
             }
         }
-        self.group_order(&by, &measures)?;
+        if self.trace_sort()?.is_none() {
+            self.group_order(&by, &measures)?;
+        }
         Ok((conditions.collect::<Result<_, _>>()?, by, measures))
     }
 
-    fn group_order(&self, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Option<GroupOrder>, String> {
-        if self.sort.is_some() && self.traces.is_some() {
-            return Err("--sort: traces are sorted by slowest, latest, spans, errors or matches".to_owned());
+    /// `None` if the query is for groups.
+    fn trace_sort(&self) -> Result<Option<TraceSort>, String> {
+        match (self.traces, &self.sort) {
+            (Some(_), Some(text)) => TraceSort::parse(text).map(Some).map_err(|message| format!("--{message}")),
+            (order, _) => Ok(order.map(TraceSort::from)),
         }
+    }
+
+    fn group_order(&self, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Option<GroupOrder>, String> {
         let time = by.iter().find(|field| matches!(field, SpanField::Time { .. })).map(SpanField::name);
         let order = self.sort.clone().or(time).map(|column| GroupOrder::parse(&column, by, measures));
         order.transpose().map_err(|message| format!("--sort: {message}"))
@@ -146,7 +154,7 @@ impl<'a> QueryTally<'a> {
         let parsed = options.parse()?;
         let (groups, not_numbers) = (Groups::new(&parsed.1, &parsed.2), vec![0; parsed.2.len()]);
         let (repairs, filtered, undecided) = Default::default();
-        let list = match options.traces {
+        let list = match options.trace_sort()? {
             Some(order) => Some(TraceList::new(order, options.limit.unwrap_or(usize::MAX))),
             None => options.with_example.then(|| TraceList::new(TraceOrder::Slowest, 1)),
         };
@@ -178,8 +186,10 @@ impl<'a> QueryTally<'a> {
         let needs_outcomes =
             conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
         let keys = self.keys().into_iter().map(str::to_owned).collect();
-        let needs_whole_spans =
-            self.options.conceals_groups || !self.event_keys().is_empty() || conditions.iter().any(concerns_relatives);
+        let needs_whole_spans = self.options.conceals_groups
+            || self.list.as_ref().is_some_and(TraceList::needs_roots)
+            || !self.event_keys().is_empty()
+            || conditions.iter().any(concerns_relatives);
         (!needs_whole_spans).then_some(OutlineNeeds { keys, needs_outcomes })
     }
 

@@ -181,6 +181,8 @@ fn an_agent_compares_two_files_of_a_folder_and_finds_the_line_that_raised() {
         ("find_differences", json!({"base": "runs/a.zst"}), "compared 30 traces"),
         ("group_spans", json!({"input": "runs/a.zst", "by": "time(10s)", "where": "late"}), "2026-09-21 14:13:"),
         ("group_spans", json!({"by": "operation", "sort": "p99", "limit": 1}), "GET /page"),
+        ("group_spans", json!({"by": "operation", "sort": "p99:asc", "limit": 1}), "GET /item"),
+        ("search_traces", json!({"sort": "start:asc", "limit": 1}), "14:13:20"),
         (
             "get_span",
             json!({"trace_id": "c963cfe0", "span_id": "ac8be7d742840d2b"}),

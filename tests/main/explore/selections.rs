@@ -2,7 +2,7 @@
 
 use super::{SECRET, expect, recorded, requests};
 use crate::partitions::TINY;
-use crate::sketch::Desk;
+use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
 use causet::outcome::FullReport;
 use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, QueryOptions, Scale};
 use serde_json::Value;
@@ -58,7 +58,16 @@ fn a_word_does_not_search_private_attributes() {
 #[test]
 fn groups_are_sorted_before_they_are_cut() {
     let desk = recorded("sorted", &requests(7));
-    for (column, tenant) in [("count", 1), ("p99", 1), ("tenant", 0), ("sum(tenant)", 2)] {
+    for (column, tenant) in [
+        ("count", 1),
+        ("p99", 1),
+        ("tenant", 0),
+        ("sum(tenant)", 2),
+        ("p99:asc", 2),
+        ("tenant:desc", 2),
+        ("sum(tenant):asc", 0),
+        ("errors:asc", 1),
+    ] {
         let command =
             format!("query spans.jsonl --where kind=server --by tenant --sum tenant --sort {column} --limit 1 --json");
         let report: Value = serde_json::from_str(&expect(&desk, &command, 0, &[])).unwrap();
@@ -67,6 +76,34 @@ fn groups_are_sorted_before_they_are_cut() {
     }
     expect(&desk, "query spans.jsonl --by tenant --sort p95", 2, &["tenant, count, errors"]);
     expect(&desk, "query spans.jsonl --traces --sort p99", 2, &["slowest"]);
+}
+
+#[test]
+fn traces_are_sorted_in_both_directions_in_any_format() {
+    let mut spans = Vec::new();
+    for (number, name) in [(1, "b"), (2, "d"), (3, "a"), (4, "c")] {
+        let root = Sketch::new(number, name, number * MS, 10 * MS).of("web", SERVER);
+        // Without the column of parents, this longer span would count as the root.
+        spans.push(Sketch::new(100 + number, "send", 5 * MS, 50 * MS).below(&root).of("web", CLIENT));
+        spans.push(root);
+    }
+    let desk = recorded("directions", &spans);
+
+    for input in ["spans.jsonl", "spans.parquet"] {
+        let listed = |sort: &str, limit: usize, field: &str| -> Vec<String> {
+            let command = format!("query {input} --sort {sort} --limit {limit} --json");
+            let report: Value = serde_json::from_str(&expect(&desk, &command, 0, &[])).unwrap();
+            report["traces"].as_array().unwrap().iter().map(|trace| trace[field].as_str().unwrap().to_owned()).collect()
+        };
+        for (sort, names) in [("root", "ab"), ("root:desc", "dc"), ("duration:asc", "ca"), ("start:asc", "bd")] {
+            assert_eq!(listed(sort, 2, "operation").concat(), names, "{sort} in {input}");
+        }
+
+        let ids = listed("trace", 4, "trace_id");
+        assert!(ids.is_sorted());
+        assert_eq!(listed("trace:desc", 1, "trace_id")[0], ids[3]);
+    }
+    expect(&desk, "query spans.jsonl --traces --sort root:up", 2, &[":asc or :desc"]);
 }
 
 #[test]

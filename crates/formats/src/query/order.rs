@@ -5,18 +5,22 @@ use super::group::{AttributeMeasure, Groups};
 use crate::outcome::QueryRow;
 use causet_checkers::order::Sort;
 
-/// A column to sort by. Fields ascend, numbers descend, and rows without a value come last.
+/// A column to sort by, and the direction. Rows without a value come last in both directions.
 #[doc(hidden)]
-pub enum GroupOrder {
+pub struct GroupOrder {
+    column: GroupColumn,
+    ascends: bool,
+}
+
+enum GroupColumn {
     Field(String),
     Measure(String),
     Statistic(fn(&QueryRow) -> Option<u64>),
 }
 
-impl GroupOrder {
+impl GroupColumn {
     /// Finds a column by its name in the text or in JSON.
-    #[doc(hidden)]
-    pub fn parse(name: &str, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Self, String> {
+    fn parse(name: &str, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Self, String> {
         let fields: Vec<String> = by.iter().map(SpanField::name).collect();
         let measured: Vec<String> = measures.iter().flat_map(AttributeMeasure::columns).collect();
 
@@ -35,17 +39,45 @@ impl GroupOrder {
         })
     }
 
+    fn is_missing(&self, row: &QueryRow) -> bool {
+        match self {
+            Self::Field(name) | Self::Measure(name) => row.fields[name].is_null(),
+            Self::Statistic(of) => of(row).is_none(),
+        }
+    }
+}
+
+impl GroupOrder {
+    /// Parses `COLUMN`, `COLUMN:asc` or `COLUMN:desc`. By default, fields ascend and numbers descend.
+    #[doc(hidden)]
+    pub fn parse(text: &str, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Self, String> {
+        let (name, ascends) = Self::split_direction(text);
+        let column = GroupColumn::parse(name, by, measures)?;
+        let ascends = ascends.unwrap_or(matches!(column, GroupColumn::Field(_)));
+        Ok(Self { column, ascends })
+    }
+
+    /// The column of an order, and whether it ascends, if the text says so. Other colons belong to the name.
+    #[doc(hidden)]
+    pub fn split_direction(text: &str) -> (&str, Option<bool>) {
+        match text.rsplit_once(':') {
+            Some((name, "asc")) => (name, Some(true)),
+            Some((name, "desc")) => (name, Some(false)),
+            _ => (text, None),
+        }
+    }
+
     /// The first `limit` rows, and the number of other groups. Among equal rows, the largest group comes first.
     #[doc(hidden)]
     pub fn rows(&self, groups: Groups, limit: usize) -> (Vec<QueryRow>, usize) {
         let (mut rows, _) = groups.rows(usize::MAX);
-        rows.order_by(|a, b| match self {
-            Self::Field(name) => compare(&a.fields[name], &b.fields[name]),
-            Self::Measure(name) => {
-                let [a, b] = [a, b].map(|row| &row.fields[name]);
-                a.is_null().cmp(&b.is_null()).then_with(|| compare(b, a))
-            }
-            Self::Statistic(of) => of(b).cmp(&of(a)),
+        rows.order_by(|a, b| {
+            let ascending = match &self.column {
+                GroupColumn::Field(name) | GroupColumn::Measure(name) => compare(&a.fields[name], &b.fields[name]),
+                GroupColumn::Statistic(of) => of(a).cmp(&of(b)),
+            };
+            let directed = if self.ascends { ascending } else { ascending.reverse() };
+            self.column.is_missing(a).cmp(&self.column.is_missing(b)).then(directed)
         });
 
         let omitted = rows.len().saturating_sub(limit);

@@ -13,10 +13,11 @@ export const REGION_TERM = /(?<!\S|\b(?:and|or|not) )trace\.(start|duration)(>=|
 /** Whether the server has made this page for what the box says. */
 export const isAnswered = () => isServed && searchField.value === searchField.defaultValue;
 
-/** The address of a search within the same period. @param {string} text */
+/** The address of a search with the same period and orders. @param {string} text */
 function addressOf(text) {
-  const period = [...new URLSearchParams(location.search)].filter(([name, value]) => value && ["since", "until"].includes(name));
-  return `${isServed ? "/analysis" : ""}?${new URLSearchParams([["where", text], ...period])}`;
+  const kept = [...new URLSearchParams(location.search)].filter(([name, value]) => value && ["since", "until", "order"].includes(name));
+  const query = `${new URLSearchParams(text ? [["where", text], ...kept] : kept)}`;
+  return `${isServed ? "/analysis" : location.pathname}${query && "?"}${query}`;
 }
 
 /** @param {string} text */
@@ -94,7 +95,7 @@ export function watchSearch(apply) {
 
   searchField.oninput = () => {
     apply();
-    if (!isServed) window.history.replaceState(null, "", (searchField.value ? addressOf(searchField.value) : location.pathname) + location.hash);
+    if (!isServed) window.history.replaceState(null, "", addressOf(searchField.value) + location.hash);
   };
   addEventListener("keydown", (event) => {
     if (event.key !== "/" || event.ctrlKey || event.metaKey || event.target instanceof HTMLInputElement) return;

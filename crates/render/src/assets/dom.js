@@ -145,6 +145,15 @@ export const arrowhead = (x, y, dx, dy, size) =>
 /** Notes the selection in the address, so that it can be copied. @param {string} hash */
 export const remember = (hash) => window.history.replaceState(null, "", `#${hash}`);
 
+/** The order of a table or a list, which the address has as `order=NAME:ORDER`. @param {string} name */
+export const orderOf = (name) => new URLSearchParams(location.search).getAll("order").find((each) => each.startsWith(`${name}:`))?.slice(name.length + 1);
+
+/** Notes an order in the address, as a step that Back undoes. @param {string} name @param {string} order */
+export function rememberOrder(name, order) {
+  const others = [...new URLSearchParams(location.search)].filter(([key, value]) => key !== "order" || !value.startsWith(`${name}:`));
+  window.history.pushState(null, "", `?${new URLSearchParams([...others, ["order", `${name}:${order}`]])}${location.hash}`);
+}
+
 /** The visible part of an axis. */
 export class Viewport {
   from = 0;

@@ -1,6 +1,6 @@
 // The filter of the whole page, and the sorting and shortening of lists. They outlast new content of the live page.
 
-import { UNITS, all, button, one } from "./dom.js";
+import { UNITS, all, button, one, orderOf, rememberOrder } from "./dom.js";
 
 /** Sections that the filter has unfolded. @type {Set<HTMLDetailsElement>} */
 const unfolded = new Set();
@@ -37,40 +37,58 @@ function numberIn(text) {
   return number ? Number(number.replaceAll(",", "")) * (Object.hasOwn(UNITS, unit) ? UNITS[unit] : 1) : -1;
 }
 
-/** By table: the column that it is sorted by, and the direction. @type {Map<string, [number, number]>} */
-const sortings = new Map();
+/** By table: what puts it in the order that the address has. @type {WeakMap<HTMLElement, () => void>} */
+const sorters = new WeakMap();
 
-/** Marks the column that the address sorts by. @param {HTMLElement} table */
+/** Marks the column that the server has sorted by. Its link asks for the other direction. @param {HTMLElement} table */
 function markServerOrder(table) {
-  const orderIn = (/** @type {string} */ address) => new URL(address, location.href).searchParams.get("sort");
   for (const head of all("th:has(a)", table)) {
-    const order = orderIn(one("a", head)?.getAttribute("href") ?? "");
-    if (order === orderIn(location.href)) head.ariaSort = head.classList.contains("num") || order === "start" ? "descending" : "ascending";
+    const [, next] = /[?&]sort=[^&]*%3A(asc|desc)$/.exec(one("a", head)?.getAttribute("href") ?? "") ?? [];
+    if (next) head.ariaSort = next === "asc" ? "descending" : "ascending";
   }
 }
 
-export function makeSortable() {
+/** Makes buttons of the heads of a table, and returns its sorter. @param {HTMLTableElement} table @param {string} name */
+function sorterOf(table, name) {
+  const [heads, body] = [all("th", table), table.tBodies[0]];
+  const unsorted = [...body.rows];
+  let applied = "";
+
+  const sort = () => {
+    // Moving rows takes the focus from them, so an unchanged order leaves them alone.
+    const order = orderOf(name) ?? "";
+    if (order === applied) return;
+    applied = order;
+
+    const [, label, direction] = /^(.+):(asc|desc)$/.exec(order) ?? [];
+    const column = heads.findIndex((head) => head.textContent === label);
+    const sign = direction === "asc" ? 1 : -1;
+    heads.forEach((head, at) => (head.ariaSort = at !== column ? null : sign > 0 ? "ascending" : "descending"));
+
+    const text = (/** @type {HTMLTableRowElement} */ row) => row.cells[column]?.textContent ?? "";
+    const isNumeric = heads[column]?.classList.contains("num");
+    body.append(...unsorted.toSorted((a, b) => sign * (isNumeric ? numberIn(text(a)) - numberIn(text(b)) : text(a).localeCompare(text(b), "en", { numeric: true }))));
+  };
+
+  for (const head of heads.filter((each) => each.textContent && !one("a", each))) {
+    head.replaceChildren(button(head.textContent, () => {
+      const descends = head.ariaSort ? head.ariaSort === "ascending" : head.classList.contains("num");
+      rememberOrder(name, `${head.textContent}:${descends ? "desc" : "asc"}`);
+      sort();
+    }));
+  }
+  return sort;
+}
+
+/** Makes new tables sortable, and puts all in the order that the address has. */
+export function sortTables() {
   for (const table of /** @type {HTMLTableElement[]} */ (all("table.rows"))) {
     markServerOrder(table);
-    const [heads, body] = [all("th", table), table.tBodies[0]];
-    const id = `${table.closest("[id]")?.id} ${heads.length}`;
-    const sort = () => {
-      const [column, direction] = sortings.get(id) ?? [-1, 0];
-      if (!heads[column]) return;
-      heads.forEach((head, at) => (head.ariaSort = at !== column ? null : direction > 0 ? "ascending" : "descending"));
-      const text = (/** @type {HTMLTableRowElement} */ row) => row.cells[column].textContent;
-      const isNumeric = heads[column].classList.contains("num");
-      body.append(...[...body.rows].sort((a, b) => direction * (isNumeric ? numberIn(text(a)) - numberIn(text(b)) : text(a).localeCompare(text(b), "en", { numeric: true }))));
-    };
-    heads.forEach((head, at) => {
-      if (!head.textContent || body.rows.length < 2 || one("a", head)) return;
-      head.replaceChildren(button(head.textContent, () => {
-        const [column, direction] = sortings.get(id) ?? [-1, 0];
-        sortings.set(id, [at, column === at ? -direction : head.classList.contains("num") ? -1 : 1]);
-        sort();
-      }));
-    });
-    sort();
+    if (!sorters.has(table) && table.tBodies[0]?.rows.length > 1) {
+      const section = table.closest("main > [id]") ?? document.body;
+      sorters.set(table, sorterOf(table, `${section.id}-${all("table.rows", section).indexOf(table) + 1}`));
+    }
+    sorters.get(table)?.();
   }
 }
 

@@ -13,7 +13,7 @@ import { drawCycles } from "./cycle.js";
 import { drawExplanations } from "./spacetime.js";
 import { serviceGraph } from "./services.js";
 import { TraceView } from "./traces.js";
-import { applyFilter, makeSortable, shortenLists } from "./filter.js";
+import { applyFilter, shortenLists, sortTables } from "./filter.js";
 import { follow } from "./live.js";
 
 const main = /** @type {HTMLElement} */ (one("main"));
@@ -69,7 +69,7 @@ function enhance(data) {
   navigation.replaceChildren(...all("#contents", main));
   watchPlot();
   drawCycles();
-  makeSortable();
+  sortTables();
   shortenLists();
   if (data) {
     traceOf = new Map(data.traces.flatMap(({ id, spans }) => [id, ...spans.map((span) => span.id)].map((key) => [key, id])));
@@ -145,6 +145,10 @@ main.before(topBar);
 enhance(await unpack(main));
 if (eventsAddress) searchForm.after(follow(eventsAddress, main, enhance));
 addEventListener("hashchange", navigate);
+addEventListener("popstate", () => {
+  sortTables();
+  traceView?.restoreOrder();
+});
 // A link to where the address already points causes no event.
 addEventListener("click", ({ target }) => {
   if (target instanceof Element && target.closest("a")?.getAttribute("href") === location.hash) navigate();

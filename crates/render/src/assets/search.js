@@ -28,7 +28,8 @@ function hasText(text) {
     const messages = withEvents(span).filter(([key]) => MESSAGE_KEYS.includes(key)).map(([, value]) => value);
     const texts = [span.service, span.name, span.error ?? "", ...span.events.map(([, name]) => name), ...messages];
     const isId = wanted.length >= 8 && (trace.id.startsWith(wanted) || trace.id === wanted.padStart(32, "0") || span.id === wanted);
-    return isId || texts.some((each) => each.toLowerCase().includes(wanted));
+    const isPlace = withEvents(span).some(([key, value]) => key === "exception.place" && value.toLowerCase() === wanted);
+    return isId || isPlace || texts.some((each) => each.toLowerCase().includes(wanted));
   };
 }
 

@@ -1,6 +1,6 @@
 // The traces of a page: their list, and the waterfall of one of them.
 
-import { button, count, counted, duration, fill, html, menu, onKeys, remember } from "./dom.js";
+import { button, count, counted, duration, fill, html, menu, onKeys, orderOf, remember, rememberOrder } from "./dom.js";
 import { Waterfall, hue } from "./waterfall.js";
 
 /** @typedef {import("./data.js").Trace} Trace */
@@ -25,14 +25,29 @@ export class TraceView {
   constructor(data, link, isLive) {
     this.data = data;
     this.link = link;
-    this.sort = menu("Order of the traces", SORTS.map(([name]) => name), () => this.refresh());
-    this.sort.selectedIndex = Number(isLive);
+    this.sort = menu("Order of the traces", SORTS.map(([name]) => name), (index) => {
+      rememberOrder("traces", SORTS[index][0]);
+      this.refresh();
+    });
+    this.usualOrder = Number(isLive);
+    this.sort.selectedIndex = this.askedOrder();
     const move = (/** @type {"nextElementSibling" | "previousElementSibling"} */ side) => () => /** @type {HTMLElement | null | undefined} */ (document.activeElement?.[side])?.focus();
     this.list.onkeydown = onKeys({ ArrowDown: move("nextElementSibling"), ArrowUp: move("previousElementSibling") });
     const side = html("div", { class: "side" }, this.list, this.note);
     this.element = html("div", { class: "traces" }, html("div", { class: "tools" }, this.sort), side, this.stage);
     this.element.classList.toggle("single", data.allTraces === 1 && !isLive);
     this.open(data.traces[0]);
+  }
+
+  /** The position in the menu of the order that the address has. */
+  askedOrder() {
+    const index = SORTS.findIndex(([name]) => name === orderOf("traces"));
+    return index < 0 ? this.usualOrder : index;
+  }
+
+  restoreOrder() {
+    this.sort.selectedIndex = this.askedOrder();
+    this.refresh();
   }
 
   matching() {

@@ -85,7 +85,13 @@ pub fn groups(form: &SearchForm, report: &FullReport) -> String {
     let (by, sort) = (form.by.as_deref().unwrap_or_default(), form.sort.as_deref().unwrap_or_default());
     let columns: Vec<&str> =
         report.by.iter().map(String::as_str).chain(["count", "errors", "p50", "p90", "p99"]).collect();
-    let head = |column: &str| form.link("/groups", &[["by", by], ["sort", column]], column);
+
+    let usual = columns.iter().copied().find(|column| column.starts_with("time(")).unwrap_or("count");
+    let current = form.sort.as_deref().unwrap_or(usual);
+    let head = |column: &str| {
+        let next = sort_after_click(current, column, report.by.iter().any(|field| field == column));
+        form.link("/groups", &[["by", by], ["sort", next.as_str()]], column)
+    };
     let further: u64 = report.filtered.iter().flat_map(|filtered| filtered.rows.values()).sum();
 
     let mut page = Page::default();
@@ -107,6 +113,17 @@ pub fn groups(form: &SearchForm, report: &FullReport) -> String {
         fields => format!("{spans} by {}", fields.join(" and ")),
     };
     titled(form, &title, page)
+}
+
+/// A click on the sorted column reverses it. Only that link has a direction, by which the script finds and marks the column.
+fn sort_after_click(current: &str, column: &str, usually_ascends: bool) -> String {
+    let ascends = match current.strip_prefix(column) {
+        Some("") => usually_ascends,
+        Some(":asc") => true,
+        Some(":desc") => false,
+        _ => return column.to_owned(),
+    };
+    format!("{column}:{}", if ascends { "desc" } else { "asc" })
 }
 
 fn group_row(row: &QueryRow, by: &[String]) -> Vec<String> {
@@ -133,13 +150,16 @@ fn gaps(out: &mut String, report: &FullReport) {
 }
 
 fn trace_list(out: &mut String, form: &SearchForm, traces: &[MatchingTrace], matching: usize) {
-    let columns = ["root span", "start (UTC)", "duration", "spans", "errors", "matches"];
-    out.push_str("<form action=\"/compare\">\n");
-    let head = |column: &str| match column {
-        "root span" => column.to_owned(),
-        _ => form.link("/search", &[["sort", column.trim_end_matches(" (UTC)")]], column),
+    let columns = ["root span", "trace", "start (UTC)", "duration", "spans", "errors", "matches"];
+    let current = form.sort.as_deref().unwrap_or("duration").replace("slowest", "duration").replace("latest", "start");
+    let head = |label: &str| {
+        let column = label.split(' ').next().unwrap_or(label);
+        let next = sort_after_click(&current, column, matches!(column, "root" | "trace"));
+        form.link("/search", &[["sort", next.as_str()]], label)
     };
-    table_with_heads(out, &columns, head, 2, MAX_TRACES, traces.iter().map(trace_row).collect());
+
+    out.push_str("<form action=\"/compare\">\n");
+    table_with_heads(out, &columns, head, 3, MAX_TRACES, traces.iter().map(trace_row).collect());
     omitted(out, traces.len(), matching);
 
     out.push_str("<p class=\"tools\"><button>Compare two selected traces</button>");
@@ -160,6 +180,7 @@ fn trace_row(trace: &MatchingTrace) -> Vec<String> {
 
     vec![
         root,
+        format!("<code>{id}</code>"),
         moment(trace.start_ns),
         duration(trace.duration_ns),
         count(trace.spans),

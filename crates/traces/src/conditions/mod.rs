@@ -286,11 +286,11 @@ pub fn concerns_symptoms(node: &Node) -> bool {
 /// The attributes that an expression looks for in events too.
 #[doc(hidden)]
 pub fn event_keys_in(node: &Node) -> Vec<&'static str> {
-    let keys = |name: &str| match name {
-        "text" => words::KEYS.to_vec(),
+    let keys = |name: &str, arguments: &[Node]| match (name, arguments) {
+        ("text", [Node { kind: Syntax::Text(text), .. }]) => words::keys(text),
         _ => ExceptionField::named(name).map(ExceptionField::key).into_iter().collect(),
     };
-    calls_in(node).into_iter().flat_map(|(name, _)| keys(name)).collect()
+    calls_in(node).into_iter().flat_map(|(name, arguments)| keys(name, arguments)).collect()
 }
 
 /// The keys in the conditions of an expression that no span has.

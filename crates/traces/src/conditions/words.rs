@@ -1,13 +1,26 @@
-//! `text("…")`: searches the names and messages of spans, whatever their case, and their ids.
+//! `text("…")`: searches the names and messages of spans, whatever their case, their ids, and the places of their exceptions.
 //!
 //! Other attributes are not searched, because a series of searches would reveal their private values.
 
+use super::ExceptionField;
+use crate::calls::raised_at;
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 
 /// The attributes of spans and events that are names or messages.
-pub(super) const KEYS: [&str; 4] = ["error.type", "exception.message", "exception.type", "http.route"];
+const KEYS: [&str; 4] = ["error.type", "exception.message", "exception.type", "http.route"];
 /// Fewer digits could be a number or a word.
 const MIN_ID_DIGITS: usize = 8;
+
+/// The attributes in which a text is searched.
+pub(super) fn keys(text: &str) -> Vec<&'static str> {
+    KEYS.into_iter().chain(stack_key(text)).collect()
+}
+
+/// Only a text like `app.py:7` reads stacks, so that other words can be searched where stacks are private.
+fn stack_key(text: &str) -> Option<&'static str> {
+    let (file, line) = text.split_once(':')?;
+    (file.contains('.') && line.parse::<u32>().is_ok()).then_some(ExceptionField::Place.key())
+}
 
 /// By span: whether it has the text. That is unknown if it may be in a part of the span that is not recorded.
 pub(super) fn answers(store: &SpanStore, text: &str) -> Vec<Option<bool>> {
@@ -31,10 +44,20 @@ pub(super) fn answers(store: &SpanStore, text: &str) -> Vec<Option<bool>> {
         })
     };
 
+    // The whole place must be equal, since `app.py:73` is another line than `app.py:7`.
+    let stacks = stack_key(text).and_then(|key| store.key(key));
+    let has_place = |rows: Rows| match stacks.and_then(|key| store.attributes().find(rows, key)) {
+        Some(Any::Str(stack)) => raised_at(store.text(stack)).is_some_and(|place| place.to_lowercase() == wanted),
+        _ => false,
+    };
+    let is_raised_there = |span: StoredSpan<'_>| {
+        stacks.is_some() && (has_place(span.attributes()) || span.events().any(|event| has_place(event.attributes)))
+    };
+
     let answer = |span: StoredSpan<'_>| {
         let own = [span.service(), span.name(), span.status_message()].into_iter().chain(values(span.attributes()));
         let of_events = span.events().flat_map(|event| values(event.attributes).chain([event.name]));
-        let is_found = own.chain(of_events).any(&mut contains) || has_id(span);
+        let is_found = own.chain(of_events).any(&mut contains) || has_id(span) || is_raised_there(span);
         (is_found || is_complete(span)).then_some(is_found)
     };
     store.iter().map(answer).collect()

@@ -75,13 +75,16 @@ pub(super) const SINCE: Parameter = Parameter {
 pub(super) const UNTIL: Parameter =
     Parameter { name: "until", kind: "string", description: "Only traces that start before this time." };
 
-pub(super) const SORT: Parameter =
-    Parameter { name: "sort", kind: "string", description: "slowest (default), latest, spans, errors or matches." };
+pub(super) const SORT: Parameter = Parameter {
+    name: "sort",
+    kind: "string",
+    description: "slowest (default), latest, spans, errors, matches, trace or root. May end in :asc or :desc.",
+};
 
 pub(super) const SORT_GROUPS: Parameter = Parameter {
     name: "sort",
     kind: "string",
-    description: "count (default), errors, p50, p90, p99, or a field of `by`.",
+    description: "count (default), errors, p50, p90, p99, or a field of `by`. May end in :asc or :desc.",
 };
 
 pub(super) const LIMIT: Parameter =

@@ -8,7 +8,7 @@ use crate::formats::input::{self, InputPlace};
 use crate::gate::rules::rules;
 use crate::outcome::FullReport;
 use crate::pipeline::explorer::{Explorer, Scope};
-use crate::pipeline::{self, CheckRequest, DiffOptions, Inputs, RaceOptions, TraceOrder};
+use crate::pipeline::{self, CheckRequest, DiffOptions, Inputs, RaceOptions};
 use crate::registry::no_such;
 use crate::report::{self, Look};
 use std::sync::Arc;
@@ -129,8 +129,8 @@ pub(super) fn list_attributes(question: &Question<'_>) -> Result<String, String>
 }
 
 pub(super) fn search_traces(question: &Question<'_>) -> Result<String, String> {
-    let order = question.arguments.sort.as_deref().map(TraceOrder::named).transpose()?.unwrap_or_default();
-    question.text(&question.explorer.search(&question.scope, order, question.limit)?, 0)
+    let sort = question.arguments.sort.as_deref();
+    question.text(&question.explorer.search(&question.scope, sort, question.limit)?, 0)
 }
 
 pub(super) fn group_spans(question: &Question<'_>) -> Result<String, String> {
