@@ -301,3 +301,75 @@ fn a_selection_of_spans_says_that_no_cause_was_searched_for() {
         assert!(!text.contains("no search"), "{text}");
     }
 }
+
+/// Commands that reports suggest, pasted into a shell.
+#[cfg(unix)]
+mod printed {
+    use crate::sketch::{Desk, Ran};
+    use std::collections::BTreeSet;
+    use std::process::Command;
+
+    /// Files of `testdata`, and the names of their copies.
+    const INPUTS: [(&str, &str); 7] = [
+        ("races/tutorial/racy.otlp.zst", "racy run.zst"),
+        ("races/tutorial/fixed.otlp.zst", "fixed.zst"),
+        ("bookshop/bad-sql.otlp.zst", "incident.zst"),
+        ("bookshop/reference.otlp.zst", "normal day.zst"),
+        ("otlp/sample.jsonl", "ann's.jsonl"),
+        ("cli/input/operations.json", "operations.json"),
+        ("shiviz/token-ring.log", "ring.log"),
+    ];
+
+    const STARTS: &[&str] = &[
+        "causet analyze 'racy run.zst'",
+        "causet analyze incident.zst --reference 'normal day.zst'",
+        "causet analyze fixed.zst --reference - < 'racy run.zst'",
+        "causet analyze fixed.zst --where '>1ms' --no-config",
+        "causet analyze operations.json",
+        r"causet analyze ring.log --input-format shiviz --log-regex '(?<host>node\d+)\] (?<clock>\{.*\}) (?<event>.*)'",
+        "causet races fixed.zst",
+        "causet query 'racy run.zst' --traces",
+        r"causet query ann\'s.jsonl --slowest 5",
+        r"causet check ann\'s.jsonl",
+        "causet simulate raft --ops 10 --duration 1s",
+    ];
+
+    fn paste(desk: &Desk, line: &str) -> Ran {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("exec 2>&1; causet() {{ \"$BINARY\" \"$@\"; }}; {line}")]).current_dir(&desk.0);
+        shell.env("BINARY", env!("CARGO_BIN_EXE_causet")).env_remove("GITHUB_STEP_SUMMARY");
+
+        let output = shell.output().unwrap();
+        Ran { code: output.status.code().unwrap(), text: String::from_utf8(output.stdout).unwrap() }
+    }
+
+    /// The commands that follow a label, or have a line of their own.
+    fn commands(text: &str) -> Vec<String> {
+        let parts = text.lines().filter_map(|line| line.split_once("causet "));
+        let hints = parts.filter(|(label, _)| ["next:", "look closer:", "tip:", ""].contains(&label.trim()));
+        hints.map(|(_, rest)| format!("causet {rest}")).collect()
+    }
+
+    #[test]
+    fn no_suggested_command_ends_in_an_error() {
+        let desk = Desk::new("hints-printed");
+        for (source, name) in INPUTS {
+            std::fs::copy(format!("testdata/{source}"), desk.0.join(name)).unwrap();
+        }
+
+        let mut followed = BTreeSet::new();
+        for start in STARTS {
+            let text = paste(&desk, start).text;
+            let mut pending = commands(&text);
+            assert!(!pending.is_empty(), "{start} suggests nothing:\n{text}");
+
+            while let Some(command) = pending.pop() {
+                if followed.insert(command.clone()) {
+                    let ran = paste(&desk, &command);
+                    ran.assert_exit(&[0, 1, 3], (start, &command));
+                    pending.extend(commands(&ran.text));
+                }
+            }
+        }
+    }
+}
