@@ -185,13 +185,15 @@ pub(crate) fn look(
         return;
     }
     context.begin("overview and findings");
-    report.has_overlapping_writes = causet_races::has_overlapping_writes(store);
-    let graph = CausalOutline::new(store);
-    // All analyses wait for the table, so it gets all threads.
-    graph.family().table(store);
-    report.repairs.extend(leaked_contexts(store, graph.family()));
+    let (graph, overlaps) = rayon::join(|| CausalOutline::new(store), || causet_races::has_overlapping_writes(store));
+    report.has_overlapping_writes = overlaps;
+
+    // The overview begins with the causal order, which needs no table of calls, while the search for causes builds that table.
     let (seen, found) = rayon::join(
-        || overview(store, &graph, part, &options.filter, context),
+        || {
+            report.repairs.extend(leaked_contexts(store, graph.family()));
+            overview(store, &graph, part, &options.filter, context)
+        },
         || stopped("before the detectors ran").map_or_else(|| Ok(findings(store, &graph, options)), Err),
     );
     let found = found.unwrap_or_else(|cause| {

@@ -28,6 +28,24 @@ pub(super) struct Waiters {
     ends: HashMap<usize, u64>,
 }
 
+/// Most families have no waiters, and their loops over all spans stay small if these lookups are not inlined.
+impl Waiters {
+    #[inline(never)]
+    fn kind(&self, span: StoredSpan<'_>) -> SpanKind {
+        self.kinds.get(&span.index()).copied().unwrap_or_else(|| span.kind())
+    }
+
+    #[inline(never)]
+    fn shared<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.shared.get(&span.index()).map(|shared| span.store().span(*shared))
+    }
+
+    #[inline(never)]
+    fn open_duration(&self, span: StoredSpan<'_>) -> u64 {
+        self.ends.get(&span.index()).map_or(0, |end| end - span.start())
+    }
+}
+
 /// What the walk finds out about a span.
 enum Exception {
     Parent(usize),
@@ -50,17 +68,17 @@ impl Family {
     #[doc(hidden)]
     #[inline]
     pub fn kind(&self, span: StoredSpan<'_>) -> SpanKind {
-        self.waiters
-            .as_ref()
-            .and_then(|waiters| waiters.kinds.get(&span.index()).copied())
-            .unwrap_or_else(|| span.kind())
+        match &self.waiters {
+            None => span.kind(),
+            Some(waiters) => waiters.kind(span),
+        }
     }
 
     /// The batch or job that a span waits for, although that is not its child.
     #[doc(hidden)]
     #[inline]
     pub fn shared<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
-        self.waiters.as_ref()?.shared.get(&span.index()).map(|shared| span.store().span(*shared))
+        self.waiters.as_ref()?.shared(span)
     }
 
     /// Whether the links of a span name the senders of messages, and not spans that wait for it.
@@ -75,7 +93,7 @@ impl Family {
     #[inline]
     pub fn duration(&self, span: StoredSpan<'_>) -> u64 {
         match &self.waiters {
-            Some(waiters) if span.end() == 0 => waiters.ends.get(&span.index()).map_or(0, |end| end - span.start()),
+            Some(waiters) if span.end() == 0 => waiters.open_duration(span),
             _ => span.duration(),
         }
     }

@@ -78,6 +78,17 @@ impl Sides {
         }
     }
 
+    /// Whether bad requests are compared with good ones.
+    pub(super) fn is_by_outcome(&self) -> bool {
+        matches!(self, Self::Failed { .. } | Self::Masked | Self::Slow { .. })
+    }
+
+    /// Whether two comparisons can read the same sums.
+    pub(super) fn is_counted_like(&self, other: &Self) -> bool {
+        [self, other].iter().all(|sides| !matches!(sides, Self::Peers(_)))
+            && self.is_by_outcome() == other.is_by_outcome()
+    }
+
     /// The group in which the chances of a trace are evened. A sampler may have other rates in another period.
     pub(super) fn group(&self, is_now: Option<bool>) -> Option<usize> {
         is_now.map(|is_now| usize::from(is_now && matches!(self, Self::Period(_))))

@@ -18,7 +18,7 @@ use super::odds::{Evening, Odds};
 use super::samples::{MAX_REQUESTS, Observation};
 use super::significance::MIN_REQUESTS;
 use super::steps::{Root, Steps};
-use super::traffic::{Extent, Traffic};
+use super::traffic::{Division, Extent, Traffic};
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use std::convert::Infallible;
@@ -162,7 +162,8 @@ impl<'a> Census<'a> {
                 answer.blocks = Blocks::new(self, timeline, thinning, &weights);
             }
             Asked::Sides(all) => {
-                answer.sides = all.par_iter().map(|(sides, evening)| self.count(sides, evening, parts)).collect();
+                let alike = all.par_chunk_by(|(one, _), (next, _)| one.is_counted_like(next));
+                answer.sides = alike.flat_map_iter(|comparisons| self.count(comparisons, parts)).collect();
             }
         }
         answer.survey.keep_share(parts);
@@ -175,20 +176,29 @@ impl<'a> Census<'a> {
         Odds::new(self.steps, |trace| sides.group(side[trace]))
     }
 
-    fn count(&self, sides: &Sides, evening: &Evening, parts: usize) -> Counted {
-        let (steps, side) = (self.steps, sides.of_traces(self));
-        let weights = evening.weights(steps, |trace| sides.group(side[trace]));
-        let peers = if let Sides::Peers(thinning) = sides { Some(thinning.sample(steps)) } else { None };
-        let mut requests = [0.0; 2];
-        for (trace, _, root) in steps.roots() {
-            side[trace].into_iter().for_each(|is_now| requests[usize::from(is_now)] += root.weight);
-        }
-        let extent = Extent {
-            parts,
-            peers: peers.as_deref(),
-            is_by_outcome: matches!(sides, Sides::Failed { .. } | Sides::Masked | Sides::Slow { .. }),
-        };
-        Counted { traffic: Traffic::count(steps, |trace| side[trace].map(usize::from), &weights, extent), requests }
+    /// Counts comparisons that need the same measures.
+    fn count(&self, comparisons: &[(Sides, Evening)], parts: usize) -> Vec<Counted> {
+        let steps = self.steps;
+        let divisions = Vec::from_iter(comparisons.iter().map(|(sides, evening)| {
+            let is_now = sides.of_traces(self);
+            Division {
+                weights: evening.weights(steps, |trace| sides.group(is_now[trace])),
+                sides: is_now.into_iter().map(|is_now| is_now.map(usize::from)).collect(),
+            }
+        }));
+
+        let (first, _) = &comparisons[0];
+        let peers = if let Sides::Peers(thinning) = first { Some(thinning.sample(steps)) } else { None };
+        let extent = Extent { parts, peers: peers.as_deref(), is_by_outcome: first.is_by_outcome() };
+        let counted =
+            Traffic::count(steps, &divisions, extent).into_iter().zip(divisions).map(|(traffic, division)| {
+                let mut requests = [0.0; 2];
+                for (trace, _, root) in steps.roots() {
+                    division.sides[trace].into_iter().for_each(|side| requests[side] += root.weight);
+                }
+                Counted { traffic, requests }
+            });
+        counted.collect()
     }
 
     fn root(&self, trace: usize) -> Option<&'a Root> {

@@ -13,8 +13,11 @@ pub(in crate::root_cause) struct Slots<K> {
     positions: Vec<u32>,
 }
 
-impl<K: Eq + Hash> Slots<K> {
-    pub(in crate::root_cause) fn new(notes: &[Note], mut keys_of: impl FnMut(&Note, &mut dyn FnMut(K))) -> Self {
+impl<K> Slots<K> {
+    pub(in crate::root_cause) fn new(notes: &[Note], mut keys_of: impl FnMut(&Note, &mut dyn FnMut(K))) -> Self
+    where
+        K: Eq + Hash,
+    {
         let mut keys = IndexSet::<K, RandomState>::default();
         let (mut starts, mut positions) = (vec![0], Vec::new());
         for note in notes {

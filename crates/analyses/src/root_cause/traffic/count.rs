@@ -1,11 +1,21 @@
-//! Adds up the facts of requests.
+//! Counts the sides of several comparisons in one pass.
 //!
-//! The loop over the facts only counts numbers, and notes which facts belong to a sample. What the numbers mean is looked up
-//! afterwards, once for each note.
+//! The traces that are on the same side of each comparison are a *group*; for periods, that is some blocks of time. Each group is
+//! summed once, and a side adds the sums of its groups:
+//!
+//! ```text
+//! period A      ████████
+//! period B          ████████
+//! groups    00001111222233330000      A = 1 + 2, and its rest = 0 + 3
+//! ```
+//!
+//! What the numbers mean is looked up afterwards, once for each note.
 
 use super::Traffic;
+use super::sums::{NoteTotal, Sums};
 use crate::calls::Operation;
 use crate::outcome::TimeWindow;
+use crate::root_cause::calls::Few;
 use crate::root_cause::calls::parties::Party;
 use crate::root_cause::calls::request::Seen;
 use crate::root_cause::facts::Fact;
@@ -15,9 +25,22 @@ use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::root_cause::steps::{Actor, Note, Slots, Steps};
 use crate::store::Sym;
+use foldhash::fast::RandomState;
+use indexmap::IndexMap;
+use rayon::prelude::*;
 
-/// The facts of so many requests fit into the nearest cache.
-const PRELOADED_REQUESTS: usize = 32;
+/// The traces of one comparison. Both lists are by trace.
+pub(in crate::root_cause) struct Division {
+    pub sides: Vec<Option<usize>>,
+    /// Those of an [`Evening`](super::Evening).
+    pub weights: Vec<f64>,
+}
+
+impl Division {
+    fn side(&self, trace: usize) -> Option<usize> {
+        self.sides[trace].filter(|_| self.weights[trace] > 0.0)
+    }
+}
 
 /// How much to count.
 #[derive(Clone, Copy)]
@@ -28,6 +51,12 @@ pub(in crate::root_cause) struct Extent<'a> {
     pub peers: Option<&'a [bool]>,
     /// Whether bad requests are compared with good ones. That needs no instances and no early ends.
     pub is_by_outcome: bool,
+}
+
+impl Extent<'_> {
+    fn has(self, steps: &Steps, trace: usize) -> bool {
+        steps.traces[trace].root.is_some() && self.peers.is_none_or(|sample| sample[trace])
+    }
 }
 
 /// Whose spans a share is of.
@@ -99,142 +128,94 @@ fn sets(steps: &Steps, extent: Extent<'_>, note: &Note, add: &mut dyn FnMut(Tall
     }
 }
 
-/// The requests with facts of one set.
-#[derive(Clone, Copy)]
-struct RequestCount {
-    last: u32,
-    requests: u32,
-    /// The facts of so many are kept.
-    kept: u32,
-}
-
-/// The facts with one note.
-#[derive(Clone, Copy)]
-struct NoteTotal {
-    count: u64,
-    sum: u64,
-    /// The smallest trace id and span id.
-    example: (u128, u64),
-    /// Whether its facts are looked at one by one.
-    is_error: bool,
-}
-
-/// The counts of one window.
-struct Counter {
-    traffic: Traffic<Sym>,
-    totals: Vec<NoteTotal>,
-    /// By set.
-    requests: Vec<RequestCount>,
-    kept: Vec<Vec<Fact>>,
-}
-
 impl Traffic {
-    /// Counts the traces of several windows. `weights` are those of an [`Evening`](super::Evening).
+    /// The first `N` sides of each division.
     pub(in crate::root_cause) fn count<const N: usize>(
         steps: &Steps,
-        window: impl Fn(usize) -> Option<usize>,
-        weights: &[f64],
+        divisions: &[Division],
         extent: Extent<'_>,
-    ) -> [Self; N] {
+    ) -> Vec<[Self; N]> {
+        let mut sides = Self::count_sides(steps, divisions, N, extent).into_iter();
+        divisions.iter().map(|_| std::array::from_fn(|_| sides.next().expect("each side was counted"))).collect()
+    }
+
+    fn count_sides(steps: &Steps, divisions: &[Division], sides: usize, extent: Extent<'_>) -> Vec<Self> {
         let slots = Slots::new(&steps.notes, |note, add| sets(steps, extent, note, add));
-        let mut counters: [Counter; N] = std::array::from_fn(|_| Counter::new(steps, &slots, extent));
+        let sample_sizes = Vec::from_iter(slots.keys.iter().map(|set| match set {
+            Tallied::Spans(_) | Tallied::Affected(_) => 0,
+            _ => Samples::share_of(extent.parts) as u32,
+        }));
+        let empty = || Sums::empty(steps, &sample_sizes);
 
-        let mut windows = vec![None; steps.traces.len()];
-        for (at, trace) in steps.traces.iter().enumerate() {
-            let Some(window) = window(at).filter(|window| *window < N && weights[at] > 0.0) else { continue };
-            let (traffic, start) = (&mut counters[window].traffic, trace.start.unwrap_or(0));
-            traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
-            if trace.root.is_some() && extent.peers.is_none_or(|sample| sample[at]) {
-                traffic.represented = traffic.represented.saturating_add((weights[at] * 1000.0).round() as u64);
-                windows[at] = Some(window);
-            }
-        }
+        let groups = groups(steps, divisions, extent);
+        let sums = (0..groups.len()).into_par_iter().map(|group| empty().with_requests(steps, &slots, &groups[group]));
+        let unions = (0..divisions.len() * sides).map(|at| {
+            let members = groups.keys().enumerate().filter(|(_, side_in)| side_in[at / sides] == Some(at % sides));
+            members.map(|(group, _)| group).collect()
+        });
+        let sums = Sums::of_unions(sums.collect(), &Vec::from_iter(unions), empty);
 
-        let window_of = |request: usize| windows[steps.facts.requests[request].trace];
-        let requests: Vec<usize> = (0..steps.facts.requests.len()).filter(|at| window_of(*at).is_some()).collect();
-        for batch in requests.chunks(PRELOADED_REQUESTS) {
-            steps.facts.preload(batch);
-            for &request in batch {
-                window_of(request).into_iter().for_each(|window| counters[window].add(steps, &slots, request));
-            }
-        }
-        counters.map(|counter| counter.finish(steps, &slots, extent))
+        let counted = sums.into_par_iter().enumerate().map(|(at, sums)| {
+            let mut traffic = Traffic::of_traces(steps, &divisions[at / sides], at % sides, extent);
+            traffic.add_sums(steps, &slots, sums, extent);
+
+            // With text for symbols, it can be compared with the traffic of other stores.
+            let mut named = Self::default();
+            named.add(traffic, |sym| steps.text(sym).to_owned());
+            named.timings.values_mut().for_each(Times::trim);
+            named
+        });
+        counted.collect()
     }
 }
 
-impl Counter {
-    fn new(steps: &Steps, slots: &Slots<Tallied>, extent: Extent<'_>) -> Self {
-        let requests = slots.keys.iter().map(|set| {
-            let kept = match set {
-                Tallied::Spans(_) | Tallied::Affected(_) => 0,
-                _ => Samples::share_of(extent.parts) as u32,
-            };
-            RequestCount { last: u32::MAX, requests: 0, kept }
-        });
-        let totals = steps.notes.iter().map(|note| NoteTotal {
-            count: 0,
-            sum: 0,
-            example: (u128::MAX, u64::MAX),
-            is_error: matches!(note, Note::Failed { .. } | Note::PassedDown(_)),
-        });
-        Self {
-            traffic: Traffic {
-                clusters: steps.clusters.clone(),
-                locations: steps.locations.clone(),
-                ..Traffic::default()
-            },
-            totals: totals.collect(),
-            requests: requests.collect(),
-            kept: vec![Vec::new(); slots.keys.len()],
+/// The positions of the requests, by their side in each division.
+type Groups = IndexMap<Few<Option<usize>>, Vec<usize>, RandomState>;
+
+fn groups(steps: &Steps, divisions: &[Division], extent: Extent<'_>) -> Groups {
+    let mut groups = Groups::default();
+    for (at, request) in steps.facts.requests.iter().enumerate().filter(|(_, of)| extent.has(steps, of.trace)) {
+        let sides: Few<_> = divisions.iter().map(|division| division.side(request.trace)).collect();
+        if sides.iter().any(Option::is_some) {
+            groups.entry(sides).or_default().push(at);
         }
     }
-
-    fn add(&mut self, steps: &Steps, slots: &Slots<Tallied>, request: usize) {
-        let trace_id = steps.facts.requests[request].trace_id;
-        for (note, fact) in steps.facts.of(request) {
-            let total = &mut self.totals[note];
-            total.count += 1;
-            total.sum = total.sum.saturating_add(fact.value);
-            if trace_id <= total.example.0 {
-                total.example = total.example.min((trace_id, steps.facts.span(fact).span));
-            }
-
-            for set in slots.of(note) {
-                let counted = &mut self.requests[set];
-                counted.requests += u32::from(counted.last != fact.request);
-                counted.last = fact.request;
-                if counted.requests <= counted.kept {
-                    self.kept[set].push(fact);
-                }
-            }
-            if total.is_error {
-                self.traffic.add_error(&steps.notes[note], &steps.facts.span(fact), fact.value);
-            }
-        }
-    }
-
-    fn finish(self, steps: &Steps, slots: &Slots<Tallied>, extent: Extent<'_>) -> Traffic {
-        let Self { mut traffic, totals, requests, kept } = self;
-        let mut sizes: Vec<Share> =
-            requests.iter().map(|set| Share { requests: set.requests.into(), ..Share::default() }).collect();
-        for (note, total) in totals.into_iter().enumerate().filter(|(_, total)| total.count > 0) {
-            let facts = Share { all: total.count, example: Some(total.example), ..Share::default() };
-            slots.of(note).for_each(|set| sizes[set].merge(facts));
-            traffic.add_note(&steps.notes[note], total, extent);
-        }
-        for (set, kept) in kept.into_iter().enumerate().filter(|(set, _)| sizes[*set].all > 0) {
-            traffic.add_set(steps, slots.keys[set], sizes[set], kept);
-        }
-
-        // With text for symbols, it can be compared with the traffic of other stores.
-        let mut named = Traffic::default();
-        named.add(traffic, |sym| steps.text(sym).to_owned());
-        named.timings.values_mut().for_each(Times::trim);
-        named
-    }
+    groups
 }
 
 impl Traffic<Sym> {
+    /// What is known of a side without its facts.
+    fn of_traces(steps: &Steps, division: &Division, side: usize, extent: Extent<'_>) -> Self {
+        let mut traffic =
+            Self { clusters: steps.clusters.clone(), locations: steps.locations.clone(), ..Self::default() };
+        for (at, trace) in steps.traces.iter().enumerate().filter(|(at, _)| division.side(*at) == Some(side)) {
+            let start = trace.start.unwrap_or(0);
+            traffic.traces = traffic.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
+            if extent.has(steps, at) {
+                traffic.represented =
+                    traffic.represented.saturating_add((division.weights[at] * 1000.0).round() as u64);
+            }
+        }
+        traffic
+    }
+
+    fn add_sums(&mut self, steps: &Steps, slots: &Slots<Tallied>, sums: Sums, extent: Extent<'_>) {
+        for (note, fact) in sums.errors {
+            self.add_error(&steps.notes[note], &steps.facts.span(fact), fact.value);
+        }
+
+        let mut sizes: Vec<Share> =
+            sums.sets.iter().map(|set| Share { requests: set.requests.into(), ..Share::default() }).collect();
+        for (note, total) in sums.notes.into_iter().enumerate().filter(|(_, total)| total.count > 0) {
+            let facts = Share { all: total.count, example: Some(total.example), ..Share::default() };
+            slots.of(note).for_each(|set| sizes[set].merge(facts));
+            self.add_note(&steps.notes[note], total, extent);
+        }
+        for (set, sample) in sums.samples.into_iter().enumerate().filter(|(set, _)| sizes[*set].all > 0) {
+            self.add_set(steps, slots.keys[set], sizes[set], sample);
+        }
+    }
+
     fn add_callee(&mut self, caller: Sym, callee: Sym) {
         if callee != caller {
             self.callees.entry(caller).or_default().insert(callee);

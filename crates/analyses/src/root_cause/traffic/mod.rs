@@ -1,8 +1,9 @@
 //! The counts of a group of complete traces, for comparison with other traces.
 
 mod count;
+mod sums;
 
-pub(super) use count::Extent;
+pub(super) use count::{Division, Extent};
 
 use super::add_all;
 use super::calls::Calls;
@@ -96,7 +97,8 @@ impl Traffic {
 
     pub(super) fn of_steps<const N: usize>(steps: &Steps, window: impl Fn(usize) -> Option<usize>) -> [Self; N] {
         let weights = Evening::new(steps, &window).weights(steps, &window);
-        Self::count(steps, window, &weights, Extent { parts: 1, peers: None, is_by_outcome: false })
+        let division = Division { sides: (0..steps.traces.len()).map(window).collect(), weights };
+        Self::count(steps, &[division], Extent { parts: 1, peers: None, is_by_outcome: false }).remove(0)
     }
 
     /// The number of traces, and the times at which they started.
