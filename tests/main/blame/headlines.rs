@@ -474,3 +474,41 @@ fn wrong_requests_and_a_warm_up_after_a_release_are_no_causes() {
         }
     }
 }
+
+#[test]
+fn a_second_attempt_has_not_waited_in_the_queue_but_the_second_message_of_a_batch_has() {
+    const PRODUCER: i32 = 4;
+    for is_batch in [false, true] {
+        let data = record(200, |request| {
+            request.root(9);
+            let send = request.span(1, "web", "add", PRODUCER, [1, 4]);
+            if is_batch {
+                send.with("messaging.batch.message_count", 3);
+            }
+            for later in 0..if request.number >= 100 { 3 } else { 1 } {
+                let start = 5 + request.noise(4) + 200 * later;
+                request.span(2, "worker", "process", super::CONSUMER, [start, start + 20]);
+            }
+        });
+        let causes = analyzed(&data, None).analysis.root_causes;
+        assert_eq!(causes.iter().any(|cause| cause.reason.contains("the wait of")), is_batch, "{causes:?}");
+    }
+}
+
+#[test]
+fn a_new_client_that_is_refused_is_no_cause_unless_others_are_refused_more_often_too() {
+    for (before, since) in [(0, 0), (10, 10), (10, 60)] {
+        let data = record(400, |request| {
+            let has_begun = request.number >= 200;
+            let is_new = has_begun && request.number % 4 == 0;
+            let is_refused = is_new || request.noise(100) < if has_begun { since } else { before };
+            let (code, agent) = (if is_refused { 401 } else { 200 }, if is_new { "bot" } else { "browser" });
+
+            request.root(20).with("user_agent.original", agent);
+            request.call(1, "identity", [1, 19])[0].error = is_refused.then_some("");
+            request.spans.iter_mut().for_each(|span| _ = span.with("http.response.status_code", code));
+        });
+        let causes = analyzed(&data, None).analysis.root_causes;
+        assert_eq!(causes.is_empty(), before == since, "{before} %, then {since} %: {causes:?}");
+    }
+}

@@ -57,3 +57,21 @@ fn a_lost_call_explains_only_the_one_failed_visit_around_it() {
         assert_eq!(blamed, usize::from(name == "none"), "{name}");
     }
 }
+
+#[test]
+fn calls_below_a_lost_span_are_not_missing() {
+    for (lost, suspects) in [(1..2, &[][..]), (1..4, &[]), (1..5, &["web"])] {
+        let write = |request: &mut Request, is_hit: bool| {
+            request.root(40 + request.noise(9));
+            request.span(1, "web", "query", INTERNAL, [1, 39]);
+            request.call(2, "stock", [5, 9]);
+            request.span(2, "web", "parse", INTERNAL, [2, 3]);
+            if is_hit {
+                request.spans.drain(lost.clone());
+            }
+        };
+        let data = record(200, |request| write(request, request.number % 3 == 0));
+        let report = super::analyzed(&data, Some(&record(200, |request| write(request, false))));
+        assert_eq!(services(&report.analysis.root_causes), suspects, "{lost:?}");
+    }
+}

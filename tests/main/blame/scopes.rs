@@ -191,3 +191,18 @@ fn a_headline_has_no_word_of_a_command_that_may_be_a_value() {
     });
     assert!(causes(&data)[0].reason.starts_with("`PUT ? ?` calls"));
 }
+
+#[test]
+fn a_peer_without_spans_is_compared_with_the_address_that_it_has_replaced() {
+    let recording = |address: &'static str, ms: u64| {
+        record(80, |request| {
+            let end = ms + request.noise(5);
+            request.root(end + 1);
+            request.span(1, "web", "GET", CLIENT, [1, end]).with("server.address", address);
+        })
+    };
+    for (ms, suspects) in [(10, &[][..]), (200, &["10.0.0.2"])] {
+        let report = analyzed(&recording("10.0.0.2", ms), Some(&recording("10.0.0.1", 10)));
+        assert_eq!(services(&report.analysis.root_causes).first(), suspects.first());
+    }
+}

@@ -164,14 +164,6 @@ fn parts<'a, 'b>(contrast: Contrast<'a>, suspect: &'b Suspect<'a>) -> Vec<(Optio
     let is_broken = |clues: &[&Clue<'_>]| clues.iter().any(|clue| !clue.is_timing());
     weighed.order_by(|a, b| is_broken(&b.2).cmp(&is_broken(&a.2)).then(b.1.total_cmp(&a.1)));
     let Some((_, most, clues)) = weighed.first() else { return vec![(None, telling, None)] };
-    // Instances that are a little worse than the others do not explain a larger change of the whole service.
-    if clues[0].weight < telling.weight / 2.0
-        && telling.scope == Scope::All
-        && !is_cluster
-        && Rule::MinorInstances.applies_to(suspect.service)
-    {
-        return vec![(None, telling, None)];
-    }
     if !is_cluster {
         let mut names: Vec<&str> = weighed.iter().map(|(name, ..)| *name).collect();
         names.sort_unstable();

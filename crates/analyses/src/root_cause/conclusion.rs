@@ -252,10 +252,6 @@ impl Told<'_> {
     /// Whether another comparison has only found this cause again.
     fn is_same(&self, new: &Self) -> bool {
         let (known, other) = (&self.cause, &new.cause);
-        let zone = known.location.as_ref().filter(|_| known.host().is_none() && self.is_error() == new.is_error());
-        if zone.is_some_and(|zone| zone.residents.contains(&new.seen_in)) && Rule::SameZone.applies_to(&other.service) {
-            return true;
-        }
         if known.location.is_some() || other.location.is_some() {
             return known.host() == other.host() && known.instance == other.instance;
         }

@@ -135,7 +135,7 @@ fn is_either_end(contrast: Contrast<'_>, suspect: &Suspect<'_>, clue: &Clue<'_>)
 /// The other side of the only connection of a service that changed: nothing else that either of them does became slower,
 /// although both record spans and have other connections.
 pub(super) fn connection<'a>(clue: &Clue<'a>, suspects: &[Suspect<'a>]) -> Option<&'a str> {
-    let Change::Timing(Place::Gap { caller, service, .. }, _) = clue.change else { return None };
+    let Change::Timing(Place::Gap { caller, service, is_message: false, .. }, _) = clue.change else { return None };
     let is_only = |end: &str| {
         let known = suspects
             .iter()

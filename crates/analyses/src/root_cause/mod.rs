@@ -7,8 +7,8 @@
 //!    stretch of time and each error to one *place*. The 300 ms belong to the call from `cart` to the database. `web` only waits,
 //!    so its own time does not change.
 //! 2. **Compared with what** (`contrast`). That is the user's reference, or else a baseline that `unaided` finds in the input.
-//!    `change_point` sums each place by block of time, and sees the query change its level at 14:00. Both periods are counted
-//!    as [`Traffic`].
+//!    `change_point` sums each place by block of time, and sees the query change its level at 14:00. Each period adds the sums
+//!    of its blocks to a [`Traffic`].
 //! 3. **Clues** (`evidence`, with a file for each of the [`RANKERS`]). A change is *proven* if it is real and matters. Here two
 //!    are: the time of the query, and the gap between `web` and `cart`, which has the queue.
 //! 4. **Suspects** (`symptoms`, `score`). A slow call counts against both of its ends, so all three services are suspects. The
@@ -30,6 +30,10 @@
 //!
 //! `shift` and `share` measure the time and the failures that a change adds to requests, and causes are ranked mostly by these.
 //! Of several incidents, each is weighed by its number of traces relative to the longest.
+//!
+//! A slowdown must add 10 % to the requests that pass it, or 1 % if the place became 2.7 times slower over time. Below 25 %, the
+//! confidence is low. A service ranks high if it has a part in most of the added time, and if most of its operations or calls
+//! changed. An incident that triples the time of requests ranks above earlier errors.
 //!
 //! # What is one place?
 //!

@@ -10,9 +10,10 @@
 use super::MAX_CAUSES;
 use super::cause::Cause;
 use super::clue::{Change, Clue};
-use super::samples::Samples;
+use super::samples::{MAX_REQUESTS, Samples};
 use super::share::Share;
 use super::shift::Shift;
+use super::significance::MIN_REQUESTS;
 use super::traffic::Traffic;
 use crate::change::{CHANCE, NOTICEABLE_SLOWDOWN};
 use crate::outcome::Confidence;
@@ -52,12 +53,28 @@ pub(super) struct Surroundings<'a> {
 pub(super) fn has_precedent(clue: &Clue<'_>, traffic: Surroundings<'_>) -> bool {
     let [reference, whole, rest] =
         [traffic.reference, traffic.whole, traffic.rest].map(|traffic| affected(clue, traffic).unwrap_or_default());
+    log::debug!(
+        "affected for {}: {} of {} in the reference, {} of {} in the input, and {} of {} beside the incident",
+        clue.service,
+        reference.some,
+        reference.all,
+        whole.some,
+        whole.all,
+        rest.some,
+        rest.all
+    );
+
+    // A handful of slow calls is what a reference of the same traffic may lack by chance.
+    let has_risen = chance_of_rise(reference.sample(), whole.sample()) < CHANCE;
+    let has_all_calls = matches!(clue.change, Change::Timing(..)) && whole.all < MAX_REQUESTS as u64;
+    if has_all_calls && (1..MIN_REQUESTS as u64).contains(&whole.some) {
+        return !has_risen;
+    }
     if reference.some == 0 {
         // The samples of long recordings can miss a short incident.
         return traffic.reference == traffic.whole;
     }
 
-    let has_risen = chance_of_rise(reference.sample(), whole.sample()) < CHANCE;
     let is_like_whole = reference.value() >= whole.value()
         || reference.log_likelihood(whole.value()) >= reference.log_likelihood(rest.value());
     is_like_whole && !has_risen

@@ -2,6 +2,8 @@
 //!
 //! If three pods on two hosts of one zone are slow, each pod and each host has more bad calls than the rest. But only the zone
 //! leaves none unexplained, so it makes the outcomes most likely.
+//!
+//! A value is *sharp* if it has over 80 % of the bad calls, at over four times the rate of the rest.
 
 use super::calls::parties::Column;
 use super::share::Share;
@@ -27,9 +29,14 @@ pub(super) struct Separator<'a> {
 impl Separator<'_> {
     /// Whether the change is hardly seen elsewhere.
     pub(super) fn is_sharp(&self) -> bool {
-        self.is_significant
-            && self.inside.some > 4 * self.outside.some
-            && self.inside.value() > 4.0 * self.outside.value()
+        self.is_sharp_beyond(0.0)
+    }
+
+    /// The same if a share of all cases is bad anyway.
+    pub(super) fn is_sharp_beyond(&self, usual: f64) -> bool {
+        let [inside, outside] = [self.inside, self.outside]
+            .map(|part| part.with_affected(part.some.saturating_sub((usual * part.all as f64).round() as u64)));
+        self.is_significant && inside.some > 4 * outside.some && inside.value() > 4.0 * outside.value()
     }
 
     fn log_likelihood(&self) -> f64 {

@@ -1,4 +1,6 @@
 //! Whose time was it? A span that only waits passes the blame for a timeout down.
+//!
+//! Of nested spans that ran out of time together, the innermost one with a round duration is taken to have set the deadline.
 
 use super::call::FAR;
 use super::failure::Ending;

@@ -1,4 +1,6 @@
 //! Compares the structure of two runs. A change is something that was rare in a handler's visits, and is now usual.
+//!
+//! Except in two runs of one test, a change must pass Fisher's exact test, at 1 % for all changes together.
 
 use super::{Access, Handler, Structure, Visits};
 use crate::change::CHANCE;

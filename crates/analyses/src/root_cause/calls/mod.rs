@@ -48,6 +48,8 @@ pub(super) struct Calls<'a> {
     pub targets: Targets,
     /// Whether spans inside of a process count as calls because they failed, while those that succeed do not.
     pub has_failing_leaves: bool,
+    /// By trace and resource: the processes that have lost a span, as when a cancelled task never ends its own.
+    torn: HashSet<[usize; 2]>,
     /// By span: its first child that belongs to another service, if any.
     callee: Vec<Option<NonZeroU32>>,
 }
@@ -126,6 +128,10 @@ impl<'a> Calls<'a> {
             sampling: Sampling::new(store),
             targets: Targets::default(),
             callee: Vec::new(),
+            torn: (all_spans.orphans(store))
+                .filter(|orphan| matches!(orphan.kind(), SpanKind::Internal | SpanKind::Client))
+                .map(|orphan| [orphan.trace(), orphan.resource_id().index()])
+                .collect(),
             has_failing_leaves: known.is_some_and(|known| known.has_failing_leaves)
                 || store.failed_spans().ones().map(|span| store.span(span)).any(|span| {
                     matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified) && !family.is_inner(span)
@@ -173,6 +179,11 @@ impl<'a> Calls<'a> {
     #[inline]
     pub(super) fn callee(&self, span: StoredSpan<'_>) -> Option<StoredSpan<'a>> {
         self.callee[span.index()].map(|callee| self.store.span(callee.get() as usize - 1))
+    }
+
+    /// Whether some calls of a visit may be below a span that is missing.
+    pub(super) fn may_lack_calls(&self, visit: StoredSpan<'_>) -> bool {
+        self.torn.contains(&[visit.trace(), visit.resource_id().index()])
     }
 
     /// Whether a call went to a service without spans, which called that of `server` in turn.

@@ -114,7 +114,11 @@ impl<'a> Inquiry<'a, '_> {
             is_listed || calls.failures.is_rejection(root) && calls.failures.is_client_error(root)
         })?;
 
-        let is_of_clients = match self.separators.first().filter(|best| best.is_sharp()) {
+        let all = self.sightings.seen.iter().chain(&self.sightings.elsewhere);
+        let earlier = all.filter(|of| of.span.start() < course.start_ns);
+        let usual = earlier.clone().filter(|of| of.shows).count() as f64 / earlier.count().max(1) as f64;
+
+        let is_of_clients = match self.separators.first().filter(|best| best.is_sharp_beyond(usual)) {
             Some(client) if matches!(client.column, Column::UserAgent | Column::ClientAddress) => {
                 self.is_newcomer(client, course) || self.asks_for_unknown_ids()
             }

@@ -1,4 +1,6 @@
 //! When a change began, and whether it is over.
+//!
+//! A change is over once more than twice as many spans in a row are normal as ever while it lasted.
 
 use super::sightings::{Sighting, Sightings};
 use crate::root_cause::calls::request::Seen;

@@ -91,7 +91,7 @@ pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl Fn
     }
 }
 
-/// Whether a span failed because of a call, was cancelled, found nothing to do, or is a call that failed, which `failures` counts.
+/// Whether a span failed because of a call, was cancelled, has lost spans, found nothing to do, or is a call that failed, which `failures` counts.
 #[inline]
 fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
     let (account, span) = (calls.account, step.span);
@@ -107,7 +107,11 @@ fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
             .children
             .last()
             .is_some_and(|last| account.is_idle(*last) || calls.is_handled(*last) || was_cut_off(*last))
-        || Role::of(step.kind) != Role::Visit && is_unsent()
+        || if Role::of(step.kind) == Role::Visit {
+            calls.may_lack_calls(span) && !span.has_failed()
+        } else {
+            is_unsent()
+        }
 }
 
 fn declares_success(calls: &Calls<'_>, span: StoredSpan<'_>) -> bool {
