@@ -105,13 +105,10 @@ impl Ignored {
 }
 
 impl Inputs {
-    /// The words with which a suggested command reads the same data; `None` for standard input.
+    /// The words with which a suggested command reads the same data; `None` for standard input and pipes.
     pub(super) fn repeated(&self, configuration: &Configuration) -> Option<String> {
-        if self.inputs.iter().any(|input| input == "-") {
-            return None;
-        }
-
-        let mut words: Vec<String> = self.inputs.iter().map(|input| quoted(input)).collect();
+        let mut words: Vec<String> =
+            self.inputs.iter().map(|input| pipeline::input_again(input)).collect::<Option<_>>()?;
         words.extend(self.input_format.iter().map(|format| format!("--input-format {}", quoted(format))));
         words.extend(self.log_regex.iter().map(|regex| format!("--log-regex {}", quoted(regex.as_str()))));
         words.extend(self.ignored.ignore.iter().map(|glob| format!("--ignore {}", quoted(glob))));

@@ -11,13 +11,13 @@ rebuilds their causal order, checks them against consistency models, and shows w
 {usage-heading} {usage}
 
 Examples:
-  causet demo                               see it find a bug, on built-in data
-  causet analyze traces.jsonl               errors, slow operations and their causes in a trace file
-  causet check history.edn                  is this history linearizable, and if not, why?
-  causet query traces.jsonl --traces        search traces, and find the slowest
-  causet analyze traces/ --trace-id ID      show one trace
-  causet simulate raft --faults partition   run Raft in a simulated network that fails
-  causet gate                               run the checks in causet.toml; for CI
+  causet demo                              # see it find a bug, on built-in data
+  causet analyze traces.jsonl              # errors, slow operations and their causes in a trace file
+  causet check history.edn                 # is this history linearizable, and if not, why?
+  causet query traces.jsonl --traces       # search traces, and find the slowest
+  causet analyze traces/ --trace-id ID     # show one trace
+  causet simulate raft --faults partition  # run Raft in a simulated network that fails
+  causet gate                              # run the checks in causet.toml; for CI
 ";
 
 /// Each job with its verbs. A build may lack some of them, depending on its features.

@@ -20,8 +20,17 @@ const SYNONYMS: [(&str, &[&str]); 6] = [
     ("limit", &["top"]),
 ];
 
-/// An example with one of these has a name or a time that the user's traces lack.
-const MADE_UP: [&str; 6] = ["--trace-id", "--service", "--reference", "--schema", "ancestor(", "causet diff"];
+/// An example with one of these has a name, a time or a format that the user's traces lack.
+const MADE_UP: [&str; 8] = [
+    "causet order",
+    "causet convert",
+    "--trace-id",
+    "--service",
+    "--reference",
+    "--schema",
+    "ancestor(",
+    "causet diff",
+];
 
 /// Adds tips to an error of clap. They lead further than the usage does.
 pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
@@ -44,7 +53,7 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
     error
 }
 
-/// An example with the user's input in the place of its own.
+/// An example with the user's input in the place of its own. One that does not fit that input is only called an example.
 fn with_input(example: String, input: Option<&str>) -> String {
     let own = example.strip_prefix("causet ").and_then(|rest| rest.split(' ').nth(1));
     let own = own.filter(|word| word.starts_with("traces") || word.starts_with("history."));
@@ -52,6 +61,7 @@ fn with_input(example: String, input: Option<&str>) -> String {
         Some((own, input)) if !MADE_UP.iter().any(|part| example.contains(part)) => {
             example.replacen(own, &quoted(input), 1)
         }
+        _ if input.is_some() && example.starts_with("causet ") => format!("for example, {example}"),
         _ => example,
     }
 }

@@ -5,11 +5,10 @@
 
 use super::inputs::pushdown::Catalog;
 use super::inputs::read::{can_be_read_only_once, scan_places};
-use super::traces::listing::TraceSort;
 use super::traces::query::QueryTally;
 use super::{
-    AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, analyze_paths,
-    full_analysis, memory, query, query_inputs, read, read_selected,
+    AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, TraceSort,
+    analyze_paths, full_analysis, memory, query, query_inputs, read, read_selected,
 };
 use crate::formats::input;
 use crate::outcome::{FullReport, InputError};

@@ -76,7 +76,7 @@ pub(crate) use races::races_in;
 pub use races::{RaceOptions, races};
 pub use released::{check, check_each, gate};
 pub(crate) use search::has_comparison;
-pub(crate) use shell::quoted;
+pub(crate) use shell::{input_again, quoted};
 pub(crate) use systems::demo::demonstrate_in_full;
 pub use systems::demo::{Demonstration, demonstrate};
 pub use systems::sealed::explain_sealed;
@@ -95,5 +95,6 @@ pub use traces::diff::{DiffOptions, full_diff};
 #[doc(hidden)]
 pub use traces::division::Division;
 pub use traces::listing::TraceOrder;
+pub(crate) use traces::listing::TraceSort;
 pub use traces::order::{OrderQuestion, SpanName, order};
 pub use traces::query::{QueryOptions, query};

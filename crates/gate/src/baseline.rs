@@ -61,9 +61,15 @@ impl KnownIssues {
 
 /// Warnings about entries that match nothing.
 pub fn stale_warnings(path: &str, stale: &[Issue]) -> Vec<Warning> {
+    stale_warnings_with(path, stale, "`causet baseline prune`")
+}
+
+/// The same with another command that removes them.
+#[doc(hidden)]
+pub fn stale_warnings_with(path: &str, stale: &[Issue], prune: &str) -> Vec<Warning> {
     let warning = |entry: &Issue| Warning {
         place: path.to_owned(),
-        message: format!("{} no longer occurs; `causet baseline prune` removes the entry", entry.show()),
+        message: format!("{} no longer occurs; {prune} removes the entry", entry.show()),
     };
     stale.iter().filter(|entry| !entry.is_race()).map(warning).collect()
 }

@@ -96,7 +96,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 /// trace.
 fn next(args: &Arguments, report: &FullReport) -> Vec<String> {
     let inputs = &args.inputs.inputs;
-    let Some(read) = args.inputs.repeated(&args.configuration) else { return Vec::new() };
+    let Some(read) = args.inputs.repeated(&args.configuration).filter(|_| report.errors.is_empty()) else {
+        return Vec::new();
+    };
     // These commands would read another window of a backend.
     let has_backend = inputs.iter().any(|input| crate::formats::input::is_backend(input));
     let window = report
@@ -118,7 +120,7 @@ fn next(args: &Arguments, report: &FullReport) -> Vec<String> {
             let suspects = analysis.root_causes.iter().flat_map(|cause| &cause.exemplars);
             let findings = analysis.findings.iter().map(|finding| &finding.span);
             let mut traces = suspects.chain(findings).map(|span| &span.trace_id).chain(slowest);
-            traces.next().map(|trace| format!("causet analyze {read} --trace-id {trace}"))
+            traces.find(|id| !id.is_empty()).map(|trace| format!("causet analyze {read} --trace-id {trace}"))
         }
     };
     let races = report.has_overlapping_writes.then(|| format!("causet races {read}{window}"));

@@ -7,7 +7,7 @@ use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
 use crate::compare::structure::{Structure, StructureFile, StructureSnapshot, TestRuns};
 use crate::outcome::InputError;
-use crate::pipeline::{self, Inputs, OutputFile, Plan, kept};
+use crate::pipeline::{self, Inputs, OutputFile, Plan, kept, quoted};
 use crate::report::{self, Look};
 use crate::units::counted;
 use clap::Subcommand;
@@ -87,10 +87,13 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         }
     };
     let path = plan.baseline_path().display().to_string();
+    let config =
+        common.configuration.config.iter().map(|file| format!(" --config {}", quoted(&file.to_string_lossy())));
+    let same: String = common.inputs.iter().map(|input| format!(" {}", quoted(input))).chain(config).collect();
     match (what, &plan.baseline) {
-        (What::Write(_), Some(_)) => return Err(format!("{path} already exists; use `causet baseline update`")),
+        (What::Write(_), Some(_)) => return Err(format!("{path} already exists; use `causet baseline update{same}`")),
         (What::Update { .. } | What::Prune(_), None) => {
-            return Err(format!("{path} does not exist; `causet baseline write` creates it"));
+            return Err(format!("{path} does not exist; `causet baseline write{same}` creates it"));
         }
         _ => {}
     }

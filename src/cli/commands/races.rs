@@ -86,6 +86,10 @@ fn next(args: &Arguments, options: &RaceOptions, report: &FullReport) -> Option<
         Some(race) => {
             Some(format!("causet analyze {paths} --trace-id {}", race.example.requests.first()?.span.trace_id))
         }
-        None => (!options.predict).then(|| format!("causet races {paths} --predict")),
+        None => {
+            let schema =
+                args.schema.as_ref().map(|path| format!(" --schema {}", pipeline::quoted(&path.to_string_lossy())));
+            (!options.predict).then(|| format!("causet races {paths} --predict{}", schema.unwrap_or_default()))
+        }
     }
 }

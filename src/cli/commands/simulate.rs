@@ -7,7 +7,7 @@ use crate::cli::limits;
 use crate::lab::{self, Experiment, Exploration, files};
 use crate::node::{Cluster, System};
 use crate::outcome::{FullReport, LabReport, Report};
-use crate::pipeline::{self, Context, SimulateOptions};
+use crate::pipeline::{self, Context, SimulateOptions, quoted};
 use crate::registry::no_such;
 use crate::sim::faults;
 use crate::units::duration;
@@ -181,10 +181,10 @@ fn next(experiment: &Experiment, report: &Report) -> Vec<String> {
                 "linearizable" => String::new(),
                 other => format!(" --property {other}"),
             };
-            Some(format!("causet check {path} --model {}{property}", promise.model))
+            Some(format!("causet check {} --model {}{property}", quoted(path), promise.model))
         }
-        Some("traces.otlp.jsonl") => Some(format!("causet analyze {path}")),
-        Some("run.toml") => Some(format!("causet simulate --replay {path}")),
+        Some("traces.otlp.jsonl") => Some(format!("causet analyze {}", quoted(path))),
+        Some("run.toml") => Some(format!("causet simulate --replay {}", quoted(path))),
         _ => None,
     };
     files.iter().filter_map(command).collect()

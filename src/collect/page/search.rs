@@ -4,7 +4,7 @@ use super::response::{html, text};
 use crate::collect::receive::protocol::Body;
 use crate::outcome::ShownTrace;
 use crate::pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
-use crate::pipeline::{CheckRequest, Context, Data, Inputs};
+use crate::pipeline::{CheckRequest, Context, Data, Inputs, TraceSort};
 use crate::report::search::{self, MAX_TRACES, SearchForm};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -226,7 +226,7 @@ fn typed_trace(explorer: &Explorer, search: &str) -> Option<String> {
 
 fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) -> Result<String, String> {
     // Saved addresses have an order, although an analysis lists the most telling traces first.
-    parameters.order()?;
+    parameters.form.sort.as_deref().map(TraceSort::parse).transpose()?;
     let mut report = explorer.analyze(&parameters.scope()?, reference)?;
 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);

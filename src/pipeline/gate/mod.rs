@@ -106,6 +106,19 @@ impl Run<'_> {
         self.report.gate.get_or_insert_default().warnings.push(Warning { place, message });
     }
 
+    /// The command of `causet baseline` for the inputs and the configuration of this run, as a part of a sentence.
+    fn baseline_command(&self, verb: &str, more_inputs: &[String]) -> String {
+        let inputs = self.inputs.paths.iter().chain(more_inputs).map(|path| super::input_again(path));
+        let mut words = vec![verb.to_owned()];
+        words.extend(inputs.map(|input| input.unwrap_or_else(|| "-".to_owned())));
+        if self.plan.loaded.path.is_file() && self.config() != crate::config::FILE_NAME {
+            words.push(format!("--config {}", super::quoted(&self.config())));
+        }
+
+        let stream = if words.iter().any(|word| word == "-") { ", with the same data piped in," } else { "" };
+        format!("`causet baseline {}`{stream}", words.join(" "))
+    }
+
     /// Missing spans make the gate inconclusive, unless the configuration accepts them.
     fn note_incomplete(&mut self, place: &str, message: String) {
         match self.plan.loaded.config.traces.incomplete {

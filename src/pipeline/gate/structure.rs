@@ -5,7 +5,7 @@ use super::plan::beside;
 use crate::calls::Family;
 use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureFile, StructureSnapshot, TestRuns};
 use crate::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
-use crate::pipeline::{Context, Inputs, Plan, by_test, quoted};
+use crate::pipeline::{Context, Inputs, Plan, by_test};
 use crate::store::SpanStore;
 use crate::units::counted;
 use causet_report::outcome::Completeness;
@@ -146,18 +146,13 @@ impl Run<'_> {
     }
 
     fn suggest_accepting(&mut self, path: String) {
-        let mut words = vec!["causet baseline structure".to_owned()];
-        words.extend(self.inputs.paths.iter().map(|path| quoted(path)));
-
         // The store of `gate --run` has no position in the file, so the command would not find it there.
         let loaded = &self.plan.loaded;
         let stores = loaded.config.traces.inputs.iter().filter(|input| input.span().is_empty());
-        words.extend(stores.map(|store| quoted(&beside(loaded.folder(), store.as_ref()))));
+        let stores: Vec<String> = stores.map(|store| beside(loaded.folder(), store.as_ref())).collect();
 
-        if self.plan.loaded.path.is_file() && self.config() != crate::config::FILE_NAME {
-            words.push(format!("--config {}", quoted(&self.config())));
-        }
-        self.warn(path, format!("if the changes are intended, `{}` accepts them", words.join(" ")));
+        let command = self.baseline_command("structure", &stores);
+        self.warn(path, format!("if the changes are intended, {command} accepts them"));
     }
 }
 

@@ -280,10 +280,14 @@ impl Run<'_> {
     fn excuse(&mut self, last: bool) {
         let warnings = self.report.gate.as_ref().map_or(0, |gate| gate.warnings.len());
         let stale = self.plan.excuse(&mut self.report, self.context);
+        // A problem may only be missing because something was not checked.
+        let stale = if super::baseline::is_conclusive(&self.report) { stale } else { Vec::new() };
+        let prune = self.baseline_command("prune", &[]);
+
         let Some(gate) = &mut self.report.gate else { return };
         if last {
             let path = self.plan.baseline_path().display().to_string();
-            gate.warnings.extend(baseline::stale_warnings(&path, &stale));
+            gate.warnings.extend(baseline::stale_warnings_with(&path, &stale, &prune));
         } else {
             gate.warnings.truncate(warnings);
         }

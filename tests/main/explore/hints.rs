@@ -331,7 +331,9 @@ mod printed {
         "causet query 'racy run.zst' --traces",
         r"causet query ann\'s.jsonl --slowest 5",
         r"causet check ann\'s.jsonl",
-        "causet simulate raft --ops 10 --duration 1s",
+        "causet simulate filestore --ops 30 --out 'my run'",
+        "causet search fixed.zst",
+        "cp fixed.zst ./-x.zst; causet analyze -- -x.zst",
     ];
 
     fn paste(desk: &Desk, line: &str) -> Ran {

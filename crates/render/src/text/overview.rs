@@ -299,7 +299,7 @@ fn slowest(out: &mut String, report: &FullReport, tables: &Tables, look: &Look, 
     let width = look.width;
     let listed = report.traces.as_deref().unwrap_or_default();
     let has_more = report.analysis.summary.is_some_and(|all| all.traces > rows.max(listed.len()) as u64);
-    let hint = if has_more && width >= 80 { "  (`causet query --traces` lists all)" } else { "" };
+    let hint = if has_more && width >= 80 { "  (`query FILE --traces` lists all)" } else { "" };
     put!(out, "\n{HEAD}Slowest traces, and what they waited for{HEAD:#}{DIM}{hint}{DIM:#}");
     for trace in tables.slowest.iter().take(rows) {
         let SlowTrace { prefix, root, duration_ns, root_ns, spans, errors, critical_path, .. } = trace;
