@@ -221,7 +221,7 @@ test("the orders of a table and of the traces are in the address", async () => {
     });
     const before = await shown();
 
-    await page.locator("#operations").getByRole("button", { name: "p99" }).first().click({ clickCount: 2 });
+    for (let click = 0; click < 2; click++) await page.locator("#operations").getByRole("button", { name: "p99" }).first().click();
     await page.getByLabel("Order of the traces").selectOption("Latest");
     const sorted = await shown();
     assert.notDeepEqual(sorted.rows, before.rows);
