@@ -4,7 +4,6 @@ import json
 import subprocess
 from collections import Counter, defaultdict
 from dataclasses import dataclass
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -36,9 +35,7 @@ def duration(span: dict[str, Any]) -> int:
     return max(0, int(span.get("endTimeUnixNano", 0)) - int(span["startTimeUnixNano"]))
 
 
-@cache
-def measure(causet: str, path: Path) -> PerTrace:
-    spans = spans_in(causet, path)
+def measure(spans: list[dict[str, Any]]) -> PerTrace:
     failed = [span for span in spans if span.get("status", {}).get("code") == ERROR]
     explained = {span.get("parentSpanId") for span in failed}
     in_children: Counter[str] = Counter()
@@ -55,7 +52,18 @@ def measure(causet: str, path: Path) -> PerTrace:
 
 
 def blamed(causet: str, reference: Path, recording: Path) -> str:
-    before, now = measure(causet, reference), measure(causet, recording)
+    return most_risen(measure(spans_in(causet, reference)), measure(spans_in(causet, recording)))
+
+
+def blamed_in_window(causet: str, recording: Path, window_ns: range) -> str:
+    """The reference is the traces that start outside of the window."""
+    spans = sorted(spans_in(causet, recording), key=lambda span: -int(span["startTimeUnixNano"]))
+    is_inside = {span["traceId"]: int(span["startTimeUnixNano"]) in window_ns for span in spans}
+    before, now = (measure([span for span in spans if is_inside[span["traceId"]] == side]) for side in (False, True))
+    return most_risen(before, now)
+
+
+def most_risen(before: PerTrace, now: PerTrace) -> str:
     rise, failing = max((now.errors[service] - before.errors[service], service) for service in now.own_ns)
     if rise >= MIN_RISE_OF_ERRORS:
         return failing

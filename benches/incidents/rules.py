@@ -17,7 +17,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from baseline import blamed
+from baseline import blamed, blamed_in_window
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 PROPERTIES = ["blame::", "root_cause::", "mixes::", "incidents::", "laws::monotonic"]
@@ -113,6 +113,18 @@ def failing_tests(executable: str, rules: list[str], filters: list[str]) -> list
     )
 
 
+def baseline_score(causet: str, folder: Path, group: str) -> int | str:
+    if group == "faults, with one":
+        faults = [run for run in recordings(folder) if run["services"]]
+        return sum(blamed(causet, folder / run["reference"], folder / run["file"]) in run["services"] for run in faults)
+    if group == "incidents":
+        labels, incidents = (json.loads((folder / name).read_text()) for name in ("labels.json", "cases.json"))
+        windows = {name: range(*map(int, case["window_ns"])) for name, case in incidents.items()}
+        named = {name: blamed_in_window(causet, folder / incidents[name]["file"], windows[name]) for name in incidents}
+        return sum(service == labels[name]["service"] for name, service in named.items())
+    return ""
+
+
 def print_scores(causet: str, grades: dict[Case, int]) -> None:
     groups = defaultdict(list)
     for case, grade in grades.items():
@@ -120,11 +132,8 @@ def print_scores(causet: str, grades: dict[Case, int]) -> None:
 
     print("| folder | cases | number | right | right by the baseline |\n|---|---|---|---|---|")
     for (folder, group), results in groups.items():
-        faults = [run for run in recordings(folder) if run["services"] and group == "faults, with one"]
-        simple = sum(
-            blamed(causet, folder / run["reference"], folder / run["file"]) in run["services"] for run in faults
-        )
-        print(f"| {folder.name} | {group} | {len(results)} | {results.count(1)} | {simple if faults else ''} |")
+        simple = baseline_score(causet, folder, group)
+        print(f"| {folder.name} | {group} | {len(results)} | {results.count(1)} | {simple} |")
 
 
 def main() -> None:

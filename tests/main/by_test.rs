@@ -173,10 +173,17 @@ fn a_cache_is_filled_by_whichever_test_comes_first() {
     // What the tests that did not run have read is no allowance for a loop.
     write(folder.join("lookups"), (1..5).map(|test| (test, "200;SELECT a FROM types WHERE id = 1")));
     causet(1, folder, "diff lookups alone --by-test --fail-on low");
+
+    // If few of them read, the spans can't tell.
+    write(
+        folder.join("few"),
+        (1..9).map(|test| (test, if test > 5 { "200;SELECT a FROM types WHERE id = 1" } else { "200" })),
+    );
+    assert!(causet(3, folder, "diff few alone --by-test --fail-on low").contains("run all tests"));
 }
 
 #[test]
-fn no_selection_or_order_of_tests_that_share_a_cache_fails() {
+fn any_order_of_tests_that_share_a_cache_passes_and_no_selection_is_violated() {
     let folder = &folder("cold");
     for seed in 0..crate::sized(8, 200) {
         let mut random = random(seed + 1);
@@ -193,8 +200,10 @@ fn no_selection_or_order_of_tests_that_share_a_cache_fails() {
         let mut tests = Vec::from_iter(0..needs.len());
         run("base", &tests);
         tests.sort_by_cached_key(|_| random(1000));
-        run("head", &tests[random(12) as usize..]);
+        run("head", &tests);
         causet(0, folder, "diff base head --by-test --fail-on low");
+        run("head", &tests[random(12) as usize..]);
+        assert!(!causet(0, folder, "diff base head --by-test --json").contains(r#""repeated""#), "{seed}");
     }
 }
 

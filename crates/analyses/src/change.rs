@@ -24,7 +24,7 @@ const FAILING: [f64; 3] = [0.05, 0.5, 0.9];
 /// The least Cliff's delta that is not negligible (Romano et al., 2006).
 const NEGLIGIBLE: f64 = 0.147;
 /// Requests that both groups need to show that only slow calls became slower: of fewer, the 95th percentile is unknown.
-const MIN_REQUESTS_FOR_TAIL: [u64; 2] = [40, 20];
+pub(crate) const MIN_REQUESTS_FOR_TAIL: [u64; 2] = [40, 20];
 /// It matters if one more call in a hundred fails, or is an outlier.
 pub(crate) const MIN_RISE: f64 = 0.01;
 

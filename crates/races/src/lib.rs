@@ -83,7 +83,7 @@ impl RaceSearch<'_> {
             find(&conflicts, &mut findings);
         }
         if self.predicts {
-            predict::find(&conflicts, self.schema, &mut findings);
+            predict::find(&conflicts, &mut findings);
         }
 
         FoundRaces { races: findings.ranked(), coverage: tally.coverage(&requests) }

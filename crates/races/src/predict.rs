@@ -8,14 +8,18 @@ use crate::rows::Overlap;
 use causet_report::outcome::RaceKind;
 use causet_traces::statements::{DatabaseSchema, IfPresent, SqlIsolation, SqlVerb};
 
-pub(crate) fn find<'a>(conflicts: &Conflicts<'a>, keys: &DatabaseSchema, findings: &mut Findings<'a>) {
+pub(crate) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
     for write in conflicts.writes(SqlVerb::Update).chain(conflicts.writes(SqlVerb::Insert)) {
         let is_atomic = match write.used().if_present {
             IfPresent::MaybeSkip if write.verb() == SqlVerb::Insert => false,
             if_present => if_present == IfPresent::Update || write.is_conditional(),
         };
         if !is_atomic && !write.site.object.is_empty() {
-            findings.add(if write.verb() == SqlVerb::Insert { of_insert(write, keys) } else { of_update(write) });
+            findings.add(if write.verb() == SqlVerb::Insert {
+                of_insert(write, conflicts.schema)
+            } else {
+                of_update(write)
+            });
         }
     }
 }

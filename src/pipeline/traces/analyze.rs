@@ -192,7 +192,9 @@ pub(crate) fn look(
     let (seen, found) = rayon::join(
         || {
             report.repairs.extend(leaked_contexts(store, graph.family()));
-            overview(store, &graph, part, &options.filter, context)
+            let seen = overview(store, &graph, part, &options.filter, context);
+            crate::pipeline::memory::release_freed();
+            seen
         },
         || stopped("before the detectors ran").map_or_else(|| Ok(findings(store, &graph, options)), Err),
     );

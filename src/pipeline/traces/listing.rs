@@ -26,10 +26,8 @@ pub enum TraceOrder {
     /// Those with the most matching spans
     Matches,
     /// Those with the lowest ids
-    #[value(alias = "trace_id")]
     Trace,
     /// Those whose root spans come first by service, and then by operation
-    #[value(alias = "root span", alias = "root-span")]
     Root,
 }
 

@@ -476,7 +476,7 @@ fn wrong_requests_and_a_warm_up_after_a_release_are_no_causes() {
 }
 
 #[test]
-fn a_second_attempt_has_not_waited_in_the_queue_but_the_second_message_of_a_batch_has() {
+fn a_second_run_without_an_error_is_called_a_retry_unless_a_batch_was_sent() {
     const PRODUCER: i32 = 4;
     for is_batch in [false, true] {
         let data = record(200, |request| {
@@ -491,7 +491,11 @@ fn a_second_attempt_has_not_waited_in_the_queue_but_the_second_message_of_a_batc
             }
         });
         let causes = analyzed(&data, None).analysis.root_causes;
-        assert_eq!(causes.iter().any(|cause| cause.reason.contains("the wait of")), is_batch, "{causes:?}");
+        assert_eq!(
+            (&*causes[0].service, causes[0].reason.contains("like retries")),
+            ("worker", !is_batch),
+            "{causes:?}"
+        );
     }
 }
 

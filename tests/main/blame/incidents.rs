@@ -459,3 +459,18 @@ fn errors_before_and_during_a_slowdown_do_not_hide_it() {
         assert_eq!(severity_of_cause(&analyzed(&data, None), "stock"), Some(Severity::Critical), "{calls}");
     }
 }
+
+#[test]
+fn a_handful_of_slow_calls_counts_against_a_reference_that_shows_its_tail() {
+    let recording = |requests, slow: std::ops::Range<u64>| {
+        record(requests, |request| {
+            let end = 10 + request.noise(3) + if slow.contains(&request.number) { 5_000 } else { 0 };
+            request.root(end + 1);
+            request.call(1, "stock", [1, end]);
+        })
+    };
+    for (normal, slow, is_cause) in [(300, 150..154, true), (20, 150..180, true), (20, 150..154, false)] {
+        let causes = analyzed(&recording(300, slow), Some(&recording(normal, 0..0))).analysis.root_causes;
+        assert_eq!(!causes.is_empty(), is_cause, "{normal}: {causes:?}");
+    }
+}

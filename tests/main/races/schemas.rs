@@ -86,3 +86,19 @@ fn a_folder_is_applied_in_the_order_of_its_versions() {
         assert_eq!(report.races.map(|races| races.len()), predictions, "{file}");
     }
 }
+
+#[test]
+fn a_definition_goes_on_after_lines_that_look_like_statements() {
+    for body in ["SELECT id,\n comment,\n copy FROM t", "$$ DROP TABLE x;\nCREATE TEMP TABLE x AS SELECT FROM t; $$"] {
+        let schema = keys_of(&format!("CREATE VIEW v AS {body};\nCREATE TABLE u (k int);"));
+        assert_eq!(["t", "u"].map(|table| schema.connects("v", table)), [true, false], "{body}");
+    }
+}
+
+#[test]
+fn deep_nesting_and_many_intervals_are_read_and_other_languages_define_nothing() {
+    let nested = format!("CREATE UNIQUE INDEX i ON t ({}k{})", "abs(".repeat(200), ")".repeat(200));
+    let intervals = format!("CREATE TABLE t ({}k int UNIQUE)", "a interval NOT NULL, ".repeat(20));
+    let scripts = [&*nested, &intervals, "class User(Model): pass"];
+    assert_eq!(scripts.map(|script| keys_of(script).is_empty()), [false, false, true]);
+}

@@ -101,6 +101,8 @@ pub(crate) enum Remark {
         ns: u64,
     },
     OtherErrorsOmitted,
+    /// Most late messages had been handled before. Some libraries record no error for the attempt that failed.
+    Redelivered,
 
     InnerSpan(String),
     /// An event that says why the spans are slow, the one that they wait for, or the one that ends their pause.

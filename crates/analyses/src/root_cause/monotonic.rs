@@ -10,12 +10,13 @@
 use super::MAX_CAUSES;
 use super::cause::Cause;
 use super::clue::{Change, Clue};
+use super::evidence::early_end::is_branch;
 use super::samples::{MAX_REQUESTS, Samples};
 use super::share::Share;
 use super::shift::Shift;
 use super::significance::MIN_REQUESTS;
 use super::traffic::Traffic;
-use crate::change::{CHANCE, NOTICEABLE_SLOWDOWN};
+use crate::change::{CHANCE, MIN_REQUESTS_FOR_TAIL, NOTICEABLE_SLOWDOWN};
 use crate::outcome::Confidence;
 use crate::statistics::chance_of_rise;
 
@@ -64,10 +65,8 @@ pub(super) fn has_precedent(clue: &Clue<'_>, traffic: Surroundings<'_>) -> bool 
         rest.all
     );
 
-    // A handful of slow calls is what a reference of the same traffic may lack by chance.
     let has_risen = chance_of_rise(reference.sample(), whole.sample()) < CHANCE;
-    let has_all_calls = matches!(clue.change, Change::Timing(..)) && whole.all < MAX_REQUESTS as u64;
-    if has_all_calls && (1..MIN_REQUESTS as u64).contains(&whole.some) {
+    if may_be_chance(clue, reference, whole) {
         return !has_risen;
     }
     if reference.some == 0 {
@@ -78,6 +77,20 @@ pub(super) fn has_precedent(clue: &Clue<'_>, traffic: Surroundings<'_>) -> bool 
     let is_like_whole = reference.value() >= whole.value()
         || reference.log_likelihood(whole.value()) >= reference.log_likelihood(rest.value());
     is_like_whole && !has_risen
+}
+
+/// Whether the normal traffic may have such periods too, however the counts of the reference have turned out.
+fn may_be_chance(clue: &Clue<'_>, reference: Share, whole: Share) -> bool {
+    match clue.change {
+        // A handful of slow calls, and too few normal ones to know their tail.
+        Change::Timing(..) => {
+            let has_all_calls = whole.all < MAX_REQUESTS as u64;
+            has_all_calls && (1..MIN_REQUESTS as u64).contains(&whole.some) && reference.all < MIN_REQUESTS_FOR_TAIL[0]
+        }
+        // Requests with the same data come in runs.
+        Change::EarlyEnd(..) => is_branch(reference),
+        _ => false,
+    }
 }
 
 /// The requests of some traffic that show what a clue is about.

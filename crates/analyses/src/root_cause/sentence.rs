@@ -229,6 +229,9 @@ fn remark(remark: &Remark, story: &Story<'_>) -> String {
             format!("; new load{source}{operation} takes {:.0} % of its time", 100.0 * share)
         }
 
+        Remark::Redelivered => {
+            "; most late ones follow another run for the same send, like retries after a pause".to_owned()
+        }
         Remark::Outliers(calls) => {
             format!("; {calls} calls are far slower than any normal one, but so few may be chance")
         }

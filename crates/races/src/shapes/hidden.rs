@@ -46,8 +46,9 @@ impl Connections<'_, '_> {
         }
 
         let schema = self.conflicts.schema;
-        if schema.is_empty() {
-            return !self.written_tables.contains(&read.site.table) && looks_like_view(read, write);
+        let is_table = || self.written_tables.contains(&read.site.table) || schema.has_table(read.used());
+        if looks_like_view(read, write) && !is_table() {
+            return true;
         }
         let known = self.declared.entry([read.site.table, write.site.table]);
         *known.or_insert_with(|| schema.connects(&read.used().table, &write.used().table))

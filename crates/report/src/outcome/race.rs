@@ -234,7 +234,7 @@ impl MissingFact {
                 "whether a read saw an old snapshot, as in a statement that waits, or at REPEATABLE READ, MySQL's default; `isolation` in [races] states the level"
             }
             Self::Statement => {
-                "what a statement does that is cut off, lacks its parameters, is unknown or runs code in the database; check the code"
+                "what a statement does that is cut off, lacks its parameters, is unknown, or may run a view or a function; check the code, or give --schema"
             }
             Self::Server => "whether two addresses are one server, a replica or unrelated; use one address for each",
             Self::Harm => "whether a later guard, write or retry made up for it; check the code",

@@ -42,7 +42,7 @@ pub enum TestChangeKind {
     WholeRow,
     /// A statement or a call is repeated more often.
     Repeated,
-    /// A statement that can't be parsed has changed.
+    /// A statement that can't be parsed has changed, or repeated reads may be due to tests that did not run.
     NotUnderstood,
     /// Any other change.
     #[default]

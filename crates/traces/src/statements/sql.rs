@@ -32,10 +32,12 @@ pub(super) fn template(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Template {
     }
 
     // The tests and variables of a block are not parsed, so its writes depend on a read that is hidden.
-    let decides = |pair: &[Lexeme<'_>]| {
-        pair[0].is_any(&["BEGIN", ";"]) && pair[1].is_any(&["IF", "CASE", "FOR", "WHILE", "LOOP", "SELECT"])
+    let decides = |statement: &[Lexeme<'_>]| {
+        let mut before_write = statement.iter().take_while(|lexeme| !lexeme.is_any(&WRITES));
+        before_write.any(|lexeme| lexeme.is_any(&["IF", "CASE", "LOOP", "SELECT"]))
     };
-    if is_block && !steps.is_empty() && lexemes.windows(2).any(decides) {
+    let locks = || (0..lexemes.len()).any(|at| locking_clause(&lexemes[at..]).is_some());
+    if is_block && !steps.is_empty() && lexemes.split(|lexeme| lexeme.is(";")).any(decides) && !locks() {
         steps.insert(0, StatementStep::CallFunction);
     }
 

@@ -91,8 +91,7 @@ impl Messages {
     }
 }
 
-/// A message that failed is delivered again after a pause, which is no wait in a queue. Not all libraries record that failure,
-/// but a producer that is no batch has sent only one message. The pairs are of sender and handler.
+/// A message that failed is delivered again after a pause, which is no wait in a queue. The pairs are of sender and handler.
 fn first_deliveries<'a>(
     mut sent: Vec<[StoredSpan<'a>; 2]>,
     calls: &Family,
@@ -103,19 +102,13 @@ fn first_deliveries<'a>(
             || calls.children_of(handler).chain([handler]).any(|span| account.carries_error(span))
     };
 
-    let batch_size = sent.first().and_then(|[sender, _]| sender.store().key("messaging.batch.message_count"));
-    let is_single = |sender: StoredSpan<'a>| {
-        sender.kind() == SpanKind::Producer && batch_size.is_none_or(|key| sender.attribute(key).is_none())
-    };
-
     sent.order_by_number(|[_, handler]| handler.start());
-    let mut latest = HashMap::default();
-    sent.retain(|&[sender, handler]| {
-        latest.insert((sender.index(), handler.service(), handler.name()), handler).is_none_or(|earlier| {
-            // A broadcast reaches each instance once.
-            let is_again = is_single(sender) && earlier.resource_id() == handler.resource_id();
-            handler.start() < earlier.end() || !(is_again || has_error(earlier))
-        })
+    let mut failed_at = HashMap::default();
+    sent.retain(|[sender, handler]| {
+        let message = (sender.index(), handler.service(), handler.name());
+        let is_first = failed_at.remove(&message).is_none_or(|end| handler.start() < end);
+        failed_at.extend(has_error(*handler).then_some((message, handler.end())));
+        is_first
     });
     sent
 }

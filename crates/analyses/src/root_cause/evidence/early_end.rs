@@ -22,6 +22,11 @@ const MIN_RISE: f64 = 0.04;
 /// Without a reference, early ends have their full weight from this number of requests on.
 const MANY_REQUESTS: f64 = 50.0;
 
+/// Whether an operation normally stops at a point so often that it must branch on its data there.
+pub(crate) fn is_branch(stops: Share) -> bool {
+    stops.value() >= MIN_RISE
+}
+
 impl Reached {
     pub(crate) fn merge(&mut self, other: Self) {
         self.stops.merge(other.stops);
@@ -37,8 +42,8 @@ impl Reached {
     /// Whether the stops are what the operation is meant to do with some data: a cache had the result, or the span says that it
     /// succeeded, and has often ended here before. If a call succeeded, only the span of its callee is missing.
     fn is_intended(&self, normal: &Self) -> bool {
-        let is_branch = self.role == Role::Call || self.role == Role::Visit && normal.stops.value() >= MIN_RISE;
-        2 * self.after_cache > self.stops.some || 2 * self.succeeded > self.stops.some && is_branch
+        let may_end = self.role == Role::Call || self.role == Role::Visit && is_branch(normal.stops);
+        2 * self.after_cache > self.stops.some || 2 * self.succeeded > self.stops.some && may_end
     }
 
     /// The share of stops to expect if each variant stopped as often as it normally does (direct standardization). More health

@@ -96,10 +96,12 @@ pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl Fn
 fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
     let (account, span) = (calls.account, step.span);
     let is_unsent = || step.children.iter().chain([&span]).any(|span| account.carries_error(*span));
-    // A GraphQL server has no error status when its call times out, or its user leaves.
+    // A GraphQL server has no error status when its call times out or finds nothing, or its user leaves.
     let was_cut_off = |call| {
         account.carries_error(call)
-            && (calls.failures.has_timed_out(call) || calls.failures.departure(calls.family, call).is_some())
+            && (calls.failures.has_timed_out(call)
+                || calls.failures.is_not_found(call)
+                || calls.failures.departure(calls.family, call).is_some())
     };
     account.carries_error(span) && account.because(span).is_some()
         || account.is_interrupted(span)

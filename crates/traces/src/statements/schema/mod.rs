@@ -85,9 +85,14 @@ impl DatabaseSchema {
         skipped
     }
 
-    /// Whether no table is known.
+    /// Whether it defines nothing.
     pub fn is_empty(&self) -> bool {
-        self.keys.is_empty()
+        self.keys.is_empty() && self.routines.is_empty()
+    }
+
+    /// Whether it has the table of a statement.
+    pub fn has_table(&self, used: &TableUse) -> bool {
+        self.keys.contains_key(&self.resolved(Name::new(used.schema.clone(), used.table.clone())))
     }
 
     /// Whether one of two tables is a view of the other, or has a trigger that names it.

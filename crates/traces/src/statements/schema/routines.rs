@@ -5,9 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A line that begins with one of these ends the definition before it.
-const STATEMENT_STARTS: [&str; 7] = ["create", "alter", "drop", "grant", "copy", "comment", "delimiter"];
-
 /// By the name of a view, of a function, or of a table with triggers: the words of its definitions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Routines(BTreeMap<String, BTreeSet<String>>);
@@ -18,12 +15,16 @@ impl Routines {
         let code = script.lines().filter(|line| !line.trim_start().starts_with("--")).flat_map(|line| line.split(';'));
         let lines: Vec<Vec<&str>> = code.map(words).collect();
 
-        for statement in lines.chunk_by(|_, next| next.first().is_none_or(|word| !STATEMENT_STARTS.contains(word))) {
+        for statement in lines.chunk_by(|_, next| !ends_definition(next)) {
             let words = statement.concat();
             if let Some(owner) = owner(&words) {
                 self.0.entry(owner.to_owned()).or_default().extend(words.into_iter().map(str::to_owned));
             }
         }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 
     pub(super) fn reaches(&self, from: &str, table: &str) -> bool {
@@ -35,6 +36,12 @@ impl Routines {
         }
         seen.contains(table)
     }
+}
+
+/// Whether a line begins a statement that is not found in the bodies of views and functions.
+fn ends_definition(line: &[&str]) -> bool {
+    !matches!(line, ["create", "temp" | "temporary", ..])
+        && matches!(line, ["create" | "alter" | "grant", ..] | ["comment", "on", ..] | ["delimiter"])
 }
 
 /// The names and keywords, without quotes and qualifiers.

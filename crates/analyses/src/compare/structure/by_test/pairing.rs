@@ -83,7 +83,10 @@ impl TestRuns {
 
     /// The reads that neither a handler nor the application makes as a rule, and that the known tests make no more often in
     /// all. They may only have moved to the test that now comes first.
-    fn cache_fills(&self, head: &Self) -> BTreeSet<&Statement> {
+    ///
+    /// Each has the number of reads in one visit that this explains. Tests that did not run can't show that they now read
+    /// less, so they only explain as many as one visit has made.
+    fn cache_fills(&self, head: &Self) -> BTreeMap<&Statement, u64> {
         let mut by_handler: BTreeMap<&String, Vec<&Visit>> = BTreeMap::new();
         for (handler, visits) in self.tests.values().flatten() {
             by_handler.entry(handler).or_default().extend(visits);
@@ -91,10 +94,20 @@ impl TestRuns {
         let all: Vec<&Visit> = by_handler.values().flatten().copied().collect();
         let usual: BTreeSet<&Statement> = by_handler.values().chain([&all]).flat_map(|visits| usual(visits)).collect();
 
-        let mut before = totals(self.tests.values());
+        let before = totals(self.tests.values());
+        let before_in_present = totals(head.tests.keys().filter_map(|test| self.tests.get(test)));
         let now = totals(self.tests.keys().filter_map(|test| head.tests.get(test)));
-        before.retain(|statement, before| now.get(statement).is_some_and(|now| now <= before));
-        before.into_keys().filter(|statement| !statement.is_write() && !usual.contains(statement)).collect()
+
+        let mut fills = BTreeMap::new();
+        for call in all.iter().flat_map(|visit| &visit.behavior.calls) {
+            let read = &*call.statement;
+            if !read.is_write() && !usual.contains(read) && now.get(read) <= before.get(read) {
+                let has_moved = now.get(read) <= before_in_present.get(read);
+                let explained = fills.entry(read).or_default();
+                *explained = if has_moved { u64::MAX } else { call.times.max(*explained) };
+            }
+        }
+        fills
     }
 }
 

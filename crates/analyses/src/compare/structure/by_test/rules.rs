@@ -2,7 +2,7 @@
 
 use super::{Behavior, Extent, Statement};
 use crate::outcome::TestChangeKind;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// One difference between two visits.
 #[derive(Clone)]
@@ -29,8 +29,8 @@ pub(super) struct Pair<'a> {
     pub before: &'a Behavior,
     pub now: &'a Behavior,
     pub is_get: bool,
-    /// The statements that fill a cache in whichever test comes first.
-    pub cache_fills: &'a BTreeSet<&'a Statement>,
+    /// The statements that may fill a cache in whichever test comes first, each with the repetitions that this explains.
+    pub cache_fills: &'a BTreeMap<&'a Statement, u64>,
 }
 
 impl<'a> Pair<'a> {
@@ -173,7 +173,8 @@ impl<'a> Pair<'a> {
 
             let has_name = |other: &Statement| other.name == statement.name;
             let is_more = call.times > before && self.now.times(has_name) > self.before.times(has_name);
-            if !is_more || self.cache_fills.contains(statement) || before == 0 && self.replaces_loop(call.times) {
+            let explained = self.cache_fills.get(statement);
+            if !is_more || explained >= Some(&call.times) || before == 0 && self.replaces_loop(call.times) {
                 return None;
             }
 
@@ -184,7 +185,11 @@ impl<'a> Pair<'a> {
             } else {
                 statement.name.clone()
             };
-            let difference = counted(TestChangeKind::Repeated, &name, call.times, before, Some(statement));
+            let mut difference = counted(TestChangeKind::Repeated, &name, call.times, before, Some(statement));
+            if explained.is_some() {
+                difference.kind = TestChangeKind::NotUnderstood;
+                difference.text += "; run all tests to tell a new loop from a cold cache";
+            }
             Some(Difference { subject: statement.name.clone(), rise: call.times - before, ..difference })
         })
     }
