@@ -46,3 +46,18 @@ pub fn differences(rewrites: [Rewrite; 2], recording: [&SpanStore; 2], seed: u64
     assert!(one.len() > 10, "{one:?}");
     [one.difference(&other).cloned().collect(), other.difference(&one).cloned().collect()]
 }
+
+#[test]
+fn an_error_in_a_successful_response_is_the_callees_if_the_caller_repeats_it() {
+    for (said, suspects) in [("no unit", 1), ("upstream: no unit", 1), ("out of memory", 2)] {
+        let data = super::record(200, |request| {
+            let fails = request.number >= 100 && request.noise(3) > 0;
+            request.root(30);
+            request.span(1, "web", "resolve", super::INTERNAL, [1, 29]).error = fails.then_some(said);
+            request.call(2, "results", [2, 28]);
+            request.span(4, "results", "resolve", super::INTERNAL, [5, 9]).error = fails.then_some("no unit");
+        });
+        let causes = super::causes(&data);
+        assert!(causes.len() == suspects && super::services(&causes).contains(&"results"), "{said}: {causes:?}");
+    }
+}

@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | the error of a caller | the call that failed first, even if a span between them is missing | `blame` |
 //! | the error of a span that waits for a batch or job | that batch or job, if it failed | `blame`, `waiters` |
+//! | an error that repeats one in a successful response | the callee that answered | `blame` |
 //! | a cancelled call | the call beside it whose failure ended it | `blame` |
 //! | a timeout | the span that used most of the time until then, however deep, or the call that it waited for | `blame`, `timeouts` |
 //! | a failed attempt, and the pause until the next | the callee that refused | `retries` |
@@ -58,6 +59,7 @@ impl Family {
             let retries = Retries::new(store, calls, &erring);
             let mut blame = Blame::new(store, calls, &erring, &retries, &inner_errors);
             inner_errors.complete(&mut blame, store, calls, &erring);
+            blame.pass_to_quoted(store, calls, &inner_errors);
             blame.pass_to_shared(store, self);
             let wrappers = wrappers(store, self, calls);
             Account { reduced, inner_errors, erring, wrappers, blame, retries, idle }

@@ -92,6 +92,24 @@ impl Blame {
         blame
     }
 
+    /// An error does not begin in a visit that repeats the message of its callee. A server that answers with a success, as
+    /// those of GraphQL do, has its error in the body.
+    pub(super) fn pass_to_quoted(&mut self, store: &SpanStore, calls: &Family, inner: &InnerErrors) {
+        let failures = Failures::new(store);
+        let origins = self.origins.clone();
+        for callee in origins.ones().map(|span| store.span(span)).filter(|visit| !visit.has_failed()) {
+            let Some(message) = inner.of(callee).map(|error| failures.reason(error)) else { continue };
+            let mut above = calls.upwards(callee).skip(1).take(FAR);
+            let Some(caller) = above.find(|span| calls.kind(*span) != SpanKind::Client) else { continue };
+
+            let error = inner.of(caller).unwrap_or(caller);
+            if origins.contains(caller.index()) && !message.is_empty() && failures.reason(error).contains(&*message) {
+                self.origins.remove(caller.index());
+                self.because.extend([caller, error].map(|span| (span.index(), Because::Call(callee.index()))));
+            }
+        }
+    }
+
     /// An error does not begin in a span that waited for a batch or job which failed. `family` has the inner spans.
     pub(super) fn pass_to_shared(&mut self, store: &SpanStore, family: &Family) {
         for origin in self.origins.clone().ones().map(|span| store.span(span)) {

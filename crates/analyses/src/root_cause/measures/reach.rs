@@ -103,7 +103,7 @@ fn has_reason(calls: &Calls<'_>, step: &Step<'_>) -> bool {
                 || calls.failures.is_not_found(call)
                 || calls.failures.departure(calls.family, call).is_some())
     };
-    account.carries_error(span) && account.because(span).is_some()
+    account.because(span).is_some()
         || account.is_interrupted(span)
         || step
             .children
