@@ -114,6 +114,9 @@ class Speed:
 
         lines = self.spans(self.count, "json")
         ours = self.row("analyze, JSON", ["analyze", lines])
+        for where in ("error", "trace.duration>28ms", "trace.duration>10ms", "trace.duration>1ms"):
+            selection = self.row(f"  --where {where}", ["analyze", lines, "--where", where])
+            print(f"  {selection.cpu / ours.cpu:.2f} of one analyze")
         if self.duckdb:
             query = DUCKDB.format(str(lines).replace("'", "''"))
             (theirs,) = self.fastest([[self.duckdb, "-no-init", "-c", query]], codes=(0,))
