@@ -1,6 +1,6 @@
-//! A quick look at whether a search for races is worth suggesting.
+//! Quick looks at whether a search for races is worth making.
 
-use causet_traces::statements::{SqlVerb, Statements};
+use causet_traces::statements::{SlotValue, SqlVerb, Statements};
 use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -35,5 +35,20 @@ pub fn has_overlapping_writes(store: &SpanStore) -> bool {
         traces.sort_by_key(|trace| (periods[trace].start, *trace));
         traces.dedup();
         traces.windows(2).any(|pair| periods[&pair[1]].start < periods[&pair[0]].end)
+    })
+}
+
+/// Whether some write shows which rows it changed, or a statement has failed. Most instrumentations record no parameters by
+/// default, and a search of their statements can't observe a race.
+pub fn can_show_races(store: &SpanStore) -> bool {
+    let mut statements = Statements::new(store);
+    store.iter().any(|span| {
+        let Some(statement) = statements.read(span) else { return false };
+        let mut values = statement.executions.iter().flatten();
+        let has_values = values.clone().next().is_none() || values.any(|value| *value != SlotValue::Unknown);
+
+        let mut writes = statement.template.table_uses().filter(|used| used.verb != SqlVerb::Select);
+        span.has_failed()
+            || writes.any(|write| has_values || write.verb != SqlVerb::Insert && write.equalities().next().is_none())
     })
 }

@@ -40,7 +40,7 @@ mod shapes;
 mod sources;
 mod value;
 
-pub use hint::has_overlapping_writes;
+pub use hint::{can_show_races, has_overlapping_writes};
 pub use record::RecordedRequests;
 
 use causet_checkers::order::Sort;

@@ -3,8 +3,8 @@
 use super::Run;
 use super::selection;
 use super::survey::Survey;
+use crate::calls::Family;
 use crate::calls::undecided::is_outcome_key;
-use crate::calls::{Databases, Family};
 use crate::causal::CausalOutline;
 use crate::config::Incomplete;
 use crate::detect::{self, Tallies};
@@ -61,7 +61,7 @@ impl Run<'_> {
                 structure.add(&repaired.store, family);
             }
             // A search that nobody has asked for must not take the memory that the gate is short of.
-            if race_options.is_some() || totals.is_none() && Databases::new(store).has_statements() {
+            if race_options.is_some() || totals.is_none() && causet_races::can_show_races(&repaired.store) {
                 recording.merge(race_options.clone().unwrap_or_default().record(&repaired.store, family, context));
             } else if totals.is_some() && !may_have_races {
                 may_have_races = causet_races::has_overlapping_writes(store);

@@ -39,6 +39,9 @@ fn each_schedule_has_its_races() {
         let keys = lines.iter().find_map(|line| line.strip_prefix("predict ")).map(super::schemas::keys_of);
 
         let (races, coverage) = search(&[&spans(&lines)], keys.as_ref());
+        let is_observed = races.iter().any(|race| race.certainty.id() == "observed");
+        assert!(!is_observed || causet_races::can_show_races(&super::store(&spans(&lines))), "{title}");
+
         let found: Vec<String> = races.iter().map(describe).collect();
         if !found.iter().eq(lines.iter().filter(|line| line.starts_with("= "))) || coverage.unparsed_statements > 0 {
             wrong.push(format!("{title}: {found:?} {:?}", coverage.unparsed));
@@ -75,6 +78,7 @@ fn what_can_not_be_examined_is_counted_and_named() {
     let (races, coverage) = search(&[&spans(&lines)], None);
 
     assert_eq!(races, []);
+    assert!(!causet_races::can_show_races(&super::store(&spans(&lines))));
     assert_eq!((coverage.writes_without_parameters, coverage.writes_without_keys, coverage.unparsed_writes), (2, 1, 2));
     let named: Vec<_> = coverage.unparsed.iter().map(|each| (&*each.statement, each.count)).collect();
     assert_eq!(named, [("CALL pay(?)", 2), ("SELECT a FROM t WHERE b = ?", 1)]);
