@@ -10,7 +10,7 @@
 use super::MAX_CAUSES;
 use super::cause::Cause;
 use super::clue::{Change, Clue};
-use super::evidence::early_end::is_branch;
+use super::evidence::early_end::is_common;
 use super::samples::{MAX_REQUESTS, Samples};
 use super::share::Share;
 use super::shift::Shift;
@@ -81,14 +81,12 @@ pub(super) fn has_precedent(clue: &Clue<'_>, traffic: Surroundings<'_>) -> bool 
 
 /// Whether the normal traffic may have such periods too, however the counts of the reference have turned out.
 fn may_be_chance(clue: &Clue<'_>, reference: Share, whole: Share) -> bool {
+    // A handful of slow calls, and too few normal ones to know their tail.
+    let is_handful = whole.all < MAX_REQUESTS as u64 && (1..MIN_REQUESTS as u64).contains(&whole.some);
     match clue.change {
-        // A handful of slow calls, and too few normal ones to know their tail.
-        Change::Timing(..) => {
-            let has_all_calls = whole.all < MAX_REQUESTS as u64;
-            has_all_calls && (1..MIN_REQUESTS as u64).contains(&whole.some) && reference.all < MIN_REQUESTS_FOR_TAIL[0]
-        }
-        // Requests with the same data come in runs.
-        Change::EarlyEnd(..) => is_branch(reference),
+        Change::Timing(..) if is_handful && reference.all < MIN_REQUESTS_FOR_TAIL[0] => true,
+        // What is common comes in runs, since neighboring requests share their data and their machines.
+        Change::Timing(..) | Change::EarlyEnd(..) => is_common(reference),
         _ => false,
     }
 }

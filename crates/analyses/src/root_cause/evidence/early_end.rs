@@ -22,9 +22,9 @@ const MIN_RISE: f64 = 0.04;
 /// Without a reference, early ends have their full weight from this number of requests on.
 const MANY_REQUESTS: f64 = 50.0;
 
-/// Whether an operation normally stops at a point so often that it must branch on its data there.
-pub(crate) fn is_branch(stops: Share) -> bool {
-    stops.value() >= MIN_RISE
+/// Whether normal traffic shows something so often that it is a branch of the program.
+pub(crate) fn is_common(normal: Share) -> bool {
+    normal.value() >= MIN_RISE
 }
 
 impl Reached {
@@ -42,7 +42,7 @@ impl Reached {
     /// Whether the stops are what the operation is meant to do with some data: a cache had the result, or the span says that it
     /// succeeded, and has often ended here before. If a call succeeded, only the span of its callee is missing.
     fn is_intended(&self, normal: &Self) -> bool {
-        let may_end = self.role == Role::Call || self.role == Role::Visit && is_branch(normal.stops);
+        let may_end = self.role == Role::Call || self.role == Role::Visit && is_common(normal.stops);
         2 * self.after_cache > self.stops.some || 2 * self.succeeded > self.stops.some && may_end
     }
 
