@@ -1,13 +1,15 @@
 //! A read and a write between which the database hides the connection: a stored function as in `SELECT set_balance(7, 90)`,
 //! a block of PL/pgSQL, a script of Redis, a view or a trigger.
 //!
-//! Their rows can't be compared. So two requests are only compared if they make the same two steps with the same value in both.
+//! Their rows can't be compared. So the two steps must share a value, and the other request must make the same two steps with
+//! that value, or write the same row between them.
 
 use crate::conflicts::{Conflicts, NEIGHBORS, is_serialized};
 use crate::cycle::{Cycle, Doubts, Edge, Relation};
 use crate::findings::Findings;
 use crate::harm::is_claim_against;
 use crate::request::{Request, Step};
+use crate::rows::Overlap;
 use crate::value::{Value, digest};
 use causet_report::outcome::{MissingFact, RaceKind};
 use causet_traces::statements::SqlVerb;
@@ -19,7 +21,12 @@ struct ReadAndWrite<'a> {
     write: Step<'a>,
 }
 
-impl ReadAndWrite<'_> {
+impl<'a> ReadAndWrite<'a> {
+    fn object(self) -> &'a str {
+        let [read, write] = [self.read, self.write].map(|step| &step.access().site);
+        [&read.object, &write.object].into_iter().find(|object| !object.is_empty()).unwrap_or(&write.template.shape)
+    }
+
     /// The values that may name the object. A block has both steps, and begins with its test.
     fn shared_values(self) -> Vec<u64> {
         let Self { read, write } = self;
@@ -79,6 +86,10 @@ pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {
             if let Some(other) = latest.insert(steps, own).filter(|_| !shared.is_empty()) {
                 findings.add(cycle(conflicts, other, own));
             }
+            if write.is_write() && !shared.is_empty() && !findings.has_table_of(write) {
+                let mut rivals = conflicts.rivals(write, write.start).into_iter();
+                findings.add(rivals.find_map(|rival| overwrite(conflicts, own, rival)));
+            }
         }
     }
 }
@@ -105,7 +116,19 @@ fn cycle<'a>(conflicts: &Conflicts<'a>, one: ReadAndWrite<'a>, other: ReadAndWri
     let order = conflicts.missed(one.read, other.write)? | conflicts.missed(other.read, one.write)?;
     let edges =
         vec![Edge::new(one.read, Relation::Missed, other.write), Edge::new(other.read, Relation::Missed, one.write)];
-    let object = [&one.read.site.object, &one.write.site.object].into_iter().find(|object| !object.is_empty());
-    let object = object.unwrap_or(&one.write.site.template.shape);
-    Some(Cycle::new(RaceKind::StaleRead, object, edges, order | Doubts::about(MissingFact::Statement)))
+    Some(Cycle::new(RaceKind::StaleRead, one.object(), edges, order | Doubts::about(MissingFact::Statement)))
+}
+
+/// The cycle with a write of the same row that came after the read, and not after the write.
+fn overwrite<'a>(conflicts: &Conflicts<'a>, own: ReadAndWrite<'a>, rival: Step<'a>) -> Option<Cycle<'a>> {
+    let ReadAndWrite { read, write } = own;
+    let is_same_row = write.verb() != SqlVerb::Insert && write.meets(&rival) >= Overlap::Likely;
+    let is_protected = is_serialized(read, write, rival) || is_claim_against(write, rival.request);
+    if !is_same_row || is_protected || conflicts.overwritten(write, rival).is_some() {
+        return None;
+    }
+
+    let doubts = conflicts.missed(read, rival)? | Doubts::about(MissingFact::Statement);
+    let edges = vec![Edge::new(read, Relation::Missed, rival), Edge::new(rival, Relation::Overwritten, write)];
+    Some(Cycle::new(RaceKind::StaleRead, own.object(), edges, doubts))
 }
