@@ -2,6 +2,7 @@
 
 mod bystanders;
 mod calls;
+mod gaps;
 mod headlines;
 mod incidents;
 mod lost_spans;
@@ -19,6 +20,7 @@ use causet::store::{Any, NewEvent, NewSpan, StoreBuilder};
 const INTERNAL: i32 = 1;
 const SERVER: i32 = 2;
 const CLIENT: i32 = 3;
+const PRODUCER: i32 = 4;
 const CONSUMER: i32 = 5;
 
 /// A span, with times in milliseconds from the start of its trace.
@@ -26,6 +28,7 @@ const CONSUMER: i32 = 5;
 struct Draft {
     id: u64,
     parent: u64,
+    has_own_trace: bool,
     resource: Vec<(&'static str, String)>,
     name: &'static str,
     kind: i32,
@@ -86,7 +89,8 @@ fn record(count: u64, write: impl Fn(&mut Request)) -> Data {
         let mut request = Request { number, spans: Vec::new() };
         write(&mut request);
         let time = |ms: u64| (1_700_000_000_000 + number * 500 + ms) * 1_000_000;
-        for Draft { id, parent, resource, name, kind, times, error, attributes, events } in request.spans {
+        for Draft { id, parent, has_own_trace, resource, name, kind, times, error, attributes, events } in request.spans
+        {
             let resource = to.resource_of(&resource.iter().map(|(key, value)| (*key, &**value)).collect::<Vec<_>>());
             for (ms, name) in events {
                 let (name, attributes) = (to.string(&name), to.rows(&[]));
@@ -96,7 +100,8 @@ fn record(count: u64, write: impl Fn(&mut Request)) -> Data {
             let (attributes, name, [start, end]) = (to.rows(&pairs), to.string(name), times.map(time));
             let (status_code, status_message) = (2 * i32::from(error.is_some()), to.string(error.unwrap_or("")));
             let span = NewSpan { id, parent, name, kind, start, end, resource, attributes, ..NewSpan::default() };
-            to.span(NewSpan { trace_id: mixed(number + 1).into(), status_code, status_message, ..span });
+            let trace_id = u128::from(mixed(number + 1)) + u128::from(has_own_trace);
+            to.span(NewSpan { trace_id, status_code, status_message, ..span });
         }
     }
     data.spans = to.finish();

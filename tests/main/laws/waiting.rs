@@ -1,6 +1,6 @@
 //! However libraries record who waits for whom, the critical path leads to the work that a request waited for.
 
-use causet::calls::Family;
+use causet::calls::{Family, Stretch};
 use causet::causal::{critical_path, self_times};
 use causet::statistics::mixed;
 use causet::store::{NewLink, NewSpan, SpanStore, StoreBuilder};
@@ -54,7 +54,7 @@ impl Trace {
         let within = |margin: u64| [start + margin, end - margin];
         let brief = [start + 1, start + 2];
 
-        let caller = match self.random(6) {
+        let caller = match self.random(7) {
             0 => visit,
             1 => {
                 let resolver = self.span(visit, service, INTERNAL, brief);
@@ -72,6 +72,11 @@ impl Trace {
             4 => {
                 let sender = self.span(visit, service, PRODUCER, brief);
                 return self.span(sender, service + 1, CONSUMER, within(10));
+            }
+            5 => {
+                // The load that makes the call is not the last to end.
+                self.span(visit, service, INTERNAL, [start + 3, end - 1]);
+                self.span(visit, service, INTERNAL, within(2))
             }
             _ => {
                 let starter = self.span(visit, service, INTERNAL, brief);
@@ -125,6 +130,8 @@ fn with_any_parents_links_and_times_the_path_is_as_long_as_its_root() {
             assert!(family.by_waits(&store).upwards(span).nth(12).is_none(), "seed {seed}");
             let path = critical_path(&store, &family, span.index());
             assert_eq!(path.iter().map(|part| part.to - part.from).sum::<u64>(), span.duration(), "seed {seed}");
+            let stretches = path.iter().flat_map(|part| family.gaps(&store).divide(part.span, [part.from, part.to]));
+            assert_eq!(stretches.map(Stretch::ns).sum::<u64>(), span.duration(), "seed {seed}");
             assert!(own <= span.duration(), "seed {seed}");
         }
     }

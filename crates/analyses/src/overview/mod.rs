@@ -13,7 +13,7 @@ pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 pub use waterfall::{span_events, span_nodes};
 
 use crate::calls::waiting::aligned;
-use crate::calls::{Call, Family, Operation, Sampling, ServiceCalls, ServiceGraph};
+use crate::calls::{Call, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph, Stretch};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{PathSegment, bottlenecks, critical_path};
 use crate::outcome::{
@@ -133,11 +133,14 @@ fn operations<'a>(
     seconds: Option<f64>,
 ) -> Vec<OperationStats> {
     let (selves, account) = (graph.self_times(store), graph.family().account(store));
+    let (background, polls) = (graph.family().background(store), graph.family().idle_polls(store));
+    // The loop around a poll may do work that has no span.
+    let is_idle = |span: StoredSpan<'_>| account.is_idle(span) || background[span.trace()] && !polls[span.trace()];
     let sampling = Sampling::new(store);
     let add = |sums: &mut OperationSums, span: StoredSpan<'_>| {
         sums.count += 1;
         sums.errors += u64::from(span.has_failed());
-        sums.self_ns = sums.self_ns.saturating_add(if account.is_idle(span) { 0 } else { selves[span.index()] });
+        sums.self_ns = sums.self_ns.saturating_add(if is_idle(span) { 0 } else { selves[span.index()] });
         sums.weight += sampling.weight(span);
         if span.is_timed() {
             sums.timed.push(span.index() as u32);
@@ -194,7 +197,7 @@ fn is_nested(family: &Family, root: StoredSpan<'_>, span: StoredSpan<'_>) -> boo
 /// The requests that took longest: with their asynchronous parts, and without the time in which they waited for work.
 fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
     let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
-    let (account, polls) = (graph.family().account(store), graph.family().idle_polls(store));
+    let (account, background) = (graph.family().account(store), graph.family().background(store));
     let duration = |root: StoredSpan<'_>| {
         let spans = by_trace.of(root.trace() as u32);
         if spans.iter().all(|span| is_nested(graph.family(), root, store.span(*span as usize))) {
@@ -203,7 +206,7 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
         let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
         ((to - from).saturating_sub(root.duration() - account.busy(root)), spans)
     };
-    let requests = graph.family().requests(store).filter(|root| !polls[root.trace()]);
+    let requests = graph.family().requests(store).filter(|root| !background[root.trace()]);
     let mut slow: Vec<(u64, &[u32])> = Vec::new();
     for request in requests.map(duration) {
         slow.insert(slow.partition_point(|known| known.0 >= request.0), request);
@@ -241,7 +244,7 @@ fn prefix(store: &SpanStore, id: u128) -> String {
     format!("{id:032x}")[..(zeros + PREFIX).max(same + 1).min(32)].to_owned()
 }
 
-/// The time that the critical path spends in each operation, the longest first. Only the selected spans count.
+/// The time that the critical path spends in each operation and in its gaps, the longest first. Only the selected spans count.
 pub(super) fn path_steps(
     store: &SpanStore,
     graph: &CausalOutline,
@@ -252,12 +255,17 @@ pub(super) fn path_steps(
         critical_path(store, graph.family(), root).into_iter().partition(|segment| counts(store.span(segment.span)));
     let omitted_ns = omitted.iter().map(|segment| segment.to - segment.from).sum();
     let whole = graph.family().by_waits(store).duration(store.span(root)).saturating_sub(omitted_ns).max(1) as f64;
-    let segments = segments.into_iter().map(|segment| (Operation::of(store.span(segment.span)), segment));
-    let step = |(_, segments): (_, Vec<PathSegment>)| {
-        let self_ns = segments.iter().map(|segment| segment.to - segment.from).sum();
-        PathStep { span: span_ref(store, segments[0].span), self_ns, share: self_ns as f64 / whole }
+
+    let gaps = graph.family().gaps(store);
+    let stretches = segments.into_iter().flat_map(|segment| gaps.divide(segment.span, [segment.from, segment.to]));
+    let stretches = stretches.map(|stretch| ((Operation::of(store.span(stretch.owner)), stretch.gap), stretch));
+    let step = |(_, stretches): (_, Vec<Stretch>)| {
+        let self_ns = stretches.iter().map(|stretch| stretch.ns()).sum();
+        let mut span = span_ref(store, stretches[0].owner);
+        span.operation = Gap::label(stretches[0].gap, &span.operation);
+        PathStep { span, self_ns, share: self_ns as f64 / whole }
     };
-    let mut steps: Vec<PathStep> = grouped(segments).into_iter().map(step).collect();
+    let mut steps: Vec<PathStep> = grouped(stretches).into_iter().map(step).collect();
     steps.order_by_number(|step| std::cmp::Reverse(step.self_ns));
     steps
 }

@@ -1,4 +1,4 @@
-//! What was measured of each request, as columns of numbers.
+//! What was measured of each request, as a table of numbers.
 //!
 //! A *fact* is the number of a note, which says what is measured, and a value. A span has a handful of them in a row:
 //!
@@ -14,14 +14,25 @@ use std::ops::Range;
 
 /// This bit of a note's number marks the last fact of a span.
 const ENDS_SPAN: u32 = 1 << 31;
+/// This one marks a value that needs more than 32 bits. Few durations do, since that is over 4 s.
+const IS_LARGE: u32 = 1 << 30;
+const MARKS: u32 = ENDS_SPAN | IS_LARGE;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct FactTable {
     /// In the order of their keys, so that the first ones at any place are a sample.
     pub requests: Vec<Reduced>,
     spans: Vec<SpanRow>,
-    notes: Vec<u32>,
-    values: Vec<u64>,
+    facts: Vec<FactRow>,
+    large_values: Vec<u64>,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+struct FactRow {
+    /// With its [`MARKS`].
+    note: u32,
+    /// Of a large value, it is the position.
+    value: u32,
 }
 
 /// A request, and where its facts are.
@@ -53,14 +64,18 @@ pub(super) struct Fact {
 impl FactTable {
     #[inline]
     pub(super) fn push(&mut self, note: u32, value: u64) {
-        self.notes.push(note);
-        self.values.push(value);
+        if let Ok(value) = u32::try_from(value) {
+            self.facts.push(FactRow { note, value });
+        } else {
+            self.facts.push(FactRow { note: note | IS_LARGE, value: self.large_values.len() as u32 });
+            self.large_values.push(value);
+        }
     }
 
     /// Says whose facts were pushed last.
     #[inline]
     pub(super) fn end_span(&mut self, span: StoredSpan<'_>) {
-        *self.notes.last_mut().expect("each span has a fact") |= ENDS_SPAN;
+        self.facts.last_mut().expect("each span has a fact").note |= ENDS_SPAN;
         self.spans.push(SpanRow { id: span.id(), duration_ns: span.duration() });
     }
 
@@ -87,19 +102,23 @@ impl FactTable {
             ..of
         }));
         self.spans.extend(other.spans);
-        self.notes.extend(other.notes.into_iter().map(|note| numbers[(note & !ENDS_SPAN) as usize] | note & ENDS_SPAN));
-        self.values.extend(other.values);
+
+        let large_values = self.large_values.len() as u32;
+        self.large_values.extend(other.large_values);
+        self.facts.extend(other.facts.into_iter().map(|FactRow { note, value }| FactRow {
+            note: numbers[(note & !MARKS) as usize] | note & MARKS,
+            value: if note & IS_LARGE == 0 { value } else { large_values + value },
+        }));
     }
 
     pub(super) fn finish(&mut self) {
         self.requests.sort_unstable_by_key(|of| (of.request.key, of.facts.start));
-        self.notes.shrink_to_fit();
-        self.values.shrink_to_fit();
+        self.facts.shrink_to_fit();
     }
 
     #[inline]
     pub(super) fn len(&self) -> u32 {
-        u32::try_from(self.notes.len()).expect("fewer than 2^32 facts")
+        u32::try_from(self.facts.len()).expect("fewer than 2^32 facts")
     }
 
     /// The facts of a request, each with the number of its note.
@@ -107,10 +126,11 @@ impl FactTable {
     pub(super) fn of(&self, request: usize) -> impl Iterator<Item = (usize, Fact)> {
         let Reduced { first_span, facts, .. } = &self.requests[request];
         let (mut span, range) = (*first_span, facts.start as usize..facts.end as usize);
-        self.notes[range.clone()].iter().zip(&self.values[range]).map(move |(note, &value)| {
+        self.facts[range].iter().map(move |&FactRow { note, value }| {
+            let value = if note & IS_LARGE == 0 { value.into() } else { self.large_values[value as usize] };
             let fact = Fact { request: request as u32, span, value };
             span += u32::from(note & ENDS_SPAN != 0);
-            ((note & !ENDS_SPAN) as usize, fact)
+            ((note & !MARKS) as usize, fact)
         })
     }
 
@@ -120,8 +140,8 @@ impl FactTable {
         const CACHE_LINE: usize = 64;
 
         for Reduced { facts, .. } in requests.iter().map(|request| &self.requests[*request]) {
-            for at in (facts.start as usize..facts.end as usize).step_by(CACHE_LINE / size_of::<u64>()) {
-                std::hint::black_box(u64::from(self.notes[at]) ^ self.values[at]);
+            for at in (facts.start as usize..facts.end as usize).step_by(CACHE_LINE / size_of::<FactRow>()) {
+                std::hint::black_box(self.facts[at].note);
             }
         }
     }

@@ -79,7 +79,8 @@ impl Shift {
             potential: potential(normal, now, [before, after]),
             effect,
             added_ms: added_ms * calls_per_request,
-            request_ms: quantile_ms(normal.durations_ns.clone(), 0.5),
+            // The wait of a message is outside of the request that sends or handles it, and may be longer than that.
+            request_ms: quantile_ms(normal.durations_ns.clone(), 0.5).max(median(before)),
             requests: [before.len() as u64, after.len() as u64],
             calls,
         }

@@ -161,6 +161,10 @@ impl<'a> Scene<'a, '_> {
                 Change::Timing(Place::Gap { caller: of, service, is_message: false, .. }, _) => {
                     (of == caller || is_message) && !self.contrast.now.records(service) && !self.stalls(caller, service)
                 }
+                // A caller that waits for a job gives up while that is still in the queue, or a step of it is.
+                Change::Timing(Place::Gap { caller: of, service, .. }, _) => {
+                    !clue.is_timing() && (of == caller || of == service)
+                }
                 // After a stall, the caller sends its calls all at once. That slows down the callee, which then explains only these.
                 Change::Timing(Place::Own { service, .. }, _) => {
                     service == other.service && (clue.touches(service) || !self.stalls(caller, service))
@@ -184,7 +188,10 @@ impl<'a> Scene<'a, '_> {
             change => matches!(change, Change::Unanswered(..)),
         };
         // Messages that fail are delivered again, and others wait behind them.
-        let is_message = matches!(clue.change, Change::Timing(Place::Gap { is_message: true, .. }, _));
+        let is_message = matches!(
+            clue.change,
+            Change::Timing(Place::Gap { is_message: true, .. }, _) | Change::Unanswered(.., true)
+        );
         let holds_workers = |other: &&&Clue<'a>| match &other.change {
             Change::Failures(of, _) => of.service == worker && (is_message || self.fails_late(other)),
             Change::Timing(Place::Gap { caller, service, is_message: false, .. }, shift) => {

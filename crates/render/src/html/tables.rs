@@ -129,10 +129,17 @@ fn critical_path(out: &mut String, analysis: &Analysis, most: usize) {
         });
         let [root, p95, faster] = effect.unwrap_or_default();
         let share = format!("{:.1} %", row.share * 100.0);
-        vec![term("service", &row.service), term("operation", &row.operation), root, share, slack, p95, faster]
+        vec![term("service", &row.service), path_term(&row.operation), root, share, slack, p95, faster]
     };
     let columns = ["service", "operation", "root span", "share", "slack", "root p95", "if 2× as fast"];
     table(out, &columns, 3, most, tables.critical_path.iter().map(row).collect());
+}
+
+/// Of a label such as `[queue] GET → cart`, only the name in the middle can be searched for.
+fn path_term(label: &str) -> String {
+    let (gap, rest) = label.split_at(label.find("] ").filter(|_| label.starts_with('[')).map_or(0, |at| at + 2));
+    let (operation, peer) = rest.split_at(rest.rfind(" → ").unwrap_or(rest.len()));
+    [name(gap), term("operation", operation), name(peer)].concat()
 }
 
 fn operations(out: &mut String, analysis: &Analysis, most: usize) {

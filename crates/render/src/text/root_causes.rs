@@ -144,7 +144,8 @@ fn worst_error(report: &Report) -> Option<&Finding> {
         .findings
         .iter()
         .filter(|finding| finding.rule == "error-status" && finding.severity > Severity::Low);
-    errors.min_by_key(|finding| std::cmp::Reverse((finding.severity, finding.count)))
+    let is_stream = |finding: &Finding| finding.evidence.iter().any(|number| number.name == Finding::EXPIRED_STREAMS);
+    errors.min_by_key(|finding| (is_stream(finding), std::cmp::Reverse((finding.severity, finding.count))))
 }
 
 /// The rest of a line about a warm-up or a brief slowdown, unless something worse was found.

@@ -64,6 +64,9 @@ impl Finding {
     /// The rule for a warm-up or a brief slowdown, which the headline mentions if there is no cause.
     #[doc(hidden)]
     pub const PASSING: &str = "passing-slowdown";
+    /// The evidence of an operation whose calls all begin a trace and end at their deadline, as background streams do.
+    #[doc(hidden)]
+    pub const EXPIRED_STREAMS: &str = "calls-that-ran-until-their-deadline";
     /// The rule for a handler whose calls have changed.
     #[doc(hidden)]
     pub const STRUCTURE: &str = "structure-change";

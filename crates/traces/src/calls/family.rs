@@ -42,22 +42,21 @@ impl Family {
         let children = kept().map(|span| (parent[span as usize], span)).filter(|(parent, _)| *parent != Self::NONE);
         let by_trace = kept().map(|span| (store.span(span as usize).trace() as u32, span));
         let (children, by_trace) = (Lists::new(parent.len(), children), Lists::new(self.roots.len(), by_trace));
-        Self {
-            parent,
-            children,
-            by_trace,
-            roots: self.roots.clone(),
-            inner,
-            waiters: self.waiters.clone(),
-            ..Self::default()
-        }
+        let visit_of = |span: usize| inner.contains(span).then(|| parent[span] as usize);
+        let waiters = self.waiters.as_ref().map(|waiters| waiters.reduced(store, visit_of).into());
+        Self { parent, children, by_trace, inner, waiters, ..self.of_same_spans() }
+    }
+
+    /// What all families of a store have in common.
+    fn of_same_spans(&self) -> Self {
+        Self { roots: self.roots.clone(), links: self.links.clone(), ..Self::default() }
     }
 
     /// The same spans with other parents, among which there is no cycle.
     pub(super) fn with_parents(&self, parent: Vec<u32>) -> Self {
         let children = parent.iter().copied().zip(0..).filter(|(parent, _)| *parent != Self::NONE);
         let children = Lists::new(parent.len(), children);
-        Self { parent, children, by_trace: self.by_trace.clone(), roots: self.roots.clone(), ..Self::default() }
+        Self { parent, children, by_trace: self.by_trace.clone(), ..self.of_same_spans() }
     }
 
     /// Whether this family is reduced, and may differ from that of all spans.
@@ -113,21 +112,6 @@ impl Family {
     pub fn children(&self, span: usize) -> &[u32] {
         self.children.of(span as u32)
     }
-}
-
-/// By span: the positions of the spans that it is linked to, if they are in the store. O(spans and links).
-pub fn linked_spans(store: &SpanStore) -> Lists<u32> {
-    if !store.has_links() {
-        return Lists::new(store.len(), std::iter::empty());
-    }
-    let by_id = SpanIndex::new(store);
-    let mut linked = Vec::new();
-    for span in store.iter() {
-        for link in span.links() {
-            linked.extend(by_id.get(store, link.trace_id, link.span_id).map(|found| (span.index() as u32, found)));
-        }
-    }
-    Lists::new(store.len(), linked.into_iter())
 }
 
 /// By span: the position of the one that it names as its parent, even itself, or [`Family::NONE`]. Of several spans with

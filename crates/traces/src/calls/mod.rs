@@ -8,7 +8,8 @@
 //!   end fails (`ends.rs`). [`ServiceGraph`] has the calls between services.
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]). It is *undecided* if its
 //!   fields contradict each other, or if nothing shows that it succeeded (`undecided.rs`).
-//! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters.rs`).
+//! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters`). A *gap* is a wait during
+//!   which no span runs (`gaps.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -20,14 +21,17 @@ mod blame;
 mod call;
 mod classes;
 mod conventions;
+mod deliveries;
 mod devices;
 mod ends;
 mod failure;
 mod family;
+mod gaps;
 mod identity;
 mod idle;
 mod inner_errors;
 mod intended;
+mod links;
 mod operation;
 mod protocols;
 mod reduction;
@@ -59,14 +63,18 @@ pub use conventions::Peers;
 #[doc(hidden)]
 pub use conventions::remote_address;
 #[doc(hidden)]
+pub use deliveries::{Attempt, Delivery};
+#[doc(hidden)]
 pub use devices::Devices;
 pub use failure::Failures;
 pub(crate) use family::SpanIndex;
-pub use family::linked_spans;
+#[doc(hidden)]
+pub use gaps::{Gap, Gaps, Stretch};
 #[doc(hidden)]
 pub use identity::Addresses;
 #[doc(hidden)]
 pub use identity::Identity;
+pub use links::linked_spans;
 #[doc(hidden)]
 pub use operation::Operation;
 #[doc(hidden)]
@@ -108,8 +116,12 @@ pub struct Family {
     /// In a [reduced](Self::reduced) family: the spans that are no visits or calls. They have a parent, but are nobody's child.
     inner: FixedBitSet,
     /// Only in a family [by waits](Self::by_waits), and in its reduced one.
-    waiters: Option<Arc<waiters::Waiters>>,
+    waiters: Option<Box<waiters::Waiters>>,
     by_waits: OnceLock<Option<Box<Self>>>,
+    links: Arc<OnceLock<links::Links>>,
+    deliveries: OnceLock<deliveries::Deliveries>,
+    gaps: OnceLock<Gaps>,
+    background: OnceLock<Vec<bool>>,
     failed: OnceLock<FixedBitSet>,
     addresses: OnceLock<Addresses>,
     works: OnceLock<Works>,

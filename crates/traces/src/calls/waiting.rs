@@ -1,13 +1,13 @@
-//! When a span waited for another; `waiters.rs` says for which. Self times, critical paths and the causal order follow this definition.
+//! When a span waited for another; `waiters` says for which. Self times, critical paths and the causal order follow this definition.
 //!
 //! - A child that runs beyond its parent is truncated to it, as in Jaeger and CRISP.
 //! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
-//!   there. It is moved no further than necessary.
+//!   there. It is moved no further than necessary. One that answered, but does not fit, begins with its client.
 //! - The consumer of a message is not waited for, and neither is a linked span.
 //! - Nor is the span in which an ASGI server listens for the client to disconnect: it ends with the response.
 
 use super::Family;
-use super::call::is_answered;
+use super::call::{got_response, is_answered};
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
@@ -67,7 +67,7 @@ pub(super) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait
 }
 
 impl Family {
-    /// The spans that a span waited for, and when: its children, and the batch or job of its trace that it shares.
+    /// The spans that a span waited for, and when: its children, and the batches or jobs of its trace that it shares.
     #[inline(always)]
     #[doc(hidden)]
     pub fn awaited<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = (StoredSpan<'a>, Wait)> {
@@ -76,7 +76,8 @@ impl Family {
         };
         let children = self.children_of(span).filter(move |child| !is_handed_off(child));
         let children = children.filter_map(move |child| Some((child, moved(span, child)?)));
-        let shared = self.shared(span).filter(|shared| shared.trace() == span.trace()).map(|shared| (shared, 0));
+        let shared = self.shares(span).iter().map(move |share| span.store().span(share.span));
+        let shared = shared.filter(move |shared| shared.trace() == span.trace()).map(|shared| (shared, 0));
         children
             .chain(shared)
             .filter_map(move |(other, moved)| Some((other, overlap(span, other, moved, |of| self.duration(of))?)))
@@ -96,11 +97,32 @@ fn overlap<'a>(
     (wait.start < wait.end).then_some(wait)
 }
 
-/// The time in which a span waited for none of its children. `waits` is memory that the next call uses again.
+/// The time in which a span waited for none of its children, batches or jobs. `waits` is memory that the next call uses again.
 #[inline]
-pub(crate) fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64)>) -> u64 {
+#[doc(hidden)]
+pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64)>) -> u64 {
+    if family.children(span.index()).is_empty() && family.shares(span).is_empty() {
+        return span.duration();
+    }
+
     waits.clear();
     family.awaited(span).for_each(|(_, wait)| waits.push((wait.start, wait.end)));
+    waits.extend(family.shares(span).iter().map(|share| (share.start.max(span.start()), share.end.min(span.end()))));
+
+    // Without a client span, nothing says where in its caller a server with another clock ran. But it did take its time.
+    if !matches!(family.kind(span), SpanKind::Client | SpanKind::Producer) {
+        let is_callee = |child: &StoredSpan<'_>| {
+            family.kind(*child) == SpanKind::Server
+                && child.resource_id() != span.resource_id()
+                && child.duration() <= span.duration()
+        };
+        waits.extend(
+            family
+                .children_of(span)
+                .filter(is_callee)
+                .map(|callee| (callee.start(), callee.start() + callee.duration())),
+        );
+    }
     span.duration().saturating_sub(covered(waits))
 }
 
@@ -142,8 +164,15 @@ fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
     if child.store().listeners.get_or_init(|| listeners(child.store())).contains(child.index()) {
         return None;
     }
-    if parent.kind() != SpanKind::Client || !is_remote || child.duration() > parent.duration() {
+    if parent.kind() != SpanKind::Client || !is_remote {
         return Some(0);
+    }
+    if child.duration() > parent.duration() {
+        // A server often ends its span just after the response has arrived.
+        let is_barely_longer = child.duration() - parent.duration() <= parent.duration() / JITTER_OF_SIBLING;
+        let begins_outside = !(parent.start()..parent.end()).contains(&child.start());
+        let is_skewed = got_response(parent) && (is_barely_longer || begins_outside);
+        return Some(if is_skewed { parent.start().wrapping_sub(child.start()) as i64 } else { 0 });
     }
     let latest = parent.start() + parent.duration() - child.duration();
     Some(child.start().clamp(parent.start(), latest).wrapping_sub(child.start()) as i64)

@@ -1,8 +1,8 @@
 //! Which operations the critical paths of all traces consist of, and what it would bring to make them faster.
 
-use super::profile::CriticalPaths;
+use super::profile::{Activity, CriticalPaths};
 use super::what_if::Schedule;
-use crate::calls::Family;
+use crate::calls::{Family, Gap};
 use crate::outcome::{Bottleneck, Speedup};
 use crate::statistics::{collected, grouped, quantiles};
 use crate::store::SpanStore;
@@ -32,32 +32,34 @@ pub fn bottlenecks(store: &SpanStore, family: &Family) -> Vec<Bottleneck> {
     for (operation, mut slacks) in grouped(slacks.map(|(span, slack)| (operation_of(span), slack))) {
         slack_of[operation as usize] = Some(quantiles(&mut slacks, [0.5])[0]);
         // Operations that are never on a critical path have a slack too.
-        waited_for.push((operation, operation, 0));
+        waited_for.push((Activity { operation, gap: None }, operation, 0));
     }
 
     let paths = CriticalPaths::flat(store, family);
-    let times = paths.times().chain(waited_for).map(|(operation, root, ns)| ((operation, root), ns));
+    let times = paths.times().chain(waited_for).map(|(activity, root, ns)| ((activity, root), ns));
     let by_root = collected(times, |sum: &mut u64, ns| *sum = sum.saturating_add(ns)).into_iter();
-    let mut rows = collected(by_root.map(|((operation, root), ns)| (operation, (root, ns))), CriticalTime::add);
-    rows.retain(|(operation, time)| time.ns > 0 || slack_of[*operation as usize] > Some(0));
+    let mut rows = collected(by_root.map(|((activity, root), ns)| (activity, (root, ns))), CriticalTime::add);
+    let slack = |activity: Activity| slack_of[activity.operation as usize].filter(|_| activity.gap.is_none());
+    rows.retain(|(activity, time)| time.ns > 0 || slack(*activity) > Some(0));
     rows.order_by_number(|(_, time)| Reverse(time.ns));
 
     let total = rows.iter().map(|(_, time)| time.ns).fold(0, u64::saturating_add).max(1) as f64;
-    let rows = rows.into_iter().enumerate().map(|(rank, (number, time))| {
+    let rows = rows.into_iter().enumerate().map(|(rank, (activity, time))| {
         let root = time.root.filter(|_| rank < SPEEDUPS && time.ns > 0);
         let sample = root.and_then(|root| samples.iter().find(|(known, sample)| *known == root && !sample.is_empty()));
-        let operation = table.operations()[number as usize];
+        let operation = table.operations()[activity.operation as usize];
+        let is_faster = |span, gap| activity == Activity { operation: operation_of(span), gap };
         Bottleneck {
             service: store.text(operation.service).to_owned(),
-            operation: operation.label(store),
+            operation: Gap::label(activity.gap, &operation.label(store)),
             critical_ns: time.ns,
             share: time.ns as f64 / total,
-            slack_ns: slack_of[number as usize],
+            slack_ns: slack(activity),
             twice_as_fast: sample.map(|(root, sample)| Speedup {
                 root_service: store.text(table.operations()[*root as usize].service).to_owned(),
                 root_operation: table.operations()[*root as usize].label(store),
                 p95_ns: p95(sample, &Schedule::duration),
-                faster_p95_ns: p95(sample, &|trace| trace.duration_if_faster(|span| operation_of(span) == number)),
+                faster_p95_ns: p95(sample, &|trace| trace.duration_if_faster(is_faster)),
             }),
         }
     });
@@ -90,8 +92,8 @@ fn p95(sample: &Sample, duration: &dyn Fn(&Schedule) -> u64) -> u64 {
 /// By root operation, evenly spaced traces. Their order decides that of equal rows.
 fn samples(store: &SpanStore, family: &Family) -> Vec<(u32, Sample)> {
     let table = family.table(store);
-    let polls = family.idle_polls(store);
-    let requests = family.requests(store).filter(|root| !polls[root.trace()]);
+    let background = family.background(store);
+    let requests = family.requests(store).filter(|root| !background[root.trace()]);
     let mut by_root = grouped(requests.map(|root| (table.operation(root), root.index() as u32)));
     by_root.order_by_number(|(_, roots)| Reverse(roots.len()));
     let mut left = SPANS;

@@ -1,7 +1,7 @@
 //! The critical path of a span: what its end waited for.
 //!
 //! The path is found backwards from the span's end. The span waited for the child that ended last before the current
-//! point; the search continues at that child's start. Time that no child covers is the span's own. `waiters.rs` defines
+//! point; the search continues at that child's start. Time that no child covers is the span's own. `waiters` defines
 //! who waits for whom. (The rule of CRISP, Zhang et al., USENIX ATC 2022, but without quadratic rescans.)
 
 use crate::calls::Family;

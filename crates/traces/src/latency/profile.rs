@@ -1,8 +1,8 @@
 //! The critical paths of all traces together: how long they stay in each operation, by call path.
 
 use super::critical_path::PathSearch;
-use crate::calls::{Departure, Failures, Family, Operation};
-use crate::store::{FlameStacks, Flames, SpanStore, StoredSpan};
+use crate::calls::{Family, Gap, Operation, Stretch};
+use crate::store::{FlameStacks, Flames, SpanStore};
 use causet_checkers::order::Sort;
 use foldhash::{HashMap, HashMapExt};
 
@@ -11,11 +11,19 @@ const DEEPEST: u32 = 256;
 const NONE: u32 = u32::MAX;
 
 /// The time that critical paths spend in each operation, as a tree of calls. Each trace contributes the path of its longest
-/// root span, without the time in which it waits for work to arrive. A background stream that ends at its deadline has none.
+/// root span, without the time in which it waits for work to arrive. A background stream has none.
 pub struct CriticalPaths {
     /// Parents before their children.
     nodes: Vec<Node>,
     operations: Vec<Operation>,
+}
+
+/// What a path spends time in: an operation, or a gap that belongs to it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Activity {
+    /// Its number in the table of calls.
+    pub operation: u32,
+    pub gap: Option<Gap>,
 }
 
 struct Node {
@@ -23,8 +31,7 @@ struct Node {
     /// The first node on the way here.
     top: u32,
     depth: u32,
-    /// Its number in the table of calls.
-    operation: u32,
+    activity: Activity,
     /// Without the time in children.
     ns: u64,
 }
@@ -43,14 +50,13 @@ impl CriticalPaths {
     fn of(store: &SpanStore, family: &Family, is_flat: bool) -> Self {
         let table = family.table(store);
         let mut paths = Self { nodes: Vec::new(), operations: table.operations().to_vec() };
-        let mut known: HashMap<(u32, u32), u32> = HashMap::new();
+        let mut known = HashMap::new();
         let mut node_of = vec![NONE; store.len()];
         let (mut way, mut search) = (Vec::new(), PathSearch::default());
-        let (account, polls) = (family.account(store), family.idle_polls(store));
-        let failures = Failures::new(store);
-        let is_stream =
-            |root: StoredSpan<'_>| root.has_failed() && failures.departure(family, root) == Some(Departure::Expired);
-        for root in family.requests(store).filter(|root| !polls[root.trace()] && !is_stream(*root)) {
+        let (account, background, gaps) = (family.account(store), family.background(store), family.gaps(store));
+        let activity = |span: usize, gap| Activity { operation: table.operation(store.span(span)), gap };
+
+        for root in family.requests(store).filter(|root| !background[root.trace()]) {
             for segment in search.path(store, family, root.index()) {
                 if account.is_idle(store.span(segment.span)) {
                     continue;
@@ -65,51 +71,58 @@ impl CriticalPaths {
                 }
                 let mut node = node_of[at];
                 for span in way.drain(..).rev() {
-                    let operation = table.operation(store.span(span));
-                    if is_flat {
-                        node = node_of[root.index()];
-                    }
-                    if paths.nodes.get(node as usize).is_none_or(|parent| parent.depth < DEEPEST) {
-                        node = match known.get(&(node, operation)) {
-                            Some(child) => *child,
-                            None => *known.entry((node, operation)).or_insert(paths.add(node, operation)),
-                        };
-                    }
+                    let parent = if is_flat { node_of[root.index()] } else { node };
+                    node = paths.child(&mut known, parent, activity(span, None));
                     node_of[span] = node;
                 }
-                let ns = &mut paths.nodes[node as usize].ns;
-                *ns = ns.saturating_add(segment.to - segment.from);
+
+                for stretch @ Stretch { owner, gap, .. } in gaps.divide(segment.span, [segment.from, segment.to]) {
+                    let node = if gap.is_some() { paths.child(&mut known, node, activity(owner, gap)) } else { node };
+                    let ns = &mut paths.nodes[node as usize].ns;
+                    *ns = ns.saturating_add(stretch.ns());
+                }
             }
         }
         paths
     }
 
-    fn add(&mut self, parent: u32, operation: u32) -> u32 {
+    /// The node of an activity below another node, which is added if it is not yet `known`.
+    #[inline]
+    fn child(&mut self, known: &mut HashMap<(u32, Activity), u32>, parent: u32, activity: Activity) -> u32 {
+        if let Some(node) = known.get(&(parent, activity)) {
+            return *node;
+        }
+
         let node = self.nodes.len() as u32;
         let (top, depth) = self.nodes.get(parent as usize).map_or((node, 0), |parent| (parent.top, parent.depth + 1));
-        self.nodes.push(Node { parent, top, depth, operation, ns: 0 });
+        if depth > DEEPEST {
+            return parent;
+        }
+        self.nodes.push(Node { parent, top, depth, activity, ns: 0 });
+        known.insert((parent, activity), node);
         node
     }
 
-    /// Operation, operation of the root span, and the time that critical paths of such root spans spend in the operation.
-    pub(super) fn times(&self) -> impl Iterator<Item = (u32, u32, u64)> {
-        self.nodes.iter().map(|node| (node.operation, self.nodes[node.top as usize].operation, node.ns))
+    /// Activity, operation of the root span, and the time that critical paths of such root spans spend in the activity.
+    pub(super) fn times(&self) -> impl Iterator<Item = (Activity, u32, u64)> {
+        self.nodes.iter().map(|node| (node.activity, self.nodes[node.top as usize].activity.operation, node.ns))
     }
 
     /// For flame graphs: one profile for each operation that is a root, the longest first.
     pub fn flames(&self, store: &SpanStore) -> Flames {
         let mut flames = Flames::default();
-        let mut frames: HashMap<u32, u32> = HashMap::new();
+        let mut frames: HashMap<Activity, u32> = HashMap::new();
         let mut profiles: Vec<(u32, u64, FlameStacks)> = Vec::new();
         let mut profile_of: HashMap<u32, usize> = HashMap::new();
         for node in self.nodes.iter().filter(|node| node.ns > 0) {
             let mut stack = Vec::with_capacity(node.depth as usize + 1);
             let mut at = Some(node);
             while let Some(node) = at {
-                stack.push(*frames.entry(node.operation).or_insert_with(|| {
-                    let operation = self.operations[node.operation as usize];
+                stack.push(*frames.entry(node.activity).or_insert_with(|| {
+                    let operation = self.operations[node.activity.operation as usize];
                     let service = store.text(operation.service);
-                    flames.frames.push(format!("{service} {}", operation.label(store)).trim().to_owned());
+                    let label = Gap::label(node.activity.gap, &operation.label(store));
+                    flames.frames.push(format!("{service} {label}").trim().to_owned());
                     flames.frames.len() as u32 - 1
                 }));
                 at = self.nodes.get(node.parent as usize);

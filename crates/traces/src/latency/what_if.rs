@@ -4,9 +4,9 @@
 //! started: its siblings that had ended, and the span's own work since. If one of them ends earlier, so does everything
 //! after it, as far as nothing else is waited for.
 
-use crate::calls::Family;
 use crate::calls::waiting::precedes;
-use crate::store::SpanStore;
+use crate::calls::{Family, Gap, Gaps, Stretch};
+use crate::store::{SpanStore, StoredSpan};
 
 /// The spans under a root span that it waited for, directly or not.
 pub(super) struct Schedule {
@@ -16,6 +16,8 @@ pub(super) struct Schedule {
 
 struct Step {
     span: u32,
+    /// If the step is not the span, but a gap that belongs to it.
+    gap: Option<Gap>,
     /// Each span that shares a batch or job has a copy of it. Copies have no copies, since links may form a circle.
     is_copy: bool,
     duration: u64,
@@ -38,6 +40,7 @@ impl Schedule {
         let family = family.by_waits(store);
         let step = |span: u32, is_copy| Step {
             span,
+            gap: None,
             is_copy,
             duration: family.duration(store.span(span as usize)),
             children: Vec::new(),
@@ -46,6 +49,11 @@ impl Schedule {
         let mut steps = vec![step(root, false)];
         let mut at = 0;
         while at < steps.len() {
+            if steps[at].gap.is_some() {
+                at += 1;
+                continue;
+            }
+
             let parent = store.span(steps[at].span as usize);
             let mut children = Vec::new();
             for (child, wait) in family.awaited(parent) {
@@ -60,6 +68,12 @@ impl Schedule {
                 return None;
             }
             drop_wrappers(&mut children, |child| family.children(steps[child.step as usize].span as usize).is_empty());
+            for stretch in gaps_between(family.gaps(store), parent, &mut children) {
+                let (start, end) = (stretch.start - parent.start(), stretch.end - parent.start());
+                children.push(Child { step: steps.len() as u32, start, end });
+                steps.push(Step { gap: stretch.gap, duration: stretch.ns(), ..step(stretch.owner as u32, false) });
+            }
+
             children.sort_unstable_by_key(|child| (child.start, child.end, child.step));
             let mut by_end: Vec<u32> = (0..children.len() as u32).collect();
             by_end.sort_unstable_by_key(|&child| (children[child as usize].end, child));
@@ -79,11 +93,11 @@ impl Schedule {
         self.steps[0].duration
     }
 
-    /// The duration of the root span if the own work of some spans took half the time. O(n).
-    pub(super) fn duration_if_faster(&self, is_faster: impl Fn(u32) -> bool) -> u64 {
+    /// The duration of the root span if the own work of some spans, or some of their gaps, took half the time. O(n).
+    pub(super) fn duration_if_faster(&self, is_faster: impl Fn(u32, Option<Gap>) -> bool) -> u64 {
         let mut durations = vec![0u64; self.steps.len()];
         for (at, step) in self.steps.iter().enumerate().rev() {
-            let halved = is_faster(step.span);
+            let halved = is_faster(step.span, step.gap);
             let own = |time: i64| if halved && time > 0 { time / 2 } else { time };
             // When everything that was started so far has ended: as it would be, and as it was.
             let (mut done, mut ended, mut next) = (0i64, 0i64, 0);
@@ -135,8 +149,21 @@ impl Schedule {
                 from = to;
             }
         }
-        self.steps.iter().map(|step| step.span).zip(slacks).collect()
+        let spans = self.steps.iter().zip(slacks).filter(|(step, _)| step.gap.is_none());
+        spans.map(|(step, slack)| (step.span, slack)).collect()
     }
+}
+
+/// The gaps of a span, as far as none of its children runs.
+fn gaps_between(gaps: &Gaps, parent: StoredSpan<'_>, children: &mut [Child]) -> Vec<Stretch> {
+    children.sort_unstable_by_key(|child| child.start);
+    let (mut found, mut reached) = (Vec::new(), 0);
+    for [start, end] in children.iter().map(|child| [child.start, child.end]).chain([[parent.duration(); 2]]) {
+        let stretches = gaps.divide(parent.index(), [reached, start].map(|time| parent.start() + time));
+        found.extend(stretches.filter(|stretch| stretch.gap.is_some()));
+        reached = reached.max(end);
+    }
+    found
 }
 
 /// Removes spans that only wrap an asynchronous call: they call nothing and run as long as the call beside them.
@@ -168,7 +195,7 @@ mod tests {
              1 d a y 1600 1800",
         );
         let schedule = schedule(&store);
-        let faster = |spans: &'static [u32]| schedule.duration_if_faster(move |span| spans.contains(&span));
+        let faster = |spans: &'static [u32]| schedule.duration_if_faster(move |span, _| spans.contains(&span));
         assert_eq!(faster(&[]), 1000);
         // Its own work: 100 before the first call, 100 between, and 200 after the last one.
         assert_eq!(faster(&[0]), 800);
@@ -188,7 +215,7 @@ mod tests {
              1 c a x 1001 2000
              1 d c y 1101 1901",
         );
-        assert_eq!(schedule(&store).duration_if_faster(|span| span == 3), 600);
+        assert_eq!(schedule(&store).duration_if_faster(|span, _| span == 3), 600);
     }
 
     #[test]
@@ -211,8 +238,8 @@ mod tests {
             for root in 0..store.len() as u32 {
                 let schedule = Schedule::new(&store, &Family::new(&store), root, usize::MAX).unwrap();
                 let duration = Family::new(&store).by_waits(&store).duration(store.span(root as usize));
-                assert_eq!(schedule.duration_if_faster(|_| false), duration, "seed {seed}, span {root}");
-                assert!(schedule.duration_if_faster(|span| span % 2 == 0) <= duration, "seed {seed}, span {root}");
+                assert_eq!(schedule.duration_if_faster(|_, _| false), duration, "seed {seed}, span {root}");
+                assert!(schedule.duration_if_faster(|span, _| span % 2 == 0) <= duration, "seed {seed}, span {root}");
             }
         }
     }

@@ -1,6 +1,6 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Failures, Operation, Sampling};
+use crate::calls::{Departure, Failures, Operation, Sampling};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
 use crate::store::StoredSpan;
@@ -65,10 +65,12 @@ fn tally<'a>(view: &View<'a>, _: &Thresholds) -> Tally {
     let mut tally = Tally::by_operation(view, errors, |errors| {
         let origins = errors.iter().filter(|(_, is_caused)| !is_caused).count() as u64;
         let has_fallout = errors.iter().any(|(span, _)| is_fallout(*span as usize)).then_some(1);
+        let has_expired = |span: u32| failures.departure(calls, store.span(span as usize)) == Some(Departure::Expired);
+        let has_other_errors = errors.iter().any(|(span, _)| !has_expired(*span)).then_some(1);
         // Prefer an example in which the error began.
         let ranked = errors.iter().map(|(span, is_caused)| (i64::from(*is_caused), *span));
         let found = Examples::noted(store, ranked, note);
-        Counts { found, sums: [origins, 0, 0], peaks: [has_fallout, None, None, None], ..Counts::default() }
+        Counts { found, sums: [origins, 0, 0], peaks: [has_fallout, has_other_errors, None, None], ..Counts::default() }
     });
     let sampling = Sampling::new(store);
     if sampling.max_weight() > 1.0 {
@@ -107,13 +109,16 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         if !message.is_empty() {
             title += &format!(": {message}");
         }
-        let evidence = vec![
+        let mut numbers = vec![
             evidence("errors", errors as f64, "spans"),
             evidence("calls", *calls as f64, "spans"),
             evidence("error-share", share, "ratio"),
             evidence(ORIGINS_NAME, origins as f64, "spans"),
         ];
-        Some((if origins == 0 { lower(whole) } else { whole }, title, evidence))
+        if errors == *calls && counts.peaks[1].is_none() {
+            numbers.push(evidence(Finding::EXPIRED_STREAMS, errors as f64, "spans"));
+        }
+        Some((if origins == 0 { lower(whole) } else { whole }, title, numbers))
     })
 }
 

@@ -10,10 +10,7 @@ pub(super) mod setting;
 pub(super) mod targets;
 
 use crate::calls::waiting::is_leaked;
-use crate::calls::{
-    Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, RequestKinds, Sampling, linked_spans,
-};
-use crate::statistics::covered;
+use crate::calls::{Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, RequestKinds, Sampling};
 use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 use foldhash::HashSet;
 use ladder::Footing;
@@ -105,8 +102,8 @@ impl<'a> Calls<'a> {
         familiar: &HashSet<Footing<'_>>,
     ) -> Self {
         let all_spans = all_spans.by_waits(store);
-        let (family, linked) = (all_spans.reduced(store), linked_spans(store));
-        let parties = Parties::new(store, family, &linked, known.map(|known| (&known.processes, &known.clusters)));
+        let family = all_spans.reduced(store);
+        let parties = Parties::new(store, family, known.map(|known| (&known.processes, &known.clusters)));
         let (databases, failures) = (Databases::new(store), Failures::new(store));
         let classes = all_spans.table(store).classes();
         let declared = classes.firsts(store).map(|span| Declared {
@@ -123,7 +120,7 @@ impl<'a> Calls<'a> {
             databases,
             failures,
             kinds: all_spans.kinds(store),
-            messages: Messages::new(store, all_spans, &linked, &parties, known.map(|known| &known.fastest)),
+            messages: Messages::new(store, all_spans, known.map(|known| &known.fastest)),
             names: Names::new(store, all_spans, known, familiar),
             sampling: Sampling::new(store),
             targets: Targets::default(),
@@ -256,24 +253,10 @@ impl<'a> Calls<'a> {
         Operation { service: span.service(), name: self.names.work(span), peer: self.names.peer(span).address }
     }
 
-    /// The time in which a span waited for none of its calls. Only the durations of spans on other clocks are used.
+    /// The time in which a span waited for none of its calls or jobs.
+    #[inline]
     pub(super) fn own_time(&self, span: StoredSpan<'_>) -> u64 {
-        if self.family.children(span.index()).is_empty() {
-            return span.duration();
-        }
-
-        let (start, end) = (span.start(), span.start() + span.duration());
-        let [mut local, mut remote] = [Few::new(), Few::new()];
-        for child in self.family.children_of(span) {
-            let (is_local, times) =
-                (child.resource_id() == span.resource_id(), [child.start(), child.start() + child.duration()]);
-            match self.family.kind(child) {
-                SpanKind::Consumer if !is_local || self.family.kind(span) == SpanKind::Producer => {}
-                _ if is_local => local.push(times.map(|time| time.clamp(start, end)).into()),
-                _ => remote.push(times.into()),
-            }
-        }
-        span.duration().saturating_sub(covered(&mut local)).saturating_sub(covered(&mut remote))
+        self.all_spans.table(self.store).own_ns(span)
     }
 
     /// The spans of a process that belong to a visit or call, with that span itself.

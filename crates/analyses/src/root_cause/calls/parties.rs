@@ -4,7 +4,7 @@
 //! a database, they are the nodes of a *cluster*: each of them has a part of its own, and can slow the others down.
 
 use crate::calls::Family;
-use crate::store::{Any, Lists, Resource, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, Resource, SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -63,19 +63,17 @@ pub(crate) struct Parties {
 }
 
 impl Parties {
-    /// `linked` are the spans that each span is linked to. O(n).
+    /// O(n).
     pub(crate) fn new(
         store: &SpanStore,
         family: &Family,
-        linked: &Lists<u32>,
         known: Option<(&BTreeSet<Party<Sym>>, &BTreeSet<Sym>)>,
     ) -> Self {
         let own = || store.resources().iter().map(|resource| Party::process(resource.process()));
         let processes = known.map_or_else(|| own().collect(), |(processes, _)| processes.clone());
         let services: Vec<Sym> = processes.iter().map(|process| process.service).collect();
         let replicated: BTreeSet<Sym> = services.windows(2).filter(|two| two[0] == two[1]).map(|two| two[0]).collect();
-        let clusters =
-            known.map_or_else(|| clusters(store, family, linked, &replicated), |(_, clusters)| clusters.clone());
+        let clusters = known.map_or_else(|| clusters(store, family, &replicated), |(_, clusters)| clusters.clone());
         let parties = |services: &BTreeSet<Sym>| own().map(|of| of.with_instance_of(services)).collect::<Vec<_>>();
         let (ends, parties) = (parties(&clusters), parties(&replicated));
 
@@ -120,11 +118,10 @@ fn text(store: &SpanStore, resource: &Resource, key: Option<Sym>) -> Option<Sym>
 }
 
 /// The services whose instances send each other messages: a span has a parent, or a link, in another instance.
-fn clusters(store: &SpanStore, family: &Family, linked: &Lists<u32>, replicated: &BTreeSet<Sym>) -> BTreeSet<Sym> {
+fn clusters(store: &SpanStore, family: &Family, replicated: &BTreeSet<Sym>) -> BTreeSet<Sym> {
     let mut clusters = BTreeSet::new();
     for span in store.classes().select(store, |span| replicated.contains(&span.service())) {
-        let linked = linked.of(span.index() as u32).iter().map(|&linked| linked as usize);
-        let mut senders = family.parent(span.index()).into_iter().chain(linked).map(|sender| store.span(sender));
+        let mut senders = family.upwards(span).nth(1).into_iter().chain(family.linked(span));
         if senders.any(|sender| sender.service() == span.service() && sender.process() != span.process()) {
             clusters.insert(span.service());
         }

@@ -214,7 +214,7 @@ impl<'a> Inquiry<'a, '_> {
         }
 
         self.held(Scarce::Workers, &self.sightings.good, |bad| {
-            let (span, ns) = match calls.messages.handled_by(bad) {
+            let (span, ns) = match calls.message(bad) {
                 Some(message) => (bad, message.wait),
                 None => (calls.callee(bad)?, calls.own_time(bad)),
             };

@@ -4,6 +4,7 @@ use super::attribution::Inquiry;
 use super::course::Course;
 use super::sightings::Sightings;
 use super::{incident, load, quotes};
+use crate::calls::Attempt;
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
 use crate::root_cause::cause::{Cause, Remark, Story, Trend};
@@ -11,7 +12,7 @@ use crate::root_cause::clue::Change;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::scope::Separator;
 use crate::statistics::{quantile, sorted};
-use crate::store::{SpanKind, StoredSpan};
+use crate::store::StoredSpan;
 
 /// Shorter times between two attempts are not worth a mention.
 const NOTABLE_RETRY_NS: u64 = 50_000_000;
@@ -38,7 +39,9 @@ pub(crate) fn describe(cause: &mut Cause<'_>, inquiry: &Inquiry<'_, '_>, is_now:
 
     let is_slow = clue.is_timing() || failing.is_some_and(|failing| failing.times_out());
     let is_wait = matches!(clue.change, Change::Timing(Place::Gap { is_message: true, .. }, _));
-    if is_wait && 2 * sightings.bad.iter().filter(|run| is_redelivery(calls, **run)).count() > sightings.bad.len() {
+    let is_repeat =
+        |run: &&StoredSpan<'_>| calls.all_spans.delivery(**run).is_some_and(|of| of.attempt != Attempt::First);
+    if is_wait && 2 * sightings.bad.iter().filter(is_repeat).count() > sightings.bad.len() {
         cause.story.remarks.push(Remark::Redelivered);
     } else if let Some(course) = course.filter(|_| contrast.is_over_time() && is_slow) {
         cause.story.remarks.extend(load::newcomer(calls, clue.service, course.start_ns, is_now));
@@ -50,16 +53,6 @@ pub(crate) fn describe(cause: &mut Cause<'_>, inquiry: &Inquiry<'_, '_>, is_now:
         let course = Course::new(sightings, second.clue.change.usual());
         second.trend = course.map_or(Trend::Rose, |course| incident::trend(second, course));
     }
-}
-
-/// Whether the same process had already run for the one message that the parent has sent.
-fn is_redelivery(calls: &Calls<'_>, run: StoredSpan<'_>) -> bool {
-    let Some(send) = calls.family.upwards(run).nth(1) else { return false };
-    let is_batch = calls.store.key("messaging.batch.message_count").is_some_and(|key| send.attribute(key).is_some());
-    let is_earlier = |other: StoredSpan<'_>| {
-        other.resource_id() == run.resource_id() && other.name() == run.name() && other.end() < run.start()
-    };
-    send.kind() == SpanKind::Producer && !is_batch && calls.family.children_of(send).any(is_earlier)
 }
 
 /// Adds the words of the spans. Returns the name of the inner span that has most of the time, if one has.

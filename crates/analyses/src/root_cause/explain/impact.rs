@@ -48,6 +48,7 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
     let limits: BTreeMap<[&str; 2], [u64; 2]> = (normal.roots.iter())
         .map(|([service, operation], samples)| ([&**service, &**operation], [0.5, 0.95].map(|q| samples.quantile(q))))
         .collect();
+    let gaps = calls.all_spans.gaps(calls.store);
     let mut bad = Vec::new();
     for root in calls.family.requests(calls.store).filter(|root| is_now(root.trace())) {
         let (usual, busy) =
@@ -55,7 +56,9 @@ pub(crate) fn bad_traces<'a>(calls: &Calls<'a>, normal: &Traffic, is_now: impl F
         if let Some([median, _]) = usual.filter(|[_, limit]| busy > *limit) {
             let path = critical_path(calls.store, calls.family, root.index());
             let mut times: BTreeMap<usize, u64> = BTreeMap::new();
-            path.into_iter().for_each(|part| *times.entry(part.span).or_default() += part.to - part.from);
+            for stretch in path.into_iter().flat_map(|part| gaps.divide(part.span, [part.from, part.to])) {
+                *times.entry(stretch.owner).or_default() += stretch.ns();
+            }
             let parts = times.into_iter().map(|(span, ns)| (calls.store.span(span), ns)).collect();
             bad.push(BadTrace { root, failed: false, excess: busy - median, parts });
         }

@@ -1,9 +1,10 @@
 //! What the spans of a cause say in their own words: the inner span, the error, an event.
 
 use crate::calls::raised_at;
+use crate::calls::waiting::own_time;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
-use crate::statistics::{collected, covered};
+use crate::statistics::collected;
 use crate::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
 use std::collections::BTreeMap;
 
@@ -81,10 +82,7 @@ pub(super) fn inner_span<'a>(
     slow: &[StoredSpan<'a>],
     others: &[StoredSpan<'a>],
 ) -> Option<InnerSpan<'a>> {
-    let self_time = |span: StoredSpan<'_>| {
-        let waits = calls.all_spans.awaited(span).map(|(_, wait)| wait);
-        span.duration().saturating_sub(covered(&mut waits.map(|wait| (wait.start, wait.end)).collect::<Vec<_>>()))
-    };
+    let self_time = |span| own_time(calls.all_spans, span, &mut Vec::new());
     let spans = slow.iter().flat_map(|visit| calls.with_inner_spans(*visit));
     let name = prevailing(spans.map(|span| (calls.family.is_inner(span).then(|| span.name_text()), self_time(span))))?;
     let named = |visit: &StoredSpan<'a>| {

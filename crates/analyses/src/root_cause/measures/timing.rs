@@ -133,7 +133,8 @@ impl Measurement {
 /// not its own.
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
-    if !span.is_timed() || calls.account.is_idle(span) || calls.family.shared(span).is_some() {
+    let is_poll = step.kind == SpanKind::Client && calls.family.shared(span).is_some();
+    if !span.is_timed() || calls.account.is_idle(span) || is_poll {
         return None;
     }
     let party = calls.party(span);
@@ -177,7 +178,7 @@ pub(crate) fn wraps_call(calls: &Calls<'_>, step: &Step<'_>) -> bool {
 /// The wait of the message that a span handles.
 #[inline]
 pub(crate) fn waited(calls: &Calls<'_>, span: StoredSpan<'_>) -> Option<Measurement> {
-    let message = calls.messages.handled_by(span)?;
+    let message = calls.message(span)?;
     let place = Place::Gap {
         caller: message.sender.service,
         service: span.service(),

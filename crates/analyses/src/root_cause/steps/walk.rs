@@ -182,6 +182,9 @@ impl<'a> Walk<'_, 'a> {
                 reduction.note(Note::Awaited { caller: actor.operation.service, callee: child.service() }, 0);
             }
         }
+        if let Some(job) = calls.family.shared(step.span).filter(|job| job.service() != actor.operation.service) {
+            reduction.note(Note::Awaited { caller: actor.operation.service, callee: job.service() }, 0);
+        }
     }
 
     /// Notes the error that begins in a span or passes through it, and the parts of it that had none.

@@ -1,0 +1,184 @@
+//! Who waits for each span. Usually its parent does, and one parallel walk finds the exceptions from structure and time:
+//!
+//! | who waits | how it shows | example |
+//! |---|---|---|
+//! | an ancestor | the span runs after its parent, but within that ancestor | nested resolvers |
+//! | the spans that share it | it links to them and runs within each, or they have one name and end with it | a batch of loads |
+//! | nobody | it outlasts the span that started it, which did not fail | workflows and their activities |
+//! | nobody | it is a call of a service that begins a trace, and always ends at its deadline | a background stream |
+//! | a span beside or around its sender | that span lasts from the sending to the end of the job | a long poll for the result |
+//! | a call without children | its parent is missing, and it runs within that call | the server behind a lost hop |
+//!
+//! [`Family::by_waits`] has the result. In it, a span is the child of the one that waits for it, and work that is handed off has a
+//! producer and a consumer, whatever kinds its spans state. Critical paths, self times and root causes read that family.
+//! Snapshots and expectations read the stated one, since users have stored what it says. `gaps.rs` names the times in which
+//! a span waits although nothing runs.
+
+mod batches;
+mod jobs;
+mod streams;
+mod walk;
+
+use super::{Family, in_chunks};
+use crate::store::{SpanKind, SpanStore, StoredSpan};
+use foldhash::{HashMap, HashSet};
+use walk::Walk;
+
+/// What differs from the stated family, beside the parents. All keys are positions of spans.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Waiters {
+    kinds: HashMap<usize, SpanKind>,
+    /// By waiter, in the order of their ends.
+    pub shares: HashMap<usize, Vec<Share>>,
+    /// The calls that reached their server through a hop whose spans are missing.
+    pub missing_hops: Vec<usize>,
+    batches: HashSet<usize>,
+    /// Of the spans that never ended: the last end below them.
+    ends: HashMap<usize, u64>,
+}
+
+/// A batch or job that a span waits for, although that is not its child.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Share {
+    pub span: usize,
+    /// When the wait began. A job may start much later.
+    pub start: u64,
+    pub end: u64,
+    pub is_job: bool,
+}
+
+impl Share {
+    fn of_batch(batch: StoredSpan<'_>) -> Self {
+        Self { span: batch.index(), start: batch.start(), end: batch.end(), is_job: false }
+    }
+
+    fn of_job(waiter: StoredSpan<'_>, sender: StoredSpan<'_>, job: StoredSpan<'_>) -> Self {
+        let (start, end) = (sender.end().max(waiter.start()), job.end().min(waiter.end()));
+        Self { span: job.index(), start, end, is_job: true }
+    }
+}
+
+impl Waiters {
+    /// Those of a reduced family, in which a visit waits for the jobs that its inner spans wait for.
+    pub(super) fn reduced(&self, store: &SpanStore, visit_of: impl Fn(usize) -> Option<usize>) -> Self {
+        let mut reduced = self.clone();
+        for (waiter, shares) in &self.shares {
+            if let Some(visit) = visit_of(*waiter) {
+                reduced.shares.entry(visit).or_default().extend(shares.iter().filter(|share| share.is_job));
+            }
+        }
+        reduced.sort_shares(store);
+        reduced
+    }
+
+    fn sort_shares(&mut self, store: &SpanStore) {
+        for shares in self.shares.values_mut() {
+            shares
+                .sort_unstable_by_key(|share| (store.span(share.span).end(), store.span(share.span).id(), share.start));
+        }
+    }
+}
+
+/// Most families have no waiters, and their loops over all spans stay small if these lookups are not inlined.
+impl Waiters {
+    #[inline(never)]
+    fn kind(&self, span: StoredSpan<'_>) -> SpanKind {
+        self.kinds.get(&span.index()).copied().unwrap_or_else(|| span.kind())
+    }
+
+    #[inline(never)]
+    fn shares(&self, span: StoredSpan<'_>) -> &[Share] {
+        self.shares.get(&span.index()).map_or(&[], Vec::as_slice)
+    }
+
+    #[inline(never)]
+    fn open_duration(&self, span: StoredSpan<'_>) -> u64 {
+        self.ends.get(&span.index()).map_or(0, |end| end - span.start())
+    }
+}
+
+/// What the walk finds out about a span.
+enum Exception {
+    Parent(usize),
+    Kind(SpanKind),
+    Shares(Share),
+    MissingHop,
+    Batch,
+    End(u64),
+}
+
+impl Family {
+    /// The same spans, arranged by who waits for whom. It is computed once, and is this family if nothing differs. O(spans).
+    #[doc(hidden)]
+    #[inline]
+    pub fn by_waits(&self, store: &SpanStore) -> &Self {
+        self.by_waits.get_or_init(|| self.rearranged(store).map(Box::new)).as_deref().unwrap_or(self)
+    }
+
+    /// The kind that a span acts as in this family.
+    #[doc(hidden)]
+    #[inline]
+    pub fn kind(&self, span: StoredSpan<'_>) -> SpanKind {
+        match &self.waiters {
+            None => span.kind(),
+            Some(waiters) => waiters.kind(span),
+        }
+    }
+
+    #[inline]
+    pub(super) fn shares(&self, span: StoredSpan<'_>) -> &[Share] {
+        self.waiters.as_ref().map_or(&[], |waiters| waiters.shares(span))
+    }
+
+    /// The batch or job that a span waits for, although that is not its child. Of several, it is the last.
+    #[doc(hidden)]
+    #[inline]
+    pub fn shared<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.shares(span).last().map(|share| span.store().span(share.span))
+    }
+
+    /// Whether the links of a span name the senders of messages, and not spans that wait for it.
+    #[doc(hidden)]
+    #[inline]
+    pub fn has_senders(&self, span: StoredSpan<'_>) -> bool {
+        span.links().len() > 0 && self.waiters.as_ref().is_none_or(|waiters| !waiters.batches.contains(&span.index()))
+    }
+
+    /// How long a span ran. One that never ended ran at least as long as its children.
+    #[doc(hidden)]
+    #[inline]
+    pub fn duration(&self, span: StoredSpan<'_>) -> u64 {
+        match &self.waiters {
+            Some(waiters) if span.end() == 0 => waiters.open_duration(span),
+            _ => span.duration(),
+        }
+    }
+
+    fn rearranged(&self, store: &SpanStore) -> Option<Self> {
+        if self.waiters.is_some() || self.omits_spans() {
+            return None;
+        }
+        let found = in_chunks(self.by_trace().len(), |traces| {
+            let mut walk = Walk::new(store, self);
+            traces.for_each(|trace| walk.trace(self.by_trace().of(trace as u32)));
+            walk.found
+        });
+        if found.iter().all(Vec::is_empty) {
+            return None;
+        }
+
+        let (mut parents, mut waiters) = (self.parent.clone(), Waiters::default());
+        for (span, exception) in found.into_iter().flatten() {
+            match exception {
+                Exception::Parent(parent) => parents[span] = parent as u32,
+                Exception::Kind(kind) => _ = waiters.kinds.insert(span, kind),
+                Exception::Batch => _ = waiters.batches.insert(span),
+                Exception::End(end) => _ = waiters.ends.insert(span, end),
+                Exception::Shares(share) => waiters.shares.entry(span).or_default().push(share),
+                Exception::MissingHop => waiters.missing_hops.push(span),
+            }
+        }
+        waiters.sort_shares(store);
+        Some(Self { waiters: Some(waiters.into()), ..self.with_parents(parents) })
+    }
+}

@@ -1,0 +1,150 @@
+//! The walk of each trace, which finds where a span's parent is not the one who waits for it.
+
+use super::Exception;
+use super::batches::Loads;
+use super::jobs::Job;
+use crate::calls::call::FAR;
+use crate::calls::timeouts::promptly;
+use crate::calls::{Databases, Failures, Family, Peers};
+use crate::store::{SpanKind, SpanStore, StoredSpan};
+
+pub(super) struct Walk<'a> {
+    store: &'a SpanStore,
+    pub family: &'a Family,
+    pub failures: Failures,
+    pub peers: Peers,
+    databases: Databases,
+    /// What the present trace has handed off.
+    pub jobs: Vec<Job<'a>>,
+    pub loads: Loads<'a>,
+    pub found: Vec<(usize, Exception)>,
+}
+
+impl<'a> Walk<'a> {
+    pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
+        Self {
+            store,
+            family,
+            failures: Failures::new(store),
+            peers: Peers::new(store),
+            databases: Databases::new(store),
+            jobs: Vec::new(),
+            loads: Loads::default(),
+            found: Vec::new(),
+        }
+    }
+
+    pub(super) fn note(&mut self, span: StoredSpan<'_>, exception: Exception) {
+        self.found.push((span.index(), exception));
+    }
+
+    pub(super) fn trace(&mut self, positions: &[u32]) {
+        let (store, family) = (self.store, self.family);
+        let spans = || positions.iter().map(|span| store.span(*span as usize));
+
+        let mut orphans = 0;
+        for span in spans() {
+            if !span.is_timed() {
+                self.unended(span);
+                continue;
+            }
+            if store.has_links() {
+                self.linked_batch(span);
+            }
+            match span.kind() {
+                SpanKind::Producer => self.linked_jobs(span),
+                SpanKind::Internal => self.loads.add(family, span),
+                _ => {}
+            }
+
+            match family.parent(span.index()).map(|parent| store.span(parent)) {
+                Some(parent) if parent.is_timed() => self.child(parent, span),
+                None if span.parent() != 0 && span.kind() == SpanKind::Server && orphans < FAR => {
+                    orphans += 1;
+                    self.behind_lost_hop(span, spans());
+                }
+                _ => {}
+            }
+        }
+
+        self.unlinked_batches();
+        self.awaited_jobs();
+    }
+
+    #[inline]
+    fn child(&mut self, parent: StoredSpan<'a>, child: StoredSpan<'a>) {
+        let is_local = child.resource_id() == parent.resource_id();
+        let outlasts = || child.duration() > parent.duration().saturating_add(promptly(parent));
+
+        match (parent.kind(), child.kind()) {
+            (SpanKind::Producer, SpanKind::Consumer) => self.jobs.push(Job { sender: parent, span: child }),
+            (_, SpanKind::Consumer) => {}
+            (SpanKind::Client, SpanKind::Server) if child.duration() == 0 => self.workflow(parent, child),
+            // A wrong clock could explain the late start, but not the duration.
+            (SpanKind::Client, SpanKind::Server) if child.start() > parent.end() && outlasts() => {
+                self.hand_off(parent, child);
+            }
+            (SpanKind::Internal, SpanKind::Internal) if !is_local && outlasts() => self.hand_off(parent, child),
+            (SpanKind::Internal, _) if is_local && child.start() + child.duration() / 2 > parent.end() => {
+                self.nested(parent, child);
+            }
+            _ => {}
+        }
+    }
+
+    fn nested(&mut self, parent: StoredSpan<'a>, child: StoredSpan<'a>) {
+        let mut ancestors = around(self.family, parent);
+        if let Some(waiter) = ancestors.find(|ancestor| child.start() < ancestor.end() && covers(*ancestor, child)) {
+            self.note(child, Exception::Parent(waiter.index()));
+        }
+    }
+
+    fn behind_lost_hop(&mut self, server: StoredSpan<'a>, spans: impl Iterator<Item = StoredSpan<'a>>) {
+        let is_caller = |call: &StoredSpan<'_>| {
+            call.kind() == SpanKind::Client
+                && call.resource_id() != server.resource_id()
+                && call.duration() > server.duration()
+                && covers(*call, server)
+                && self.family.children(call.index()).is_empty()
+                && !self.databases.is_named_by(*call)
+        };
+        let callers: Vec<StoredSpan<'_>> = spans.filter(is_caller).collect();
+        let Some(&nearest) = callers.iter().min_by_key(|call| (call.duration(), call.id())) else { return };
+
+        let is_clear = callers.iter().filter(|call| call.resource_id() == nearest.resource_id()).count() == 1;
+        let top =
+            self.family.upwards(nearest).take(FAR * FAR).last().filter(|top| self.family.parent(top.index()).is_none());
+        // Since each part of a trace only joins a longer one, no circle arises, and the root stays.
+        if is_clear && top.is_some_and(|top| top.duration() > server.duration()) {
+            self.note(server, Exception::Parent(nearest.index()));
+            self.note(nearest, Exception::MissingHop);
+        }
+    }
+
+    fn unended(&mut self, span: StoredSpan<'a>) {
+        let children =
+            self.family.children_of(span).filter(|child| child.is_timed() && child.kind() != SpanKind::Consumer);
+        if let Some(end) = children.map(StoredSpan::end).max().filter(|end| span.start() > 0 && *end > span.start()) {
+            self.note(span, Exception::End(end));
+        }
+    }
+}
+
+/// The ancestors of a span up to its visit or call.
+pub(super) fn around<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
+    let pairs = family.upwards(span).zip(family.upwards(span).skip(1)).take(FAR);
+    let is_inside = move |(below, above): &(StoredSpan<'_>, StoredSpan<'_>)| {
+        let is_part = match below.kind() {
+            SpanKind::Internal | SpanKind::Producer => true,
+            // A framework and the server around it may both record the request.
+            SpanKind::Server => matches!(above.kind(), SpanKind::Server | SpanKind::Internal),
+            _ => false,
+        };
+        above.resource_id() == span.resource_id() && (is_part || below.index() == span.index())
+    };
+    pairs.take_while(is_inside).map(|(_, above)| above)
+}
+
+pub(super) fn covers(outer: StoredSpan<'_>, inner: StoredSpan<'_>) -> bool {
+    outer.is_timed() && outer.start() <= inner.start() && inner.end() <= outer.end().saturating_add(promptly(outer))
+}
