@@ -121,6 +121,86 @@ fn a_call_that_times_out_elsewhere_does_not_wait_for_a_delayed_job() {
 }
 
 #[test]
+fn a_job_that_never_runs_is_the_fault_of_its_worker() {
+    let [normal, stopped] = [60, 20].map(|handled| {
+        record(60, |request| {
+            let (is_handled, end) = (request.number < handled, 40 + request.noise(4));
+            request.root(if is_handled { end } else { 300 }).error = (!is_handled).then_some("timed out");
+            request.span(1, "web", "send", PRODUCER, [1, 2]);
+            if is_handled {
+                request.span(2, "worker", "run", CONSUMER, [4, end - 1]);
+            }
+        })
+    });
+    assert_eq!(longest_step(&stopped), "web [queue] send");
+    assert_eq!(likely(&stopped, &normal)[0], "worker");
+}
+
+#[test]
+fn a_forgotten_job_is_not_awaited_when_its_sender_is_slow_or_times_out() {
+    for (ms, error, each) in [(400, None, 1), (240, None, 3), (200, Some("timed out"), 1), (200, Some("timed out"), 3)]
+    {
+        let data = record(30, |request| {
+            let is_hit = request.number.is_multiple_of(each);
+            request.root(if is_hit { ms } else { 15 }).error = error.filter(|_| is_hit);
+            request.span(1, "web", "send", PRODUCER, [1, 2]);
+            request.span(2, "audit", "log", CONSUMER, [4, 230]);
+        });
+        assert!(tables(&data).critical_path.iter().all(|row| row.service == "web"), "{ms} {error:?} {each}");
+    }
+}
+
+#[test]
+fn of_parallel_jobs_the_last_has_the_time_and_any_has_the_error() {
+    let [normal, failing] = [None, Some("no space")].map(|error| {
+        record(30, |request| {
+            request.root(400).error = error.map(|_| "a job failed");
+            request.span(1, "web", "send", PRODUCER, [1, 2]);
+            request.span(1, "web", "send", PRODUCER, [2, 3]);
+            request.span(2, "worker", "run", CONSUMER, [380, 398]);
+            request.span(3, "audit", "log", CONSUMER, [340, 350]).error = error;
+        })
+    });
+    assert_eq!(longest_step(&normal), "worker [queue] run");
+    assert_eq!(likely(&failing, &normal), ["audit"]);
+}
+
+#[test]
+fn another_path_or_message_is_no_retry() {
+    let calls = record(30, |request| {
+        request.root(400);
+        request.call(1, "stock", [1, 10])[0].with("url.full", "http://stock/banner").fails("busy");
+        request.call(1, "stock", [390, 399])[0].with("url.full", "http://stock/price");
+    });
+    assert_eq!(longest_step(&calls), "web GET /");
+
+    let messages = record(30, |request| {
+        request.root(400);
+        request.span(1, "web", "send", PRODUCER, [1, 2]);
+        request.span(2, "worker", "run", CONSUMER, [4, 10]).with("messaging.message.id", "a");
+        request.span(2, "worker", "run", CONSUMER, [390, 399]).with("messaging.message.id", "b");
+    });
+    assert_eq!(longest_step(&messages), "worker [queue] run");
+}
+
+#[test]
+fn waits_for_a_pool_that_succeed_are_counted_too() {
+    let data = record(60, |request| {
+        let error = request.number.is_multiple_of(3).then_some("timeout exceeded");
+        request.root(20).error = error;
+        request.span(1, "web", "pg-pool.connect", CLIENT, [1, 2]).with("db.system", "postgresql").error = error;
+        if error.is_none() {
+            request
+                .span(1, "web", "SELECT", CLIENT, [3, 9])
+                .with("db.system", "postgresql")
+                .with("db.statement", "SELECT 1");
+        }
+    });
+    let reason = &causes(&data)[0].reason;
+    assert!(reason.contains("20 of 60"), "{reason}");
+}
+
+#[test]
 fn an_id_that_several_messages_have_joins_none() {
     let data = record(30, |request| {
         request.root(400);

@@ -133,9 +133,7 @@ fn operations<'a>(
     seconds: Option<f64>,
 ) -> Vec<OperationStats> {
     let (selves, account) = (graph.self_times(store), graph.family().account(store));
-    let (background, polls) = (graph.family().background(store), graph.family().idle_polls(store));
-    // The loop around a poll may do work that has no span.
-    let is_idle = |span: StoredSpan<'_>| account.is_idle(span) || background[span.trace()] && !polls[span.trace()];
+    let is_idle = |span: StoredSpan<'_>| account.is_idle(span) || graph.family().is_stream(span);
     let sampling = Sampling::new(store);
     let add = |sums: &mut OperationSums, span: StoredSpan<'_>| {
         sums.count += 1;
@@ -197,7 +195,7 @@ fn is_nested(family: &Family, root: StoredSpan<'_>, span: StoredSpan<'_>) -> boo
 /// The requests that took longest: with their asynchronous parts, and without the time in which they waited for work.
 fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
     let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
-    let (account, background) = (graph.family().account(store), graph.family().background(store));
+    let account = graph.family().account(store);
     let duration = |root: StoredSpan<'_>| {
         let spans = by_trace.of(root.trace() as u32);
         if spans.iter().all(|span| is_nested(graph.family(), root, store.span(*span as usize))) {
@@ -206,7 +204,7 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
         let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
         ((to - from).saturating_sub(root.duration() - account.busy(root)), spans)
     };
-    let requests = graph.family().requests(store).filter(|root| !background[root.trace()]);
+    let requests = graph.family().awaited_requests(store);
     let mut slow: Vec<(u64, &[u32])> = Vec::new();
     for request in requests.map(duration) {
         slow.insert(slow.partition_point(|known| known.0 >= request.0), request);

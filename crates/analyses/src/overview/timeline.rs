@@ -14,8 +14,8 @@ const SECOND: u64 = 1_000_000_000;
 
 /// By the start of requests; nothing for few traces, or without wall-clock times. O(n log n).
 pub fn timeline(store: &SpanStore, family: &Family) -> Option<Timeline> {
-    let (account, background) = (family.account(store), family.background(store));
-    let timed = family.requests(store).filter(|root| root.start() >= SECOND && !background[root.trace()]);
+    let account = family.account(store);
+    let timed = family.awaited_requests(store).filter(|root| root.start() >= SECOND);
     let traces = sorted(timed.map(|root| (root.start(), account.busy(root), family.has_failed_request(root))));
     let (first, last) = (traces.first()?.0, traces.last()?.0);
     if traces.len() < LEAST || last - first < SECOND {

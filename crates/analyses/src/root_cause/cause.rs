@@ -5,6 +5,7 @@ use super::clue::{Change, Clue};
 use super::contrast::{Baseline, Contrast};
 use super::evidence::failures::InstanceFailures;
 use super::evidence::work::MoreWork;
+use super::measures::error_origin::Failing;
 use super::measures::point::Point;
 use super::measures::timing::Place;
 use super::share::Share;
@@ -278,7 +279,9 @@ impl<'a> Story<'a> {
 
     pub(super) fn failure_counts(&self, of: &Operation<String>, [mut before, mut now]: [Share; 2]) -> FailureCounts {
         let contrast = self.contrast;
-        if of.peer.is_empty() {
+        // The wait for a pool names its database, but is only a call if it fails.
+        let is_of_pool = now.some == now.all && contrast.now.failures.get(of).is_some_and(Failing::is_of_request);
+        if of.peer.is_empty() || is_of_pool {
             let instance = self.clue.scope.instance();
             let usual = if instance.is_some() { contrast.now } else { contrast.normal };
             now.all += contrast.now.inner_spans(of, |own| instance.is_none_or(|instance| instance == own));

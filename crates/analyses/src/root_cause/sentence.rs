@@ -31,8 +31,14 @@ pub(super) fn sentence(cause: &Cause<'_>) -> String {
     let version = cause.version.as_ref().map(|version| format!("; it began with version {}", quoted(version)));
 
     let is_told = |other: &Cause<'_>| cause.second.iter().chain([story]).any(|own| own.repeats(&other.story));
-    let graver =
-        cause.graver.as_ref().filter(|graver| !is_told(graver)).map(|graver| format!("; also, {}", sentence(graver)));
+    let graver = cause.graver.as_ref().filter(|graver| !is_told(graver)).map(|graver| {
+        let is_same_place = match (cause.change(), graver.change()) {
+            (Change::Timing(one, _), Change::Timing(other, _)) => one == other,
+            (Change::Failures(one, _), Change::Failures(other, _)) => one == other,
+            _ => false,
+        };
+        format!("; {}, {}", if is_same_place { "in another comparison" } else { "also" }, sentence(graver))
+    });
     shifts.chain(location).chain([told(story)]).chain(second).chain(version).chain(graver).collect()
 }
 

@@ -173,7 +173,8 @@ impl<'a> Scene<'a, '_> {
             };
             let is_clear =
                 other.change.shift().is_some_and(|of| of.is_of_most_calls() && of.harm().reaches(MEDIUM_SLOWDOWN));
-            other.service != caller && other.scope == Scope::All && is_clear && is_own
+            let never_runs = !clue.is_timing() && matches!(other.change, Change::Unanswered(.., true));
+            other.service != caller && other.scope == Scope::All && (is_clear && is_own || never_runs)
         };
         let is_called =
             |other: &&&Clue<'a>| self.contrast.calls(caller, other.service) && self.is_overloaded(other).is_none();

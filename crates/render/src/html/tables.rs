@@ -137,7 +137,8 @@ fn critical_path(out: &mut String, analysis: &Analysis, most: usize) {
 
 /// Of a label such as `[queue] GET → cart`, only the name in the middle can be searched for.
 fn path_term(label: &str) -> String {
-    let (gap, rest) = label.split_at(label.find("] ").filter(|_| label.starts_with('[')).map_or(0, |at| at + 2));
+    let has_gap = label.strip_prefix('[').is_some_and(|kind| kind.starts_with(char::is_lowercase));
+    let (gap, rest) = label.split_at(label.find("] ").filter(|_| has_gap).map_or(0, |at| at + 2));
     let (operation, peer) = rest.split_at(rest.rfind(" → ").unwrap_or(rest.len()));
     [name(gap), term("operation", operation), name(peer)].concat()
 }

@@ -41,7 +41,7 @@ pub struct Account {
     /// The inner spans with a call below them.
     wrappers: FixedBitSet,
     blame: Blame,
-    retries: Retries,
+    pub(super) retries: Retries,
     idle: IdleTimes,
 }
 
@@ -194,12 +194,6 @@ impl Account {
     /// The positions of all such attempts, in any order.
     pub fn retried(&self) -> impl Iterator<Item = usize> {
         self.retries.attempts()
-    }
-
-    /// The time that an error cost a caller who tried again: the attempt, and the pause after it.
-    pub fn delay(&self, family: &Family, origin: StoredSpan<'_>) -> u64 {
-        let delay = |attempt: StoredSpan<'_>| Some(self.retried_at(attempt)?.saturating_sub(attempt.start()));
-        family.upwards(origin).take(FAR).find_map(delay).unwrap_or(0)
     }
 
     /// Whether a span waits for work to arrive, and no request waits for it.

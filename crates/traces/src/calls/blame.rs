@@ -127,7 +127,12 @@ impl Blame {
                 let way = std::iter::successors(Some(shared.index()), |span| Some(self.because.get(span)?.span()));
                 way.take(FAR).last().is_some_and(|last| last != origin.index() && self.origins.contains(last))
             };
-            if let Some(shared) = waiting.into_iter().filter_map(|span| family.shared(span)).find(is_explained) {
+            // Of several attempts, only the last one counts.
+            let mut seen = foldhash::HashSet::default();
+            let shared = waiting.into_iter().flat_map(|span| family.shared(span).take(FAR));
+            if let Some(shared) =
+                shared.filter(|job| seen.insert((job.parent(), job.service(), job.name()))).find(is_explained)
+            {
                 self.origins.remove(origin.index());
                 self.because.insert(origin.index(), Because::Call(shared.index()));
             }

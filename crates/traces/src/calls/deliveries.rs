@@ -4,6 +4,7 @@
 
 use super::Family;
 use super::call::FAR;
+use super::links::MessageIds;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use foldhash::HashMap;
 
@@ -51,7 +52,8 @@ fn deliveries(store: &SpanStore, family: &Family) -> Deliveries {
     let handlers = family.table(store).classes().select(store, |span| family.kind(span) == SpanKind::Consumer);
     let mut messages: Vec<_> = handlers.filter_map(|handler| Message::handled_by(handler, family)).collect();
 
-    let identity = |of: &Message<'_>| (of.sender.index(), of.handler.service(), of.handler.name());
+    let ids = MessageIds::new(store);
+    let identity = |of: &Message<'_>| (of.sender.index(), of.handler.service(), of.handler.name(), ids.of(of.handler));
     messages.sort_unstable_by_key(|of| (identity(of), of.handler.start(), of.handler.id()));
 
     let mut deliveries = Deliveries::default();

@@ -2,13 +2,13 @@
 //!
 //! | gap | decided in | belongs to |
 //! |---|---|---|
-//! | the wait in a queue | `waiters`, `deliveries` | the job that starts next |
+//! | the wait in a queue | `waiters`, `deliveries` | the job or, if it never ran, its sender |
 //! | the pause before a retry | `retries`, `deliveries` | the attempt before it |
 //! | a missing hop | `waiters` | the call that went through it |
 //! | work in another trace | `waiters`, `links` | that batch or job |
 
 use super::call::FAR;
-use super::waiters::Share;
+use super::waiters::{Share, Shared};
 use super::{Attempt, Family};
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
@@ -76,7 +76,7 @@ impl Gaps {
         let mut gaps = Self::default();
 
         for attempt in account.retried().map(|span| store.span(span)) {
-            let Some(end) = account.retried_at(attempt) else { continue };
+            let Some(end) = family.pause_end(attempt) else { continue };
             let inner = family.upwards(attempt).skip(1).take(FAR).take_while(|span| calls.is_inner(*span));
             for waiter in inner.chain(calls.upwards(attempt).nth(1)) {
                 gaps.add(waiter, Gap::Pause, attempt, [attempt.end(), end]);
@@ -98,7 +98,11 @@ impl Gaps {
 
     fn add_share(&mut self, family: &Family, waiter: StoredSpan<'_>, share: Share) {
         let shared = waiter.store().span(share.span);
-        let start = shared.start().min(share.end);
+        let start = match share.role {
+            Shared::SideJob => return,
+            Shared::Unanswered => share.end,
+            Shared::Batch | Shared::Job => shared.start().min(share.end),
+        };
         match family.delivery(shared).map_or(Attempt::First, |delivery| delivery.attempt) {
             Attempt::First => self.add(waiter, Gap::Queue, shared, [share.start, start]),
             Attempt::Retry { after } | Attempt::Repeat { after } => {
@@ -142,7 +146,7 @@ impl Gaps {
     }
 }
 
-/// Where gaps overlap, the one that ends first counts: the steps of a workflow are all outstanding from its start.
+/// Where gaps overlap, as those of parallel retries do, the one that ends first counts.
 fn remove_overlaps(store: &SpanStore, stretches: &mut Vec<Stretch>) {
     stretches.sort_unstable_by_key(|of| (of.end, of.start, of.gap, store.span(of.owner).id()));
     let mut reached = 0;

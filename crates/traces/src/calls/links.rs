@@ -4,9 +4,28 @@ use super::{Family, SpanIndex};
 use crate::statistics::sorted;
 use crate::store::{Any, Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
+use std::collections::BTreeMap;
 
-/// The ends of the names of attributes that identify a message.
+/// The ends of the names of attributes that identify a message, the most reliable first.
 const MESSAGE_IDS: [&str; 3] = ["message.id", "message_id", "job.id"];
+
+/// Those attributes of a store.
+pub(super) struct MessageIds(Vec<Sym>);
+
+impl MessageIds {
+    pub(super) fn new(store: &SpanStore) -> Self {
+        let rank = |key: Sym| MESSAGE_IDS.iter().position(|end| store.text(key).ends_with(end));
+        let ranked = store.attributes().keys().filter_map(|key| Some(((rank(key)?, store.text(key)), key)));
+        Self(ranked.collect::<BTreeMap<_, _>>().into_values().collect())
+    }
+
+    pub(super) fn of(&self, span: StoredSpan<'_>) -> Option<Sym> {
+        self.0.iter().find_map(|key| match span.attribute(*key)? {
+            Any::Str(id) if id != Sym::EMPTY => Some(id),
+            _ => None,
+        })
+    }
+}
 
 /// Positions of spans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,24 +107,20 @@ fn by_message_id(store: &SpanStore, family: &Family) -> Vec<Link> {
         return Vec::new();
     }
 
-    let id = |span: StoredSpan<'_>| {
-        store.attributes().pairs(span.attributes()).find_map(|(key, value)| match value {
-            Any::Str(id) if id != Sym::EMPTY && MESSAGE_IDS.iter().any(|end| store.text(key).ends_with(end)) => {
-                Some(id)
-            }
-            _ => None,
-        })
-    };
+    let ids = MessageIds::new(store);
+    let destination = |span: StoredSpan<'_>| span.attribute(store.key("messaging.destination.name")?);
     let mut senders: HashMap<Sym, Option<StoredSpan<'_>>> = HashMap::default();
     for sender in store.iter().filter(|span| span.kind() == SpanKind::Producer) {
-        let Some(id) = id(sender) else { continue };
+        let Some(id) = ids.of(sender) else { continue };
         let is_unhandled = family.children_of(sender).all(|child| child.kind() != SpanKind::Consumer);
         senders.entry(id).and_modify(|only| *only = None).or_insert(is_unhandled.then_some(sender));
     }
 
     let link = |handler: StoredSpan<'_>| {
-        let sender = senders.get(&id(handler)?)?.filter(|sender| sender.trace() != handler.trace())?;
-        Some(Link { from: handler.index() as u32, to: sender.index() as u32 })
+        let sender = senders.get(&ids.of(handler)?)?.filter(|sender| sender.trace() != handler.trace())?;
+        let is_same_queue = destination(sender).zip(destination(handler)).is_none_or(|(to, from)| to == from);
+        (is_same_queue && sender.start() <= handler.end())
+            .then(|| Link { from: handler.index() as u32, to: sender.index() as u32 })
     };
     handlers.into_iter().filter_map(link).collect()
 }

@@ -9,7 +9,7 @@
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]). It is *undecided* if its
 //!   fields contradict each other, or if nothing shows that it succeeded (`undecided.rs`).
 //! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters`). A *gap* is a wait during
-//!   which no span runs (`gaps.rs`).
+//!   which no span of the trace runs (`gaps.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -63,13 +63,14 @@ pub use conventions::Peers;
 #[doc(hidden)]
 pub use conventions::remote_address;
 #[doc(hidden)]
-pub use deliveries::{Attempt, Delivery};
+pub use deliveries::Attempt;
 #[doc(hidden)]
 pub use devices::Devices;
 pub use failure::Failures;
 pub(crate) use family::SpanIndex;
+pub(crate) use gaps::Gaps;
 #[doc(hidden)]
-pub use gaps::{Gap, Gaps, Stretch};
+pub use gaps::{Gap, Stretch};
 #[doc(hidden)]
 pub use identity::Addresses;
 #[doc(hidden)]
@@ -121,7 +122,7 @@ pub struct Family {
     links: Arc<OnceLock<links::Links>>,
     deliveries: OnceLock<deliveries::Deliveries>,
     gaps: OnceLock<Gaps>,
-    background: OnceLock<Vec<bool>>,
+    streams: OnceLock<FixedBitSet>,
     failed: OnceLock<FixedBitSet>,
     addresses: OnceLock<Addresses>,
     works: OnceLock<Works>,

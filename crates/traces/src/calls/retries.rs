@@ -9,9 +9,9 @@ use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
 
-/// By the position of a failed attempt: the start of the next one.
+/// By the position of a failed attempt: that of the next one.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Retries(HashMap<usize, u64>);
+pub(super) struct Retries(HashMap<usize, usize>);
 
 impl Retries {
     /// `erring` are the visits and calls that carry an error.
@@ -34,7 +34,7 @@ impl Retries {
                 };
                 // What follows "not found" is the caller's own work.
                 let next = calls[at + 1..].iter().take(FAR).find(is_retry).filter(|_| !failures.is_rejection(attempt));
-                retries.0.extend(next.map(|next| (attempt.index(), next.start())));
+                retries.0.extend(next.map(|next| (attempt.index(), next.index())));
             }
         }
         retries
@@ -48,7 +48,35 @@ impl Retries {
     /// When the attempt after a failed one began.
     #[inline]
     pub(super) fn next(&self, attempt: StoredSpan<'_>) -> Option<u64> {
-        if self.0.is_empty() { None } else { self.0.get(&attempt.index()).copied() }
+        self.next_attempt(attempt).map(StoredSpan::start)
+    }
+
+    #[inline]
+    fn next_attempt<'a>(&self, attempt: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        self.0.get(&attempt.index()).map(|next| attempt.store().span(*next))
+    }
+}
+
+impl Family {
+    /// When the pause after a failed attempt ended. The time until a call for another path is the caller's own work.
+    pub(super) fn pause_end(&self, attempt: StoredSpan<'_>) -> Option<u64> {
+        let store = attempt.store();
+        let attempts = [attempt, self.account(store).retries.next_attempt(attempt)?];
+        let paths = attempts.map(|call| self.kinds(store).path(call));
+        // A server may refuse a request before it has added the route to its name.
+        let is_same = match (paths, attempts.map(|call| self.reduced(store).answer(call).map(StoredSpan::name_text))) {
+            ([Some(one), Some(other)], _) => one == other,
+            (_, [Some(one), Some(other)]) => one.starts_with(other) || other.starts_with(one),
+            _ => true,
+        };
+        is_same.then(|| attempts[1].start())
+    }
+
+    /// The time that an error cost a caller who tried again: the attempt, and the pause after it.
+    #[doc(hidden)]
+    pub fn retry_delay(&self, origin: StoredSpan<'_>) -> u64 {
+        let delay = |attempt: StoredSpan<'_>| Some(self.pause_end(attempt)?.saturating_sub(attempt.start()));
+        self.reduced(origin.store()).upwards(origin).take(FAR).find_map(delay).unwrap_or(0)
     }
 }
 

@@ -108,7 +108,7 @@ fn walk(store: &SpanStore, family: &Family) -> (Classes, Vec<u64>) {
                 account.is_idle(span),
                 account.carries_error(span),
                 failed.contains(span.index()),
-                calls.shared(span).is_some(),
+                !calls.shares(span).is_empty(),
             ];
             let key = [
                 alone.of(span) as u32,

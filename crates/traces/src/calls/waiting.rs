@@ -3,11 +3,12 @@
 //! - A child that runs beyond its parent is truncated to it, as in Jaeger and CRISP.
 //! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
 //!   there. It is moved no further than necessary. One that answered, but does not fit, begins with its client.
-//! - The consumer of a message is not waited for, and neither is a linked span.
+//! - The consumer of a message and a linked span are only waited for if `waiters` says so.
 //! - Nor is the span in which an ASGI server listens for the client to disconnect: it ends with the response.
 
 use super::Family;
 use super::call::{got_response, is_answered};
+use super::waiters::Shared;
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
@@ -20,6 +21,8 @@ pub struct Wait {
     pub end: u64,
     /// The difference between the parent's clock and the child's.
     pub moved: i64,
+    /// Whether another job was outstanding for longer.
+    pub is_side_job: bool,
 }
 
 /// Clocks jitter: a sibling that ends after the next one has started still precedes it if they overlap by at most this
@@ -75,12 +78,15 @@ impl Family {
             self.waiters.is_some() && self.kind(*child) == SpanKind::Consumer && child.kind() != SpanKind::Consumer
         };
         let children = self.children_of(span).filter(move |child| !is_handed_off(child));
-        let children = children.filter_map(move |child| Some((child, moved(span, child)?)));
-        let shared = self.shares(span).iter().map(move |share| span.store().span(share.span));
-        let shared = shared.filter(move |shared| shared.trace() == span.trace()).map(|shared| (shared, 0));
-        children
-            .chain(shared)
-            .filter_map(move |(other, moved)| Some((other, overlap(span, other, moved, |of| self.duration(of))?)))
+        let wait = move |other, moved| overlap(span, other, moved, |of| self.duration(of));
+        let children = children.filter_map(move |child| Some((child, wait(child, moved(span, child)?)?)));
+
+        children.chain(self.shares(span).iter().filter(|share| share.role != Shared::Unanswered).filter_map(
+            move |share| {
+                let shared = Some(span.store().span(share.span)).filter(|shared| shared.trace() == span.trace())?;
+                Some((shared, Wait { is_side_job: share.role == Shared::SideJob, ..wait(shared, 0)? }))
+            },
+        ))
     }
 }
 
@@ -93,7 +99,12 @@ fn overlap<'a>(
 ) -> Option<Wait> {
     let (start, end) = (parent.start(), parent.start() + duration(parent));
     let clipped = |time: u64| time.wrapping_add_signed(moved).clamp(start, end);
-    let wait = Wait { start: clipped(child.start()), end: clipped(child.start() + duration(child)), moved };
+    let wait = Wait {
+        start: clipped(child.start()),
+        end: clipped(child.start() + duration(child)),
+        moved,
+        is_side_job: false,
+    };
     (wait.start < wait.end).then_some(wait)
 }
 
@@ -112,9 +123,12 @@ pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64
     // Without a client span, nothing says where in its caller a server with another clock ran. But it did take its time.
     if !matches!(family.kind(span), SpanKind::Client | SpanKind::Producer) {
         let is_callee = |child: &StoredSpan<'_>| {
-            family.kind(*child) == SpanKind::Server
-                && child.resource_id() != span.resource_id()
-                && child.duration() <= span.duration()
+            let may_be_skewed = || match family.kind(*child) {
+                SpanKind::Server => true,
+                SpanKind::Consumer => false,
+                _ => !(span.start()..span.end()).contains(&child.start()),
+            };
+            child.resource_id() != span.resource_id() && nearly_fits(span, *child) && may_be_skewed()
         };
         waits.extend(
             family
@@ -168,14 +182,17 @@ fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
         return Some(0);
     }
     if child.duration() > parent.duration() {
-        // A server often ends its span just after the response has arrived.
-        let is_barely_longer = child.duration() - parent.duration() <= parent.duration() / JITTER_OF_SIBLING;
         let begins_outside = !(parent.start()..parent.end()).contains(&child.start());
-        let is_skewed = got_response(parent) && (is_barely_longer || begins_outside);
+        let is_skewed = got_response(parent) && (nearly_fits(parent, child) || begins_outside);
         return Some(if is_skewed { parent.start().wrapping_sub(child.start()) as i64 } else { 0 });
     }
     let latest = parent.start() + parent.duration() - child.duration();
     Some(child.start().clamp(parent.start(), latest).wrapping_sub(child.start()) as i64)
+}
+
+/// A server often ends its span just after the response has arrived.
+fn nearly_fits(caller: StoredSpan<'_>, callee: StoredSpan<'_>) -> bool {
+    callee.duration().saturating_sub(caller.duration()) <= caller.duration() / JITTER_OF_SIBLING
 }
 
 fn listeners(store: &SpanStore) -> FixedBitSet {

@@ -92,8 +92,7 @@ fn p95(sample: &Sample, duration: &dyn Fn(&Schedule) -> u64) -> u64 {
 /// By root operation, evenly spaced traces. Their order decides that of equal rows.
 fn samples(store: &SpanStore, family: &Family) -> Vec<(u32, Sample)> {
     let table = family.table(store);
-    let background = family.background(store);
-    let requests = family.requests(store).filter(|root| !background[root.trace()]);
+    let requests = family.awaited_requests(store);
     let mut by_root = grouped(requests.map(|root| (table.operation(root), root.index() as u32)));
     by_root.order_by_number(|(_, roots)| Reverse(roots.len()));
     let mut left = SPANS;

@@ -42,7 +42,7 @@ impl Frame {
         let parent = store.span(span);
         let first = children.len();
         // The part after `now` is not waited for either.
-        let awaited = family.awaited(parent).filter(|(_, wait)| wait.start < now);
+        let awaited = family.awaited(parent).filter(|(_, wait)| wait.start < now && !wait.is_side_job);
         awaited.for_each(|(child, wait)| children.push((child.index(), Wait { end: wait.end.min(now), ..wait })));
         if children.len() > first + 1 {
             prefer_servers(family, parent, children, first);

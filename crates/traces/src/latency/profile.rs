@@ -53,10 +53,10 @@ impl CriticalPaths {
         let mut known = HashMap::new();
         let mut node_of = vec![NONE; store.len()];
         let (mut way, mut search) = (Vec::new(), PathSearch::default());
-        let (account, background, gaps) = (family.account(store), family.background(store), family.gaps(store));
+        let (account, gaps) = (family.account(store), family.gaps(store));
         let activity = |span: usize, gap| Activity { operation: table.operation(store.span(span)), gap };
 
-        for root in family.requests(store).filter(|root| !background[root.trace()]) {
+        for root in family.awaited_requests(store) {
             for segment in search.path(store, family, root.index()) {
                 if account.is_idle(store.span(segment.span)) {
                     continue;

@@ -1,6 +1,6 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Departure, Failures, Operation, Sampling};
+use crate::calls::{Failures, Operation, Sampling};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
 use crate::store::StoredSpan;
@@ -65,8 +65,8 @@ fn tally<'a>(view: &View<'a>, _: &Thresholds) -> Tally {
     let mut tally = Tally::by_operation(view, errors, |errors| {
         let origins = errors.iter().filter(|(_, is_caused)| !is_caused).count() as u64;
         let has_fallout = errors.iter().any(|(span, _)| is_fallout(*span as usize)).then_some(1);
-        let has_expired = |span: u32| failures.departure(calls, store.span(span as usize)) == Some(Departure::Expired);
-        let has_other_errors = errors.iter().any(|(span, _)| !has_expired(*span)).then_some(1);
+        let is_stream = |span: u32| view.graph.family().is_stream(store.span(span as usize));
+        let has_other_errors = errors.iter().any(|(span, _)| !is_stream(*span)).then_some(1);
         // Prefer an example in which the error began.
         let ranked = errors.iter().map(|(span, is_caused)| (i64::from(*is_caused), *span));
         let found = Examples::noted(store, ranked, note);
@@ -115,7 +115,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
             evidence("error-share", share, "ratio"),
             evidence(ORIGINS_NAME, origins as f64, "spans"),
         ];
-        if errors == *calls && counts.peaks[1].is_none() {
+        if counts.peaks[1].is_none() {
             numbers.push(evidence(Finding::EXPIRED_STREAMS, errors as f64, "spans"));
         }
         Some((if origins == 0 { lower(whole) } else { whole }, title, numbers))

@@ -112,6 +112,14 @@ impl<'a> Calls<'a> {
         });
         let declared = declared.collect();
 
+        let is_leaf = |span: StoredSpan<'_>| {
+            let is_inside =
+                matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified) || databases.gets_connection(span);
+            is_inside && !family.is_inner(span)
+        };
+        let has_failing_leaves = known.is_some_and(|known| known.has_failing_leaves)
+            || store.failed_spans().ones().any(|span| is_leaf(store.span(span)));
+
         let mut calls = Self {
             classes,
             declared,
@@ -129,10 +137,7 @@ impl<'a> Calls<'a> {
                 .filter(|orphan| matches!(orphan.kind(), SpanKind::Internal | SpanKind::Client))
                 .map(|orphan| [orphan.trace(), orphan.resource_id().index()])
                 .collect(),
-            has_failing_leaves: known.is_some_and(|known| known.has_failing_leaves)
-                || store.failed_spans().ones().map(|span| store.span(span)).any(|span| {
-                    matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified) && !family.is_inner(span)
-                }),
+            has_failing_leaves,
             store,
             family,
             all_spans,

@@ -112,7 +112,7 @@ fn impact<'a>(
     let mut explained: BTreeMap<[Sym; 2], Explained> = BTreeMap::new();
     // By service that waits: the number of traces, and the sum of its distances from their roots.
     let mut waiting: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
-    let mut all = 0;
+    let (mut all, mut all_named) = (0, 0);
     for trace in bad {
         let counted = explained.entry([trace.root.service(), calls.request_name(trace.root)]).or_default();
         counted.traces += 1;
@@ -125,9 +125,15 @@ fn impact<'a>(
         }
         all += 1;
         counted.explained += 1;
-        counted.is_named |= named.contains(&trace.root.trace());
         counted.there += ns_there;
         counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
+        // A trace that is slow at another place of the suspect may be so by chance.
+        if !named.contains(&trace.root.trace()) {
+            continue;
+        }
+        counted.is_named = true;
+        all_named += 1;
+
         // By service: its distance from the root, and the time for which it waited.
         let mut above: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
         for (span, ns) in there {
@@ -153,7 +159,8 @@ fn impact<'a>(
         explained: of.explained,
         share: of.there as f64 / of.whole.max(1) as f64,
     });
-    let mut waiting: Vec<(Sym, [u64; 2])> = waiting.into_iter().filter(|(_, [traces, _])| traces * 2 >= all).collect();
+    let mut waiting: Vec<(Sym, [u64; 2])> =
+        waiting.into_iter().filter(|(_, [traces, _])| traces * 2 >= all_named).collect();
     waiting.order_by_number(|(_, [traces, depths])| depths * 1000 / traces);
     (impact, waiting.into_iter().map(|(service, _)| text(service)).collect())
 }

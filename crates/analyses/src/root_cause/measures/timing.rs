@@ -133,7 +133,7 @@ impl Measurement {
 /// not its own.
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
-    let is_poll = step.kind == SpanKind::Client && calls.family.shared(span).is_some();
+    let is_poll = step.kind == SpanKind::Client && calls.family.shared(span).len() > 0;
     if !span.is_timed() || calls.account.is_idle(span) || is_poll {
         return None;
     }

@@ -182,7 +182,7 @@ impl<'a> Walk<'_, 'a> {
                 reduction.note(Note::Awaited { caller: actor.operation.service, callee: child.service() }, 0);
             }
         }
-        if let Some(job) = calls.family.shared(step.span).filter(|job| job.service() != actor.operation.service) {
+        for job in calls.family.shared(step.span).filter(|job| job.service() != actor.operation.service) {
             reduction.note(Note::Awaited { caller: actor.operation.service, callee: job.service() }, 0);
         }
     }
@@ -197,7 +197,7 @@ impl<'a> Walk<'_, 'a> {
         }
 
         if actor.is_origin {
-            let delay_ns = calls.account.delay(calls.family, span);
+            let delay_ns = calls.all_spans.retry_delay(span);
             let failure = Failure::of(calls, step, delay_ns);
             reduction.note(Note::Failed { of: actor.operation, worker: actor.worker, failure }, delay_ns);
         } else if calls.account.carries_error(span) && matches!(calls.account.because(span), Some(Because::Waited(_))) {

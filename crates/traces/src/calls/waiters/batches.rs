@@ -52,7 +52,10 @@ impl<'a> Walk<'a> {
         }
 
         self.note(batch, Exception::Batch);
-        for load in loads {
+        // If batching is switched off, a batch may link to another load than the one that it serves.
+        let parent =
+            self.family.upwards(batch).nth(1).filter(|parent| loads.clone().all(|load| load.name() == parent.name()));
+        for load in loads.chain(parent) {
             // In its own trace, the batch makes the call. In another, the load stands for it.
             let kind = if load.trace() == batch.trace() { SpanKind::Internal } else { SpanKind::Client };
             self.note(load, Exception::Kind(kind));

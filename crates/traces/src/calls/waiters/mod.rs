@@ -6,7 +6,7 @@
 //! | the spans that share it | it links to them and runs within each, or they have one name and end with it | a batch of loads |
 //! | nobody | it outlasts the span that started it, which did not fail | workflows and their activities |
 //! | nobody | it is a call of a service that begins a trace, and always ends at its deadline | a background stream |
-//! | a span beside or around its sender | that span lasts from the sending to the end of the job | a long poll for the result |
+//! | a span beside or around its sender | such spans last from the sending to the end of the job | a long poll for the result |
 //! | a call without children | its parent is missing, and it runs within that call | the server behind a lost hop |
 //!
 //! [`Family::by_waits`] has the result. In it, a span is the child of the one that waits for it, and work that is handed off has a
@@ -15,12 +15,15 @@
 //! a span waits although nothing runs.
 
 mod batches;
+mod claims;
 mod jobs;
 mod streams;
 mod walk;
 
+use super::timeouts::promptly;
 use super::{Family, in_chunks};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
+use claims::Claims;
 use foldhash::{HashMap, HashSet};
 use walk::Walk;
 
@@ -44,17 +47,22 @@ pub(super) struct Share {
     /// When the wait began. A job may start much later.
     pub start: u64,
     pub end: u64,
-    pub is_job: bool,
+    pub role: Shared,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Shared {
+    Batch,
+    Job,
+    /// A job that ends while another is still outstanding, so that it is on no critical path.
+    SideJob,
+    /// The span has sent a job that never ran.
+    Unanswered,
 }
 
 impl Share {
     fn of_batch(batch: StoredSpan<'_>) -> Self {
-        Self { span: batch.index(), start: batch.start(), end: batch.end(), is_job: false }
-    }
-
-    fn of_job(waiter: StoredSpan<'_>, sender: StoredSpan<'_>, job: StoredSpan<'_>) -> Self {
-        let (start, end) = (sender.end().max(waiter.start()), job.end().min(waiter.end()));
-        Self { span: job.index(), start, end, is_job: true }
+        Self { span: batch.index(), start: batch.start(), end: batch.end(), role: Shared::Batch }
     }
 }
 
@@ -64,17 +72,32 @@ impl Waiters {
         let mut reduced = self.clone();
         for (waiter, shares) in &self.shares {
             if let Some(visit) = visit_of(*waiter) {
-                reduced.shares.entry(visit).or_default().extend(shares.iter().filter(|share| share.is_job));
+                reduced
+                    .shares
+                    .entry(visit)
+                    .or_default()
+                    .extend(shares.iter().filter(|share| share.role != Shared::Batch));
             }
         }
         reduced.sort_shares(store);
         reduced
     }
 
+    /// Also finds the side jobs, backwards from the last one.
     fn sort_shares(&mut self, store: &SpanStore) {
         for shares in self.shares.values_mut() {
-            shares
-                .sort_unstable_by_key(|share| (store.span(share.span).end(), store.span(share.span).id(), share.start));
+            shares.sort_unstable_by_key(|share| (share.end, store.span(share.span).end(), store.span(share.span).id()));
+
+            let mut now = u64::MAX;
+            for share in shares.iter_mut().rev().filter(|share| matches!(share.role, Shared::Job | Shared::Unanswered))
+            {
+                // The span of a job may end just after its result has arrived.
+                if share.start < now && share.end <= now.saturating_add(promptly(store.span(share.span))) {
+                    now = share.start;
+                } else if share.role == Shared::Job {
+                    share.role = Shared::SideJob;
+                }
+            }
         }
     }
 }
@@ -130,11 +153,11 @@ impl Family {
         self.waiters.as_ref().map_or(&[], |waiters| waiters.shares(span))
     }
 
-    /// The batch or job that a span waits for, although that is not its child. Of several, it is the last.
+    /// The batches and jobs that a span waits for, although they are not its children. The last to end comes first.
     #[doc(hidden)]
     #[inline]
-    pub fn shared<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
-        self.shares(span).last().map(|share| span.store().span(share.span))
+    pub fn shared<'a>(&self, span: StoredSpan<'a>) -> impl ExactSizeIterator<Item = StoredSpan<'a>> {
+        self.shares(span).iter().rev().map(move |share| span.store().span(share.span))
     }
 
     /// Whether the links of a span name the senders of messages, and not spans that wait for it.
@@ -158,17 +181,24 @@ impl Family {
         if self.waiters.is_some() || self.omits_spans() {
             return None;
         }
-        let found = in_chunks(self.by_trace().len(), |traces| {
+        let chunks = in_chunks(self.by_trace().len(), |traces| {
             let mut walk = Walk::new(store, self);
             traces.for_each(|trace| walk.trace(self.by_trace().of(trace as u32)));
-            walk.found
+            (walk.found, walk.claims)
         });
-        if found.iter().all(Vec::is_empty) {
+
+        let (mut found, mut claims) = (Vec::new(), Claims::default());
+        for (exceptions, more) in chunks {
+            found.extend(exceptions);
+            claims.merge(more);
+        }
+        found.extend(claims.upheld(store).map(|(waiter, share)| (waiter, Exception::Shares(share))));
+        if found.is_empty() {
             return None;
         }
 
         let (mut parents, mut waiters) = (self.parent.clone(), Waiters::default());
-        for (span, exception) in found.into_iter().flatten() {
+        for (span, exception) in found {
             match exception {
                 Exception::Parent(parent) => parents[span] = parent as u32,
                 Exception::Kind(kind) => _ = waiters.kinds.insert(span, kind),

@@ -2,18 +2,33 @@
 
 use crate::calls::{Departure, Failures, Family, Operation};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
+use fixedbitset::FixedBitSet;
 use foldhash::HashSet;
 
 impl Family {
-    /// By trace: whether nobody waits for it, because it is a background stream or an idle worker's poll.
+    /// Whether a span is one of the two ends of a background stream.
     #[doc(hidden)]
-    pub fn background(&self, store: &SpanStore) -> &[bool] {
-        self.background.get_or_init(|| {
-            let mut background = self.idle_polls(store).to_vec();
-            streams(store, self).into_iter().for_each(|root| background[root.trace()] = true);
-            background
-        })
+    #[inline]
+    pub fn is_stream(&self, span: StoredSpan<'_>) -> bool {
+        self.streams.get_or_init(|| ends(span.store(), self)).contains(span.index())
     }
+
+    /// The roots of the requests that somebody waits for: no background streams, and no polls of idle workers.
+    #[doc(hidden)]
+    pub fn awaited_requests<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
+        let polls = self.idle_polls(store);
+        self.requests(store).filter(move |root| !polls[root.trace()] && !self.is_stream(*root))
+    }
+}
+
+fn ends(store: &SpanStore, family: &Family) -> FixedBitSet {
+    let clients = streams(store, family);
+    let servers = || clients.iter().flat_map(|client| family.children_of(*client));
+
+    // A recording may have only the server's span of the stream with which it begins or ends.
+    let served: HashSet<_> = servers().map(Operation::of).collect();
+    let cut_off = family.requests(store).filter(|root| root.parent() != 0 && served.contains(&Operation::of(*root)));
+    clients.iter().copied().chain(servers()).chain(cut_off).map(StoredSpan::index).collect()
 }
 
 /// The calls of a load test also begin traces, and may reach their deadline. But such calls succeed at other times, and their

@@ -2,21 +2,22 @@
 
 use super::Exception;
 use super::batches::Loads;
+use super::claims::Claims;
 use super::jobs::Job;
 use crate::calls::call::FAR;
 use crate::calls::timeouts::promptly;
-use crate::calls::{Databases, Failures, Family, Peers};
+use crate::calls::{Databases, Failures, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 
 pub(super) struct Walk<'a> {
     store: &'a SpanStore,
     pub family: &'a Family,
     pub failures: Failures,
-    pub peers: Peers,
     databases: Databases,
     /// What the present trace has handed off.
     pub jobs: Vec<Job<'a>>,
     pub loads: Loads<'a>,
+    pub claims: Claims,
     pub found: Vec<(usize, Exception)>,
 }
 
@@ -26,7 +27,7 @@ impl<'a> Walk<'a> {
             store,
             family,
             failures: Failures::new(store),
-            peers: Peers::new(store),
+            claims: Claims::default(),
             databases: Databases::new(store),
             jobs: Vec::new(),
             loads: Loads::default(),
@@ -51,6 +52,9 @@ impl<'a> Walk<'a> {
             if store.has_links() {
                 self.linked_batch(span);
             }
+            if span.has_failed() {
+                self.claim_unanswered(span);
+            }
             match span.kind() {
                 SpanKind::Producer => self.linked_jobs(span),
                 SpanKind::Internal => self.loads.add(family, span),
@@ -68,7 +72,9 @@ impl<'a> Walk<'a> {
         }
 
         self.unlinked_batches();
-        self.awaited_jobs();
+        if !self.jobs.is_empty() {
+            self.claim_jobs();
+        }
     }
 
     #[inline]
@@ -77,7 +83,7 @@ impl<'a> Walk<'a> {
         let outlasts = || child.duration() > parent.duration().saturating_add(promptly(parent));
 
         match (parent.kind(), child.kind()) {
-            (SpanKind::Producer, SpanKind::Consumer) => self.jobs.push(Job { sender: parent, span: child }),
+            (SpanKind::Producer, SpanKind::Consumer) => self.jobs.push(Job::new(parent, child)),
             (_, SpanKind::Consumer) => {}
             (SpanKind::Client, SpanKind::Server) if child.duration() == 0 => self.workflow(parent, child),
             // A wrong clock could explain the late start, but not the duration.
