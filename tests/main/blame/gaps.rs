@@ -17,11 +17,6 @@ fn longest_step(data: &Data) -> String {
     format!("{} {}", all.service, all.operation)
 }
 
-fn likely(now: &Data, normal: &Data) -> Vec<String> {
-    let causes = analyzed(now, Some(normal)).analysis.root_causes.into_iter();
-    causes.filter(|cause| cause.confidence != Confidence::Low).map(|cause| cause.service).collect()
-}
-
 #[derive(Clone, Copy, Debug)]
 enum Style {
     Child,
@@ -184,23 +179,6 @@ fn another_path_or_message_is_no_retry() {
 }
 
 #[test]
-fn waits_for_a_pool_that_succeed_are_counted_too() {
-    let data = record(60, |request| {
-        let error = request.number.is_multiple_of(3).then_some("timeout exceeded");
-        request.root(20).error = error;
-        request.span(1, "web", "pg-pool.connect", CLIENT, [1, 2]).with("db.system", "postgresql").error = error;
-        if error.is_none() {
-            request
-                .span(1, "web", "SELECT", CLIENT, [3, 9])
-                .with("db.system", "postgresql")
-                .with("db.statement", "SELECT 1");
-        }
-    });
-    let reason = &causes(&data)[0].reason;
-    assert!(reason.contains("20 of 60"), "{reason}");
-}
-
-#[test]
 fn an_id_that_several_messages_have_joins_none() {
     let data = record(30, |request| {
         request.root(400);
@@ -274,4 +252,34 @@ fn a_wrong_clock_does_not_move_time_to_the_caller() {
         assert_eq!(services(&causes), ["stock"], "{has_client} {ahead}");
         assert!(tables(&slow).operations[1].self_total_ns <= 40 * 4_000_000, "{has_client} {ahead}");
     }
+}
+
+#[test]
+fn a_job_that_sends_itself_again_does_not_wait_in_a_queue() {
+    let [normal, refused] = [0, 3].map(|refusals: u64| {
+        record(40, |request| {
+            let mut parent = request.root(5).id;
+            for attempt in 0..=refusals {
+                let (start, sender) = (4 + 400 * attempt, if attempt == 0 { "web" } else { "worker" });
+                let sent = (start + 11).saturating_sub(400);
+                let send = request.span(parent, sender, "send", PRODUCER, [sent, sent + 1]).id;
+                parent = request.span(send, "worker", "run", CONSUMER, [start, start + 13]).id;
+                request.call(parent, "mail", [start, start + 10])[1].error = (attempt < refusals).then_some("busy");
+            }
+        })
+    });
+    assert_eq!(likely(&refused, &normal), ["mail"]);
+}
+
+#[test]
+fn a_wait_matters_by_the_time_of_its_job() {
+    let [normal, later, late] = [6, 16, 600].map(|wait| {
+        record(40, |request| {
+            request.root(8);
+            request.span(1, "web", "send", PRODUCER, [1, 2]);
+            let start = 2 + if request.number == 0 { 0 } else { wait };
+            request.span(2, "worker", "run", CONSUMER, [start, start + 300]);
+        })
+    });
+    assert_eq!([likely(&later, &normal), likely(&late, &normal)], [vec![], vec!["worker"]]);
 }

@@ -1,6 +1,7 @@
 //! Who is blamed on everyday patterns of failure, and what the headline says. Each pattern comes in several shapes.
 
 mod bystanders;
+mod callers;
 mod calls;
 mod gaps;
 mod headlines;
@@ -116,6 +117,11 @@ fn analyzed(data: &Data, normal: Option<&Data>) -> Report {
 
 fn causes(data: &Data) -> Vec<RootCause> {
     analyzed(data, None).analysis.root_causes
+}
+
+fn likely(now: &Data, normal: &Data) -> Vec<String> {
+    let causes = analyzed(now, Some(normal)).analysis.root_causes.into_iter();
+    causes.filter(|cause| cause.confidence != Confidence::Low).map(|cause| cause.service).collect()
 }
 
 fn services(causes: &[RootCause]) -> Vec<&str> {

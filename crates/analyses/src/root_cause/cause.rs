@@ -137,6 +137,7 @@ pub(crate) enum Remark {
 pub(crate) enum BlameShift {
     Misrouted { route: String, usual_callee: String },
     UnknownPath,
+    InvalidRequests,
     DelayInBetween,
     FailureInBetween,
     Holds { scarce: Scarce, owner: String, call: String, longest_ns: u64, usual_ns: u64 },

@@ -6,7 +6,9 @@ use super::samples::Samples;
 use super::shift::Shift;
 use super::traffic::Traffic;
 use crate::calls::Operation;
-use crate::change::{CRITICAL_SLOWDOWN, LOW_SLOWDOWN, MEDIUM_SLOWDOWN, MIN_RISE, NOTICEABLE_SLOWDOWN, Slowdown};
+use crate::change::{
+    CRITICAL_SLOWDOWN, HIGH_SLOWDOWN, LOW_SLOWDOWN, MEDIUM_SLOWDOWN, MIN_RISE, NOTICEABLE_SLOWDOWN, Slowdown,
+};
 use std::collections::BTreeSet;
 
 /// What is taken for normal, from the most reliable to the least.
@@ -106,8 +108,9 @@ impl<'a> Contrast<'a> {
         let q = 1.0 - failing.share.value() / 2.0;
         let sides = [self.usual_durations(operation), self.now.runs.get(operation).map(|runs| &runs.durations)];
         let tails = sides.map(|durations| Some(durations?.quantile(q)));
-        let is_tail_usual =
-            matches!(tails, [Some(usual), Some(now)] if !Slowdown::of_ns([usual, now]).reaches(MEDIUM_SLOWDOWN));
+        // Each request counts once, so the quantile may miss the attempts of a few that hang again and again.
+        let is_tail_usual = matches!(tails, [Some(usual), Some(now)]
+            if !Slowdown::of_ns([usual, now]).reaches(MEDIUM_SLOWDOWN) && !Slowdown::of_ns([now, mean_ns]).reaches(HIGH_SLOWDOWN));
         (self.is_over_time() && is_tail_usual || !self.is_longer_than_usual(operation, mean_ns))
             && Rule::Impatience.applies_to(&operation.service)
     }

@@ -51,7 +51,7 @@ rules! {
     MoreWork = "more-work": "An amount such as rows or tokens explains the time.",
     BadHost = "bad-host": "Several services have the same problem on one host, or in one zone.",
     NamedNode = "named-node": "A missing node is called by its name, and not by the address in errors.",
-    WrongRoute = "wrong-route": "The caller asks for paths that its callee has never served.",
+    WrongCall = "wrong-call": "The caller asks for paths that its callee has never served, or sends invalid requests.",
     WrongRequests = "wrong-requests": "Clients are rightly refused.",
     HostInBetween = "host-in-between": "A host without spans delays the calls, or turns successes into errors.",
     Held = "held": "Blocked calls hold all connections or workers.",

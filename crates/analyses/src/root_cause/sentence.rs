@@ -57,6 +57,7 @@ fn blame(shift: &BlameShift, seen_in: &str) -> String {
             format!("it sends `{}` to {seen_in}, and normally to {usual_callee}", quoted(route))
         }
         BlameShift::UnknownPath => format!("it asks {seen_in} for a path that has no route there"),
+        BlameShift::InvalidRequests => format!("{seen_in} rejects its requests as invalid"),
         BlameShift::DelayInBetween => format!("time is lost there although {seen_in} behind it is not slower"),
         BlameShift::FailureInBetween => format!("it returns errors although {seen_in} behind it succeeds"),
         BlameShift::Holds { scarce, owner, call, longest_ns, usual_ns } => {
@@ -196,7 +197,9 @@ fn failures(story: &Story<'_>, of: &Operation<String>, shares: [Share; 2]) -> St
                 quoted(call),
                 counted[1].some
             ),
-            None => format!("it times out on {subject}, whose slower calls take {time} as usual, in {often}"),
+            None => {
+                format!("it times out on {subject}, whose slower calls take {time}, no longer than usual, in {often}")
+            }
         },
         Some(time) => format!("{subject} takes {time} on average, so that callers time out, in {often}"),
         None => format!("{subject} fails in {often}"),

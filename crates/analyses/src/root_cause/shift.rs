@@ -79,8 +79,7 @@ impl Shift {
             potential: potential(normal, now, [before, after]),
             effect,
             added_ms: added_ms * calls_per_request,
-            // The wait of a message is outside of the request that sends or handles it, and may be longer than that.
-            request_ms: quantile_ms(normal.durations_ns.clone(), 0.5).max(median(before)),
+            request_ms: quantile_ms(normal.durations_ns.clone(), 0.5),
             requests: [before.len() as u64, after.len() as u64],
             calls,
         }
@@ -140,7 +139,7 @@ fn potential(normal: &RequestTimes, now: &RequestTimes, ascending: [&[f64]; 2]) 
     ((median(slowest) - median(fastest)) * calls_per_request / (request_ms + RESOLUTION_MS)).ln_1p()
 }
 
-fn quantile_ms(mut durations_ns: Vec<u64>, q: f64) -> f64 {
+pub(super) fn quantile_ms(mut durations_ns: Vec<u64>, q: f64) -> f64 {
     quantiles(&mut durations_ns, [q])[0] as f64 / 1e6
 }
 

@@ -263,9 +263,10 @@ impl<'a, 'b> Errors<'a, 'b> {
         // A call that inherits a deadline may get only the rest of the time.
         let is_rest = matches!(ending, Ending::Cancelled | Ending::Deadline) && span.duration() < top.duration() / 4;
         let expired = timer.unwrap_or(if is_rest { top } else { span });
-        // A message that speaks of a timeout may be about something that has no span.
+        // A message that speaks of a timeout may be about something that has no span, unless the span is only a call.
         let is_running = |call: StoredSpan<'_>| offset(span, call).saturating_add(call.duration()) >= span.duration();
-        let is_shown = ending != Ending::TimedOut || timer.is_some() || last().any(is_running);
+        let is_shown =
+            ending != Ending::TimedOut || span.kind() == SpanKind::Client || timer.is_some() || last().any(is_running);
         (was_waiting && is_shown || expired.index() != span.index()).then_some(expired)
     }
 }

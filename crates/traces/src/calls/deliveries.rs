@@ -2,9 +2,9 @@
 //!
 //! A consumer handles a message. The span that sent it is its parent, or is linked.
 
-use super::Family;
 use super::call::FAR;
 use super::links::MessageIds;
+use super::{Family, Operation};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use foldhash::HashMap;
 
@@ -83,16 +83,20 @@ impl<'a> Message<'a> {
 
     fn attempt(self, earlier: &[Self], family: &Family) -> Attempt {
         let Self { sender, handler } = self;
-        let Some(previous) = earlier.last().map(|of| of.handler).filter(|of| of.end() <= handler.start()) else {
-            return Attempt::First;
+        let store = handler.store();
+        let (account, calls) = (family.account(store), family.reduced(store));
+        let has_error = |attempt: &StoredSpan<'a>| {
+            let mut parts = calls.children_of(*attempt).take(FAR * FAR).chain([*attempt]);
+            account.is_origin(*attempt) || parts.any(|span| account.carries_error(span))
         };
 
-        let (store, after) = (handler.store(), previous.index() as u32);
-        let account = family.account(store);
-        let mut parts = family.reduced(store).children_of(previous).chain([previous]);
-        if account.is_origin(previous) || parts.any(|span| account.carries_error(span)) {
-            return Attempt::Retry { after };
+        let previous = earlier.last().map(|of| of.handler).filter(|of| of.end() <= handler.start());
+        // In some libraries, an attempt that fails sends the message again by itself.
+        let resending = calls.upwards(sender).nth(1).filter(|above| Operation::of(*above) == Operation::of(handler));
+        if let Some(failed) = previous.or(resending).filter(has_error) {
+            return Attempt::Retry { after: failed.index() as u32 };
         }
+        let Some(after) = previous.map(|previous| previous.index() as u32) else { return Attempt::First };
 
         // A batch has several messages, and each subscriber gets a copy of its own.
         let is_batch = store.key("messaging.batch.message_count").is_some_and(|key| sender.attribute(key).is_some());

@@ -161,6 +161,12 @@ impl Failures {
         self.has_code(span, 404, 5)
     }
 
+    /// HTTP 400, or gRPC's `INVALID_ARGUMENT`: the request is wrong whatever the state of the server is.
+    #[doc(hidden)]
+    pub fn is_invalid_request(&self, span: StoredSpan<'_>) -> bool {
+        self.has_code(span, 400, 3)
+    }
+
     /// Whether the response has an HTTP status of 4xx, which is no failure of a server.
     #[doc(hidden)]
     pub fn is_client_error(&self, span: StoredSpan<'_>) -> bool {

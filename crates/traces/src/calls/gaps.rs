@@ -8,7 +8,7 @@
 //! | work in another trace | `waiters`, `links` | that batch or job |
 
 use super::call::FAR;
-use super::waiters::{Share, Shared};
+use super::waiting::{Share, Shared};
 use super::{Attempt, Family};
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;

@@ -8,7 +8,7 @@
 use super::Databases;
 use super::conventions::remote_address;
 use super::idle::IdleTimes;
-use super::timeouts::promptly;
+use super::timeouts::{ends_with, promptly};
 use super::{Failures, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
@@ -60,6 +60,11 @@ fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBit
             false => has_no_kind && children.any(|child| child.resource_id() != span.resource_id()),
         }
     };
+    // A server may end its span when the caller hangs up, while the handler goes on.
+    let is_cut_off = |visit: StoredSpan<'_>| {
+        let caller = family.upwards(visit).nth(1).filter(|caller| family.kind(*caller) == SpanKind::Client);
+        caller.is_some_and(|call| call.has_failed() && ends_with(call, visit) && failures.has_timed_out(call))
+    };
     let is_inner = |span: StoredSpan<'_>, owner: StoredSpan<'_>| match family.kind(span) {
         SpanKind::Client | SpanKind::Producer | SpanKind::Consumer => false,
         _ if span.resource_id() != owner.resource_id() || family.has_senders(span) => false,
@@ -67,7 +72,7 @@ fn inner_spans(store: &SpanStore, family: &Family, idle: &IdleTimes) -> FixedBit
         SpanKind::Server => !matches!(family.kind(owner), SpanKind::Client | SpanKind::Producer),
         SpanKind::Internal | SpanKind::Unspecified => {
             let is_background = owner.is_timed() && span.start() + span.duration() / 2 > owner.end() + promptly(owner);
-            !(is_background
+            !(is_background && !is_cut_off(owner)
                 || idle.receives.contains(span.index())
                 || idle.receives.contains(owner.index())
                 || is_call(span))

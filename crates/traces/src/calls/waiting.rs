@@ -8,7 +8,6 @@
 
 use super::Family;
 use super::call::{got_response, is_answered};
-use super::waiters::Shared;
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
@@ -23,6 +22,26 @@ pub struct Wait {
     pub moved: i64,
     /// Whether another job was outstanding for longer.
     pub is_side_job: bool,
+}
+
+/// A batch or job that a span waits for, although that is not its child.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Share {
+    pub span: usize,
+    /// When the wait began. A job may start much later.
+    pub start: u64,
+    pub end: u64,
+    pub role: Shared,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Shared {
+    Batch,
+    Job,
+    /// A job that ends while another is still outstanding, so that it is on no critical path.
+    SideJob,
+    /// The span has sent a job that never ran.
+    Unanswered,
 }
 
 /// Clocks jitter: a sibling that ends after the next one has started still precedes it if they overlap by at most this

@@ -127,7 +127,7 @@ mod tests {
         let hash =
             bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
         assert!(
-            hash == 0x071a_52a3_f258_66b1,
+            hash == 0x4110_e994_1c57_c734,
             "put {hash:#x} here; if any span is judged differently now, also into OUTLINE_RULES"
         );
     }

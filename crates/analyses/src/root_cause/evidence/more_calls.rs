@@ -11,6 +11,7 @@ use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::runs::{Overlap, Runs};
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
+use crate::root_cause::traffic::Traffic;
 use std::collections::BTreeSet;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.
@@ -100,9 +101,14 @@ fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<Added<'
     let more =
         of.calls.iter().filter(|(point, _)| !is_unanswered(point)).map(|(point, calls)| (*point, of.per_run(*calls)));
     let added = more.filter_map(|(point, calls)| {
-        // If the call also became slower, that is evidence against the callee.
-        let usual = contrast.normal.points.get(point).or(contrast.now.points.get(point))?;
-        Some(Added { point, calls, ms: (calls[1] - calls[0]) * usual.calls_ns as f64 / usual.calls as f64 / 1e6 })
+        let mean_ms =
+            |traffic: &Traffic| traffic.points.get(point).map(|of| of.calls_ns as f64 / of.calls as f64 / 1e6);
+        // If the call also became slower, that is evidence against the callee, unless its load rose by more than its time.
+        let each_ms = match [contrast.normal, contrast.now].map(mean_ms) {
+            [Some(usual), Some(now)] if now > usual && calls[1] * usual > calls[0] * now => now,
+            [usual, now] => usual.or(now)?,
+        };
+        Some(Added { point, calls, ms: (calls[1] - calls[0]) * each_ms })
     });
     let saved_ms: f64 = added.clone().map(|added| added.ms.min(0.0)).sum();
     let much_more = added.filter(|added| added.calls[1] >= FACTOR * added.calls[0]);

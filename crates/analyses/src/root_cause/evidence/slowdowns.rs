@@ -10,7 +10,7 @@ use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::timing::{End, Place, Side, Times};
 use crate::root_cause::rules::Rule;
 use crate::root_cause::samples::{Observation, Samples, ascending};
-use crate::root_cause::shift::{MIN_EFFECT, Shift, rough_effect};
+use crate::root_cause::shift::{MIN_EFFECT, Shift, quantile_ms, rough_effect};
 use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};
 use crate::statistics::grouped;
 use causet_checkers::order::Sort;
@@ -64,7 +64,15 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
         let is_alone = normal.all.spans > 0 && now.all.request_times().are_alone;
         let is_chore =
             is_alone && matches!(place, Place::Gap { .. }) && Rule::Chore.applies_to(place.service(End::Worker));
-        Shift { request_ms: shift.request_ms.max(if is_chore { typical_ms } else { 0.0 }), ..shift }
+        let least_ms = match place {
+            _ if is_chore => typical_ms,
+            // The wait of a message delays its job, which may take far longer than the request that sent it.
+            Place::Gap { is_message: true, .. } if !normal.all.kept().is_empty() => {
+                quantile_ms(normal.all.kept().iter().map(|job| job.whole_ns).collect(), 0.5)
+            }
+            _ => 0.0,
+        };
+        Shift { request_ms: shift.request_ms.max(least_ms), ..shift }
     };
     let shifts: Vec<Shift> = compared.par_iter().map(shift).collect();
     let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));

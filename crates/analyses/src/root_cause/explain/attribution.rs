@@ -45,8 +45,9 @@ impl<'a> Inquiry<'a, '_> {
     pub(crate) fn attribution(&self) -> Option<Attribution> {
         let by = |rule: Rule, found| rule.finds(self.clue.service, found);
         match self.clue.change {
-            Change::Failures(..) => by(Rule::WrongRoute, self.wrong_route())
+            Change::Failures(..) => by(Rule::WrongCall, self.wrong_route())
                 .or_else(|| self.wrong_requests())
+                .or_else(|| by(Rule::WrongCall, self.invalid_requests()))
                 .or_else(|| by(Rule::HostInBetween, self.failure_in_between()))
                 .or_else(|| by(Rule::Held, self.held_pool())),
             Change::EarlyEnd(..) => self.wrong_requests(),
@@ -102,6 +103,25 @@ impl<'a> Inquiry<'a, '_> {
             BlameShift::UnknownPath
         };
         Some(Attribution::Other { service: caller.to_owned(), shift })
+    }
+
+    /// The callee rejects requests as invalid, and one service has written them. If only some of the callee's instances do so, these
+    /// are wrong.
+    fn invalid_requests(&self) -> Option<Attribution> {
+        let calls = self.calls;
+        let is_invalid = |span: &StoredSpan<'_>| calls.failures.is_invalid_request(*span);
+        // A proxy passes on both the path and the code.
+        let is_author = |call: &StoredSpan<'a>| {
+            let path = calls.kinds.path(*call);
+            let mut visit = calls.family.upwards(*call).nth(1).into_iter().filter(is_invalid);
+            call.kind() == SpanKind::Client && !visit.any(|visit| calls.kinds.path(visit) == path)
+        };
+        let author = prevailing(self.sightings.bad.iter().map(|span| {
+            (calls.family.upwards(*span).take_while(is_invalid).find(is_author).map(StoredSpan::service_text), 1)
+        }))?;
+
+        (self.clue.scope == Scope::All && author != self.clue.service)
+            .then(|| Attribution::Other { service: author.to_owned(), shift: BlameShift::InvalidRequests })
     }
 
     /// The rejections reach the clients, and are those of a newcomer, or a steady minority.

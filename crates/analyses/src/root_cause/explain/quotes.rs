@@ -145,7 +145,10 @@ pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option
         let ends = [Some(first), Some(*origin), calls.callee(*origin), caller].into_iter().flatten();
         let mut spans = ends.clone().flat_map(|end| calls.with_inner_spans(end));
         let reason = spans.find_map(|span| Some(calls.failures.reason(span)).filter(|reason| !reason.is_empty()));
-        let code = ends.into_iter().find_map(|end| calls.failures.error_code(end));
+        // A caller that timed out never got the code that its server has recorded.
+        let has_left = first.kind() == SpanKind::Client && calls.failures.has_timed_out(first);
+        let code =
+            ends.filter(|end| !has_left || end.index() == first.index()).find_map(|end| calls.failures.error_code(end));
         let message = reason.map(|reason| quoted(&reason));
 
         let kind = [&code, &message].map(|part| part.as_deref().map(shape));

@@ -1,7 +1,7 @@
 //! Batches: several loads wait for one call, which is the child of only one of them.
 
-use super::walk::{Walk, covers};
-use super::{Exception, Share};
+use super::walk::covers;
+use super::{Exception, Share, Walk};
 use crate::calls::Family;
 use crate::calls::timeouts::promptly;
 use crate::store::{SpanKind, StoredSpan};

@@ -4,8 +4,8 @@
 //! request that times out during its job is taken to have waited if those that succeed do.
 
 use super::jobs::Job;
-use super::walk::{Walk, around};
-use super::{Share, Shared};
+use super::walk::around;
+use super::{Share, Shared, Walk};
 use crate::calls::Operation;
 use crate::calls::call::FAR;
 use crate::calls::timeouts::promptly;

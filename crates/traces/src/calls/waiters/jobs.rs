@@ -1,7 +1,6 @@
 //! Work that is handed off: messages, workflows and their activities. `claims.rs` decides whether anybody waits for it.
 
-use super::walk::Walk;
-use super::{Exception, Share, Shared};
+use super::{Exception, Share, Shared, Walk};
 use crate::calls::call::FAR;
 use crate::statistics::sorted;
 use crate::store::{SpanKind, StoredSpan};

@@ -21,11 +21,13 @@ mod streams;
 mod walk;
 
 use super::timeouts::promptly;
-use super::{Family, in_chunks};
+use super::waiting::{Share, Shared};
+use super::{Databases, Failures, Family, in_chunks};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
+use batches::Loads;
 use claims::Claims;
 use foldhash::{HashMap, HashSet};
-use walk::Walk;
+use jobs::Job;
 
 /// What differs from the stated family, beside the parents. All keys are positions of spans.
 #[derive(Clone, Debug, Default)]
@@ -38,26 +40,6 @@ pub(super) struct Waiters {
     batches: HashSet<usize>,
     /// Of the spans that never ended: the last end below them.
     ends: HashMap<usize, u64>,
-}
-
-/// A batch or job that a span waits for, although that is not its child.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Share {
-    pub span: usize,
-    /// When the wait began. A job may start much later.
-    pub start: u64,
-    pub end: u64,
-    pub role: Shared,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Shared {
-    Batch,
-    Job,
-    /// A job that ends while another is still outstanding, so that it is on no critical path.
-    SideJob,
-    /// The span has sent a job that never ran.
-    Unanswered,
 }
 
 impl Share {
@@ -128,6 +110,38 @@ enum Exception {
     MissingHop,
     Batch,
     End(u64),
+}
+
+/// The state of the walk over some traces.
+struct Walk<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    failures: Failures,
+    databases: Databases,
+    /// What the present trace has handed off.
+    jobs: Vec<Job<'a>>,
+    loads: Loads<'a>,
+    claims: Claims,
+    found: Vec<(usize, Exception)>,
+}
+
+impl<'a> Walk<'a> {
+    fn new(store: &'a SpanStore, family: &'a Family) -> Self {
+        Self {
+            store,
+            family,
+            failures: Failures::new(store),
+            claims: Claims::default(),
+            databases: Databases::new(store),
+            jobs: Vec::new(),
+            loads: Loads::default(),
+            found: Vec::new(),
+        }
+    }
+
+    fn note(&mut self, span: StoredSpan<'_>, exception: Exception) {
+        self.found.push((span.index(), exception));
+    }
 }
 
 impl Family {

@@ -1,44 +1,13 @@
 //! The walk of each trace, which finds where a span's parent is not the one who waits for it.
 
-use super::Exception;
-use super::batches::Loads;
-use super::claims::Claims;
 use super::jobs::Job;
+use super::{Exception, Walk};
+use crate::calls::Family;
 use crate::calls::call::FAR;
 use crate::calls::timeouts::promptly;
-use crate::calls::{Databases, Failures, Family};
-use crate::store::{SpanKind, SpanStore, StoredSpan};
-
-pub(super) struct Walk<'a> {
-    store: &'a SpanStore,
-    pub family: &'a Family,
-    pub failures: Failures,
-    databases: Databases,
-    /// What the present trace has handed off.
-    pub jobs: Vec<Job<'a>>,
-    pub loads: Loads<'a>,
-    pub claims: Claims,
-    pub found: Vec<(usize, Exception)>,
-}
+use crate::store::{SpanKind, StoredSpan};
 
 impl<'a> Walk<'a> {
-    pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
-        Self {
-            store,
-            family,
-            failures: Failures::new(store),
-            claims: Claims::default(),
-            databases: Databases::new(store),
-            jobs: Vec::new(),
-            loads: Loads::default(),
-            found: Vec::new(),
-        }
-    }
-
-    pub(super) fn note(&mut self, span: StoredSpan<'_>, exception: Exception) {
-        self.found.push((span.index(), exception));
-    }
-
     pub(super) fn trace(&mut self, positions: &[u32]) {
         let (store, family) = (self.store, self.family);
         let spans = || positions.iter().map(|span| store.span(*span as usize));
