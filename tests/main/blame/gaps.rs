@@ -283,3 +283,21 @@ fn a_wait_matters_by_the_time_of_its_job() {
     });
     assert_eq!([likely(&later, &normal), likely(&late, &normal)], [vec![], vec!["worker"]]);
 }
+
+#[test]
+fn a_job_without_a_status_has_the_error_that_its_waiter_repeats() {
+    for (raised, culprit) in [("no paper", "worker"), ("Error: no paper", "worker"), ("no session", "web")] {
+        let data = record(60, |request| {
+            let fails = request.number.is_multiple_of(3);
+            request.root(50).error = fails.then_some(raised);
+            request.span(1, "web", "send", PRODUCER, [1, 2]);
+            for &times in if fails { &[[4, 25], [27, 49]][..] } else { &[[4, 49]] } {
+                let job = request.span(2, "worker", "run", CONSUMER, times);
+                job.events.extend(fails.then(|| (times[1], "stopped because no paper".to_owned())));
+            }
+        });
+        let found = causes(&data);
+        assert!(services(&found) == [culprit] && found[0].reason.contains(raised), "{found:?}");
+        assert!(culprit == "web" || found[0].reason.contains("40 of 80"), "{found:?}");
+    }
+}

@@ -94,7 +94,10 @@ fn record(count: u64, write: impl Fn(&mut Request)) -> Data {
         {
             let resource = to.resource_of(&resource.iter().map(|(key, value)| (*key, &**value)).collect::<Vec<_>>());
             for (ms, name) in events {
-                let (name, attributes) = (to.string(&name), to.rows(&[]));
+                let (name, reason) =
+                    name.split_once(" because ").map_or((&*name, None), |(name, why)| (name, Some(why)));
+                let reason = reason.map(|reason| (to.string("reason"), Any::Str(to.string(reason))));
+                let (name, attributes) = (to.string(name), to.rows(reason.as_slice()));
                 to.event(NewEvent { time: time(ms), name, attributes, dropped_attributes: 0 });
             }
             let pairs: Vec<_> = attributes.iter().map(|(key, of)| (to.string(key), Any::Str(to.string(of)))).collect();

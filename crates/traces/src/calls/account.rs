@@ -3,7 +3,7 @@
 //! | what | belongs to | where |
 //! |---|---|---|
 //! | the error of a caller | the call that failed first, even if a span between them is missing | `blame` |
-//! | the error of a span that waits for a batch or job | that batch or job, if it failed | `blame`, `waiters` |
+//! | the error of a span that waits for a batch or job | that batch or job, if it failed | `shared_errors`, `waiters` |
 //! | an error that repeats one in a successful response | the callee that answered | `blame` |
 //! | a cancelled call | the call beside it whose failure ended it | `blame` |
 //! | a timeout | the span that used most of the time until then, however deep, or the call that it waited for | `blame`, `timeouts` |
@@ -12,7 +12,8 @@
 //! | the time in which a child runs | that child | `waiting` |
 //! | the time and the error of an inner span | its visit | `reduction`, `inner_errors` |
 //!
-//! Each trace is judged alone, so the account does not depend on how traces are divided, and needs no healthy ones.
+//! Apart from batches and jobs, each trace is judged alone. So the account needs no healthy traces, and the stated family has the
+//! same one however traces are divided.
 
 use super::Family;
 use super::blame::{Because, Blame};

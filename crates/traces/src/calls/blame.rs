@@ -109,35 +109,6 @@ impl Blame {
             }
         }
     }
-
-    /// An error does not begin in a span that waited for a batch or job which failed. `family` has the inner spans.
-    pub(super) fn pass_to_shared(&mut self, store: &SpanStore, family: &Family) {
-        for origin in self.origins.clone().ones().map(|span| store.span(span)) {
-            // A poll succeeds in fetching the error of a job, and its caller then raises it.
-            let (mut waiting, mut next) = (vec![origin], 0);
-            while let Some(&span) = waiting.get(next).filter(|_| next < FAR) {
-                waiting.extend(
-                    family.children_of(span).filter(|child| child.resource_id() == origin.resource_id()).take(FAR),
-                );
-                next += 1;
-            }
-
-            // What it waited for must have an origin of its own, so that no error is lost.
-            let is_explained = |shared: &StoredSpan<'_>| {
-                let way = std::iter::successors(Some(shared.index()), |span| Some(self.because.get(span)?.span()));
-                way.take(FAR).last().is_some_and(|last| last != origin.index() && self.origins.contains(last))
-            };
-            // Of several attempts, only the last one counts.
-            let mut seen = foldhash::HashSet::default();
-            let shared = waiting.into_iter().flat_map(|span| family.shared(span).take(FAR));
-            if let Some(shared) =
-                shared.filter(|job| seen.insert((job.parent(), job.service(), job.name()))).find(is_explained)
-            {
-                self.origins.remove(origin.index());
-                self.because.insert(origin.index(), Because::Call(shared.index()));
-            }
-        }
-    }
 }
 
 /// How the spans of the traces with errors ended.

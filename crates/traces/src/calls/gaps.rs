@@ -87,17 +87,15 @@ impl Gaps {
             for call in waiters.missing_hops.iter().map(|call| store.span(*call)) {
                 gaps.add(call, Gap::MissingHop, call, [call.start(), call.end()]);
             }
-            for (waiter, shares) in &waiters.shares {
-                shares.iter().for_each(|share| gaps.add_share(family, store.span(*waiter), *share));
-            }
+            waiters.shares.iter().for_each(|share| gaps.add_share(store, family, *share));
         }
 
         gaps.0.values_mut().for_each(|stretches| remove_overlaps(store, stretches));
         gaps
     }
 
-    fn add_share(&mut self, family: &Family, waiter: StoredSpan<'_>, share: Share) {
-        let shared = waiter.store().span(share.span);
+    fn add_share(&mut self, store: &SpanStore, family: &Family, share: Share) {
+        let (waiter, shared) = (store.span(share.waiter), store.span(share.span));
         let start = match share.role {
             Shared::SideJob => return,
             Shared::Unanswered => share.end,
@@ -106,7 +104,7 @@ impl Gaps {
         match family.delivery(shared).map_or(Attempt::First, |delivery| delivery.attempt) {
             Attempt::First => self.add(waiter, Gap::Queue, shared, [share.start, start]),
             Attempt::Retry { after } | Attempt::Repeat { after } => {
-                let attempt = waiter.store().span(after as usize);
+                let attempt = store.span(after as usize);
                 self.add(waiter, Gap::Pause, attempt, [attempt.end(), start]);
             }
         }

@@ -39,6 +39,7 @@ mod request;
 mod retries;
 mod sampling;
 mod service_graph;
+mod shared_errors;
 mod stacks;
 mod table;
 mod timeouts;

@@ -27,6 +27,7 @@ pub struct Wait {
 /// A batch or job that a span waits for, although that is not its child.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Share {
+    pub waiter: usize,
     pub span: usize,
     /// When the wait began. A job may start much later.
     pub start: u64,

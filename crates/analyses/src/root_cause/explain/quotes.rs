@@ -142,13 +142,18 @@ pub(super) fn error<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option
         let first = calls.account.first_error(*origin);
         // Either end of a call may know more.
         let caller = calls.family.upwards(*origin).nth(1).filter(|caller| caller.kind() == SpanKind::Client);
-        let ends = [Some(first), Some(*origin), calls.callee(*origin), caller].into_iter().flatten();
+        // A job without a status has its error in the span that waited for it.
+        let is_silent_job = origin.kind() == SpanKind::Consumer && !first.has_failed();
+        let has_waited = |above: &StoredSpan<'a>| calls.account.origin(*above).index() == origin.index();
+        let waiter = calls.family.upwards(*origin).skip(1).take_while(|_| is_silent_job).find(has_waited);
+        let ends = [Some(first), Some(*origin), calls.callee(*origin), caller, waiter].into_iter().flatten();
         let mut spans = ends.clone().flat_map(|end| calls.with_inner_spans(end));
         let reason = spans.find_map(|span| Some(calls.failures.reason(span)).filter(|reason| !reason.is_empty()));
         // A caller that timed out never got the code that its server has recorded.
         let has_left = first.kind() == SpanKind::Client && calls.failures.has_timed_out(first);
-        let code =
-            ends.filter(|end| !has_left || end.index() == first.index()).find_map(|end| calls.failures.error_code(end));
+        let code = ends
+            .filter(|end| !has_left && waiter.is_none() || end.index() == first.index())
+            .find_map(|end| calls.failures.error_code(end));
         let message = reason.map(|reason| quoted(&reason));
 
         let kind = [&code, &message].map(|part| part.as_deref().map(shape));

@@ -60,7 +60,7 @@ impl<'a> Walk<'a> {
             let kind = if load.trace() == batch.trace() { SpanKind::Internal } else { SpanKind::Client };
             self.note(load, Exception::Kind(kind));
             if self.family.children(load.index()).is_empty() {
-                self.note(load, Exception::Shares(Share::of_batch(batch)));
+                self.claims.certain.push(Share::of_batch(load, batch));
             }
         }
     }
@@ -78,7 +78,7 @@ impl<'a> Walk<'a> {
                 && operation(first.span) == operation(load)
                 && ends_on(load, first.call)
             {
-                self.found.push((load.index(), Exception::Shares(Share::of_batch(first.call))));
+                self.claims.certain.push(Share::of_batch(load, first.call));
             }
         }
         calling.clear();

@@ -12,7 +12,7 @@ use crate::calls::timeouts::promptly;
 use crate::statistics::covered;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
-use foldhash::HashMap;
+use std::collections::BTreeMap;
 
 /// What one span shows about a job.
 #[derive(Clone, Copy, PartialEq)]
@@ -28,16 +28,17 @@ enum Sign {
 }
 
 struct Claim {
-    waiter: usize,
     share: Share,
     sign: Sign,
 }
 
 #[derive(Default)]
 pub(super) struct Claims {
-    claims: Vec<Claim>,
+    /// These need no vote.
+    pub certain: Vec<Share>,
+    open: Vec<Claim>,
     /// By the operations of the waiter and of the job or its sender, and by sign.
-    votes: HashMap<[Operation; 2], [u64; 4]>,
+    votes: BTreeMap<[Operation; 2], [u64; 4]>,
 }
 
 impl Claims {
@@ -46,22 +47,23 @@ impl Claims {
     }
 
     pub(super) fn merge(&mut self, other: Self) {
-        self.claims.extend(other.claims);
+        self.certain.extend(other.certain);
+        self.open.extend(other.open);
         for (pair, votes) in other.votes {
             self.votes.entry(pair).or_default().iter_mut().zip(votes).for_each(|(sum, more)| *sum += more);
         }
     }
 
-    /// The shares that the votes bear out, each with the position of its waiter.
-    pub(super) fn upheld(self, store: &SpanStore) -> impl Iterator<Item = (usize, Share)> {
-        let Self { claims, votes } = self;
-        let is_upheld = move |claim: &Claim| {
-            let pair = [claim.waiter, claim.share.span].map(|span| Operation::of(store.span(span)));
+    /// The shares that the votes bear out.
+    pub(super) fn upheld(self, store: &SpanStore) -> Vec<Share> {
+        let Self { certain, open, votes } = self;
+        let is_upheld = |claim: &Claim| {
+            let pair = [claim.share.waiter, claim.share.span].map(|span| Operation::of(store.span(span)));
             let count = |sign: Sign| votes.get(&pair).map_or(0, |votes| votes[sign as usize]);
             count(Sign::Filled) > count(Sign::Left)
                 && (claim.sign != Sign::HalfFilled || count(Sign::Filled) >= count(Sign::HalfFilled))
         };
-        claims.into_iter().filter(is_upheld).map(|claim| (claim.waiter, claim.share))
+        open.into_iter().filter(is_upheld).map(|claim| claim.share).chain(certain).collect()
     }
 }
 
@@ -113,7 +115,7 @@ impl<'a> Walk<'a> {
             true if is_most_of(waiter, outstanding) => Sign::Filled,
             true => Sign::HalfFilled,
         };
-        self.claims.claims.extend(shares.map(|share| Claim { waiter: waiter.index(), share, sign }));
+        self.claims.open.extend(shares.map(|share| Claim { share, sign }));
         jobs.iter().flat_map(|job| [job.span, job.sender]).for_each(|span| self.claims.vote([waiter, span], sign));
         true
     }
@@ -137,8 +139,14 @@ impl<'a> Walk<'a> {
                 && !sender.has_failed()
             {
                 let start = sender.end().min(waiter.end());
-                let share = Share { span: sender.index(), start, end: waiter.end(), role: Shared::Unanswered };
-                self.claims.claims.push(Claim { waiter: waiter.index(), share, sign: Sign::GaveUp });
+                let share = Share {
+                    waiter: waiter.index(),
+                    span: sender.index(),
+                    start,
+                    end: waiter.end(),
+                    role: Shared::Unanswered,
+                };
+                self.claims.open.push(Claim { share, sign: Sign::GaveUp });
             }
         }
     }

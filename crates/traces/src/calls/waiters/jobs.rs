@@ -21,7 +21,7 @@ impl<'a> Job<'a> {
     pub(super) fn share_of(self, waiter: StoredSpan<'_>) -> Share {
         let start = self.since.max(waiter.start());
         let end = self.span.end().min(waiter.end()).max(start);
-        Share { span: self.span.index(), start, end, role: Shared::Job }
+        Share { waiter: waiter.index(), span: self.span.index(), start, end, role: Shared::Job }
     }
 }
 
@@ -75,7 +75,7 @@ impl<'a> Walk<'a> {
                 self.message(step, activity);
                 self.jobs.push(job(step, activity));
                 if last.index() != step.index() {
-                    self.note(last, Exception::Shares(job(step, activity).share_of(last)));
+                    self.claims.certain.push(job(step, activity).share_of(last));
                 }
             }
         }

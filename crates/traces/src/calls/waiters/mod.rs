@@ -12,7 +12,7 @@
 //! [`Family::by_waits`] has the result. In it, a span is the child of the one that waits for it, and work that is handed off has a
 //! producer and a consumer, whatever kinds its spans state. Critical paths, self times and root causes read that family.
 //! Snapshots and expectations read the stated one, since users have stored what it says. `gaps.rs` names the times in which
-//! a span waits although nothing runs.
+//! a span waits although nothing of its trace runs.
 
 mod batches;
 mod claims;
@@ -26,6 +26,7 @@ use super::{Databases, Failures, Family, in_chunks};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use batches::Loads;
 use claims::Claims;
+use fixedbitset::FixedBitSet;
 use foldhash::{HashMap, HashSet};
 use jobs::Job;
 
@@ -33,8 +34,10 @@ use jobs::Job;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waiters {
     kinds: HashMap<usize, SpanKind>,
-    /// By waiter, in the order of their ends.
-    pub shares: HashMap<usize, Vec<Share>>,
+    /// In the order of their waiters, and then of their ends.
+    pub shares: Vec<Share>,
+    /// The waiters of these.
+    sharing: FixedBitSet,
     /// The calls that reached their server through a hop whose spans are missing.
     pub missing_hops: Vec<usize>,
     batches: HashSet<usize>,
@@ -43,8 +46,8 @@ pub(super) struct Waiters {
 }
 
 impl Share {
-    fn of_batch(batch: StoredSpan<'_>) -> Self {
-        Self { span: batch.index(), start: batch.start(), end: batch.end(), role: Shared::Batch }
+    fn of_batch(load: StoredSpan<'_>, batch: StoredSpan<'_>) -> Self {
+        Self { waiter: load.index(), span: batch.index(), start: batch.start(), end: batch.end(), role: Shared::Batch }
     }
 }
 
@@ -52,24 +55,18 @@ impl Waiters {
     /// Those of a reduced family, in which a visit waits for the jobs that its inner spans wait for.
     pub(super) fn reduced(&self, store: &SpanStore, visit_of: impl Fn(usize) -> Option<usize>) -> Self {
         let mut reduced = self.clone();
-        for (waiter, shares) in &self.shares {
-            if let Some(visit) = visit_of(*waiter) {
-                reduced
-                    .shares
-                    .entry(visit)
-                    .or_default()
-                    .extend(shares.iter().filter(|share| share.role != Shared::Batch));
-            }
-        }
+        let jobs = self.shares.iter().filter(|share| share.role != Shared::Batch);
+        reduced.shares.extend(jobs.filter_map(|job| Some(Share { waiter: visit_of(job.waiter)?, ..*job })));
         reduced.sort_shares(store);
         reduced
     }
 
     /// Also finds the side jobs, backwards from the last one.
     fn sort_shares(&mut self, store: &SpanStore) {
-        for shares in self.shares.values_mut() {
-            shares.sort_unstable_by_key(|share| (share.end, store.span(share.span).end(), store.span(share.span).id()));
+        self.shares.sort_unstable_by_key(|of| (of.waiter, of.end, store.span(of.span).end(), store.span(of.span).id()));
+        self.sharing = self.shares.iter().map(|share| share.waiter).collect();
 
+        for shares in self.shares.chunk_by_mut(|a, b| a.waiter == b.waiter) {
             let mut now = u64::MAX;
             for share in shares.iter_mut().rev().filter(|share| matches!(share.role, Shared::Job | Shared::Unanswered))
             {
@@ -93,7 +90,11 @@ impl Waiters {
 
     #[inline(never)]
     fn shares(&self, span: StoredSpan<'_>) -> &[Share] {
-        self.shares.get(&span.index()).map_or(&[], Vec::as_slice)
+        if !self.sharing.contains(span.index()) {
+            return &[];
+        }
+        let [start, end] = [0, 1].map(|next| self.shares.partition_point(|share| share.waiter < span.index() + next));
+        &self.shares[start..end]
     }
 
     #[inline(never)]
@@ -106,7 +107,6 @@ impl Waiters {
 enum Exception {
     Parent(usize),
     Kind(SpanKind),
-    Shares(Share),
     MissingHop,
     Batch,
     End(u64),
@@ -206,19 +206,18 @@ impl Family {
             found.extend(exceptions);
             claims.merge(more);
         }
-        found.extend(claims.upheld(store).map(|(waiter, share)| (waiter, Exception::Shares(share))));
-        if found.is_empty() {
+        let shares = claims.upheld(store);
+        if found.is_empty() && shares.is_empty() {
             return None;
         }
 
-        let (mut parents, mut waiters) = (self.parent.clone(), Waiters::default());
+        let (mut parents, mut waiters) = (self.parent.clone(), Waiters { shares, ..Waiters::default() });
         for (span, exception) in found {
             match exception {
                 Exception::Parent(parent) => parents[span] = parent as u32,
                 Exception::Kind(kind) => _ = waiters.kinds.insert(span, kind),
                 Exception::Batch => _ = waiters.batches.insert(span),
                 Exception::End(end) => _ = waiters.ends.insert(span, end),
-                Exception::Shares(share) => waiters.shares.entry(span).or_default().push(share),
                 Exception::MissingHop => waiters.missing_hops.push(span),
             }
         }
