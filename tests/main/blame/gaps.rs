@@ -146,6 +146,18 @@ fn a_forgotten_job_is_not_awaited_when_its_sender_is_slow_or_times_out() {
 }
 
 #[test]
+fn a_slow_query_beside_a_forgotten_job_is_no_poll() {
+    let data = record(30, |request| {
+        let end = if request.number.is_multiple_of(3) { 235 } else { 9 };
+        request.root(end + 1);
+        request.span(1, "web", "send", PRODUCER, [1, 2]);
+        request.span(2, "audit", "log", CONSUMER, [4, 230]);
+        request.span(1, "web", "SELECT", CLIENT, [3, end]);
+    });
+    assert_eq!(longest_step(&data), "web SELECT");
+}
+
+#[test]
 fn of_parallel_jobs_the_last_has_the_time_and_any_has_the_error() {
     let [normal, failing] = [None, Some("no space")].map(|error| {
         record(30, |request| {

@@ -4,7 +4,7 @@
 //! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
 //!   there. It is moved no further than necessary. One that answered, but does not fit, begins with its client.
 //! - The consumer of a message and a linked span are only waited for if `waiters` says so.
-//! - Nor is the span in which an ASGI server listens for the client to disconnect: it ends with the response.
+//! - Nobody waits for the span in which an ASGI server listens for the client to disconnect: it ends with the response.
 
 use super::Family;
 use super::call::{got_response, is_answered};
@@ -101,12 +101,13 @@ impl Family {
         let wait = move |other, moved| overlap(span, other, moved, |of| self.duration(of));
         let children = children.filter_map(move |child| Some((child, wait(child, moved(span, child)?)?)));
 
-        children.chain(self.shares(span).iter().filter(|share| share.role != Shared::Unanswered).filter_map(
-            move |share| {
-                let shared = Some(span.store().span(share.span)).filter(|shared| shared.trace() == span.trace())?;
-                Some((shared, Wait { is_side_job: share.role == Shared::SideJob, ..wait(shared, 0)? }))
-            },
-        ))
+        let shared = self.shares(span).iter().filter_map(move |share| {
+            let shared = span.store().span(share.span);
+            let wait =
+                wait(shared, 0).filter(|_| share.role != Shared::Unanswered && shared.trace() == span.trace())?;
+            Some((shared, Wait { is_side_job: share.role == Shared::SideJob, ..wait }))
+        });
+        children.chain(shared)
     }
 }
 
@@ -150,12 +151,8 @@ pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64
             };
             child.resource_id() != span.resource_id() && nearly_fits(span, *child) && may_be_skewed()
         };
-        waits.extend(
-            family
-                .children_of(span)
-                .filter(is_callee)
-                .map(|callee| (callee.start(), callee.start() + callee.duration())),
-        );
+        let callees = family.children_of(span).filter(is_callee);
+        waits.extend(callees.map(|callee| (callee.start(), callee.start() + callee.duration())));
     }
     span.duration().saturating_sub(covered(waits))
 }

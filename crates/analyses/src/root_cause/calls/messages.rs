@@ -3,8 +3,8 @@
 //! The *wait* is the time from the sending to the start of the handler. The pause after an attempt that failed does not count. If
 //! that attempt shows no error, the pause does count, since nothing else shows that something is wrong.
 //!
-//! The clocks may differ; where messages go both ways between two processes, the
-//! fastest in each direction are assumed to take equally long, as in NTP. Otherwise, the fastest is taken not to have waited.
+//! The clocks may differ; where messages go both ways between two processes, the fastest in each direction are assumed to take
+//! equally long, as in NTP. Otherwise, the fastest is taken not to have waited.
 
 use super::Calls;
 use super::parties::Party;

@@ -6,9 +6,9 @@
 use super::jobs::Job;
 use super::walk::around;
 use super::{Share, Shared, Walk};
-use crate::calls::Operation;
 use crate::calls::call::FAR;
 use crate::calls::timeouts::promptly;
+use crate::calls::{Family, Operation};
 use crate::statistics::covered;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
@@ -42,8 +42,10 @@ pub(super) struct Claims {
 }
 
 impl Claims {
-    fn vote(&mut self, spans: [StoredSpan<'_>; 2], sign: Sign) {
-        self.votes.entry(spans.map(Operation::of)).or_default()[sign as usize] += 1;
+    fn vote(&mut self, waiter: StoredSpan<'_>, job: Job<'_>, sign: Sign) {
+        for span in [job.span, job.sender] {
+            self.votes.entry([waiter, span].map(Operation::of)).or_default()[sign as usize] += 1;
+        }
     }
 
     pub(super) fn merge(&mut self, other: Self) {
@@ -55,13 +57,18 @@ impl Claims {
     }
 
     /// The shares that the votes bear out.
-    pub(super) fn upheld(self, store: &SpanStore) -> Vec<Share> {
+    pub(super) fn upheld(self, store: &SpanStore, family: &Family) -> Vec<Share> {
         let Self { certain, open, votes } = self;
         let is_upheld = |claim: &Claim| {
-            let pair = [claim.share.waiter, claim.share.span].map(|span| Operation::of(store.span(span)));
-            let count = |sign: Sign| votes.get(&pair).map_or(0, |votes| votes[sign as usize]);
-            count(Sign::Filled) > count(Sign::Left)
-                && (claim.sign != Sign::HalfFilled || count(Sign::Filled) >= count(Sign::HalfFilled))
+            let (waiter, job) = (store.span(claim.share.waiter), store.span(claim.share.span));
+            let count =
+                |span, sign: Sign| votes.get(&[span, job].map(Operation::of)).map_or(0, |votes| votes[sign as usize]);
+            // A call is no poll if the span that makes it does not wait.
+            let caller = family.upwards(waiter).nth(1).filter(|_| waiter.kind() == SpanKind::Client);
+
+            let filled = count(waiter, Sign::Filled);
+            filled > count(caller.unwrap_or(waiter), Sign::Left)
+                && (claim.sign != Sign::HalfFilled || filled >= count(waiter, Sign::HalfFilled))
         };
         open.into_iter().filter(is_upheld).map(|claim| claim.share).chain(certain).collect()
     }
@@ -86,7 +93,7 @@ impl<'a> Walk<'a> {
                 if self.may_wait(waiter, *job) {
                     candidates.push(Candidate { waiter, job: at });
                 } else if !waiter.has_failed() && !sees_end(waiter, *job) {
-                    self.claims.vote([waiter, job.span], Sign::Left);
+                    self.claims.vote(waiter, *job, Sign::Left);
                 }
             }
         }
@@ -116,7 +123,7 @@ impl<'a> Walk<'a> {
             true => Sign::HalfFilled,
         };
         self.claims.open.extend(shares.map(|share| Claim { share, sign }));
-        jobs.iter().flat_map(|job| [job.span, job.sender]).for_each(|span| self.claims.vote([waiter, span], sign));
+        jobs.iter().for_each(|job| self.claims.vote(waiter, *job, sign));
         true
     }
 

@@ -206,7 +206,7 @@ impl Family {
             found.extend(exceptions);
             claims.merge(more);
         }
-        let shares = claims.upheld(store);
+        let shares = claims.upheld(store, self);
         if found.is_empty() && shares.is_empty() {
             return None;
         }
