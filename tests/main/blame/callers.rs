@@ -61,6 +61,21 @@ fn attempts_that_hang_again_and_again_are_no_impatience() {
 }
 
 #[test]
+fn the_attributes_of_an_error_are_no_new_load() {
+    let data = record(120, |request| {
+        let error = (request.number >= 60 && !request.number.is_multiple_of(4)).then_some("read timed out");
+        let end = if error.is_some() { 20 } else { 40 };
+        let root = request.root(end + 1);
+        if error.is_some() {
+            root.fails("").with("lib.reason", "Expired");
+        }
+        request.call(1, "stock", [0, end])[0].error = error;
+    });
+    let first = &causes(&data)[0];
+    assert!(first.service == "web" && !first.reason.contains("new load"), "{first:?}");
+}
+
+#[test]
 fn of_more_calls_and_slower_ones_the_greater_change_comes_first() {
     let recorded = |each: u64, ms: u64| {
         record(100, |request| {

@@ -23,10 +23,23 @@ enum Style {
     InnerWaiter,
     Poll,
     SameId,
-    Workflow,
+    /// With the kind of the span that starts it.
+    Workflow(i32),
+    /// With the kinds of its two ends.
+    HandOff([i32; 2]),
 }
 
-const STYLES: [Style; 5] = [Style::Child, Style::InnerWaiter, Style::Poll, Style::SameId, Style::Workflow];
+const STYLES: [Style; 9] = [
+    Style::Child,
+    Style::InnerWaiter,
+    Style::Poll,
+    Style::SameId,
+    Style::Workflow(CLIENT),
+    Style::Workflow(INTERNAL),
+    Style::HandOff([CLIENT, INTERNAL]),
+    Style::HandOff([INTERNAL, SERVER]),
+    Style::HandOff([INTERNAL; 2]),
+];
 
 /// Milliseconds.
 #[derive(Clone, Copy)]
@@ -59,15 +72,16 @@ fn awaiting(style: Style, times: Times) -> Data {
             _ => {}
         }
 
-        if let Style::Workflow = style {
-            let call = request.span(waiter, "web", "start", CLIENT, sending).id;
+        if let Style::Workflow(kind) = style {
+            let call = request.span(waiter, "web", "start", kind, sending).id;
             request.span(call, "worker", "begin", SERVER, [own + 2; 2]);
             let step = request.span(call, "worker", "schedule", CLIENT, [own + 2; 2]).id;
             request.span(step, "worker", "run", SERVER, job);
             request.span(call, "worker", "complete", INTERNAL, [job[1] + 1; 2]);
         } else {
-            let sender = request.span(waiter, "web", "send", PRODUCER, sending).with("messaging.message.id", id).id;
-            let job = request.span(sender, "worker", "run", CONSUMER, job).with("messaging.message.id", id);
+            let kinds = if let Style::HandOff(kinds) = style { kinds } else { [PRODUCER, CONSUMER] };
+            let sender = request.span(waiter, "web", "send", kinds[0], sending).with("messaging.message.id", id).id;
+            let job = request.span(sender, "worker", "run", kinds[1], job).with("messaging.message.id", id);
             if let Style::SameId = style {
                 (job.parent, job.has_own_trace) = (0, true);
             }

@@ -46,6 +46,7 @@ pub(crate) fn newcomer(
 ) -> Option<Remark> {
     let (mut all, mut by_operation, mut by_value) = (Load::default(), BTreeMap::new(), BTreeMap::new());
     let (mut first_ns, mut last_ns) = (onset_ns, onset_ns);
+    let mut keys_of_successes = BTreeSet::new();
     let step = calls.store.traces().len().div_ceil(MAX_TRACES).max(1);
     for root in calls.family.requests(calls.store).step_by(step) {
         let is_since = root.start() >= onset_ns;
@@ -71,6 +72,8 @@ pub(crate) fn newcomer(
             .or_insert_with(Load::default)
             .add(is_since, ns);
         let visits = there.iter().copied().filter(|span| span.service_text() == service).chain([root]);
+        let successes = visits.clone().filter(|visit| !calls.family.has_failed(*visit));
+        keys_of_successes.extend(successes.flat_map(|visit| values(calls, visit)).map(|[key, _]| key));
         for value in visits.flat_map(|visit| values(calls, visit)).collect::<BTreeSet<_>>() {
             by_value.entry(value).or_insert_with(Load::default).add(is_since, ns);
         }
@@ -81,6 +84,8 @@ pub(crate) fn newcomer(
     if all.requests[0] < MIN_REQUESTS || (all.requests[1] as f64) < expected - 2.0 * expected.sqrt() {
         return None;
     }
+    // An attribute that only failures have describes their error.
+    by_value.retain(|[key, _], _| keys_of_successes.contains(key));
     // A value that all requests have since the onset only labels the period, unless there are many more of them.
     by_value.retain(|_, load| load.requests[1] < all.requests[1] || load.requests[1] as f64 >= 2.0 * expected);
 
@@ -99,13 +104,14 @@ pub(crate) fn newcomer(
 fn values<'a>(calls: &'a Calls<'_>, visit: StoredSpan<'a>) -> impl Iterator<Item = [Sym; 2]> {
     let name = calls.names.text(calls.names.work(visit));
     let spans = calls.with_inner_spans(visit).into_iter().filter(|span| !calls.databases.is_named_by(*span));
-    spans.flat_map(|span| calls.store.attributes().pairs(span.attributes())).filter_map(move |(key, value)| match value
-    {
+    let pairs = spans.flat_map(|span| calls.store.attributes().pairs(span.attributes()).map(move |pair| (span, pair)));
+    pairs.filter_map(move |(span, (key, value))| match value {
         Any::Str(text) => {
             let is_protocol = ["http.", "url.", "net", "server.", "rpc.", "error"]
                 .iter()
                 .any(|start| calls.store.text(key).starts_with(start));
-            (!is_protocol && !name.contains(calls.store.text(text))).then_some([key, text])
+            let is_in_name = [name, span.name_text()].iter().any(|name| name.contains(calls.store.text(text)));
+            (!is_protocol && !is_in_name).then_some([key, text])
         }
         _ => None,
     })

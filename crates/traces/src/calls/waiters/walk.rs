@@ -49,16 +49,20 @@ impl<'a> Walk<'a> {
     #[inline]
     fn child(&mut self, parent: StoredSpan<'a>, child: StoredSpan<'a>) {
         let is_local = child.resource_id() == parent.resource_id();
+        // The two ends may use different libraries, of which only one states kinds.
+        let is_call = match (parent.kind(), child.kind()) {
+            (SpanKind::Client, SpanKind::Server) => true,
+            (SpanKind::Client, SpanKind::Internal) | (SpanKind::Internal, SpanKind::Server) => !is_local,
+            _ => false,
+        };
         let outlasts = || child.duration() > parent.duration().saturating_add(promptly(parent));
 
         match (parent.kind(), child.kind()) {
             (SpanKind::Producer, SpanKind::Consumer) => self.jobs.push(Job::new(parent, child)),
             (_, SpanKind::Consumer) => {}
-            (SpanKind::Client, SpanKind::Server) if child.duration() == 0 => self.workflow(parent, child),
+            (_, SpanKind::Server) if is_call && child.duration() == 0 => self.workflow(parent, child),
             // A wrong clock could explain the late start, but not the duration.
-            (SpanKind::Client, SpanKind::Server) if child.start() > parent.end() && outlasts() => {
-                self.hand_off(parent, child);
-            }
+            _ if is_call && child.start() > parent.end() && outlasts() => self.hand_off(parent, child),
             (SpanKind::Internal, SpanKind::Internal) if !is_local && outlasts() => self.hand_off(parent, child),
             (SpanKind::Internal, _) if is_local && child.start() + child.duration() / 2 > parent.end() => {
                 self.nested(parent, child);
