@@ -76,6 +76,20 @@ fn the_attributes_of_an_error_are_no_new_load() {
 }
 
 #[test]
+fn a_callee_whose_own_spans_are_slower_is_not_excused_by_more_calls() {
+    let [normal, now] = [(10, 40), (1, 200)].map(|(each, ms)| {
+        record(100, |request| {
+            let (calls, end) = (request.number.is_multiple_of(each), ms + request.noise(5));
+            request.root(if calls { end + 3 } else { 3 });
+            if calls {
+                request.call(1, "stock", [1, end]);
+            }
+        })
+    });
+    assert_eq!(likely(&now, &normal)[0], "stock");
+}
+
+#[test]
 fn of_more_calls_and_slower_ones_the_greater_change_comes_first() {
     let recorded = |each: u64, ms: u64| {
         record(100, |request| {

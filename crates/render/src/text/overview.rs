@@ -326,10 +326,7 @@ fn slowest(out: &mut String, report: &FullReport, tables: &Tables, look: &Look, 
         }
     }
 
-    // One that is longer than the slowest was left out on purpose, as a background stream is.
-    let others = listed.iter().filter(|trace| {
-        tables.slowest.iter().all(|slow| slow.trace_id != trace.trace_id && slow.duration_ns >= trace.duration_ns)
-    });
+    let others = listed.iter().filter(|trace| tables.slowest.iter().all(|slow| slow.trace_id != trace.trace_id));
     for trace in others.take(listed.len().saturating_sub(rows)) {
         let name = format!("{} {}  {}", trace.service, trace.operation, counted(trace.spans, "span"));
         let name = shortened(&name, width.saturating_sub(45).max(16));

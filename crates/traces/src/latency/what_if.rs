@@ -35,7 +35,7 @@ struct Child {
 }
 
 impl Schedule {
-    /// Nothing if there are more than `most` spans. O(n log n).
+    /// Nothing if there are more than `most` spans and gaps. O(n log n).
     pub(super) fn new(store: &SpanStore, family: &Family, root: u32, most: usize) -> Option<Self> {
         let family = family.by_waits(store);
         let step = |span: u32, is_copy| Step {
@@ -64,14 +64,14 @@ impl Schedule {
                     steps.push(step(child.index() as u32, is_shared || steps[at].is_copy));
                 }
             }
-            if steps.len() > most {
-                return None;
-            }
             drop_wrappers(&mut children, |child| family.children(steps[child.step as usize].span as usize).is_empty());
             for stretch in gaps_between(family.gaps(store), parent, &mut children) {
                 let (start, end) = (stretch.start - parent.start(), stretch.end - parent.start());
                 children.push(Child { step: steps.len() as u32, start, end });
                 steps.push(Step { gap: stretch.gap, duration: stretch.ns(), ..step(stretch.owner as u32, false) });
+            }
+            if steps.len() > most {
+                return None;
             }
 
             children.sort_unstable_by_key(|child| (child.start, child.end, child.step));
@@ -83,7 +83,7 @@ impl Schedule {
         Some(Self { steps })
     }
 
-    /// How many spans.
+    /// How many spans and gaps.
     pub(super) fn len(&self) -> usize {
         self.steps.len()
     }
@@ -238,6 +238,7 @@ mod tests {
             for root in 0..store.len() as u32 {
                 let schedule = Schedule::new(&store, &Family::new(&store), root, usize::MAX).unwrap();
                 let duration = Family::new(&store).by_waits(&store).duration(store.span(root as usize));
+                assert!(Schedule::new(&store, &Family::new(&store), root, schedule.len() - 1).is_none(), "seed {seed}");
                 assert_eq!(schedule.duration_if_faster(|_, _| false), duration, "seed {seed}, span {root}");
                 assert!(schedule.duration_if_faster(|span, _| span % 2 == 0) <= duration, "seed {seed}, span {root}");
             }

@@ -103,9 +103,11 @@ fn most_added<'a>(contrast: Contrast<'a>, of: &Repertoire<'a>) -> Option<Added<'
     let added = more.filter_map(|(point, calls)| {
         let mean_ms =
             |traffic: &Traffic| traffic.points.get(point).map(|of| of.calls_ns as f64 / of.calls as f64 / 1e6);
-        // If the call also became slower, that is evidence against the callee, unless its load rose by more than its time.
+        // If the call also became slower, that is evidence against the callee. But a peer without spans is taken to be
+        // overloaded if its calls rose by a greater factor than their time.
+        let is_untraced = point.after[0] == point.of.service;
         let each_ms = match [contrast.normal, contrast.now].map(mean_ms) {
-            [Some(usual), Some(now)] if now > usual && calls[1] * usual > calls[0] * now => now,
+            [Some(usual), Some(now)] if is_untraced && now > usual && calls[1] * usual > calls[0] * now => now,
             [usual, now] => usual.or(now)?,
         };
         Some(Added { point, calls, ms: (calls[1] - calls[0]) * each_ms })
