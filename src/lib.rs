@@ -68,7 +68,7 @@ macro_rules! aliases {
 pub mod cli;
 #[cfg(feature = "collect")]
 pub mod collect;
-mod facade;
+mod compat;
 pub mod pipeline;
 
 #[doc(inline)]
@@ -112,7 +112,7 @@ use causet_traces::conditions;
 pub use causet_traces::{calls, extract, latency};
 #[doc(inline)]
 pub use causet_why as why;
-pub use facade::{algorithms, causal, config, detect, formats, gate, lab, node, outcome, sim, store, trace_context};
+pub use compat::{algorithms, causal, config, detect, formats, gate, lab, node, outcome, sim, store, trace_context};
 
 /// The version of petgraph whose graphs this crate returns.
 pub use petgraph;

@@ -11,39 +11,28 @@
 //! [`CheckRequest`] and [`Plan::run`] return a [`FullReport`](crate::outcome::FullReport), which also has assumptions and
 //! warnings.
 //!
-//! `spill` repeats a verb in partitions if the measured memory asks for it; `any_size` has such verbs, and `fold_traces` for
+//! `inputs::spill` repeats a verb in partitions if the measured memory asks for it; `any_size` has such verbs, and `fold_traces` for
 //! new ones.
 
 mod any_size;
-mod attempt;
 #[cfg(feature = "backends")]
 mod backend;
-pub(crate) mod by_test;
 mod check;
 pub(crate) mod cluster;
 mod context;
-mod converted_file;
-mod exhibit;
-#[cfg(any(feature = "collect", feature = "mcp"))]
-pub(crate) mod explorer;
-mod filter;
 mod gate;
-mod glance;
 mod inputs;
-pub(crate) mod kept;
-mod memory;
-mod output_file;
-mod races;
+mod output;
 mod released;
-mod search;
-mod shell;
-mod spill;
 pub(crate) mod systems;
-mod trace_conditions;
 mod traces;
 
+pub(crate) use any_size::by_test;
+#[cfg(any(feature = "collect", feature = "mcp"))]
+pub(crate) use any_size::explorer;
 #[doc(hidden)]
 pub use any_size::fold_traces;
+pub use any_size::races::races;
 pub use any_size::{analyze_inputs, diff_inputs};
 pub(crate) use any_size::{analyze_paths, diff_paths, read_or_convert};
 #[doc(hidden)]
@@ -58,25 +47,22 @@ pub use cluster::convert_pieces::convert_in_pieces;
 pub use cluster::diff::diff_in_partitions;
 #[doc(hidden)]
 pub use cluster::query_inputs::query_inputs;
+pub use context::filter::{Filter, Moment, TracePrefix};
+pub use context::memory::available_memory;
+pub(crate) use context::search::has_comparison;
+pub(crate) use context::shell::{input_again, quoted};
 pub use context::{Context, Done, Limits, Progress};
-pub(crate) use converted_file::ConvertedFile;
-pub use filter::{Filter, Moment, TracePrefix};
 pub use gate::baseline::{BaselineUpdate, is_conclusive, update_baseline};
 pub use gate::plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
-#[cfg(feature = "collect")]
-pub(crate) use glance::exhibit_glance;
+pub(crate) use inputs::kept;
 #[cfg(feature = "collect")]
 pub(crate) use inputs::merged::FILES_PER_MERGE;
 #[doc(hidden)]
 pub use inputs::pushdown::{Scale, fits, read_if_fitting, read_selected};
 pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
-pub use memory::available_memory;
-pub use output_file::{OutputFile, discard_unfinished};
-pub(crate) use races::races_in;
-pub use races::{RaceOptions, races};
+pub(crate) use output::converted_file::ConvertedFile;
+pub use output::output_file::{OutputFile, discard_unfinished};
 pub use released::{check, check_each, gate};
-pub(crate) use search::has_comparison;
-pub(crate) use shell::{input_again, quoted};
 pub(crate) use systems::demo::demonstrate_in_full;
 pub use systems::demo::{Demonstration, demonstrate};
 pub use systems::sealed::explain_sealed;
@@ -94,7 +80,11 @@ pub use traces::diff::diff;
 pub use traces::diff::{DiffOptions, full_diff};
 #[doc(hidden)]
 pub use traces::division::Division;
+#[cfg(feature = "collect")]
+pub(crate) use traces::glance::exhibit_glance;
 pub use traces::listing::TraceOrder;
 pub(crate) use traces::listing::TraceSort;
 pub use traces::order::{OrderQuestion, SpanName, order};
 pub use traces::query::{QueryOptions, query};
+pub use traces::races::RaceOptions;
+pub(crate) use traces::races::races_in;

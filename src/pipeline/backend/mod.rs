@@ -10,7 +10,7 @@ mod http;
 mod sample;
 mod search;
 
-use super::filter::{Filter, Moment};
+use super::context::filter::{Filter, Moment};
 use super::{Context, Done};
 use crate::formats::Reading;
 use crate::formats::input::Loaded;

@@ -11,7 +11,7 @@ use super::sample::Sample;
 use super::show_window;
 use crate::formats::{Format, Reading, Source, by_id};
 use crate::outcome::Skipped;
-use crate::pipeline::filter::id_begins_with;
+use crate::pipeline::context::filter::id_begins_with;
 use crate::pipeline::{Context, Done, Filter};
 use crate::statistics::sorted;
 use crate::store::SpanStore;

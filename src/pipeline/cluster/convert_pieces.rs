@@ -4,7 +4,7 @@ use super::Partitions;
 use crate::formats::{Format, Writes};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::inputs::read::scan_until_failure;
-use crate::pipeline::output_file::OutputFolder;
+use crate::pipeline::output::output_file::OutputFolder;
 use crate::pipeline::{Context, ConvertedFile, Data, Filter, Inputs};
 use crate::store::SpanStore;
 use crate::units::show_count;

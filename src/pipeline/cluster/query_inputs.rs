@@ -4,7 +4,7 @@
 use crate::formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
-use crate::pipeline::spill::{Demand, within_memory};
+use crate::pipeline::inputs::spill::{Demand, within_memory};
 use crate::pipeline::traces::listing::TraceList;
 use crate::pipeline::traces::query::{QueryOptions, QueryTally, query};
 use crate::pipeline::{Context, Done, Inputs};

@@ -15,7 +15,7 @@ use super::check::request::absolute;
 use super::cluster::Partitions;
 use super::inputs::pushdown::{Catalog, Scale};
 use super::inputs::read::{read_places, scan_places};
-use super::spill::{Demand, within_memory};
+use super::inputs::spill::{Demand, within_memory};
 use super::{CheckRequest, Context, Data, Inputs};
 use crate::config::Incomplete;
 use crate::formats::input::{self, InputPlace};

@@ -19,7 +19,7 @@ use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
 use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
-use crate::pipeline::races::RaceOptions;
+use crate::pipeline::traces::races::RaceOptions;
 use crate::pipeline::{Data, kept};
 use crate::store::SpanStore;
 use causet_races::RecordedRequests;

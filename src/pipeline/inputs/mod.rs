@@ -3,10 +3,12 @@
 //! `merged` follows a file that the collector has merged away. `pushdown` reads only the traces of a filter, by the index of a
 //! Parquet file.
 
+pub(crate) mod kept;
 pub(super) mod logs;
 pub(super) mod merged;
 pub(super) mod pushdown;
 pub(super) mod read;
 pub(super) mod repair;
 pub(super) mod schema;
+pub(super) mod spill;
 pub(super) mod undecided;

@@ -7,7 +7,7 @@
 use super::read::{can_be_read_only_once, read_places, scan_places, scan_until_failure};
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
-use crate::pipeline::filter::{Filter, id_begins_with};
+use crate::pipeline::context::filter::{Filter, id_begins_with};
 use crate::pipeline::{Context, Data, Inputs};
 use crate::store::{SpanStore, StoreBuilder, Synopsis, trace_key};
 use crate::units::show_count;

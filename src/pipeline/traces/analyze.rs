@@ -11,11 +11,11 @@ use crate::outcome::{Analysis, Finding, FullReport, ProblemCount, Report, Severi
 use crate::overview::{
     LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
 };
-use crate::pipeline::filter::Selection;
-use crate::pipeline::glance;
+use crate::pipeline::context::filter::Selection;
 use crate::pipeline::inputs::repair::leaked_contexts;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
-use crate::pipeline::races::exhibit_races;
+use crate::pipeline::traces::glance;
+use crate::pipeline::traces::races::exhibit_races;
 use crate::pipeline::{Context, Data, Filter};
 use crate::root_cause::{self, Traffic};
 use crate::store::repair::Renaming;
@@ -193,7 +193,7 @@ pub(crate) fn look(
         || {
             report.repairs.extend(leaked_contexts(store, graph.family()));
             let seen = overview(store, &graph, part, &options.filter, context);
-            crate::pipeline::memory::release_freed();
+            crate::pipeline::context::memory::release_freed();
             seen
         },
         || stopped("before the detectors ran").map_or_else(|| Ok(findings(store, &graph, options)), Err),

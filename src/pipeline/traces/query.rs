@@ -8,8 +8,8 @@ use crate::conditions::{
 };
 use crate::formats::traces::parquet::OutlineNeeds;
 use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, MatchingTrace, QueryRow, RemarkKind, Repair, Unknown};
-use crate::pipeline::search::{self, predicate};
-use crate::pipeline::trace_conditions::{located, missing_namespace};
+use crate::pipeline::context::search::{self, predicate};
+use crate::pipeline::context::trace_conditions::{located, missing_namespace};
 use crate::pipeline::{Context, Data, Filter};
 use crate::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use crate::registry::suggest;

@@ -1,4 +1,4 @@
-// The language of `--where`, for the traces in a page. src/pipeline/search.rs defines it.
+// The language of `--where`, for the traces in a page. src/pipeline/context/search.rs defines it.
 
 import { UNITS } from "./dom.js";
 

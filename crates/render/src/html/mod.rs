@@ -3,7 +3,7 @@
 //! The text, the tables and the small pictures are markup, so that the page can be read without scripts. The script in
 //! `assets/` adds the views of histories, transactions, explanations and traces; `data` embeds what they need.
 //!
-//! The histories and traces that only the page shows are collected only if a page is asked for (`pipeline/exhibit.rs` of
+//! The histories and traces that only the page shows are collected only if a page is asked for (`pipeline/traces/exhibit.rs` of
 //! `causet`).
 
 mod argument;

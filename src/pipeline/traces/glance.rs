@@ -24,7 +24,7 @@ pub(crate) fn exhibit_glance(store: &SpanStore, privacy: &Privacy, glance: &mut 
 }
 
 /// Both tests take the position of a span. `None` if there is too little to draw.
-pub(super) fn plot(
+pub(in crate::pipeline) fn plot(
     store: &SpanStore,
     in_scope: impl Fn(usize) -> bool,
     is_selected: impl Fn(usize) -> bool,

@@ -54,13 +54,13 @@ impl FromStr for TracePrefix {
 }
 
 impl TracePrefix {
-    pub(super) fn digits(&self) -> &str {
+    pub(in crate::pipeline) fn digits(&self) -> &str {
         &self.0
     }
 }
 
 /// Jaeger and Zipkin show an id of 64 bits without the zeros before it.
-pub(super) fn id_begins_with(trace: u128, digits: &str) -> bool {
+pub(in crate::pipeline) fn id_begins_with(trace: u128, digits: &str) -> bool {
     format!("{trace:032x}").starts_with(digits) || trace >> 64 == 0 && format!("{trace:016x}").starts_with(digits)
 }
 
@@ -79,7 +79,7 @@ const TIMES_OF_DAY: std::ops::Range<u64> = u64::MAX - DAY_NS..u64::MAX;
 
 impl Moment {
     /// Nanoseconds since 1970, if a relative time counts from this one.
-    pub(super) fn counted_from(self, latest: u64) -> u64 {
+    pub(in crate::pipeline) fn counted_from(self, latest: u64) -> u64 {
         match self {
             Self::At(time) => time,
             Self::Before(code) if TIMES_OF_DAY.contains(&code) => {
@@ -123,7 +123,7 @@ impl FromStr for Moment {
     }
 }
 
-pub(super) struct Selection {
+pub(in crate::pipeline) struct Selection {
     /// Whether each span is analyzed.
     pub keep: Vec<bool>,
     /// Whether each span is in the reference window.
@@ -135,43 +135,43 @@ pub(super) struct Selection {
 
 impl Filter {
     /// Whether traces are selected by what is in them, and not only by time.
-    pub(super) fn selects_spans(&self) -> bool {
+    pub(in crate::pipeline) fn selects_spans(&self) -> bool {
         self.trace.is_some() || !self.services.is_empty() || !self.operations.is_empty()
     }
 
     /// Whether it says which traces need not be read. The name of an operation does not: it may be that of a template.
-    pub(super) fn narrows(&self) -> bool {
+    pub(in crate::pipeline) fn narrows(&self) -> bool {
         self.trace.is_some() || self.has_period() || !self.services.is_empty()
     }
 
-    pub(super) fn has_period(&self) -> bool {
+    pub(in crate::pipeline) fn has_period(&self) -> bool {
         self.since.is_some() || self.until.is_some()
     }
 
     /// The times at which selected traces start.
-    pub(super) fn period(&self, latest: u64) -> std::ops::Range<u64> {
+    pub(in crate::pipeline) fn period(&self, latest: u64) -> std::ops::Range<u64> {
         let [since, until] = [self.since, self.until].map(|moment| moment.map(|moment| moment.counted_from(latest)));
         since.unwrap_or(0)..until.unwrap_or(u64::MAX)
     }
 
-    pub(super) fn has_relative_times(&self) -> bool {
+    pub(in crate::pipeline) fn has_relative_times(&self) -> bool {
         let reference = self.reference.into_iter().flat_map(<[Moment; 2]>::from);
         self.since.into_iter().chain(self.until).chain(reference).any(|moment| matches!(moment, Moment::Before(_)))
     }
 
     /// Whether the spans with this recorded service may be shown, with or without its namespace before it.
-    pub(super) fn may_mean_service(&self, recorded: &str) -> bool {
+    pub(in crate::pipeline) fn may_mean_service(&self, recorded: &str) -> bool {
         self.services.iter().any(|asked| means_service(asked, recorded) || means_service(recorded, asked))
     }
 
     /// Selects the reference window in the place of the period.
-    pub(super) fn of_window(&self) -> Option<Self> {
+    pub(in crate::pipeline) fn of_window(&self) -> Option<Self> {
         let (from, to) = self.reference?;
         Some(Self { trace: None, since: Some(from), until: Some(to), reference: None, ..self.clone() })
     }
 
     /// Makes the relative times absolute.
-    pub(super) fn count_from(&mut self, now: u64) {
+    pub(in crate::pipeline) fn count_from(&mut self, now: u64) {
         let reference = self.reference.iter_mut().flat_map(|(from, to)| [from, to]);
         for moment in self.since.iter_mut().chain(&mut self.until).chain(reference) {
             *moment = Moment::At(moment.counted_from(now));
@@ -200,13 +200,13 @@ impl Filter {
     ///
     /// # Errors
     /// If a time range is empty, several traces match the id, or no span has the given service or name.
-    pub(super) fn select(&self, store: &SpanStore) -> Result<Selection, String> {
+    pub(in crate::pipeline) fn select(&self, store: &SpanStore) -> Result<Selection, String> {
         self.check_names(store)?;
         self.select_in_part(store)
     }
 
     /// Fails if no span has one of the services or names.
-    pub(super) fn check_names(&self, store: &SpanStore) -> Result<(), String> {
+    pub(in crate::pipeline) fn check_names(&self, store: &SpanStore) -> Result<(), String> {
         let unread = || store.synopsis().into_iter().flat_map(|all| &all.names);
         let (services, names) = (unread().map(|[service, ..]| &**service), unread().map(|[_, _, name, _]| &**name));
         known("service", (&self.services, means_service), store, StoredSpan::service_text, services)?;
@@ -214,7 +214,7 @@ impl Filter {
     }
 
     /// Like [`Self::select`], for a store that may lack the services and names.
-    pub(super) fn select_in_part(&self, store: &SpanStore) -> Result<Selection, String> {
+    pub(in crate::pipeline) fn select_in_part(&self, store: &SpanStore) -> Result<Selection, String> {
         let latest = store.latest_start();
         let resolve = |moment: Moment| moment.counted_from(latest);
         let (since, until) = (self.since.map(resolve), self.until.map(resolve));
@@ -258,14 +258,14 @@ impl Filter {
     }
 
     /// Counts the traces of a store as those that were selected.
-    pub(super) fn count_selected(&self, store: &SpanStore, account: &mut Filtered) {
+    pub(in crate::pipeline) fn count_selected(&self, store: &SpanStore, account: &mut Filtered) {
         let shown = store.iter().filter(|span| self.matches(*span)).count() as u64;
         account.matching = Extent { traces: store.traces().len() as u64, spans: shown };
         account.context_spans = store.len() as u64 - shown;
     }
 
     /// Fails if there is a reference window without traces.
-    pub(super) fn check_window(&self, account: &Filtered) -> Result<(), String> {
+    pub(in crate::pipeline) fn check_window(&self, account: &Filtered) -> Result<(), String> {
         match self.reference.is_some() && account.reference.traces == 0 {
             true => Err(format!("none of {} traces starts in the reference window", account.read.traces)),
             false => Ok(()),
@@ -273,7 +273,7 @@ impl Filter {
     }
 
     /// Omits the findings that are not shown, and counts them.
-    pub(super) fn hide_findings(&self, report: &mut Report) {
+    pub(in crate::pipeline) fn hide_findings(&self, report: &mut Report) {
         let hidden = report.analysis.findings.extract_if(.., |finding| !self.shows(finding)).count();
         report.filtered.iter_mut().for_each(|filtered| filtered.findings = hidden as u64);
     }
@@ -318,17 +318,17 @@ impl Filter {
 
     /// Whether a span of a selected trace is shown.
     #[inline]
-    pub(super) fn matches(&self, span: StoredSpan<'_>) -> bool {
+    pub(in crate::pipeline) fn matches(&self, span: StoredSpan<'_>) -> bool {
         self.services.is_empty() && self.operations.is_empty() || self.has(span.service_text(), span.name_text())
     }
 
     /// Whether a finding is about spans that are shown.
-    pub(super) fn shows(&self, finding: &Finding) -> bool {
+    pub(in crate::pipeline) fn shows(&self, finding: &Finding) -> bool {
         self.has(&finding.span.service, &finding.span.operation)
     }
 
     /// Whether the spans of an operation are shown.
-    pub(super) fn has(&self, service: &str, operation: &str) -> bool {
+    pub(in crate::pipeline) fn has(&self, service: &str, operation: &str) -> bool {
         let is_one = |names: &[String], name: &str, means: Means| {
             names.is_empty() || names.iter().any(|asked| means(asked, name))
         };

@@ -5,22 +5,28 @@
 
 #![expect(clippy::disallowed_methods, reason = "limits need a clock and a thread that watches it")]
 
-use super::attempt::{Attempt, Reprieve};
-use super::filter::Filter;
-use super::memory;
-use super::trace_conditions::{SelectedTraces, TraceConditions};
+pub(super) mod attempt;
+pub(super) mod filter;
+pub(super) mod memory;
+pub(super) mod search;
+pub(super) mod shell;
+pub(super) mod trace_conditions;
+
 use crate::config::Loaded;
 use crate::formats::ReadOptions;
 use crate::outcome::{Exhibits, Unknown};
 use crate::store::SpanStore;
 use crate::units::show_size;
+use attempt::{Attempt, Reprieve};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use causet_report::outcome::Glance;
 use causet_traces::private::Privacy;
 use causet_traces::statements::SqlIsolation;
+use filter::Filter;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
+use trace_conditions::{SelectedTraces, TraceConditions};
 
 /// The interval at which time and memory are checked.
 const PERIOD: Duration = Duration::from_millis(20);

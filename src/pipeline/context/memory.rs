@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 /// Bytes of memory that the process uses, where the system tells. Its code does not count: the system drops those pages when it
 /// needs them, and how many are mapped depends on its cache.
-pub(super) fn resident() -> Option<u64> {
+pub(in crate::pipeline) fn resident() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     Some(kibibytes(&status, "VmRSS:")?.saturating_sub(kibibytes(&status, "RssFile:").unwrap_or(0)))
 }
 
 /// Whether the process needs more than a limit, also without what it has freed.
-pub(super) fn exceeds(max_bytes: u64) -> bool {
+pub(in crate::pipeline) fn exceeds(max_bytes: u64) -> bool {
     if resident() <= Some(max_bytes) {
         return false;
     }
@@ -20,7 +20,7 @@ pub(super) fn exceeds(max_bytes: u64) -> bool {
 
 /// Compares the memory of the process with a limit, again and again.
 #[derive(Default)]
-pub(super) struct Watch {
+pub(in crate::pipeline) struct Watch {
     /// The most that the process can use by now; nothing before the first look.
     at_most: Option<u64>,
 }
@@ -30,7 +30,7 @@ impl Watch {
     const MAX_GROWTH: u64 = 256 << 20;
 
     /// Like [`exceeds`], but asks the system only when the limit may be near. To ask each time takes a hundredth of a core.
-    pub(super) fn exceeds(&mut self, max_bytes: u64) -> bool {
+    pub(in crate::pipeline) fn exceeds(&mut self, max_bytes: u64) -> bool {
         let grown = self.at_most.map(|bytes| bytes.saturating_add(Self::MAX_GROWTH));
         self.at_most = grown.filter(|bytes| *bytes <= max_bytes).or_else(resident);
         self.at_most > Some(max_bytes) && exceeds(max_bytes)
@@ -38,7 +38,7 @@ impl Watch {
 }
 
 /// Returns freed memory to the system. The allocator of glibc would keep it, and it would count as used.
-pub(super) fn release_freed() {
+pub(in crate::pipeline) fn release_freed() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
     {
         #[expect(unsafe_code, reason = "the standard library has no such function")]

@@ -1,6 +1,6 @@
 //! The output of a conversion, which is compressed if its name says so.
 
-use super::OutputFile;
+use crate::pipeline::OutputFile;
 use flate2::write::GzEncoder;
 use std::io::{self, Write};
 use std::path::Path;
@@ -26,7 +26,7 @@ impl ConvertedFile {
     }
 
     /// Whether what is written can be taken back.
-    pub(super) fn is_hidden(&self) -> bool {
+    pub(in crate::pipeline) fn is_hidden(&self) -> bool {
         match self {
             Self::Plain(file) => file.is_hidden(),
             Self::Gzip(encoder) => encoder.get_ref().is_hidden(),

@@ -3,15 +3,16 @@
 //! The page and the MCP server both ask here. Each question reads the inputs anew, as far as their index requires, so a store
 //! may grow meanwhile. Every report is free of private values.
 
-use super::inputs::pushdown::Catalog;
-use super::inputs::read::{can_be_read_only_once, scan_places};
-use super::traces::query::QueryTally;
-use super::{
-    AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, TraceSort,
-    analyze_paths, full_analysis, memory, query, query_inputs, read, read_selected,
-};
 use crate::formats::input;
 use crate::outcome::{FullReport, InputError};
+use crate::pipeline::context::memory;
+use crate::pipeline::inputs::pushdown::Catalog;
+use crate::pipeline::inputs::read::{can_be_read_only_once, scan_places};
+use crate::pipeline::traces::query::QueryTally;
+use crate::pipeline::{
+    AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, TraceSort,
+    analyze_paths, full_analysis, query, query_inputs, read, read_selected,
+};
 use crate::query::split_fields;
 use crate::report::search::SearchTerms;
 use crate::store::Synopsis;

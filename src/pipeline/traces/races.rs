@@ -1,11 +1,10 @@
-//! `races`: from traces to the races between their requests.
+//! The search for races, and its options.
 
-use super::inputs::repair::repairs_of;
-use super::inputs::schema::Schema;
-use super::{Context, Inputs, fold_traces};
 use crate::calls::Family;
 use crate::config::Loaded;
-use crate::outcome::{Answer, FullReport, Gap, InputError, Report};
+use crate::outcome::{FullReport, Report};
+use crate::pipeline::Context;
+use crate::pipeline::inputs::schema::Schema;
 use crate::store::SpanStore;
 use causet_races::{RaceSearch, RecordedRequests};
 use causet_traces::statements::SqlIsolation;
@@ -15,7 +14,7 @@ use std::time::Duration;
 /// In more spans, the search for races would keep the reader of a page waiting.
 const MAX_RACE_SPANS: usize = 300_000;
 
-/// The options of [`races`].
+/// The options of [`races`](crate::pipeline::races()).
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct RaceOptions {
@@ -27,47 +26,6 @@ pub struct RaceOptions {
     pub clock_uncertainty: Option<Duration>,
     /// The level of the transactions that record none.
     pub(crate) isolation: Option<SqlIsolation>,
-}
-
-/// Reads traces, and finds the races between their requests. The verdict is violated if one is observed, and unknown if one is
-/// possible. Spans that exceed the memory limit of the context go to temporary files.
-pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullReport {
-    let recorded =
-        fold_traces(inputs, context, <(RecordedRequests, Vec<_>)>::default, |(recording, repairs), spans| {
-            let repaired = spans.repaired();
-            repairs.extend(repairs_of(&repaired));
-            recording.merge(options.record(&repaired.store, &Family::new(&repaired.store), context));
-            Ok(())
-        });
-    let (recording, mut report, spans) = match recorded {
-        Ok(((recording, repairs), data)) => {
-            data.note_histories(context);
-            let mut report = FullReport::from(data.report("races"));
-            report.add_repairs(repairs);
-            // A page shows the traces of the races.
-            (recording, report, context.has_page().then_some(data.spans))
-        }
-        Err(message) => {
-            let errors = vec![InputError { path: "traces".to_owned(), position: None, message }];
-            return Report { errors, ..Report::new("races") }.into();
-        }
-    };
-
-    if report.errors.is_empty() {
-        options.search(recording, context, &mut report);
-    }
-    if let Some(spans) = spans {
-        context.exhibit_traces(&spans.repaired().store, &report);
-    }
-
-    // An unreadable part may have the other half of a race.
-    let Report { inputs, gate, cause, .. } = &mut report.report;
-    if let Some(gate) = gate {
-        let lost = inputs.iter().filter_map(|input| Some((input.path.clone(), input.lost()?)));
-        gate.gaps.extend(lost.map(|(place, message)| Gap { answer: Answer::Unknown, place, message }));
-    }
-    *cause = context.stopped().or(cause.take());
-    report
 }
 
 /// The races among spans that are in memory, without predictions.
@@ -85,7 +43,12 @@ pub(crate) fn races_in(spans: &SpanStore, context: &Context) -> FullReport {
 
 /// Shows the races in the `recorded` spans that have an example among the `analyzed` ones. A selection alone might lack the other
 /// half of a race.
-pub(super) fn exhibit_races(recorded: &SpanStore, analyzed: &SpanStore, report: &FullReport, context: &Context) {
+pub(in crate::pipeline) fn exhibit_races(
+    recorded: &SpanStore,
+    analyzed: &SpanStore,
+    report: &FullReport,
+    context: &Context,
+) {
     if !context.has_page() || report.analysis.trace.is_some() {
         return;
     }
@@ -104,7 +67,12 @@ pub(super) fn exhibit_races(recorded: &SpanStore, analyzed: &SpanStore, report: 
 
 impl RaceOptions {
     /// What the search needs of some whole traces.
-    pub(super) fn record(&self, store: &SpanStore, family: &Family, context: &Context) -> RecordedRequests {
+    pub(in crate::pipeline) fn record(
+        &self,
+        store: &SpanStore,
+        family: &Family,
+        context: &Context,
+    ) -> RecordedRequests {
         RecordedRequests::of(store, family, self.isolation, context.privacy().shows_values(), &|| {
             context.stopped().is_some()
         })
@@ -122,7 +90,7 @@ impl RaceOptions {
     }
 
     /// Adds the races of a recording to a report.
-    pub(super) fn search(&self, recording: RecordedRequests, context: &Context, report: &mut FullReport) {
+    pub(in crate::pipeline) fn search(&self, recording: RecordedRequests, context: &Context, report: &mut FullReport) {
         let Schema { keys, skipped } = match self.schema.as_deref().map(Schema::read).transpose() {
             Ok(schema) => schema.unwrap_or_default(),
             Err(error) => return report.errors.push(error),

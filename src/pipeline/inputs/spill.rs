@@ -5,9 +5,10 @@
 //! reached after 400,000 of them. They are dropped, the spans of the file are counted, and the verb runs again with partitions of
 //! at most 25,000. If one of those is still too large, it runs with smaller ones.
 
-use super::attempt::{Attempt, Forecast};
-use super::inputs::pushdown::Scale;
-use super::{Context, Done, Progress, memory};
+use crate::pipeline::context::attempt::{Attempt, Forecast};
+use crate::pipeline::context::memory;
+use crate::pipeline::inputs::pushdown::Scale;
+use crate::pipeline::{Context, Done, Progress};
 use causet_checkers::verdict::CauseKind;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -19,7 +20,7 @@ const MIN_PARTITION_SPANS: u64 = 100;
 
 /// What a verb does with the spans that it has read.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Demand {
+pub(in crate::pipeline) enum Demand {
     /// It needs several times their memory.
     Analysis,
     /// It writes them, and needs little more.
@@ -27,8 +28,8 @@ pub(super) enum Demand {
 }
 
 /// Runs `work`, and again at a smaller scale whenever it runs out of memory. `work` must use the context that it is given, and let
-/// a `Catalog` choose between memory and partitions at the given scale. [`fold_traces`](super::fold_traces) is the simplest such work.
-pub(super) fn within_memory<T>(
+/// a `Catalog` choose between memory and partitions at the given scale. [`fold_traces`](crate::pipeline::fold_traces) is the simplest such work.
+pub(in crate::pipeline) fn within_memory<T>(
     demand: Demand,
     first_scale: Scale,
     context: &Context,

@@ -1,9 +1,14 @@
 //! The verbs on traces, from paths to a result: in memory if the spans fit, and otherwise in partitions of whole traces.
 
+pub(crate) mod by_test;
+#[cfg(any(feature = "collect", feature = "mcp"))]
+pub(crate) mod explorer;
+pub(super) mod races;
+
 use super::cluster::Partitions;
 use super::cluster::convert_pieces::Converted;
 use super::inputs::pushdown::Catalog;
-use super::spill::{Demand, within_memory};
+use super::inputs::spill::{Demand, within_memory};
 use super::{
     AnalyzeOptions, Context, Data, DiffOptions, Filter, Inputs, Scale, analyze_in_partitions, convert_in_pieces,
     diff_in_partitions, fits, full_analysis, full_diff, read, read_if_fitting, read_selected,

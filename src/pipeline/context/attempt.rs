@@ -8,11 +8,11 @@ use std::sync::Arc;
 /// While one of these exists, work that reaches the memory limit is about to be repeated with less. The limit then stops only
 /// that attempt, and not the whole context.
 #[derive(Clone, Default)]
-pub(super) struct Reprieve(Arc<()>);
+pub(in crate::pipeline) struct Reprieve(Arc<()>);
 
 impl Reprieve {
     /// Whether anybody holds a clone.
-    pub(super) fn is_held(&self) -> bool {
+    pub(in crate::pipeline) fn is_held(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }
 }
@@ -20,10 +20,10 @@ impl Reprieve {
 /// Says whether spans that were just read leave room for their analysis. That can't be interrupted at every point, so it must
 /// not begin if it would go far beyond the limit.
 #[derive(Clone, Copy)]
-pub(super) struct Forecast {
-    pub(super) max_spans: u64,
-    pub(super) max_bytes: u64,
-    pub(super) bytes_before_reading: u64,
+pub(in crate::pipeline) struct Forecast {
+    pub(in crate::pipeline) max_spans: u64,
+    pub(in crate::pipeline) max_bytes: u64,
+    pub(in crate::pipeline) bytes_before_reading: u64,
 }
 
 impl Forecast {
@@ -35,29 +35,29 @@ impl Forecast {
 }
 
 #[derive(Default)]
-pub(super) struct Attempt {
+pub(in crate::pipeline) struct Attempt {
     /// Whether no other attempt can follow, as after reading a pipe.
-    pub(super) is_last: bool,
+    pub(in crate::pipeline) is_last: bool,
     /// Held from the point at which the verb could have chosen partitions.
-    pub(super) reprieve: Option<Reprieve>,
-    pub(super) forecast: Option<Forecast>,
+    pub(in crate::pipeline) reprieve: Option<Reprieve>,
+    pub(in crate::pipeline) forecast: Option<Forecast>,
     /// Whether the forecast ended the attempt, and not the limit itself.
-    pub(super) ended_by_forecast: bool,
+    pub(in crate::pipeline) ended_by_forecast: bool,
     /// Partitions are no help with histories.
-    pub(super) has_spans: bool,
+    pub(in crate::pipeline) has_spans: bool,
     /// The spans that were in memory together.
-    pub(super) loaded_spans: u64,
+    pub(in crate::pipeline) loaded_spans: u64,
     /// The number of spans by the names of their files; `None` as long as estimates are trusted.
-    pub(super) counts: Option<BTreeMap<Vec<String>, u64>>,
+    pub(in crate::pipeline) counts: Option<BTreeMap<Vec<String>, u64>>,
 }
 
 impl Attempt {
-    pub(super) fn can_be_repeated(&self) -> bool {
+    pub(in crate::pipeline) fn can_be_repeated(&self) -> bool {
         self.reprieve.is_some() && self.has_spans
     }
 
     /// Counts spans that were read into memory, and returns whether the attempt should be given up for another one.
-    pub(super) fn gives_up_after(&mut self, spans: u64, is_at_limit: bool) -> bool {
+    pub(in crate::pipeline) fn gives_up_after(&mut self, spans: u64, is_at_limit: bool) -> bool {
         if spans == 0 || !self.can_be_repeated() {
             return false;
         }

@@ -31,13 +31,13 @@ fn hidden_name(path: &Path) -> PathBuf {
 }
 
 /// A new folder that gets its name when all its files are written, so that some of them never pass for all.
-pub(super) struct OutputFolder {
+pub(in crate::pipeline) struct OutputFolder {
     hidden: PathBuf,
     path: PathBuf,
 }
 
 impl OutputFolder {
-    pub(super) fn create(path: &Path) -> io::Result<Self> {
+    pub(in crate::pipeline) fn create(path: &Path) -> io::Result<Self> {
         // In a container, a process that was killed had the same id.
         let mut hidden = hidden_name(path);
         while hidden.exists() {
@@ -49,11 +49,11 @@ impl OutputFolder {
         Ok(Self { hidden, path: path.to_owned() })
     }
 
-    pub(super) fn create_file(&self, name: &str) -> io::Result<File> {
+    pub(in crate::pipeline) fn create_file(&self, name: &str) -> io::Result<File> {
         File::create(self.hidden.join(name))
     }
 
-    pub(super) fn finish(self) -> io::Result<()> {
+    pub(in crate::pipeline) fn finish(self) -> io::Result<()> {
         // A folder that is being discarded has lost files already.
         match unfinished() {
             names if names.contains(&self.hidden) => fs::rename(&self.hidden, &self.path),
@@ -105,7 +105,7 @@ impl OutputFile {
     }
 
     /// Whether what is written can be taken back.
-    pub(super) fn is_hidden(&self) -> bool {
+    pub(in crate::pipeline) fn is_hidden(&self) -> bool {
         self.names.is_some()
     }
 

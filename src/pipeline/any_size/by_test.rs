@@ -1,9 +1,9 @@
 //! Compares each test with itself: in two runs, for `diff --by-test`, or with the committed file, for the gate.
 
-use super::{Context, Inputs, fold_traces};
 use crate::calls::Family;
 use crate::compare::structure::TestRuns;
 use crate::outcome::{Answer, FullReport, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
+use crate::pipeline::{Context, Inputs, fold_traces};
 use crate::units::counted;
 use causet_report::outcome::Completeness;
 
@@ -46,12 +46,12 @@ fn unknown(place: &str, message: String) -> Gap {
     Gap { answer: Answer::Unknown, place: place.to_owned(), message }
 }
 
-pub(super) fn incompleteness(runs: &TestRuns) -> Option<String> {
+pub(in crate::pipeline) fn incompleteness(runs: &TestRuns) -> Option<String> {
     Some(format!("a test whose trace lacks a span can't be compared, such as {}", runs.incomplete_test()?))
 }
 
 /// Adds the changes to a report. Returns whether the earlier run is out of date.
-pub(super) fn compare(
+pub(in crate::pipeline) fn compare(
     base: &TestRuns,
     head: &TestRuns,
     fail_on: Option<Severity>,

@@ -36,7 +36,7 @@ const SIGNS: [(&str, Operator); 8] = [
     ("=", Operator::Equal),
 ];
 
-pub(super) fn parse(text: &str) -> Result<Node, SyntaxError> {
+pub(in crate::pipeline) fn parse(text: &str) -> Result<Node, SyntaxError> {
     if let Some(node) = syntax::parse(text).ok().filter(is_spelled_out) {
         return Ok(node);
     }
@@ -66,7 +66,7 @@ pub(crate) fn has_comparison(text: &str) -> bool {
 }
 
 /// A search as a function of the spans of a store, whose latest span gives relative times their meaning.
-pub(super) fn predicate<'a>(
+pub(in crate::pipeline) fn predicate<'a>(
     node: &Node,
     store: &'a SpanStore,
 ) -> Result<impl Fn(StoredSpan<'_>) -> Option<bool> + Sync + use<'a>, SyntaxError> {

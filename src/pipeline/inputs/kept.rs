@@ -24,7 +24,7 @@ fn folder_of(path: &str) -> Option<&Path> {
 }
 
 /// Adds what a run has lost to the account of its first file, where every verdict finds it.
-pub(super) fn account_for_losses(input: &mut InputAccount, known_runs: &mut BTreeSet<PathBuf>) {
+pub(in crate::pipeline) fn account_for_losses(input: &mut InputAccount, known_runs: &mut BTreeSet<PathBuf>) {
     if input.spans > 0
         && let Some(folder) = folder_of(&input.path)
         && known_runs.insert(folder.to_owned())

@@ -1,8 +1,6 @@
 //! Collects the histories and traces that the `html` page shows, if the [`Context`] asks for them.
 
-use super::check::why::{Checked, Surroundings};
 use super::glance::exhibit_glance;
-use super::{Context, Data, read_bytes};
 use crate::conditions::ExceptionField;
 use crate::lab::{Experiment, files};
 use crate::outcome::{
@@ -10,6 +8,8 @@ use crate::outcome::{
     ViolatingOperation, nearest_to_marks,
 };
 use crate::overview::{self, Choice};
+use crate::pipeline::check::why::{Checked, Surroundings};
+use crate::pipeline::{Context, Data, read_bytes};
 use crate::sim::Run;
 use crate::store::{ReadPosition, SpanStore};
 use causet_checkers::budget::Budget;
@@ -80,7 +80,7 @@ impl Context {
     }
 
     /// Shows a history that was checked, with the faults that its file records.
-    pub(super) fn exhibit_check(
+    pub(in crate::pipeline) fn exhibit_check(
         &self,
         checked: &Checked<'_>,
         surroundings: &Surroundings<'_>,
@@ -99,7 +99,7 @@ impl Context {
     }
 
     /// Shows the history of a simulated run as its file has it.
-    pub(super) fn exhibit_simulation(&self, experiment: &Experiment, run: &Run, results: &[CheckResult]) {
+    pub(in crate::pipeline) fn exhibit_simulation(&self, experiment: &Experiment, run: &Run, results: &[CheckResult]) {
         let data = || {
             let mut bytes = Vec::new();
             let written = files::write_history(&run.observed.performed, experiment.cluster(), &mut bytes);
@@ -109,7 +109,12 @@ impl Context {
     }
 
     /// Shows the history of a run that was checked against the promises of its system, with its faults.
-    pub(super) fn exhibit_run(&self, data: impl FnOnce() -> Data, results: &[CheckResult], faults: &[FaultWindow]) {
+    pub(in crate::pipeline) fn exhibit_run(
+        &self,
+        data: impl FnOnce() -> Data,
+        results: &[CheckResult],
+        faults: &[FaultWindow],
+    ) {
         let Some(first) = results.first().filter(|_| self.has_page()) else { return };
         for (_, history) in data().histories {
             let model = results.iter().find(|result| result.property == LINEARIZABLE).map(|result| &*result.model);

@@ -38,12 +38,16 @@ impl TraceConditions {
         self.conditions.is_empty()
     }
 
-    pub(super) fn concern_symptoms(&self) -> bool {
+    pub(in crate::pipeline) fn concern_symptoms(&self) -> bool {
         self.conditions.iter().any(|condition| concerns_symptoms(&condition.syntax))
     }
 
     /// Conditions see the names as recorded, as in `query`, so this takes the spans before any renaming.
-    pub(super) fn evaluate(&self, recorded: &SpanStore, warn: impl Fn(&str)) -> Result<SelectedTraces, String> {
+    pub(in crate::pipeline) fn evaluate(
+        &self,
+        recorded: &SpanStore,
+        warn: impl Fn(&str),
+    ) -> Result<SelectedTraces, String> {
         let flag = |condition: &Condition| FilterFlag { flag: "where".to_owned(), value: condition.text.clone() };
         let flags = self.conditions.iter().map(flag).collect();
         if self.is_empty() || recorded.has_empty_inputs() {
@@ -79,7 +83,7 @@ pub(crate) struct SelectedTraces {
 }
 
 impl SelectedTraces {
-    pub(super) fn is_everything(&self) -> bool {
+    pub(in crate::pipeline) fn is_everything(&self) -> bool {
         self.flags.is_empty()
     }
 
@@ -88,7 +92,12 @@ impl SelectedTraces {
     }
 
     /// Removes the other traces from what a filter has selected in a store.
-    pub(super) fn narrow(&self, mut selection: Selection, store: &SpanStore, filter: &Filter) -> Selection {
+    pub(in crate::pipeline) fn narrow(
+        &self,
+        mut selection: Selection,
+        store: &SpanStore,
+        filter: &Filter,
+    ) -> Selection {
         if self.is_everything() {
             return selection;
         }
@@ -117,7 +126,7 @@ impl SelectedTraces {
 }
 
 /// The warning for a key that spans have only in a namespace, such as `route` for `http.route`.
-pub(super) fn missing_namespace(key: &str, known: &[&str]) -> Option<String> {
+pub(in crate::pipeline) fn missing_namespace(key: &str, known: &[&str]) -> Option<String> {
     let ending = format!(".{key}");
     let whole: Vec<&str> = known.iter().copied().filter(|known| known.ends_with(&ending)).take(3).collect();
     let is_missing = !whole.is_empty() && !known.contains(&key);
@@ -125,7 +134,7 @@ pub(super) fn missing_namespace(key: &str, known: &[&str]) -> Option<String> {
 }
 
 /// The message for a mistake in a condition, with its column.
-pub(super) fn located(condition: &str, (at, message): SyntaxError) -> String {
+pub(in crate::pipeline) fn located(condition: &str, (at, message): SyntaxError) -> String {
     let column = condition.char_indices().take_while(|(offset, _)| *offset < at).count() + 1;
     format!("--where `{condition}`, column {column}: {message}")
 }

@@ -1,0 +1,4 @@
+//! The files that verbs write.
+
+pub(super) mod converted_file;
+pub(super) mod output_file;
