@@ -128,6 +128,16 @@ impl<'a> Cycle<'a> {
         self.edges.iter().flat_map(|edge| [edge.from, edge.to]).chain(self.context.iter().copied())
     }
 
+    /// Each read with the write that it did not see.
+    pub(crate) fn misses(&self) -> impl Iterator<Item = [Step<'a>; 2]> {
+        self.edges.iter().filter_map(|edge| match *edge {
+            Edge { from: Event::Access(read), relation: Relation::Missed, to: Event::Access(write) } => {
+                Some([read, write])
+            }
+            _ => None,
+        })
+    }
+
     /// The requests in the order of their starts.
     pub(crate) fn requests(&self) -> Vec<&'a Request> {
         let mut requests: Vec<&Request> = self.events().map(Event::request).collect();

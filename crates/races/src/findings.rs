@@ -4,6 +4,7 @@ use crate::cycle::{Cycle, Doubts, Event};
 use crate::example::{example, span_of};
 use crate::remedy::remedy;
 use crate::request::{Handler, Request, SpanKey, Step};
+use crate::snapshots::depends_on_isolation;
 use crate::value::digest;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{Certainty, Race, RaceKind, fingerprint};
@@ -19,6 +20,8 @@ struct Group<'a> {
     occurrences: HashSet<u64>,
     /// A request of each handler.
     handlers: BTreeMap<&'a Handler, &'a Request>,
+    /// Whether all of them assume a level that nothing states.
+    depends_on_isolation: bool,
 }
 
 #[derive(Default)]
@@ -47,6 +50,7 @@ impl<'a> Findings<'a> {
             }
         }
 
+        let assumes_level = certainty(&cycle) == Certainty::Possible && depends_on_isolation(&cycle);
         let group = match self.groups.entry((cycle.kind, cycle.object.clone())) {
             Entry::Vacant(entry) => entry.insert(Group::of(cycle)),
             Entry::Occupied(entry) if certainty(&cycle) > certainty(&entry.get().best) => return,
@@ -61,6 +65,7 @@ impl<'a> Findings<'a> {
             }
         };
 
+        group.depends_on_isolation &= assumes_level;
         group.occurrences.insert(requests.iter().fold(0, |hash, request| digest((hash, request.key))));
         group.handlers.extend(requests.into_iter().map(|request| (&*request.handler, request)));
     }
@@ -86,7 +91,7 @@ impl<'a> Findings<'a> {
 
 impl<'a> Group<'a> {
     fn of(best: Cycle<'a>) -> Self {
-        Self { best, occurrences: HashSet::default(), handlers: BTreeMap::new() }
+        Self { best, occurrences: HashSet::default(), handlers: BTreeMap::new(), depends_on_isolation: true }
     }
 
     fn race(&self) -> Race {
@@ -105,6 +110,7 @@ impl<'a> Group<'a> {
             routes: routes.into_iter().collect(),
             wrote_same_values: best.wrote_same,
             missing: best.doubts.facts().collect(),
+            depends_on_isolation: self.depends_on_isolation,
             remedy: remedy(best).to_owned(),
             fingerprint: fingerprint(&["race", best.kind.id(), &best.object]),
             example: example(best),

@@ -37,6 +37,7 @@ mod remedy;
 mod request;
 mod rows;
 mod shapes;
+mod snapshots;
 mod sources;
 mod value;
 

@@ -34,6 +34,14 @@ pub(super) fn totals(report: &FullReport) -> Option<String> {
     })
 }
 
+/// What to set, if the first race depends on a level that nothing states.
+pub(super) fn deciding_setting(report: &FullReport) -> Option<&'static str> {
+    let first = shown(report).next().filter(|race| report.excuse(&race.fingerprint).is_none())?;
+    first.depends_on_isolation.then_some(
+        "set `isolation = \"read-committed\"` or `\"repeatable-read\"` in [races] of causet.toml: the database's level decides this race",
+    )
+}
+
 /// How long a statement may be, unless the user asks for more.
 pub(super) const STATEMENT_WIDTH: usize = 200;
 

@@ -132,3 +132,32 @@ fn each_report_has_the_race_and_its_values_only_on_request() {
     let report = serde_json::from_str(&project.run("races observed --report json", 1)).unwrap();
     assert!(jsonschema::is_valid(&schema, &report));
 }
+
+#[test]
+fn a_report_begins_with_the_level_if_that_decides_it() {
+    let project = Project::new("level");
+    for file in [
+        "released/c46daca/stored/races/mysql.jsonl",
+        "races/stacks/mysql2-server-read-committed-correct.otlp.zst",
+        "races/stacks/mysql2-snapshot-racy.otlp.zst",
+    ] {
+        fs::copy(Path::new("testdata").join(file), project.0.join("locked")).unwrap();
+        project.configure("[races]\n");
+        for command in ["races locked", "gate locked"] {
+            let said = project.run(command, 3);
+            assert!(said.starts_with("set `isolation = \"read-committed\"`"), "{file}: {said}");
+            assert!(said.contains("to prevent it: READ COMMITTED, or move the existing lock"), "{file}: {said}");
+        }
+
+        project.configure("[races]\nisolation = 'read-committed'\n");
+        project.run("races locked", 0);
+
+        project.configure("[races]\nisolation = 'repeatable-read'\n");
+        let said = project.run("races locked", 1);
+        assert!(!said.contains("set `isolation") && said.contains("move the existing lock"), "{file}: {said}");
+    }
+
+    // Without a lock, the requests race at any level.
+    fs::copy("testdata/races/stacks/pymysql-balance-racy.otlp.zst", project.0.join("unlocked")).unwrap();
+    assert!(!project.run("races unlocked --no-config", 3).contains("set `isolation"));
+}

@@ -96,3 +96,40 @@ fn a_write_without_its_text_its_time_or_a_known_language_is_counted() {
         assert_eq!((coverage.unparsed_writes, &*coverage.unparsed[0].statement), (1, name));
     }
 }
+
+#[test]
+fn the_remedy_is_no_lock_that_the_code_has() {
+    let released = [
+        "AB: BEGIN",
+        "A: SELECT n FROM t WHERE id = 1 FOR UPDATE",
+        "A: COMMIT",
+        "B: SELECT n FROM t WHERE id = 1 FOR UPDATE",
+        "B: COMMIT",
+        "AB: UPDATE t SET n = # WHERE id = 1",
+    ];
+    let late = [
+        "AB: BEGIN ISOLATION LEVEL REPEATABLE READ",
+        "AB: SELECT name FROM users WHERE id = #",
+        "A: SELECT id FROM parents WHERE id = 1 FOR UPDATE",
+        "A: SELECT count(*) FROM t WHERE k = 1",
+        "A: INSERT INTO t (k) VALUES (1)",
+        "A: COMMIT",
+        "B: SELECT id FROM parents WHERE id = 1 FOR UPDATE",
+        "B: SELECT count(*) FROM t WHERE k = 1",
+        "B: INSERT INTO t (k) VALUES (1)",
+        "B: COMMIT",
+    ];
+    let unlocked = ["AB: SELECT n FROM t WHERE id = 1", "AB: UPDATE t SET n = # WHERE id = 1"];
+
+    for (lines, remedy) in [
+        (&released[..], "one transaction"),
+        (&late, "READ COMMITTED, or SERIALIZABLE"),
+        (&unlocked, "SELECT … FOR UPDATE"),
+    ] {
+        let (races, _) = search(&[&spans(lines)], None);
+        assert!(
+            matches!(&races[..], [race] if race.remedy.starts_with(remedy) && !race.depends_on_isolation),
+            "{lines:?}: {races:#?}"
+        );
+    }
+}

@@ -10,6 +10,7 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
     let width =
         if look.verbosity > 0 { usize::MAX } else { look.width.saturating_sub(4).clamp(40, races::STATEMENT_WIDTH) };
 
+    races::deciding_setting(report).into_iter().for_each(|setting| put!(out, "{HEAD}{setting}{HEAD:#}"));
     for race in races::shown(report).take(limit) {
         if let Some(excuse) = report.excuse(&race.fingerprint) {
             put!(out, "{DIM}~ {}  {}: {}{DIM:#}", race.title(), excuse.kind.id(), excuse.reason);

@@ -28,6 +28,9 @@ pub struct Race {
     pub wrote_same_values: bool,
     /// What would have to be recorded to confirm or refute the example.
     pub missing: Vec<MissingFact>,
+    /// Whether it needs `REPEATABLE READ`, and neither a span nor `isolation` in `[races]` states the level.
+    #[serde(default)]
+    pub depends_on_isolation: bool,
     /// The usual way to prevent it.
     pub remedy: String,
     /// Identifies the race across runs. It depends on the kind and the object.
@@ -366,6 +369,9 @@ impl Race {
         match self.certainty {
             Certainty::Predicted => {
                 "the request reads and then writes, and nothing visible keeps a second one out".to_owned()
+            }
+            _ if self.depends_on_isolation => {
+                format!("only at REPEATABLE READ, MySQL's default: {}", self.kind.summary())
             }
             _ if self.wrote_same_values => format!(
                 "{}; both wrote the same values, so both probably began with the same state",
