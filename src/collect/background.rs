@@ -1,7 +1,6 @@
 //! A collector in a thread of its own that only stores spans, for verbs that record them while something else runs.
 
 use super::counters::Counters;
-use super::refusal::Refusal;
 use super::{Addresses, CollectOptions, Collector, Publish, StoreOptions};
 use crate::pipeline::Context;
 use causet_checkers::verdict::CauseKind;
@@ -48,17 +47,10 @@ impl BackgroundCollector {
     }
 
     pub(crate) fn arrivals(&self) -> Arrivals {
-        // A script that waits for the port is refused too, but has sent no spans.
-        let refused = Refusal::ALL.iter().zip(&self.counters.refused);
-        let exports = refused.filter(|(refusal, _)| !matches!(refusal, Refusal::NotFound | Refusal::Method));
         Arrivals {
             spans: self.counters.spans.load(Ordering::Relaxed),
             rejected_spans: self.counters.rejected_spans.load(Ordering::Relaxed),
-            refused_exports: exports
-                .map(|(_, count)| count)
-                .chain([&self.counters.misdirected_exports])
-                .map(|count| count.load(Ordering::Relaxed))
-                .sum(),
+            refused_exports: self.counters.refused_exports(),
         }
     }
 

@@ -53,6 +53,21 @@ impl Counters {
         }
     }
 
+    pub(super) fn refused_exports(&self) -> u64 {
+        // A script that waits for the port is refused too, but has sent no spans.
+        let refused = Refusal::ALL.iter().zip(&self.refused);
+        let exports = refused.filter(|(refusal, _)| !matches!(refusal, Refusal::NotFound | Refusal::Method));
+        exports
+            .map(|(_, count)| count)
+            .chain([&self.misdirected_exports])
+            .map(|count| count.load(Ordering::Relaxed))
+            .sum()
+    }
+
+    pub(super) fn has_refused_spans(&self) -> bool {
+        self.refused_exports() + self.rejected_spans.load(Ordering::Relaxed) > 0
+    }
+
     /// Everything in the Prometheus text format. `held` bytes are in memory for requests in progress.
     pub(super) fn prometheus(&self, held: u64) -> String {
         let mut text = String::new();

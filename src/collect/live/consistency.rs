@@ -1,5 +1,6 @@
 //! Passes the operations that spans carry to a [`Monitor`], and turns what it finds into reports.
 
+use super::final_check::{FinalCheck, FinalVerdict, Undecided};
 use super::summary::CheckSummary;
 use crate::collect::counters::Counters;
 use crate::extract::{Stream, extraction};
@@ -32,6 +33,8 @@ pub(super) struct Consistency {
     /// Errors to report with the next results.
     notices: Vec<MonitorEvent<Report>>,
     summary: CheckSummary,
+    /// `None` once the check has ended.
+    final_check: Option<FinalCheck>,
 }
 
 impl Consistency {
@@ -49,11 +52,16 @@ impl Consistency {
             errors,
             notices,
             summary,
+            final_check: Some(FinalCheck::new(delay)),
         }
     }
 
     /// Adds the operations of some spans.
     pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
+        if let Some(check) = &mut self.final_check {
+            check.add(spans, now);
+        }
+
         let now = now - self.began;
         let extracted = extraction(spans, &self.options.rules, &json_value, Some(&mut self.stream));
         Counters::add(&self.counters.malformed_operations, extracted.unusable().len() as u64);
@@ -81,6 +89,13 @@ impl Consistency {
     /// Some spans were omitted, because they arrived too fast.
     pub(super) fn miss(&mut self, now: Instant) {
         self.monitor.miss(now - self.began);
+        self.omit_final_check(Undecided::MissedSpans);
+    }
+
+    pub(super) fn omit_final_check(&mut self, reason: Undecided) {
+        if let Some(check) = &mut self.final_check {
+            check.give_up(reason);
+        }
     }
 
     /// Checks what has changed, and returns violations, corrections and new errors.
@@ -113,10 +128,33 @@ impl Consistency {
         self.summary.early > 0
     }
 
-    /// Ends the check. Spans that exporters still hold could explain what can't be judged yet, so that is only counted.
-    pub(super) fn finish(&mut self, now: Instant) -> CheckSummary {
-        self.summary.waiting = self.monitor.waiting(now - self.began);
-        std::mem::take(&mut self.summary)
+    /// Ends the check, and checks the operations that are left. `publish` gets a violation among them.
+    pub(super) fn finish(&mut self, now: Instant, publish: impl FnOnce(&Report)) -> CheckSummary {
+        let mut summary = std::mem::take(&mut self.summary);
+        summary.waiting = self.monitor.waiting(now - self.began);
+        if self.counters.has_refused_spans() {
+            self.omit_final_check(Undecided::MissedSpans);
+        }
+
+        // A violation that stands has decided the run, and would be reported twice.
+        let is_needed = summary.early + summary.waiting > 0 && summary.violations == 0;
+        let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
+
+        // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
+        // verdict can't pass anyway, so it gets that of `causet check`.
+        let may_be_cut_off = check.may_be_cut_off(now);
+        match check.run(&self.options) {
+            Ok(FinalVerdict::Holds) => summary.settle(),
+            Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.is_too_short() => {
+                summary.settle();
+                summary.add(&report);
+                summary.assumes_all_spans = may_be_cut_off;
+                publish(&report);
+            }
+            Ok(FinalVerdict::Violated(_)) => summary.undecided = Some(Undecided::CutOff),
+            Err(reason) => summary.undecided = Some(reason),
+        }
+        summary
     }
 }
 
@@ -231,6 +269,61 @@ mod tests {
 
     fn in_order(lines: &[&str]) -> Vec<Answer> {
         verdicts("database", &(1..).zip(lines.iter().map(|line| redis(line))).collect::<Vec<_>>())
+    }
+
+    /// A run of 100 s in which operations on a queue arrive together. They begin at `epoch`, in seconds since 1970.
+    fn queue_run(dequeued: &str, epoch: u64, arrival: u64, is_missed: bool) -> CheckSummary {
+        let begin = Instant::now();
+        let at = |second| begin + Duration::from_secs(second);
+        let mut checks = Consistency::new(&CheckOptions::default(), Duration::from_secs(10), &Arc::default(), begin);
+
+        // The live check judges the queue `b`, in the middle of the run.
+        let operations = [
+            (arrival, "a", "enqueue", "1"),
+            (arrival, "a", "enqueue", "2"),
+            (arrival, "a", "dequeue", dequeued),
+            (50, "b", "enqueue", "3"),
+        ];
+        for second in 0..100 {
+            for (id, (_, key, function, value)) in (1..).zip(operations).filter(|(_, operation)| operation.0 == second)
+            {
+                let side = if function == "dequeue" { "causet.op.output" } else { "causet.op.input" };
+                let mut builder = StoreBuilder::new();
+                let pairs = [("causet.op.f", function), ("causet.op.key", key), (side, value)]
+                    .map(|(name, value)| (builder.string(name), Any::Str(builder.string(value))));
+                let attributes = builder.rows(&pairs);
+                let start = (epoch + second) * 1_000_000_000 + id * 10_000_001;
+                builder.span(NewSpan {
+                    trace_id: id.into(),
+                    id,
+                    start,
+                    end: start + 9,
+                    attributes,
+                    ..NewSpan::default()
+                });
+                checks.add(&builder.finish(), at(second));
+            }
+            assert!(checks.judge(at(second)).is_empty());
+        }
+
+        if is_missed {
+            checks.miss(at(100));
+        }
+        checks.finish(at(100), |_| {})
+    }
+
+    #[test]
+    fn the_ends_of_a_long_run_are_violated_only_if_it_is_not_cut_off() {
+        let (past, future) = (1, 9_000_000_000);
+        for (epoch, arrival, is_cut_off) in [(future, 1, false), (past, 1, true), (future, 95, true)] {
+            let correct = queue_run("1", epoch, arrival, false);
+            assert_eq!((correct.violations, correct.warning()), (0, None));
+
+            let broken = queue_run("2", epoch, arrival, false);
+            assert_eq!(broken.violations, u64::from(!is_cut_off), "{epoch} {arrival}");
+            assert_eq!(matches!(broken.undecided, Some(Undecided::CutOff)), is_cut_off);
+        }
+        assert!(matches!(queue_run("1", future, 1, true).undecided, Some(Undecided::MissedSpans)));
     }
 
     #[test]

@@ -7,6 +7,7 @@
 mod analysis;
 mod arrival;
 mod consistency;
+mod final_check;
 mod summary;
 #[cfg(test)]
 mod tests;
@@ -21,6 +22,7 @@ use crate::outcome::{FullReport, Report};
 use crate::pipeline::{CheckOptions, Context, Data};
 use crate::store::{SpanLog, SpanStore};
 use consistency::Consistency;
+use final_check::Undecided;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -89,7 +91,7 @@ impl Live {
         context: &Context,
     ) -> Self {
         let (checks, summaries) =
-            options.checks.iter().map(|check| start_check(check, options.delay, counters, publish, context)).unzip();
+            options.checks.iter().map(|check| start_check(check, options, counters, publish, context)).unzip();
         let mut traces = LiveTraces::new(options, Instant::now());
         traces.counters = Arc::clone(counters);
         let share = Arc::clone(&traces.share);
@@ -155,15 +157,20 @@ impl Live {
 /// Starts the thread of one check. It fills in the summary when it ends.
 fn start_check(
     check: &CheckOptions,
-    delay: Duration,
+    options: &CollectOptions,
     counters: &Arc<Counters>,
     publish: &Publish,
     context: &Context,
 ) -> (Worker, Arc<Mutex<CheckSummary>>) {
+    let delay = options.delay;
     let mut operations = Consistency::new(check, delay, counters, Instant::now());
+    if options.cluster.is_some() {
+        operations.omit_final_check(Undecided::SeveralInstances);
+    }
+
     let mut early_warning = Some(format!(
         "only reads and writes are checked from the start: queues and stacks after {delay:?}, other objects after {:?}; \
-         start the collector that much earlier, or lower --max-delay",
+         earlier operations wait until the collector ends",
         2 * delay
     ));
     let summary = Arc::<Mutex<CheckSummary>>::default();
@@ -179,7 +186,7 @@ fn start_check(
                 context.warn(&warning);
             }
             if matches!(task, Task::End) {
-                let summary = operations.finish(now);
+                let summary = operations.finish(now, |report| publish(report));
                 summary.warning().iter().for_each(|warning| context.warn(warning));
                 *result.lock().unwrap_or_else(PoisonError::into_inner) = summary;
             }

@@ -1,5 +1,6 @@
 //! What a live check has found, and what it has not looked at: silence about those operations is no pass.
 
+use super::final_check::Undecided;
 use crate::outcome::{Answer, Report};
 use crate::units::counted;
 use std::collections::BTreeSet;
@@ -14,6 +15,10 @@ pub(crate) struct CheckSummary {
     pub(super) operations: u64,
     pub(super) early: u64,
     pub(super) waiting: u64,
+    /// Why the final check has not decided those either.
+    pub(super) undecided: Option<Undecided>,
+    /// Whether the final check has reported a violation in a run that may be cut off.
+    pub(super) assumes_all_spans: bool,
 }
 
 impl CheckSummary {
@@ -28,16 +33,27 @@ impl CheckSummary {
         }
     }
 
+    /// Notes that the final check has decided the operations that were left.
+    pub(super) fn settle(&mut self) {
+        self.early = 0;
+        self.waiting = 0;
+    }
+
     /// Whether there were operations, but the run was too short to check any.
     pub(crate) fn is_too_short(&self) -> bool {
         self.operations > 0 && self.early + self.waiting >= self.operations
     }
 
     pub(super) fn warning(&self) -> Option<String> {
+        if self.assumes_all_spans {
+            return Some("the violation assumes that all spans have arrived; let the collector start before the system and end after it".to_owned());
+        }
+
         let Self { early, waiting, .. } = self;
+        let reason = self.undecided.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
         (early + waiting > 0).then(|| {
             format!(
-                "not checked live: the first {early} and the last {waiting} of {}; `causet check` checks all in a --store",
+                "not checked live: the first {early} and the last {waiting} of {}{reason}; `causet check` checks all in a --store",
                 counted(self.operations, "operation")
             )
         })

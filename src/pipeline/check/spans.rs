@@ -25,6 +25,14 @@ fn undecided(spans: &SpanStore) -> Option<String> {
 }
 
 impl CheckOptions {
+    /// Checks spans that come from no file.
+    #[cfg(feature = "collect")]
+    pub(crate) fn received_spans(&self, spans: &SpanStore, name: &str, context: &Context) -> crate::outcome::Report {
+        let mut report = FullReport::default();
+        self.spans(spans, Source { input: name, known_as: name, ..Source::default() }, context, &mut report);
+        report.report
+    }
+
     pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut FullReport) {
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, None);
         if let Some(selected) = source.selected {
