@@ -179,7 +179,7 @@ impl Destinations {
                 limit: rows(if global.quiet && command == "analyze" { 5 } else { 15 }),
                 waterfall: rows(60),
                 verbosity,
-                rules: crate::cli::commands::rules,
+                rules: crate::cli::registries::rules,
             },
             asked: reporting.clone(),
             privacy: Arc::new(Privacy::new(global.show_values)),

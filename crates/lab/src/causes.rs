@@ -2,7 +2,7 @@
 //! effects of faults, and the writes that each result shows.
 
 use super::Experiment;
-use super::diagnosis::mechanism_of;
+use super::labels::mechanism_of;
 use crate::node::record::{RecordedId, RecordedKind, Recorder};
 use crate::node::{NodeId, Performed, Response};
 use crate::outcome::Mechanism;

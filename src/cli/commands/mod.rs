@@ -38,8 +38,6 @@ mod trial;
 #[cfg(feature = "collect")]
 pub(super) mod view;
 
-pub(super) use super::registries::rules;
-
 use super::args::Global;
 use clap::{Parser, Subcommand};
 

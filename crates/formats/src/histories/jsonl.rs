@@ -6,8 +6,8 @@
 use super::assemble::Assembly;
 use super::infer::is_operation;
 use super::jsonl_line::{Says, parse_line};
-use crate::input::is_indented;
 use crate::stream::at::{At, BOM};
+use crate::stream::filter::is_indented;
 use crate::stream::hits::HitsPage;
 use crate::stream::lines::{Lines, Piece, each_line, is_comment};
 use crate::syntax::records::{self, InnerPositions, Notation, Records, SAMPLE};

@@ -39,7 +39,6 @@ mod untimed;
 mod unused;
 mod values;
 
-pub(super) use crate::text::names::covers;
 pub(super) use assemble::Assembly;
 pub(super) use infer::is_operation;
 #[doc(hidden)]

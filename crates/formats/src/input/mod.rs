@@ -20,16 +20,15 @@ use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
 use crate::stream::archive::escaped;
 use crate::stream::filter::LineFilter;
-pub(super) use crate::stream::filter::is_indented;
 #[doc(hidden)]
 pub use crate::stream::hits::HitsPage;
+use crate::stream::source::PageShape;
 use crate::stream::source::Watch;
-pub(crate) use crate::stream::window::MAX_SEARCH_BYTES;
 use crate::text::hive::HivePartition;
 use crate::traces::otlp::segment;
 use crate::traces::otlp::segment::{FileKind, StoreName};
 use crate::traces::parquet;
-use crate::traces::records::{self, PageShape};
+use crate::traces::records;
 use crate::{Format, HEAD, Layout, ReadOptions, Reading, Source};
 use causet_checkers::history::History;
 pub use ignore::{HIDDEN, IgnoreRules};

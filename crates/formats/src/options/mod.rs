@@ -52,7 +52,7 @@ impl ReadOptions {
     /// Whether a field of a history is one of them, or a part of one.
     #[doc(hidden)]
     pub fn ignores(&self, path: &str) -> bool {
-        self.ignored().any(|entry| super::histories::covers(entry, path))
+        self.ignored().any(|entry| crate::text::names::covers(entry, path))
     }
 }
 

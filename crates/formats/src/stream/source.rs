@@ -57,7 +57,7 @@ pub struct Source {
     /// The fields of a history that the reader did not understand.
     pub(crate) unread_fields: Vec<crate::outcome::UnreadField>,
     /// For the pages of an export: their shape, and whether the last one has a token for a further page.
-    pub(crate) pages: Option<(crate::traces::records::PageShape, bool)>,
+    pub(crate) pages: Option<(PageShape, bool)>,
     /// The responses to a search among its documents.
     pub(crate) hits: Vec<crate::stream::hits::HitsPage>,
     /// A read without a result, which is taken for null although nothing shows that it means that.

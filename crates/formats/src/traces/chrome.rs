@@ -5,9 +5,9 @@
 
 use super::records::Draft;
 use super::records::span::SpanRecords;
-use crate::input::MAX_SEARCH_BYTES;
 use crate::statistics::fnv1a;
 use crate::stream::at::At;
+use crate::stream::window::MAX_SEARCH_BYTES;
 use crate::syntax::records::{self, Notation, Records};
 use crate::text::names::{field, fields};
 use crate::text::times::TimeUnit;

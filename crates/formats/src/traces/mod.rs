@@ -9,9 +9,10 @@ pub mod otlp;
 #[doc(hidden)]
 pub mod parquet;
 pub(super) mod records;
+mod scalars;
 mod shared_spans;
 pub(super) mod shiviz;
 pub(super) mod zipkin;
 
 #[doc(hidden)]
-pub use records::recorded_trace_id;
+pub use scalars::recorded_trace_id;

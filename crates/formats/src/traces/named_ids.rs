@@ -2,19 +2,13 @@
 //!
 //! A damaged id must not pass for a name, because its span would silently leave its trace.
 
+use super::scalars::is_short_word;
 use crate::statistics::fnv1a;
 use crate::{HEAD, Source};
 use std::io;
 
 const SPAN_DIGITS: usize = 16;
 const TRACE_DIGITS: usize = 32;
-
-/// Whether an id is a word that is too short to be a damaged id, even one in base64.
-pub(super) fn is_short_word(id: &[u8]) -> bool {
-    id.len() < 11
-        && id.iter().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(byte))
-        && !id.iter().all(u8::is_ascii_hexdigit)
-}
 
 fn has_layout_of_uuid(id: &[u8]) -> bool {
     id.split(|byte| *byte == b'-').map(<[u8]>::len).eq([8, 4, 4, 4, 12])

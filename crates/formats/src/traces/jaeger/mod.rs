@@ -9,7 +9,7 @@ mod write;
 use super::otlp::json_decode::{
     EventFields, Level, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields, each,
 };
-use super::otlp::json_sink::base64;
+use super::scalars::{base64, padded, text};
 use super::{named_ids, otlp};
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Seed, Text, message};
 use crate::{Format, Reading, Source, Writes};
@@ -274,17 +274,6 @@ pub(crate) fn nanoseconds(value: &Scalar<'_>) -> Result<u64, String> {
     micros.checked_mul(1000).ok_or_else(|| format!("{micros} microseconds are beyond 64 bits of nanoseconds"))
 }
 
-/// Adds the leading zeros that Jaeger may omit from an id, or derives an id from a name.
-pub(crate) fn padded<'de>(id: &Text<'de>, digits: usize) -> Text<'de> {
-    if named_ids::is_short_word(&id.0) {
-        return text(format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied())));
-    }
-    if id.0.len() >= digits || id.is_empty() || !id.0.iter().all(u8::is_ascii_hexdigit) {
-        return id.clone();
-    }
-    Text(Cow::Owned([&b"0".repeat(digits - id.0.len()), &*id.0].concat()))
-}
-
 fn link<'de>(reference: &Reference<'de>) -> LinkFields<'de> {
     let kind = Text(Cow::Owned(reference.kind.0.to_ascii_lowercase()));
     let kind = KeyValue::new(text(REFERENCE_TYPE), AnyValue::Str(kind));
@@ -485,13 +474,6 @@ pub(crate) fn plain(value: Scalar<'_>) -> AnyValue<'_> {
         value @ Scalar::Float(_) => AnyValue::Double(value),
         value => AnyValue::Int(value),
     }
-}
-
-pub(crate) fn text<'de>(text: impl Into<Cow<'de, str>>) -> Text<'de> {
-    Text(match text.into() {
-        Cow::Borrowed(text) => Cow::Borrowed(text.as_bytes()),
-        Cow::Owned(text) => Cow::Owned(text.into_bytes()),
-    })
 }
 
 #[cfg(test)]

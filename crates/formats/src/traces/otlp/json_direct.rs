@@ -5,13 +5,14 @@
 //! and the caller decodes the whole document again. A test compares both paths on random and damaged documents.
 
 use super::json_decode::{Level, Place, Sink, Span};
-use super::json_sink::{base64, is_none, span_id, trace_id};
+use super::json_sink::{is_none, span_id, trace_id};
 use crate::Reading;
 use crate::store::{
     Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, StoreBuilder, Sym,
 };
 use crate::syntax::json::{At, Decode};
 use crate::syntax::json_cursor::{JsonCursor, object};
+use crate::traces::scalars::base64;
 use memchr::memmem::Finder;
 use std::cell::Cell;
 use std::sync::LazyLock;

@@ -14,6 +14,7 @@ use crate::store::{
 use crate::syntax::json::{AnyValue, KeyValue, ONCE, Scalar, Text};
 use crate::trace_context::not_zero;
 use crate::traces::named_ids;
+use crate::traces::scalars::base64;
 use std::cell::Cell;
 
 const KINDS: &[&str] = &[
@@ -243,22 +244,4 @@ fn id_bytes<const N: usize>(name: &str, text: &[u8]) -> Result<[u8; N], String> 
         id = bytes.try_into().map_err(|_| wrong())?;
     }
     not_zero(id).map_err(|reason| format!("{name} is {reason}"))
-}
-
-/// Decodes base64 in the standard or URL-safe alphabet; padding is optional.
-pub(crate) fn base64(text: &[u8]) -> Result<Vec<u8>, String> {
-    use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
-    use base64::{Engine, alphabet};
-    const LENIENT: GeneralPurposeConfig =
-        GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent);
-    const STANDARD: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, LENIENT);
-    let standard: Vec<u8> = text
-        .iter()
-        .map(|byte| match byte {
-            b'-' => b'+',
-            b'_' => b'/',
-            other => *other,
-        })
-        .collect();
-    STANDARD.decode(standard).map_err(|error| format!("not base64: {error}"))
 }

@@ -2,10 +2,11 @@
 
 use super::json_decode::{Level, ResourceFields, ScopeFields, Sink};
 use super::json_parts::{LOGS, deserializer, fields, is_among, items};
-use super::json_sink::{base64, is_none, span_id, trace_id};
+use super::json_sink::{is_none, span_id, trace_id};
 use super::logs;
 use crate::syntax::json::{AnyValue, At, Decode, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
 use crate::syntax::json_cursor::JsonCursor;
+use crate::traces::scalars::base64;
 use opentelemetry_proto::tonic::common::v1 as common;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::logs::v1::{LogRecord, SeverityNumber};

@@ -30,10 +30,8 @@ use roles::has_usual_fields;
 use span::SpanRecords;
 use std::io;
 
-pub(crate) use crate::stream::source::PageShape;
 pub(crate) use collector_debug::FORMAT as COLLECTOR_DEBUG;
 pub(crate) use dotnet::FORMAT as DOTNET;
-pub use values::recorded_trace_id;
 
 pub(crate) const JSON: Format = Format {
     layout: Layout::PrintedRecords,

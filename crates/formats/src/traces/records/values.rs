@@ -1,21 +1,12 @@
 //! Ids, flags, attributes and lists in the forms that exporters give them.
 
-use crate::json_text;
 use crate::syntax::json::{AnyValue, KeyValue, MAX_DEPTH, Scalar, Text};
 use crate::syntax::literal;
 use crate::text::names::{field, fields, plain_name};
 use crate::text::times::magnitude;
-use crate::traces::jaeger::{padded, text};
-use crate::traces::otlp::json_sink::base64;
+pub(super) use crate::traces::scalars::{any_id, id, text_of};
+use crate::traces::scalars::{padded, text};
 use causet_checkers::history::Value;
-
-pub(super) fn text_of(value: &Value) -> Text<'static> {
-    match value {
-        Value::Nil => Text::default(),
-        Value::Str(string) => text(string.to_string()),
-        other => text(json_text(other)),
-    }
-}
 
 /// Whether a cell says that it has no value.
 pub(super) fn is_missing(value: &Value) -> bool {
@@ -49,47 +40,6 @@ pub(super) fn truth(value: &Value) -> Option<bool> {
 pub(super) fn is_raised(value: &Value) -> bool {
     let is_denial = |text: &str| matches!(&*plain_name(text), "ok" | "success" | "noerror");
     truth(value).unwrap_or_else(|| !value.as_str().is_some_and(is_denial))
-}
-
-/// An id with so many hexadecimal digits: from fewer, with `0x` or dashes, in base64, or as a decimal number in JSON.
-pub(super) fn id(value: &Value, digits: usize) -> Text<'static> {
-    let hex = match value {
-        Value::Int(number) => format!("{:x}", *number as u64),
-        Value::BigInt(number) => {
-            number.parse::<u128>().map_or_else(|_| number.to_string(), |number| format!("{number:x}"))
-        }
-        Value::Str(id) if matches!(&**id, "null" | "None" | "NULL" | "\\N" | "NaN" | "nan" | "-") => String::new(),
-        Value::Str(id) if id.ends_with('=') => base64(id.as_bytes()).map_or_else(|_| id.to_string(), hex::encode),
-        Value::Str(id) if id.len() == 36 => id.replace('-', ""),
-        // Too long to be hexadecimal.
-        Value::Str(id)
-            if id.len() > digits
-                && !id.starts_with('0')
-                && let Ok(number) = id.parse::<u64>() =>
-        {
-            format!("{number:x}")
-        }
-        Value::Str(id) => id.trim().trim_start_matches("0x").to_owned(),
-        other => return text_of(other),
-    };
-    padded(&text(hex), digits)
-}
-
-/// An id as text. One that is not hexadecimal or too long, such as `|4bf9.a1.` or a UUID for a span, gets an id of its own.
-pub(super) fn any_id(value: &Value, digits: usize) -> Value {
-    if matches!(value, Value::Map(_)) || matches!(value.as_str(), Some("-1")) || value.as_int() == Some(-1) {
-        return value.clone();
-    }
-    let id = id(value, digits);
-    match id.0.len() <= digits && id.0.iter().all(u8::is_ascii_hexdigit) {
-        true => Value::str(&id.as_str()),
-        false => Value::str(&format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied()))),
-    }
-}
-
-/// The id that a trace gets if its records call it by this text.
-pub fn recorded_trace_id(text: &str) -> Option<u128> {
-    u128::from_str_radix(any_id(&Value::str(text), 32).as_str()?, 16).ok()
 }
 
 /// The id of the trace in a span, a context or a reference. Thrift has it in two halves.

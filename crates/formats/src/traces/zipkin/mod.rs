@@ -9,10 +9,11 @@
 
 mod write;
 
-use super::jaeger::{DROPPED, KINDS, STATUS_CODES, Tags, nanoseconds, padded, plain, text, times};
+use super::jaeger::{DROPPED, KINDS, STATUS_CODES, Tags, nanoseconds, plain, times};
 use super::otlp;
 use super::otlp::json_decode::{EventFields, Level, LinkFields, ResourceFields, Sink, SpanFields, each};
 use super::records::is_span;
+use super::scalars::{padded, text};
 use super::shared_spans::part_shared;
 use crate::calls::undecided::{UNDECIDED_KEY, UNREAD_KEY};
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Text, message};
