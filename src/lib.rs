@@ -99,7 +99,9 @@ pub use causet_harness::probe;
 #[doc(inline)]
 pub use causet_harness::served;
 #[doc(inline)]
-pub use causet_harness::{external, maelstrom, runner as harness};
+pub use causet_harness::{maelstrom, runner as harness};
+#[doc(inline)]
+pub use causet_platform::external;
 #[doc(inline)]
 pub use causet_render as report;
 #[doc(inline)]

@@ -1,12 +1,13 @@
 //! Command-line arguments, parsed by clap. The verbs in `commands/` interpret them.
 
 use super::ids::Ids;
-use crate::config::{self, Loaded};
 use crate::formats::input::{IgnoreRules, is_backend};
 use crate::formats::{Format, InputLimits, KeyMode, UnknownFields};
 use crate::outcome::{InputError, Severity};
-use crate::pipeline::{self, Filter, Moment, Plan, TracePrefix, quoted};
+use crate::pipeline::plan::Plan;
+use crate::pipeline::{self, Filter, Moment, TracePrefix, quoted};
 use crate::units::{duration, size};
+use causet_gate::config::{self, Loaded};
 use clap::{Args, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -191,8 +192,7 @@ impl Configuration {
     pub(super) fn load(&self) -> Result<Option<Loaded>, InputError> {
         let loaded = self.find()?;
         if let Some(loaded) = &loaded {
-            let parts = [toml::Value::try_from(&loaded.config), toml::Value::try_from(&loaded.later)];
-            parts.iter().flatten().for_each(super::passwords::learn);
+            toml::Value::try_from(&loaded.config).iter().for_each(super::passwords::learn);
         }
         Ok(loaded)
     }
@@ -260,10 +260,10 @@ enum UnknownFieldsArgument {
 
 impl Fields {
     pub(super) fn apply(&self, loaded: &mut Loaded) {
-        loaded.unknown_fields = match self.unknown_fields {
+        loaded.config.unknown_fields = match self.unknown_fields {
             Some(UnknownFieldsArgument::Deny) => UnknownFields::Deny,
             Some(UnknownFieldsArgument::Warn) => UnknownFields::Warn,
-            None => loaded.unknown_fields,
+            None => loaded.config.unknown_fields,
         };
         loaded.ignored_fields.clone_from(&self.ignore_field);
     }

@@ -1,7 +1,7 @@
 //! A command of the user's that a verb runs.
 
 use super::limits;
-use causet_harness::job::{EndSignal, ShellJob};
+use causet_platform::job::{EndSignal, ShellJob};
 use std::process::{Command, ExitStatus};
 use std::thread::sleep;
 use std::time::{Duration, Instant};

@@ -11,7 +11,7 @@ use super::progress::Display;
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::{self, Context, Limits};
 use causet_checkers::verdict::CauseKind;
-use causet_harness::job::EndSignal;
+use causet_platform::job::EndSignal;
 use causet_traces::private::Privacy;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};

@@ -1,9 +1,10 @@
 //! The arguments that `view` and `mcp` share.
 
 use super::args::{self, Global};
-use crate::config::Loaded;
 use crate::formats::KeyMode;
-use crate::pipeline::{Context, Inputs, ignore_rules};
+use crate::pipeline::plan::ignore_rules;
+use crate::pipeline::{Context, Inputs};
+use causet_gate::config::Loaded;
 
 /// The help for the inputs of a server, which can't read standard input again.
 pub(super) const INPUTS: &str = "Files, folders, archives, globs, or backends: jaeger+URL, tempo+URL, zipkin+URL";

@@ -1,5 +1,10 @@
 //! The modules of the inner crates that have earlier names: their exports, with deprecated aliases beside them.
 //! `docs/reference/upgrading.md` lists the successors of the types that were removed.
+//!
+//! The files beside this one have released types that can't gain a field, and convert them to the inner ones.
+
+pub mod config;
+pub(crate) mod plan;
 
 /// Raft, Paxos and the other included systems, each with its invariants and known bugs.
 pub mod algorithms {
@@ -57,20 +62,6 @@ pub mod causal {
     }
 }
 
-/// `causet.toml`: the checks of a project, in the working folder or the nearest folder above it.
-pub mod config {
-    pub use causet_gate::config::*;
-
-    aliases! {
-        Detector = config::DetectorConfig;
-        Key = config::KeyOption;
-        Kind = config::SpanKindName;
-        Level = outcome::Severity;
-        Rule = config::RuleConfig;
-        Shrink = config::ShrinkOption;
-    }
-}
-
 /// Detectors: what is wrong in a group of traces, alone or compared with a reference.
 pub mod detect {
     pub use causet_analyses::detect::{
@@ -111,7 +102,7 @@ pub mod formats {
 /// The gate: judges traces and histories by the checks and expectations of `causet.toml`.
 pub mod gate {
     pub use causet_gate::judge::judge;
-    pub use causet_gate::{DOCUMENTATION, Expression, complete, contradictions, parse, rules, suppress};
+    pub use causet_gate::{DOCUMENTATION, Expression, complete, contradictions, parse};
     pub(crate) use causet_gate::{Evidence, Results};
 
     aliases! {
@@ -136,6 +127,17 @@ pub mod gate {
             Expectation = gate::judge::Expression;
             Wrong = gate::judge::SyntaxError;
         }
+    }
+
+    /// The rules of `[extract]`.
+    pub mod rules {
+        pub use crate::compat::plan::rules;
+    }
+
+    /// `[[suppress]]`: accepted problems, each with a reason and optionally an expiry date.
+    pub mod suppress {
+        pub use crate::compat::plan::suppressions;
+        pub use causet_gate::suppress::{Suppression, apply};
     }
 
     /// The grammar of expectations.

@@ -27,6 +27,7 @@ mod released;
 pub(crate) mod systems;
 mod traces;
 
+pub use crate::compat::plan::{Plan, consensus_names, ignore_rules, update_baseline, with_defaults};
 pub(crate) use any_size::by_test;
 #[cfg(any(feature = "collect", feature = "mcp"))]
 pub(crate) use any_size::explorer;
@@ -52,8 +53,9 @@ pub use context::memory::available_memory;
 pub(crate) use context::search::has_comparison;
 pub(crate) use context::shell::{input_again, quoted};
 pub use context::{Context, Done, Limits, Progress};
-pub use gate::baseline::{BaselineUpdate, is_conclusive, update_baseline};
-pub use gate::plan::{Plan, PlannedExpectation, consensus_names, ignore_rules, key_mode, with_defaults};
+pub use gate::baseline::{BaselineUpdate, is_conclusive};
+pub(crate) use gate::plan;
+pub use gate::plan::{PlannedExpectation, key_mode};
 pub(crate) use inputs::kept;
 #[cfg(feature = "collect")]
 pub(crate) use inputs::merged::FILES_PER_MERGE;

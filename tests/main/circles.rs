@@ -1,4 +1,4 @@
-//! Circles of imports between the modules of a folder. No crate has one.
+//! Circles of imports between the modules of a folder. No crate has one, and the crates keep their layers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -10,7 +10,7 @@ const LAYERS: &str = "suggest intern order history verdict budget explain vocabu
 /// A module as its path from the root of the crate.
 type Module = Vec<String>;
 
-/// The code of each module, without comments, tests, and re-exports that only keep a released path.
+/// The code of each module, without comments and tests.
 fn read(folder: &Path, module: &[String], found: &mut BTreeMap<Module, String>) {
     for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
         let name = path.file_stem().unwrap().to_str().unwrap();
@@ -27,9 +27,7 @@ fn read(folder: &Path, module: &[String], found: &mut BTreeMap<Module, String>) 
             .lines()
             .take_while(|line| !line.ends_with("mod tests {"))
             .filter(|line| !line.trim().starts_with("//"));
-        let code = lines.collect::<Vec<_>>().join("\n");
-        let is_shown = |statement: &&str| !(statement.contains("#[doc(hidden)]") && statement.contains("pub use"));
-        found.insert(own, code.split_inclusive(';').filter(is_shown).collect());
+        found.insert(own, lines.collect::<Vec<_>>().join("\n"));
     }
 }
 
@@ -46,8 +44,8 @@ fn paths(text: &str) -> Vec<Module> {
     }
 }
 
-/// The module that defines what a path names, through the `use` lines of the modules on the way.
-fn resolve(modules: &BTreeMap<Module, String>, from: &Module, path: &[String]) -> Module {
+/// The last module that a path names, and the item in it.
+fn walk<'p>(modules: &BTreeMap<Module, String>, from: &Module, path: &'p [String]) -> (Module, Option<&'p String>) {
     let mut at = from.clone();
     for name in path {
         let child = [&at[..], std::slice::from_ref(name)].concat();
@@ -56,28 +54,34 @@ fn resolve(modules: &BTreeMap<Module, String>, from: &Module, path: &[String]) -
             "crate" => at.clear(),
             "super" => drop(at.pop()),
             _ if modules.contains_key(&child) => at = child,
-            _ => {
-                let mut used = modules[&at].split("use ").skip(1).flat_map(paths);
-                let source = used.find(|source| source.len() > 1 && source.last() == Some(name));
-                let is_own = |first: &String| {
-                    ["crate", "super"].contains(&&**first)
-                        || modules.contains_key(&[&at[..], std::slice::from_ref(first)].concat())
-                };
-                return source
-                    .filter(|source| is_own(&source[0]))
-                    .map_or_else(|| at.clone(), |source| resolve(modules, &at, &source));
-            }
+            _ => return (at, Some(name)),
         }
     }
-    at
+    (at, None)
+}
+
+/// The module that defines what a path names, through the `use` lines of the modules on the way.
+fn resolve(modules: &BTreeMap<Module, String>, from: &Module, path: &[String]) -> Module {
+    let (at, item) = walk(modules, from, path);
+    let mut used = modules[&at].split("use ").skip(1).flat_map(paths);
+    let source = used.find(|source| source.len() > 1 && source.last() == item);
+    let is_own = |first: &String| {
+        ["crate", "super"].contains(&&**first) || modules.contains_key(&[&at[..], std::slice::from_ref(first)].concat())
+    };
+    source.filter(|source| is_own(&source[0])).map_or_else(|| at.clone(), |source| resolve(modules, &at, &source))
 }
 
 /// Pairs of modules in one folder of which the first imports the second. A folder stands for all that is in it.
+/// A path imports both the module that it names and the one that defines its item.
 fn imports(modules: &BTreeMap<Module, String>) -> BTreeSet<(Module, Module)> {
     let mut found = BTreeSet::new();
     for (module, code) in modules {
+        // A hidden re-export only keeps a released path.
+        let is_shown = |statement: &&str| !(statement.contains("#[doc(hidden)]") && statement.contains("pub use"));
+        let code: String = code.split_inclusive(';').filter(is_shown).collect();
         let starts = ["crate::", "super::"].into_iter().flat_map(|prefix| code.match_indices(prefix));
         for path in starts.filter(|(at, _)| !code[..*at].ends_with([':', '$'])).flat_map(|(at, _)| paths(&code[at..])) {
+            let (named, _) = walk(modules, module, &path);
             let target = resolve(modules, module, &path);
             let is_layered = modules.contains_key(&["specification".to_owned()][..]);
             assert!(
@@ -85,8 +89,10 @@ fn imports(modules: &BTreeMap<Module, String>) -> BTreeSet<(Module, Module)> {
                 "{module:?} imports {path:?} from the root of the crate"
             );
             // A module may use what its parent defines.
-            if let Some(depth) = module.iter().zip(&target).position(|(own, other)| own != other) {
-                found.insert((module[..=depth].to_vec(), target[..=depth].to_vec()));
+            for target in [named, target] {
+                if let Some(depth) = module.iter().zip(&target).position(|(own, other)| own != other) {
+                    found.insert((module[..=depth].to_vec(), target[..=depth].to_vec()));
+                }
             }
         }
     }
@@ -125,6 +131,8 @@ fn no_crate_has_a_circle_of_imports() {
     for root in inner.chain([".".into(), "checkers".into()]) {
         let mut modules = BTreeMap::new();
         read(&root.join("src"), &[], &mut modules);
+        // `compat` is on both sides by design: it converts for the other modules, and they export its items at the released paths.
+        modules.retain(|module, _| module.first().is_none_or(|name| name != "compat"));
         assert_eq!(circles(imports(&modules)), Vec::<String>::new(), "{}", root.display());
     }
 }
@@ -137,4 +145,37 @@ fn a_circle_is_found_through_lists_and_re_exports() {
     assert_eq!(circles(imports(&modules)), ["order::digraph -> order::lists", "order::lists -> order::digraph"]);
     modules.get_mut(&["specification".to_owned()][..]).unwrap().push_str("fn f(_: crate::Query) {}");
     assert!(circles(imports(&modules)).contains(&"specification -> query".to_owned()));
+}
+
+#[test]
+fn no_re_export_hides_a_circle() {
+    let circle = |root: &str, low: &str, high: &str| {
+        let named = [("base", ""), ("low", low), ("high", &format!("use crate::low::Item; {high}"))];
+        let mut modules = BTreeMap::from(named.map(|(name, code)| (vec![name.to_owned()], code.to_owned())));
+        modules.insert(Vec::new(), root.to_owned());
+        circles(imports(&modules))
+    };
+    let both_ways = ["high -> low", "low -> high"];
+    assert_eq!(circle("", "use crate::high::LIMIT;", "pub use crate::base::LIMIT;"), both_ways);
+    assert_eq!(circle("#[doc(hidden)] pub use high::LIMIT;", "use crate::LIMIT;", ""), both_ways);
+}
+
+#[test]
+fn crates_use_only_those_below_them() {
+    let map = fs::read_to_string("ARCHITECTURE.md").unwrap();
+    let table = map.split("\n\n").find(|paragraph| paragraph.starts_with("| layer |")).unwrap();
+    let folders = table.split('`').filter_map(|quoted| quoted.trim_start_matches("crates/").strip_suffix('/'));
+    let from_the_top: Vec<&str> = folders.collect();
+    let depth = |name: &str| from_the_top.iter().position(|known| *known == name).expect(name);
+
+    for entry in fs::read_dir("crates").unwrap().map(Result::unwrap) {
+        let name = entry.file_name().into_string().unwrap();
+        let manifest = fs::read_to_string(entry.path().join("Cargo.toml")).unwrap();
+        for used in manifest.lines().filter_map(|line| line.strip_prefix("causet-")?.split(['.', ' ']).next()) {
+            assert!(depth(&name) < depth(used), "{name} uses {used}, which is above it");
+
+            let runs_systems = |name: &str| ["lab", "harness", "systems"].contains(&name);
+            assert!(runs_systems(&name) || !runs_systems(used), "{name} runs no system, but uses {used}");
+        }
+    }
 }

@@ -259,3 +259,22 @@ fn positions_reach_into_texts() {
     let that = &loaded.config.expectations[0].that;
     assert_eq!(loaded.error_within(that, 7, "no").position.as_deref(), Some("line 2, column 16"));
 }
+
+#[test]
+fn a_plan_has_the_changes_of_a_program_and_the_keys_without_a_public_field() {
+    let text = "[[check]]\nwhere = 'failed'\n[[suppress]]\nrule = 'lost-update'\nobject = 'a'\nreason = 'b'\n";
+    let mut loaded = parse(Path::new("causet.toml"), text.to_owned()).unwrap();
+    loaded.config.checks.push(Default::default());
+    let plan = causet::pipeline::Plan::new(loaded).unwrap();
+    assert_eq!(plan.checks.len(), 2);
+
+    // Each change contradicts a key that only the file has.
+    let mut loaded = plan.loaded;
+    loaded.path = "other.toml".into();
+    loaded.config.checks[0].inputs.push(toml::Spanned::new(0..0, "history.jsonl".to_owned()));
+    *loaded.config.suppressions[0].rule.get_mut() = "linearizable".to_owned();
+    let errors = causet::pipeline::Plan::new(loaded).err().unwrap();
+    let [selection, object] = &errors[..] else { panic!("{errors:?}") };
+    assert_eq!((&*selection.path, selection.position.as_deref()), ("other.toml", Some("line 2, column 9")));
+    assert!(object.message.starts_with("only a race has an `object`"), "{object}");
+}

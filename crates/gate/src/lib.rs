@@ -40,7 +40,6 @@ pub use {measure::statistic, tally::coarsened};
 
 use causet_analyses::detect;
 use causet_formats as formats;
-use causet_harness::external;
 use causet_report::{outcome, registry, statistics, units};
 use causet_traces::{calls, causal, conditions, extract, store};
 

@@ -11,6 +11,7 @@ use jiff::civil::Date;
 use toml::Value;
 
 /// A valid suppression.
+#[derive(Clone)]
 pub struct Suppression {
     rule: String,
     service: Option<GlobMatcher>,
@@ -27,8 +28,8 @@ pub struct Suppression {
 /// all expectations.
 pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>, Vec<InputError>> {
     let (mut good, mut errors) = (Vec::new(), Vec::new());
-    for (at, each) in loaded.config.suppressions.iter().enumerate() {
-        match suppression(loaded, each, loaded.suppressed_objects.get(at).unwrap_or(&None), rules) {
+    for each in &loaded.config.suppressions {
+        match suppression(loaded, each, rules) {
             Ok(suppression) => good.push(suppression),
             Err(error) => errors.push(error),
         }
@@ -36,19 +37,14 @@ pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>,
     if errors.is_empty() { Ok(good) } else { Err(errors) }
 }
 
-fn suppression(
-    loaded: &Loaded,
-    each: &Suppress,
-    object: &Option<String>,
-    rules: &[&str],
-) -> Result<Suppression, InputError> {
+fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppression, InputError> {
     let span = each.rule.span();
     if !rules.contains(&each.rule.as_ref().as_str()) {
         let known = suggest(each.rule.as_ref(), rules.iter().copied());
         let message = format!("no detector, property or expectation `{}`{known}", each.rule.as_ref());
         return Err(loaded.error(&span, message));
     }
-    if object.is_some() && !is_race(each.rule.as_ref()) {
+    if each.object.is_some() && !is_race(each.rule.as_ref()) {
         return Err(loaded.error(&span, "only a race has an `object`; use `service`, `operation` or `input`"));
     }
     if each.reason.as_ref().trim().is_empty() {
@@ -80,7 +76,7 @@ fn suppression(
         service: glob(&each.service)?,
         operation: glob(&each.operation)?,
         input: glob(&each.input)?,
-        object: glob(object)?,
+        object: glob(&each.object)?,
         reason: each.reason.as_ref().clone(),
         until,
         position: loaded.position(&span),

@@ -1,6 +1,6 @@
 //! Causet's tests of real processes: the trial with its clients and faults, and one folder for each kind of cluster.
 //!
-//! Invariant: it records and does not judge. `external` is a model in a child process, for the checkers to judge with.
+//! Invariant: it records and does not judge.
 //!
 //! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
 
@@ -11,9 +11,6 @@ extern crate causet_report;
 mod addresses;
 #[doc(hidden)]
 pub mod disk;
-pub mod external;
-#[doc(hidden)]
-pub mod job;
 pub mod maelstrom;
 #[cfg(target_os = "linux")]
 #[doc(hidden)]

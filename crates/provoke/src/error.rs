@@ -1,6 +1,6 @@
 //! What ends a run before its time.
 
-use causet_harness::probe::connection::SqlFailure;
+use causet_platform::database::connection::SqlFailure;
 use causet_report::units::show_size;
 use std::fmt;
 

@@ -41,7 +41,7 @@ mod trial;
 pub use error::ProvokeError;
 pub use results::add_pairs;
 
-use causet_harness::probe::DatabaseUrl;
+use causet_platform::database::DatabaseUrl;
 use causet_report::outcome::{PairCoverage, ProvokedPair};
 use compare::Knowledge;
 use database::Scratch;

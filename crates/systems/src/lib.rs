@@ -9,9 +9,6 @@
 extern crate causet_report;
 
 pub mod algorithms;
-#[cfg(feature = "net")]
-#[doc(hidden)]
-pub mod net;
 pub mod node;
 #[cfg(feature = "serve")]
 pub mod runtime;

@@ -12,7 +12,6 @@ use super::place::{Ending, Place};
 use super::route::Route;
 use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::{FaultWindow, WhyBasis};
-use causet_harness::runner::Disruption;
 
 /// A fault acts some time after the nemesis has asked for it.
 const LAG: i64 = 50 * MILLISECOND;
@@ -188,7 +187,7 @@ fn may_be_injected(disturbance: &Disturbance, clues: &Clues<'_>, notes: &Sidenot
 /// Whether a recorded fault can be behind a trouble. One of real processes counts as its twin in the simulator, and one of an
 /// unknown kind can be behind any.
 fn can_cause(kind: &str, trouble: Trouble) -> bool {
-    match Disruption::by_id(kind).map_or(kind, |fault| fault.simulated_id()) {
+    match FaultWindow::simulated_kind(kind.trim()) {
         "crash" | "wipe" | "crash-sending" | "power-failure" => matches!(trouble, Trouble::Crash | Trouble::Loss),
         "partition" | "pause" => !matches!(trouble, Trouble::Duplicate | Trouble::Clock),
         "drop" | "drop-large" | "one-way" | "ring" => trouble == Trouble::Loss,

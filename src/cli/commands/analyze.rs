@@ -58,7 +58,7 @@ impl Arguments {
         let mut options = AnalyzeOptions { fail_on: self.fail_on, search: true, ..AnalyzeOptions::default() };
         // Of the configuration, only [spans] and the names of a consensus system are used.
         if let Some(loaded) = self.configuration.load().map_err(|error| error.to_string())? {
-            pipeline::consensus_names(&loaded, &mut options.thresholds);
+            pipeline::plan::consensus_names(&loaded, &mut options.thresholds);
         }
         for text in &self.threshold {
             options.thresholds.set_text(text).map_err(|message| format!("--threshold: {message}"))?;

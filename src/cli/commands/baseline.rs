@@ -7,7 +7,8 @@ use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
 use crate::compare::structure::{Structure, StructureFile, StructureSnapshot, TestRuns};
 use crate::outcome::InputError;
-use crate::pipeline::{self, Inputs, OutputFile, Plan, kept, quoted};
+use crate::pipeline::plan::Plan;
+use crate::pipeline::{self, Inputs, OutputFile, kept, quoted};
 use crate::report::{self, Look};
 use crate::units::counted;
 use clap::Subcommand;
@@ -111,7 +112,7 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         let code = exit::code(&report, &Reporting::default());
         return Ok(if code == 1 { 3 } else { code });
     }
-    let update = pipeline::update_baseline(&plan, &report, accept).map_err(|error| format!("{path}: {error}"))?;
+    let update = plan.update_baseline(&report, accept).map_err(|error| format!("{path}: {error}"))?;
     let (mut text, mut code) = (String::new(), 0);
     if !matches!(what, What::Prune(_)) {
         for entry in &update.new {

@@ -4,12 +4,12 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use crate::config::{KeyOption, Loaded};
-use crate::gate::rules;
 use crate::outcome::{Answer, InputError, Report};
 use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, clocks_within};
 use crate::units::ClockDifference;
 use causet_checkers::{Clocks, Shrink};
+use causet_gate::config::{KeyOption, Loaded};
+use causet_gate::rules;
 use clap::ValueEnum;
 use std::sync::Arc;
 
@@ -120,7 +120,7 @@ impl Arguments {
         // Of the configuration, only the extraction rules, the ignored files, and what fields mean are used.
         let loaded = self.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
-            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::ignore_rules(loaded)?, loaded.clone())),
+            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::plan::ignore_rules(loaded)?, loaded.clone())),
             None => Ok(Default::default()),
         };
         let (rules, ignored, mut loaded): (_, _, Loaded) = match loaded.and_then(of) {
@@ -133,7 +133,7 @@ impl Arguments {
             self.window.searching(context.clone(), &inputs.paths)?.configured(&loaded).with_reading(|reading| {
                 reading.merges = self.merge;
                 if matches!(self.order, Some(OrderArgument::Time)) {
-                    reading.mapping = loaded.history.ordered_by_time();
+                    reading.mapping = loaded.config.history.ordered_by_time();
                 }
             });
         let options = CheckOptions {

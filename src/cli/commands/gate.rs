@@ -3,7 +3,8 @@
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
 use crate::outcome::{Expectation, InputError, Report, Severity};
-use crate::pipeline::{Inputs, Plan, kept};
+use crate::pipeline::plan::Plan;
+use crate::pipeline::{Inputs, kept};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:

@@ -1,10 +1,10 @@
 //! `causet init`: a commented causet.toml.
 
 use crate::cli::output::print;
-use crate::config::{self, FILE_NAME, TEMPLATE};
 use crate::formats::proposed_mapping;
 use crate::outcome::{Gate, InputError};
-use crate::pipeline::Plan;
+use crate::pipeline::plan::Plan;
+use causet_gate::config::{self, FILE_NAME, TEMPLATE};
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 

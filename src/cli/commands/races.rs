@@ -4,7 +4,8 @@ use crate::cli::args::{self, Global};
 use crate::cli::limits;
 use crate::formats::KeyMode;
 use crate::outcome::{FullReport, InputError, Report};
-use crate::pipeline::{self, Plan, RaceOptions};
+use crate::pipeline::plan::Plan;
+use crate::pipeline::{self, RaceOptions};
 use crate::units;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -71,7 +72,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 /// The configuration, if there is one, as if it had `[races]`.
 fn plan(configuration: &args::Configuration) -> Result<Option<Plan>, Vec<InputError>> {
     let Some(mut loaded) = configuration.load().map_err(|error| vec![error])? else { return Ok(None) };
-    loaded.races.get_or_insert_default();
+    loaded.config.races.get_or_insert_default();
     Plan::new(loaded).map(Some)
 }
 

@@ -2,8 +2,8 @@
 
 use super::hosts;
 use crate::collect::refusal::{Failure, Refusal};
-use causet_systems::net;
-use causet_systems::net::http::HttpConnection;
+use causet_platform::net;
+use causet_platform::net::http::HttpConnection;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Bytes;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE};

@@ -1,6 +1,6 @@
 //! TLS for every port, with client certificates if asked for, and for the connections to other instances.
 
-use causet_systems::net::tls::{Trust, chain, trusting};
+use causet_platform::net::tls::{Trust, chain, trusting};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tokio_rustls::rustls::pki_types::pem::PemObject;

@@ -5,8 +5,8 @@
 use super::address::Address;
 use crate::pipeline::Context;
 use crate::units::{show_limit, show_size};
-use causet_systems::net::http::{HttpConnection, HttpError};
-use causet_systems::net::{self, tls};
+use causet_platform::net::http::{HttpConnection, HttpError};
+use causet_platform::net::{self, tls};
 use hyper::body::Bytes;
 use hyper::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, HOST, HeaderMap, LOCATION, RETRY_AFTER, USER_AGENT};
 use hyper::{Request, Response, StatusCode};

@@ -12,7 +12,6 @@ pub(super) mod search;
 pub(super) mod shell;
 pub(super) mod trace_conditions;
 
-use crate::config::Loaded;
 use crate::formats::ReadOptions;
 use crate::outcome::{Exhibits, Unknown};
 use crate::store::SpanStore;
@@ -20,6 +19,7 @@ use crate::units::show_size;
 use attempt::{Attempt, Reprieve};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_gate::config::Loaded;
 use causet_report::outcome::Glance;
 use causet_traces::private::Privacy;
 use causet_traces::statements::SqlIsolation;
@@ -168,11 +168,11 @@ impl Context {
     /// The same context with what a configuration says about reading inputs, and about private values.
     #[must_use]
     pub(crate) fn configured(mut self, loaded: &Loaded) -> Self {
-        if let Some(races) = &loaded.races {
+        if let Some(races) = &loaded.config.races {
             self.isolation = races.isolation();
             self.clock_uncertainty = races.clock_uncertainty.as_ref().map(|duration| duration.value);
         }
-        self.privacy.hide_attributes(&loaded.private.attributes.set);
+        self.privacy.hide_attributes(&loaded.config.private.attributes.set);
         self.with_reading(|reading| loaded.set_mappings(reading))
     }
 

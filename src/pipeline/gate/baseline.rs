@@ -2,7 +2,8 @@
 
 use crate::gate::baseline::KnownIssues;
 use crate::outcome::{Answer, Difference, Issue, Report, distinct};
-use crate::pipeline::{OutputFile, Plan};
+use crate::pipeline::OutputFile;
+use crate::pipeline::plan::Plan;
 use std::io;
 
 /// The result of an update.
@@ -27,20 +28,22 @@ pub fn is_conclusive(report: &Report) -> bool {
         && report.results.iter().all(|result| result.undecided == 0)
 }
 
-/// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
-/// `accept`, adds new problems.
-pub fn update_baseline(plan: &Plan, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
-    let mut now = report.issues();
-    let known = plan.baseline.as_ref().map_or(&[][..], |baseline| &baseline.entries);
-    if accept {
-        now = distinct(now.into_iter().chain(known.iter().filter(|issue| issue.is_race()).cloned()).collect());
+impl Plan {
+    /// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
+    /// `accept`, adds new problems.
+    pub(crate) fn update_baseline(&self, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
+        let mut now = report.issues();
+        let known = self.baseline.as_ref().map_or(&[][..], |baseline| &baseline.entries);
+        if accept {
+            now = distinct(now.into_iter().chain(known.iter().filter(|issue| issue.is_race()).cloned()).collect());
+        }
+        let difference = Difference::between(known, &now);
+        let new = difference.worse().cloned().collect();
+        let gone: Vec<Issue> = difference.gone.into_iter().filter(|issue| !issue.is_provoked()).cloned().collect();
+        let kept = known.iter().filter(|issue| !gone.contains(issue)).cloned().collect();
+        let entries = if accept { now } else { kept };
+        let update = BaselineUpdate { entries: entries.len(), new, gone };
+        OutputFile::write(&self.baseline_path(), KnownIssues::new(entries).text().as_bytes())?;
+        Ok(update)
     }
-    let difference = Difference::between(known, &now);
-    let new = difference.worse().cloned().collect();
-    let gone: Vec<Issue> = difference.gone.into_iter().filter(|issue| !issue.is_provoked()).cloned().collect();
-    let kept = known.iter().filter(|issue| !gone.contains(issue)).cloned().collect();
-    let entries = if accept { now } else { kept };
-    let update = BaselineUpdate { entries: entries.len(), new, gone };
-    OutputFile::write(&plan.baseline_path(), KnownIssues::new(entries).text().as_bytes())?;
-    Ok(update)
 }

@@ -4,7 +4,7 @@
 
 pub(super) mod baseline;
 mod earlier_names;
-pub(super) mod plan;
+pub(crate) mod plan;
 mod selection;
 mod structure;
 mod survey;
@@ -231,8 +231,8 @@ impl Run<'_> {
     fn configured(&mut self) -> Data {
         let (plan, context) = (self.plan, self.context);
         let config = &plan.loaded.config;
-        for (at, (check, request)) in plan.requests().enumerate().filter(|(_, (check, _))| !check.inputs.is_empty()) {
-            let context = &context.clone().with_reading(|reading| reading.merges = plan.loaded.merges(at));
+        for (check, request) in plan.requests().filter(|(check, _)| !check.inputs.is_empty()) {
+            let context = &context.clone().with_reading(|reading| reading.merges = check.merges());
             let places = self.places(&check.inputs);
             let how = Inputs { keys: key_mode(check.key), paths: Vec::new(), format: None, ..self.inputs.clone() };
             self.checked.extend(places.iter().filter_map(|place| match place {
@@ -309,7 +309,7 @@ impl Run<'_> {
             self.gap(Answer::Empty, error.path, error.message);
         }
         let checks = &self.plan.loaded.config.checks;
-        let merges = (0..checks.len()).any(|at| self.plan.loaded.merges(at));
+        let merges = checks.iter().any(|check| check.merges());
         let context = self.context.clone().with_reading(|reading| reading.merges = merges);
         let any_has_inputs = checks.iter().any(|check| !check.inputs.is_empty());
         let requests = self.plan.requests().filter(|(check, _)| !check.inputs.is_empty() || !any_has_inputs);

@@ -1,25 +1,26 @@
 //! A validated `causet.toml`: all ids and expressions are resolved before any input is read.
 
-use crate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
 use crate::detect::{self, Settings};
 use crate::extract::Rule;
 use crate::formats::input::{self, IgnoreRules};
 use crate::formats::{KeyMode, json_value};
 use crate::gate::baseline::{self, KnownIssues};
-use crate::gate::suppress::{self, Suppression};
-use crate::gate::{self, Expression, rules};
+use crate::gate::{self, Expression};
 use crate::outcome::{InputError, Issue, PairOutcome, RaceKind, Report, Severity};
 use crate::pipeline::check::request::absolute;
 use crate::pipeline::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
 use crate::registry::no_such;
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink, models, properties};
+use causet_gate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
+use causet_gate::rules;
+use causet_gate::suppress::{self, Suppression};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use toml::Spanned;
 
 /// A valid configuration.
-pub struct Plan {
+pub(crate) struct Plan {
     /// The configuration.
     pub loaded: Loaded,
     /// The options of each `[[check]]`.
@@ -39,6 +40,7 @@ pub struct Plan {
 }
 
 /// A parsed expectation.
+#[derive(Clone)]
 pub struct PlannedExpectation {
     /// The name; without one, the expression.
     pub name: String,
@@ -81,19 +83,19 @@ impl Plan {
         self.fail_on.is_some()
             || self.structure_path().exists()
             || config.analyze.is_some()
-            || self.loaded.races.is_some()
+            || config.races.is_some()
             || !config.expectations.is_empty()
             || config.checks.iter().any(|check| check.inputs.is_empty())
     }
 
     /// Each `[[check]]` with what it asks for.
     pub(crate) fn requests(&self) -> impl Iterator<Item = (&Check, CheckRequest)> {
-        self.loaded.config.checks.iter().zip(&self.checks).enumerate().map(|(at, (check, options))| {
+        self.loaded.config.checks.iter().zip(&self.checks).map(|(check, options)| {
             // A program may have changed the options after they were read.
             let follows_workload =
                 check.property.is_empty() && options.properties == CheckOptions::default().properties;
             let request = CheckRequest { follows_workload, ..options.clone().into() };
-            (check, self.loaded.program(at).into_iter().fold(request, CheckRequest::with_program))
+            (check, check.program(self.loaded.folder()).into_iter().fold(request, CheckRequest::with_program))
         })
     }
 
@@ -199,8 +201,8 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
         let before = errors.len();
         let models = || models::all().iter().map(|model| model.id);
         let properties = || properties::all().iter().map(|property| property.id);
-        let program = loaded.program(at);
-        errors.extend(program_error(loaded, at));
+        let program = check.program(loaded.folder());
+        errors.extend(program_error(loaded, check));
         errors.extend(super::selection::error(loaded, at));
         let unknown = check.model.iter().filter(|model| program.is_none() && models::find(model.as_ref()).is_none());
         errors.extend(unknown.map(|id| loaded.error(&id.span(), no_such("model", id.as_ref(), models()))));
@@ -230,13 +232,12 @@ fn checks(loaded: &Loaded, rules: &Arc<Vec<Rule>>, errors: &mut Vec<InputError>)
 }
 
 /// What is wrong with the keys of a check that name a program.
-fn program_error(loaded: &Loaded, at: usize) -> Option<InputError> {
-    let (model, later) = (loaded.config.checks[at].model.as_ref(), loaded.later.get(at)?);
-    let Some(program) = loaded.program(at) else {
+fn program_error(loaded: &Loaded, check: &Check) -> Option<InputError> {
+    let Some(program) = check.program(loaded.folder()) else {
         let message = "`model-timeout` is for a model in Python, or for `model-command`";
-        return Some(loaded.error(&later.model_timeout.as_ref()?.span(), message));
+        return Some(loaded.error(&check.model_timeout.as_ref()?.span(), message));
     };
-    match (model, later.model_command.as_ref()) {
+    match (check.model.as_ref(), check.model_command.as_ref()) {
         (Some(_), Some(command)) => Some(loaded.error(&command.span(), "give `model` or `model-command`, not both")),
         (model, command) => Some(loaded.error(&model.or(command)?.span(), program.validate().err()?)),
     }

@@ -1,13 +1,13 @@
 //! `where` of a `[[check]]`: the spans whose operations it checks.
 
 use crate::conditions::{predicate, syntax};
-use crate::config::Loaded;
 use crate::outcome::InputError;
 use crate::store::SpanStore;
+use causet_gate::config::Loaded;
 
 /// What is wrong with `where` of the check with this index, as far as that shows without data.
 pub(super) fn error(loaded: &Loaded, check: usize) -> Option<InputError> {
-    let text = loaded.later.get(check)?.selection.as_ref()?;
+    let text = loaded.config.checks[check].selection.as_ref()?;
     if !loaded.config.checks[check].inputs.is_empty() {
         return Some(loaded.error(&text.span(), "`where` selects among the spans of [traces]; remove it or `inputs`"));
     }
@@ -17,7 +17,7 @@ pub(super) fn error(loaded: &Loaded, check: usize) -> Option<InputError> {
 
 /// By span: whether the check selects it; `None` if the check has no `where`. A span that lacks the data is not selected.
 pub(super) fn selected(loaded: &Loaded, check: usize, store: &SpanStore) -> Result<Option<Vec<bool>>, InputError> {
-    let text = loaded.later.get(check).and_then(|later| later.selection.as_ref());
+    let text = loaded.config.checks[check].selection.as_ref();
     let Some(text) = text.filter(|_| !store.is_empty()) else { return Ok(None) };
 
     let answer = syntax::parse(text.as_ref()).and_then(|node| predicate(&node, store));

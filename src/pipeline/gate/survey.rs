@@ -8,7 +8,7 @@ use crate::detect::{Tallies, View};
 use crate::gate::Evidence;
 use crate::gate::complete::{self, IncompleteTraces};
 use crate::gate::judge::{Observed, SyntaxError};
-use crate::pipeline::Plan;
+use crate::pipeline::plan::Plan;
 use crate::store::SpanStore;
 use std::collections::BTreeSet;
 

@@ -11,7 +11,7 @@ use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::json_value;
 use crate::gate::judge::Judged;
-use crate::gate::{self, Results, baseline, rules};
+use crate::gate::{self, Results, baseline};
 use crate::outcome::{
     Answer, Certainty, Expectation, Finding, FullReport, InputAccount, Report, fingerprint, path_from,
 };
@@ -40,7 +40,7 @@ impl Run<'_> {
         let is_whole = self.each_group(data, |run, read| {
             // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();
-            let judged = (is_of_run && run.plan.loaded.run.intended_4xx)
+            let judged = (is_of_run && run.plan.loaded.config.run.intended_4xx)
                 .then(|| repaired.store.without_intended_errors())
                 .flatten();
             let store = judged.as_ref().unwrap_or(&repaired.store);
@@ -167,7 +167,7 @@ impl Run<'_> {
     /// The number of spans with operations that no check covers.
     pub(super) fn unchecked_carriers(&self, store: &SpanStore) -> usize {
         let Some(is_selected) = selection::selected_by_any(&self.plan.loaded, store) else { return 0 };
-        let rules = rules::rules(&self.plan.loaded).unwrap_or_default();
+        let rules = causet_gate::rules::rules(&self.plan.loaded).unwrap_or_default();
         let extracted = extract::extract(store, &rules, json_value);
         let is_checked: Vec<bool> = store.inputs().iter().map(|path| self.is_checked(path)).collect();
         let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);

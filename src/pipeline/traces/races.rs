@@ -1,11 +1,11 @@
 //! The search for races, and its options.
 
 use crate::calls::Family;
-use crate::config::Loaded;
 use crate::outcome::{FullReport, Report};
 use crate::pipeline::Context;
 use crate::pipeline::inputs::schema::Schema;
 use crate::store::SpanStore;
+use causet_gate::config::Loaded;
 use causet_races::{RaceSearch, RecordedRequests};
 use causet_traces::statements::SqlIsolation;
 use std::path::PathBuf;
@@ -80,7 +80,7 @@ impl RaceOptions {
 
     /// The options in `[races]`, if the configuration has that section.
     pub(crate) fn configured(loaded: &Loaded) -> Option<Self> {
-        let section = loaded.races.as_ref()?;
+        let section = loaded.config.races.as_ref()?;
         Some(Self {
             isolation: section.isolation(),
             predict: section.predict,

@@ -7,7 +7,8 @@ use std::marker::PhantomData;
 use toml::Spanned;
 
 /// An item that may be written without a list around it.
-pub(super) trait Item<'de>: Deserialize<'de> {
+#[doc(hidden)]
+pub trait Item<'de>: Deserialize<'de> {
     /// What the file may have, for error messages.
     const EXPECTED: &'static str = "a table or a list of tables";
 }
@@ -49,7 +50,7 @@ impl<'de, T: Item<'de>> Deserialize<'de> for Items<T> {
 }
 
 /// Reads one item or a list of them, with their positions.
-pub(super) fn spanned<'de, D: Deserializer<'de>, T: Item<'de>>(from: D) -> Result<Vec<Spanned<T>>, D::Error> {
+pub fn spanned<'de, D: Deserializer<'de>, T: Item<'de>>(from: D) -> Result<Vec<Spanned<T>>, D::Error> {
     let found = Spanned::<Items<T>>::deserialize(from)?;
     let span = found.span();
     Ok(match found.into_inner() {
@@ -59,6 +60,6 @@ pub(super) fn spanned<'de, D: Deserializer<'de>, T: Item<'de>>(from: D) -> Resul
 }
 
 /// Reads one item or a list of them.
-pub(super) fn list<'de, D: Deserializer<'de>, T: Item<'de>>(from: D) -> Result<Vec<T>, D::Error> {
+pub fn list<'de, D: Deserializer<'de>, T: Item<'de>>(from: D) -> Result<Vec<T>, D::Error> {
     Ok(spanned(from)?.into_iter().map(Spanned::into_inner).collect())
 }

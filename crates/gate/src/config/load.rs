@@ -1,52 +1,29 @@
 //! Finds and reads causet.toml, and gives the position of each error.
 
-use super::Config;
-use super::document::{self, Document, LATER_KEYS, LaterCheckKeys};
-use super::private::PrivateSection;
-use crate::external::ModelProgram;
-use crate::formats::{HistoryMapping, ReadOptions, Source, SpanMapping, UnknownFields};
+use super::{Check, Config, messages, words};
+use crate::formats::{ReadOptions, Source};
 use crate::outcome::InputError;
+use serde::Deserialize;
 use std::io::Read;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
+use toml::de::{DeTable, Deserializer};
 
 /// The file's name.
 pub const FILE_NAME: &str = "causet.toml";
 
 /// A configuration, with its text to find the positions of errors.
 #[derive(Clone, Debug, Default)]
+#[doc(hidden)]
 pub struct Loaded {
     /// The file's name in messages.
     pub path: PathBuf,
     text: String,
     /// The content of the file.
     pub config: Config,
-    /// `[private]`.
-    #[doc(hidden)]
-    pub private: PrivateSection,
-    /// `[history]`.
-    pub history: HistoryMapping,
-    /// `[spans]`.
-    pub spans: SpanMapping,
-    /// `unknown-fields`, or the option that replaces it.
-    #[doc(hidden)]
-    pub unknown_fields: UnknownFields,
     /// `--ignore-field`.
-    #[doc(hidden)]
     pub ignored_fields: Vec<String>,
-    /// `[races]`.
-    #[doc(hidden)]
-    pub races: Option<super::races::RacesSection>,
-    /// `[run]`.
-    #[doc(hidden)]
-    pub run: super::run::RunSection,
-    /// By suppression: its `object`.
-    #[doc(hidden)]
-    pub suppressed_objects: Vec<Option<String>>,
-    /// By check.
-    #[doc(hidden)]
-    pub later: Vec<LaterCheckKeys>,
 }
 
 /// The file in this folder or the nearest folder above it, with a relative path (`../causet.toml`).
@@ -79,124 +56,43 @@ pub fn load(path: &Path) -> Result<Loaded, InputError> {
 pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
     let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
     let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
-    match document::parse(&loaded.text) {
-        Ok(Document { config, private, races, run, suppressed_objects, history, spans, unknown_fields, later }) => {
-            Ok(Loaded {
-                config,
-                private,
-                races,
-                run,
-                suppressed_objects,
-                history,
-                spans,
-                unknown_fields,
-                later,
-                ..loaded
-            })
-        }
+    match deserialize(&loaded.text) {
+        Ok(config) => Ok(Loaded { config, ..loaded }),
         Err(error) => {
             let span = error.span().unwrap_or(0..0);
             let at = loaded.text.get(span.start..).unwrap_or_default();
             let line = loaded.text.lines().nth(loaded.line(&span) as usize - 1).unwrap_or_default();
-            let pasted =
-                PASTED.iter().find(|(chars, _)| line.contains(*chars)).map(|(_, advice)| format!("; {advice}"));
-            Err(loaded.error(&span, explain(error.message(), at) + &pasted.unwrap_or_default()))
+            Err(loaded.error(&span, messages::explain(error.message(), line, at)))
         }
     }
 }
 
-/// Characters that come with text from a web page or a chat, and are hard to see.
-const PASTED: [(&[char], &str); 3] = [
-    (&['\u{a0}', '\u{202f}', '\u{3000}'], "the line has a no-break or wide space, which is no space in TOML"),
-    (&['“', '”', '‘', '’'], "the line has curly quotes; use straight ones"),
-    (&['`'], "if this is a fence of Markdown, remove it"),
-];
+fn deserialize(text: &str) -> Result<Config, toml::de::Error> {
+    let mut document = DeTable::parse(text)?;
+    words::normalize(document.get_mut());
 
-/// What the TOML library says it expects, and the terms that users of TOML know.
-const EXPECTED: [(&str, &str); 9] = [
-    ("a string or a list", "a text in quotes, or a list such as [\"traces\"]"),
-    ("a table or a list of tables", "a table, or a list of tables such as [[check]]"),
-    ("struct ", "a table, such as { name = 1 }"),
-    ("a sequence", "a list in brackets, such as [\"traces\"]"),
-    ("a string", "a text in quotes"),
-    ("a boolean", "true or false"),
-    ("u64", "a whole number, 0 or more"),
-    ("f64", "a number"),
-    ("a map", "a table, such as { name = 1 }"),
-];
-
-/// The sections that can be repeated, as they end in the file.
-const REPEATABLE: [&str; 5] = ["check]", "expect]", "suppress]", "extract.rule]", "rule]"];
-
-/// Rewrites a message of the TOML library about the text `at` a position, with a suggestion for a misspelled word.
-fn explain(message: &str, at: &str) -> String {
-    if message.trim() == "duplicate key" && REPEATABLE.iter().any(|section| at.starts_with(section)) {
-        return "duplicate section; to repeat it, write it in double brackets, such as [[check]]".to_owned();
-    }
-    let wrong = message.strip_prefix("invalid type: ").or_else(|| message.strip_prefix("invalid value: "));
-    if let Some((found, expected)) = wrong.and_then(|wrong| wrong.rsplit_once(", expected "))
-        && let Some((_, known)) = EXPECTED.iter().find(|(theirs, _)| expected.trim().starts_with(theirs))
-    {
-        return match (found, *known) {
-            ("map", _) if at.starts_with("[[") => {
-                "this section can't be repeated; write it in single brackets".to_owned()
-            }
-            (found, known) => {
-                format!("expected {known}, found {}", found.replace("map", "a table").replace("sequence", "a list"))
-            }
-        };
-    }
-    let quoted: Vec<&str> = message.split('`').skip(1).step_by(2).collect();
-    let is_unknown = message.starts_with("unknown field") || message.starts_with("unknown variant");
-    match quoted.split_first() {
-        Some((word, known)) if is_unknown => {
-            let what = if message.starts_with("unknown field") { "key" } else { "value" };
-            let later = LATER_KEYS.iter().filter(|(beside, _)| known.contains(beside)).map(|(_, key)| *key);
-            format!("unknown {what} `{word}`{}", crate::registry::suggest(word, known.iter().copied().chain(later)))
-        }
-        _ => message.trim().replace('\n', "; "),
-    }
+    let mut config = Config::deserialize(Deserializer::from(document))?;
+    config.checks.iter_mut().for_each(Check::move_level_to_properties);
+    Ok(config)
 }
 
 impl Loaded {
     /// Whether the gate has anything to check.
-    #[doc(hidden)]
     pub fn asks_for_verdict(&self) -> bool {
         let Config { checks, expectations, analyze, .. } = &self.config;
         !checks.is_empty()
             || !expectations.is_empty()
             || analyze.is_some()
-            || self.races.is_some()
+            || self.config.races.is_some()
             || self.folder().join(crate::outcome::Expectation::STRUCTURE).exists()
     }
 
     /// Makes inputs be read with `[history]`, `[spans]` and `unknown-fields`.
-    #[doc(hidden)]
     pub fn set_mappings(&self, reading: &mut ReadOptions) {
-        reading.mapping = self.history.clone();
-        reading.spans = self.spans.clone();
-        reading.unknown_fields = self.unknown_fields;
+        reading.mapping = self.config.history.clone();
+        reading.spans = self.config.spans.clone();
+        reading.unknown_fields = self.config.unknown_fields;
         reading.ignored_fields.clone_from(&self.ignored_fields);
-    }
-
-    /// Whether the inputs of the `[[check]]` with this index are one history.
-    pub fn merges(&self, check: usize) -> bool {
-        self.later.get(check).is_some_and(|later| later.merge == Some(true))
-    }
-
-    /// The program that is the model of the `[[check]]` with this index, if it has one.
-    #[doc(hidden)]
-    pub fn program(&self, check: usize) -> Option<ModelProgram> {
-        let (later, model) = (self.later.get(check), self.config.checks.get(check)?.model.as_ref());
-        let mut program = match later.and_then(|later| later.model_command.as_ref()) {
-            Some(command) => ModelProgram::command(command.as_ref(), self.folder()),
-            None => ModelProgram::python(
-                self.folder().join(model.map(Spanned::as_ref).filter(|model| ModelProgram::is_python(model))?),
-            ),
-        };
-        let timeout = later.and_then(|later| later.model_timeout.as_ref());
-        program.timeout = timeout.map_or(program.timeout, |timeout| timeout.as_ref().value);
-        Some(program)
     }
 
     /// The folder that inputs are relative to; empty if it is the working folder.

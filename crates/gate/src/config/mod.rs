@@ -2,13 +2,17 @@
 //!
 //! The types here are the keys of the file. An unknown key is an error with its line and a suggestion. Ids (models,
 //! detectors, …) and expressions are resolved by `causet::pipeline`; [`Loaded`] knows the position of each.
+//!
+//! [`Config`], [`Check`], [`Suppress`] and the hidden sections may gain keys: add a field here and a property to the schema. The
+//! other sections are also released types, so `causet` must keep a copy of one before it gains a field.
 
-mod document;
-mod lists;
+pub mod lists;
 mod load;
+mod messages;
 mod private;
 mod races;
 mod run;
+mod words;
 
 #[doc(hidden)]
 pub use causet_report::units;
@@ -16,8 +20,11 @@ pub use load::{FILE_NAME, Loaded, find, load, parse};
 
 use crate::outcome::Severity;
 use crate::units::{ClockDifference, Duration, Size};
+use causet_formats::{HistoryMapping, SpanMapping, UnknownFields};
+use causet_platform::external::ModelProgram;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::path::Path;
 use toml::Spanned;
 
 /// The commented file that `causet init` writes.
@@ -33,7 +40,10 @@ impl lists::Item<'_> for Suppress {}
 /// The whole file.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+#[doc(hidden)]
 pub struct Config {
+    /// How to treat a field of a history that nothing reads.
+    pub unknown_fields: UnknownFields,
     /// Globs for files and folders that are not inputs.
     #[serde(deserialize_with = "lists::spanned")]
     pub ignore: Vec<Spanned<String>>,
@@ -54,6 +64,24 @@ pub struct Config {
     /// All `[[suppress]]`.
     #[serde(rename = "suppress", deserialize_with = "lists::list")]
     pub suppressions: Vec<Suppress>,
+    /// `[history]`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub history: HistoryMapping,
+    /// `[spans]`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub spans: SpanMapping,
+    /// `[private]`.
+    #[serde(skip_serializing_if = "private::PrivateSection::is_empty")]
+    pub private: private::PrivateSection,
+    /// `[races]`.
+    pub races: Option<races::RacesSection>,
+    /// `[run]`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub run: run::RunSection,
+}
+
+fn is_default<T: Default + PartialEq>(section: &T) -> bool {
+    *section == T::default()
 }
 
 /// `[traces]`: the traces for expectations, detectors and checks without inputs.
@@ -82,6 +110,7 @@ pub enum Incomplete {
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 #[derive(Default)]
+#[doc(hidden)]
 pub struct Check {
     /// Its name in reports.
     pub name: Option<Spanned<String>>,
@@ -111,6 +140,46 @@ pub struct Check {
     pub max_steps: Option<u64>,
     /// The verdicts that fail the gate.
     pub fail_on: FailOn,
+    /// The weakest level that passes. [`parse`] moves it to `property`.
+    pub at_least: Option<Spanned<String>>,
+    /// Whether the inputs are one history.
+    pub merge: Option<bool>,
+    /// A shell command that is the model.
+    pub model_command: Option<Spanned<String>>,
+    /// How long the model's program may take to answer.
+    pub model_timeout: Option<Spanned<Duration>>,
+    /// A condition on the spans that carry its operations.
+    #[serde(rename = "where")]
+    pub selection: Option<Spanned<String>>,
+}
+
+impl Check {
+    /// Whether the inputs are one history.
+    pub fn merges(&self) -> bool {
+        self.merge == Some(true)
+    }
+
+    /// The program that is its model, if it has one. `folder` is that of the file.
+    pub fn program(&self, folder: &Path) -> Option<ModelProgram> {
+        let python_file = self.model.as_ref().map(Spanned::as_ref).filter(|model| ModelProgram::is_python(model));
+        let mut program = match &self.model_command {
+            Some(command) => ModelProgram::command(command.as_ref(), folder),
+            None => ModelProgram::python(folder.join(python_file?)),
+        };
+        if let Some(timeout) = &self.model_timeout {
+            program.timeout = timeout.as_ref().value;
+        }
+        Some(program)
+    }
+
+    /// `at-least` means the same as one more entry of `property`.
+    fn move_level_to_properties(&mut self) {
+        let Some(level) = self.at_least.take() else { return };
+        if self.property.is_empty() {
+            self.property.push(Spanned::new(level.span(), "strongest".to_owned()));
+        }
+        self.property.push(level);
+    }
 }
 
 /// `key` of a check, and `--key`.
@@ -290,6 +359,7 @@ words! { SpanKindName:
 /// `[[suppress]]`: problems that are hidden for a reason, optionally until a date.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
+#[doc(hidden)]
 pub struct Suppress {
     /// A detector's or a property's id, or the name of an expectation.
     pub rule: Spanned<String>,
@@ -303,4 +373,6 @@ pub struct Suppress {
     pub reason: Spanned<String>,
     /// The last day on which it applies: a TOML date, or a string with one.
     pub until: Option<Spanned<toml::Value>>,
+    /// The object of a race, as a glob.
+    pub object: Option<String>,
 }

@@ -34,12 +34,7 @@ impl<'de> Deserialize<'de> for AttributeGlobs {
 }
 
 impl PrivateSection {
-    /// The section as it is written in the file; empty if it hides nothing.
-    #[doc(hidden)]
-    pub fn to_toml(&self) -> String {
-        if self.attributes.texts.is_empty() {
-            return String::new();
-        }
-        format!("[private]\n{}", toml::to_string(self).expect("it is a list of texts"))
+    pub(super) fn is_empty(&self) -> bool {
+        self.attributes.texts.is_empty()
     }
 }

@@ -32,10 +32,4 @@ impl RacesSection {
             DefaultIsolation::RepeatableRead => SqlIsolation::RepeatableRead,
         })
     }
-
-    /// The section as it is written in the file.
-    #[doc(hidden)]
-    pub fn to_toml(&self) -> String {
-        format!("[races]\n{}", toml::to_string(self).expect("it has only plain values"))
-    }
 }

@@ -10,11 +10,3 @@ pub struct RunSection {
     pub recorder: bool,
     pub intended_4xx: bool,
 }
-
-impl RunSection {
-    /// The section as it is written in the file, if it sets anything.
-    #[doc(hidden)]
-    pub fn to_toml(self) -> Option<String> {
-        (self != Self::default()).then(|| format!("[run]\n{}", toml::to_string(&self).expect("it has only flags")))
-    }
-}

@@ -2,13 +2,13 @@
 
 use super::generated::{GeneratedWorkload, GeneratorSettings};
 use super::program::{ClientProgram, Declaration, PartialWorkload};
-use crate::external::ModelProgram;
 use crate::node::Random;
 use crate::registry::no_such;
 use crate::runner::OperationSource;
 use crate::runner::client_workloads::{self, ClientWorkload};
 use crate::runner::workloads::{self, StandardWorkload};
 use causet_checkers::{models, properties};
+use causet_platform::external::ModelProgram;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 

@@ -2,7 +2,7 @@
 
 use super::address::Product;
 use super::identity::ServerIdentity;
-use super::session::{Deadline, READ_ONLY, Referral, Request, Session, SessionSettings, message};
+use super::session::{Deadline, READ_ONLY, Referral, Request, Session, SessionSettings, message, scrubbed_error};
 use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
 use crate::registry::no_such;
 use crate::runner::workloads::{self, StandardWorkload};
@@ -421,7 +421,7 @@ impl ClientConnection for Client<'_> {
         lock(&self.database.written_keys).extend(keys);
         call.attempt(*node);
         let output = session.perform(&request, Deadline::after(call.timeout));
-        let output = output.map_err(|error| self.database.servers[*node].scrubbed_error(&error))?;
+        let output = output.map_err(|error| scrubbed_error(&self.database.servers[*node], &error))?;
         if *node == self.database.writers() {
             let mut reads = lock(&self.database.empty_replica_reads);
             *reads = reads.filter(|_| is_empty(&output)).map(|reads| reads + 1);

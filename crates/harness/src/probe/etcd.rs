@@ -13,7 +13,7 @@ use crate::runner::CallError;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use causet_checkers::history::Value;
-use causet_systems::net::http::{HttpConnection, HttpError};
+use causet_platform::net::http::{HttpConnection, HttpError};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, BTreeSet};
 

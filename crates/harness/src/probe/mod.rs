@@ -7,14 +7,9 @@
 
 #![expect(clippy::disallowed_methods, reason = "real servers need a real clock")]
 
-mod address;
-#[doc(hidden)]
-pub mod connection;
-mod conninfo;
 mod database;
 mod etcd;
 mod identity;
-mod libpq;
 mod mysql;
 #[cfg(target_os = "linux")]
 pub(crate) mod nodes;
@@ -24,8 +19,10 @@ mod redis;
 mod redis_link;
 mod session;
 mod sql;
-mod transport;
 
-pub use address::DatabaseUrl;
+pub use causet_platform::database::DatabaseUrl;
+#[doc(hidden)]
+pub use causet_platform::database::connection;
+use causet_platform::database::{address, transport};
 pub use database::ProbedDatabase;
 pub use promises::IsolationSetting;

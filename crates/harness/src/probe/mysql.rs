@@ -1,13 +1,13 @@
 //! MySQL and MariaDB. Errors: "InnoDB Error Handling" and the error reference of MySQL's manual.
 
 use super::IsolationSetting;
-use super::address::{Certificates, DatabaseUrl};
+use super::address::DatabaseUrl;
 use super::session::{Deadline, SessionSettings};
 use super::sql::{SqlError, SqlLink, SqlReply, SqlSession};
 use super::transport::Driver;
-use causet_systems::net::tls::system_roots;
+use causet_platform::database::mysql::{describe, log_in};
 use mysql_async::prelude::Queryable;
-use mysql_async::{ClientIdentity, Conn, Error, OptsBuilder, Row, SslOpts};
+use mysql_async::{Conn, Error, Row};
 
 /// ER_LOCK_DEADLOCK, and ER_TRANSACTION_ROLLBACK_DURING_COMMIT of group replication. A lock wait timeout is not here,
 /// since it rolls back only its statement.
@@ -29,38 +29,6 @@ pub(super) fn connect(
     let driver = Driver::new()?;
     let connection = driver.run(deadline, log_in(url)).ok_or("timeout")??;
     Ok(SqlSession { link: MysqlLink { connection, level: None, driver }, settings })
-}
-
-pub(super) async fn log_in(url: &DatabaseUrl) -> Result<Conn, String> {
-    let options = OptsBuilder::default()
-        .ip_or_hostname(&url.host)
-        .tcp_port(url.port)
-        .user(url.user.as_ref())
-        .pass(url.password.as_ref())
-        .db_name(url.database.as_ref())
-        .prefer_socket(false)
-        .client_found_rows(true)
-        .ssl_opts(url.tls.as_ref().map(tls_options));
-    Conn::new(options).await.map_err(|error| describe(&error))
-}
-
-fn tls_options(certificates: &Certificates) -> SslOpts {
-    let roots = match &certificates.roots {
-        Some(pem) => vec![pem.clone().into()],
-        None => system_roots().iter().map(|root| root.to_vec().into()).collect(),
-    };
-    let identity = certificates.identity.clone().map(|(chain, key)| ClientIdentity::new(chain.into(), key.into()));
-    SslOpts::default().with_disable_built_in_roots(true).with_root_certs(roots).with_client_identity(identity)
-}
-
-pub(super) fn describe(error: &Error) -> String {
-    match error {
-        Error::Server(error) => format!("{} ({})", error.message, error.code),
-        _ => {
-            let causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source());
-            causes.last().map(ToString::to_string).unwrap_or_default()
-        }
-    }
 }
 
 impl SqlLink for MysqlLink {

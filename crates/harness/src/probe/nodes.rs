@@ -5,7 +5,7 @@
 
 use super::address::Product;
 use super::database::{follow, is_of_standby, session, workload};
-use super::session::{Deadline, Request, Session, SessionSettings, message};
+use super::session::{Deadline, Request, Session, SessionSettings, message, scrubbed_error};
 use super::{DatabaseUrl, IsolationSetting, promises};
 use crate::runner::workloads::StandardWorkload;
 use crate::runner::{CallError, ClientConnection, OperationCall};
@@ -119,6 +119,6 @@ impl ClientConnection for NodeClient<'_> {
         let (node, session) = self.reader.as_mut().filter(|_| only_reads).unwrap_or(&mut self.writer);
         call.attempt(*node);
         let output = session.perform(&request, Deadline::after(call.timeout));
-        output.map_err(|error| self.database.servers[*node].scrubbed_error(&error))
+        output.map_err(|error| scrubbed_error(&self.database.servers[*node], &error))
     }
 }

@@ -4,8 +4,8 @@ use super::{DatabaseUrl, IsolationSetting};
 use crate::node::ClientOperation;
 use crate::runner::CallError;
 use causet_checkers::history::Value;
+pub(super) use causet_platform::database::deadline::Deadline;
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
 
 /// The key of the counter.
 pub(super) const COUNTER_KEY: i64 = 0;
@@ -59,38 +59,12 @@ pub(super) trait Session {
     fn perform(&mut self, request: &Request, deadline: Deadline) -> Result<Value, CallError>;
 }
 
-/// The time until which a response is awaited.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Deadline(Instant);
-
-impl Deadline {
-    pub(super) fn after(time: Duration) -> Self {
-        Self(Instant::now() + time)
-    }
-
-    pub(super) fn has_passed(self) -> bool {
-        Instant::now() >= self.0
-    }
-
-    /// Never zero, which sockets take for no limit.
-    pub(super) fn left(self) -> Duration {
-        self.0.saturating_duration_since(Instant::now()).max(Duration::from_millis(1))
-    }
-}
-
-impl DatabaseUrl {
-    /// The time until which a connection may take: `connect_timeout`, or else the usual time.
-    pub(super) fn deadline(&self, usual: Duration) -> Deadline {
-        Deadline::after(self.connect_timeout.unwrap_or(usual))
-    }
-
-    pub(super) fn scrubbed_error(&self, error: &CallError) -> CallError {
-        match error {
-            CallError::Failed(text) => CallError::Failed(self.scrubbed(text)),
-            CallError::Disconnected(text) => CallError::Disconnected(self.scrubbed(text)),
-            CallError::Unknown(text) => CallError::Unknown(self.scrubbed(text)),
-            CallError::Fatal(text) => CallError::Fatal(self.scrubbed(text)),
-        }
+pub(super) fn scrubbed_error(url: &DatabaseUrl, error: &CallError) -> CallError {
+    match error {
+        CallError::Failed(text) => CallError::Failed(url.scrubbed(text)),
+        CallError::Disconnected(text) => CallError::Disconnected(url.scrubbed(text)),
+        CallError::Unknown(text) => CallError::Unknown(url.scrubbed(text)),
+        CallError::Fatal(text) => CallError::Fatal(url.scrubbed(text)),
     }
 }
 

@@ -90,11 +90,7 @@ impl Disruption {
     /// The fault of the simulator that a system must tolerate to tolerate this one.
     #[doc(hidden)]
     pub fn simulated_id(self) -> &'static str {
-        match self {
-            Self::PowerLoss | Self::Restart | Self::BitRot | Self::Truncate => "crash",
-            Self::Bridge => "ring",
-            same => same.id(),
-        }
+        crate::outcome::FaultWindow::simulated_kind(self.id())
     }
 
     /// Parses ids with commas between them, `all` or `none`.

@@ -13,7 +13,6 @@
 
 mod aim;
 mod amounts;
-mod child;
 #[cfg(target_os = "linux")]
 pub(crate) mod client_workloads;
 mod clients;
@@ -45,7 +44,7 @@ mod stage;
 mod trial;
 pub mod workloads;
 
-pub use child::{ChildProcess, ProcessPipes};
+pub use causet_platform::child::{ChildProcess, ProcessPipes};
 pub use clock::RunClock;
 #[doc(hidden)]
 pub use cluster::LeaderTrouble;

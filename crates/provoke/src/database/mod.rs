@@ -12,8 +12,8 @@ mod postgres;
 
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Delta, Row, TableId};
-use causet_harness::probe::DatabaseUrl;
-use causet_harness::probe::connection::{SqlConnection, SqlFailure, SqlProduct, TextRow};
+use causet_platform::database::DatabaseUrl;
+use causet_platform::database::connection::{SqlConnection, SqlFailure, SqlProduct, TextRow};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 

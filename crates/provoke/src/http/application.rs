@@ -2,7 +2,7 @@
 
 use super::Request;
 use crate::error::{ProvokeError, Result};
-use causet_systems::net::{self, tls};
+use causet_platform::net::{self, tls};
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Body, Bytes};
 use hyper::client::conn::http1::{self, SendRequest};

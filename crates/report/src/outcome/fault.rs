@@ -65,3 +65,15 @@ mod tests {
         assert_eq!(example.faults.len(), 4);
     }
 }
+
+impl FaultWindow {
+    /// The simulator's twin of a fault of real processes. Any other id is returned as it is.
+    #[doc(hidden)]
+    pub fn simulated_kind(kind: &str) -> &str {
+        match kind {
+            "power-loss" | "restart" | "bit-rot" | "truncate" => "crash",
+            "bridge" => "ring",
+            same => same,
+        }
+    }
+}

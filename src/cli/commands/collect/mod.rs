@@ -9,16 +9,17 @@ use crate::collect::{
     Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Publish, Route, StoreOptions,
     TlsOptions,
 };
-use crate::config::Loaded;
 use crate::detect::Settings;
 use crate::external::ModelProgram;
-use crate::gate::rules;
 use crate::outcome::InputError;
-use crate::pipeline::{CheckOptions, Plan};
+use crate::pipeline::CheckOptions;
+use crate::pipeline::plan::Plan;
 use crate::registry::no_such;
 use crate::report::{news, news_as_json};
 use crate::units::{duration, size};
 use causet_checkers::verdict::CauseKind;
+use causet_gate::config::Loaded;
+use causet_gate::rules;
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -314,7 +315,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         #[cfg(unix)]
         limits::end_with_sigterm(context)?;
         if let Some(loaded) = loaded {
-            context.privacy().hide_attributes(&loaded.private.attributes.set);
+            context.privacy().hide_attributes(&loaded.config.private.attributes.set);
         }
         let summaries = collector.run_checks(context, &publish, |addresses| {
             if !global.quiet {
@@ -356,9 +357,9 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
     let plan = plan.map_err(lines)?;
     let thresholds = plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default();
     let Judging { check: properties, model, .. } = &args.live;
-    let is_live_program =
-        |loaded: &Loaded, at: usize| loaded.config.checks[at].inputs.is_empty() && loaded.program(at).is_some();
-    let has_program = |loaded: &Loaded| (0..loaded.config.checks.len()).any(|at| is_live_program(loaded, at));
+    let has_program = |loaded: &Loaded| {
+        loaded.config.checks.iter().any(|check| check.inputs.is_empty() && check.program(loaded.folder()).is_some())
+    };
     if model.as_deref().is_some_and(ModelProgram::is_python) || properties.is_empty() && loaded.is_some_and(has_program)
     {
         return Err(

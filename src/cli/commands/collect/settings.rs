@@ -5,8 +5,8 @@
 
 use super::Arguments;
 use crate::cli::commands::{Cli, Command};
-use crate::config::Loaded;
 use crate::registry::suggest;
+use causet_gate::config::Loaded;
 use clap::{Arg, CommandFactory, FromArgMatches};
 use std::ffi::OsString;
 use toml::{Spanned, Value};
@@ -83,7 +83,7 @@ pub(super) fn complete(loaded: &Loaded, given: &[OsString]) -> Result<Arguments,
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{SCHEMA, parse};
+    use causet_gate::config::{SCHEMA, parse};
     use std::path::Path;
 
     fn completed(text: &str, given: &[&str]) -> Result<Arguments, String> {

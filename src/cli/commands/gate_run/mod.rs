@@ -10,7 +10,8 @@ use super::init;
 use crate::cli::args::Configuration;
 use crate::collect::Arrivals;
 use crate::outcome::{Answer, FullReport, Gap, Gate, InputError};
-use crate::pipeline::{Context, Inputs, Plan, kept};
+use crate::pipeline::plan::Plan;
+use crate::pipeline::{Context, Inputs, kept};
 use crate::report::counted;
 use crate::units::duration;
 use folder::RunFolder;
@@ -71,7 +72,7 @@ impl RunArguments {
 
         // The folder stays locked until the gate has read it.
         let folder = RunFolder::claim(&self.out).map_err(|error| format!("{}: {error}", self.out.display()))?;
-        let recorder = plan.loaded.run.recorder.then(Recorder::install).transpose().map_err(recorder_error)?;
+        let recorder = plan.loaded.config.run.recorder.then(Recorder::install).transpose().map_err(recorder_error)?;
         let recording = recording::record(&command, &folder.store, recorder.as_ref(), self, context)?;
 
         // A job without a configuration has not asked for the recorder, and keeps the result of its SDK.

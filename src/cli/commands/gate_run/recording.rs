@@ -7,7 +7,7 @@ use crate::cli::limits;
 use crate::cli::progress::Display;
 use crate::collect::{Addresses, Arrivals, BackgroundCollector};
 use crate::pipeline::Context;
-use causet_harness::job::ShellJob;
+use causet_platform::job::ShellJob;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::process::{Command, ExitStatus};

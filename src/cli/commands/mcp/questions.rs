@@ -3,14 +3,14 @@
 use super::arguments::ToolArguments;
 use super::spans;
 use crate::cli::{args, passwords};
-use crate::config::Loaded;
 use crate::formats::input::{self, InputPlace};
-use crate::gate::rules::rules;
 use crate::outcome::FullReport;
 use crate::pipeline::explorer::{Explorer, Scope};
 use crate::pipeline::{self, CheckRequest, DiffOptions, Inputs, RaceOptions};
 use crate::registry::no_such;
 use crate::report::{self, Look};
+use causet_gate::config::Loaded;
+use causet_gate::rules::rules;
 use std::sync::Arc;
 
 const DEFAULT_ROWS: usize = 15;

@@ -1,11 +1,12 @@
 //! The baseline and the suppressions for provoked races.
 
 use crate::cli::args::Configuration;
-use crate::config;
 use crate::gate::baseline::KnownIssues;
 use crate::outcome::{FullReport, InputError};
-use crate::pipeline::{Context, OutputFile, Plan};
+use crate::pipeline::plan::Plan;
+use crate::pipeline::{Context, OutputFile};
 use crate::units::counted;
+use causet_gate::config;
 
 /// The configuration. Without a file, the baseline is in the working folder.
 pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<InputError>> {
@@ -17,7 +18,7 @@ pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<In
         configuration.load().transpose().unwrap_or_else(|| config::parse(config::FILE_NAME.as_ref(), String::new()));
     let mut loaded = loaded.map_err(|error| vec![error])?;
     // A file with nothing but suppressions would be refused for having nothing to check.
-    loaded.races.get_or_insert_default();
+    loaded.config.races.get_or_insert_default();
     Plan::new(loaded).map(Some)
 }
 

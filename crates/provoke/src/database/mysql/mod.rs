@@ -12,7 +12,7 @@ mod triggers;
 use super::{GateState, Heartbeats, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Delta, TableId};
-use causet_harness::probe::connection::SqlFailure;
+use causet_platform::database::connection::SqlFailure;
 use causet_report::outcome::fingerprint;
 use schema::{Schema, identifier, image, literal};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,8 +1,8 @@
 //! TCP and TLS for the asynchronous clients, and the runtime in which a session drives its client.
 
 use super::address::{Certificates, DatabaseUrl};
-use super::session::Deadline;
-use causet_systems::net::{self, Duplex, tls};
+use super::deadline::Deadline;
+use crate::net::{self, Duplex, tls};
 use std::sync::Arc;
 use tokio_rustls::rustls::ClientConfig;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
@@ -10,16 +10,19 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 /// The runtime of one connection. It only runs while its session waits, and dropping it closes the connection, so no
 /// client library can send anything later.
-pub(super) struct Driver(Option<tokio::runtime::Runtime>);
+#[doc(hidden)]
+pub struct Driver(Option<tokio::runtime::Runtime>);
 
 impl Driver {
-    pub(super) fn new() -> Result<Self, String> {
+    #[doc(hidden)]
+    pub fn new() -> Result<Self, String> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         runtime.map(|runtime| Self(Some(runtime))).map_err(|error| error.to_string())
     }
 
     /// `None` if the deadline has passed first.
-    pub(super) fn run<T>(&self, deadline: Deadline, work: impl Future<Output = T>) -> Option<T> {
+    #[doc(hidden)]
+    pub fn run<T>(&self, deadline: Deadline, work: impl Future<Output = T>) -> Option<T> {
         self.0.as_ref()?.block_on(async { tokio::time::timeout(deadline.left(), work).await.ok() })
     }
 }
@@ -33,7 +36,8 @@ impl Drop for Driver {
     }
 }
 
-pub(super) async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
+#[doc(hidden)]
+pub async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
     let stream = match (url.socket(), url.address) {
         #[cfg(unix)]
         (Some(path), _) => {
@@ -48,14 +52,16 @@ pub(super) async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String
 }
 
 /// Starts TLS if the URL asks for it.
-pub(super) async fn secure(stream: Box<dyn Duplex>, url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
+#[doc(hidden)]
+pub async fn secure(stream: Box<dyn Duplex>, url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
     let Some(certificates) = &url.tls else { return Ok(stream) };
     let connector = Arc::new(configuration(certificates)?).into();
     tls::secure(stream, url.host.clone(), &connector).await.map_err(|error| format!("TLS: {error}"))
 }
 
 /// Also tells whether the files of a URL are usable.
-pub(super) fn configuration(certificates: &Certificates) -> Result<ClientConfig, String> {
+#[doc(hidden)]
+pub fn configuration(certificates: &Certificates) -> Result<ClientConfig, String> {
     let roots = certificates.roots.as_ref().filter(|_| certificates.trust != tls::Trust::Anyone);
     let roots = roots.map(|pem| tls::chain(pem, "sslrootcert")).transpose()?;
     let builder =

@@ -1,8 +1,9 @@
 //! The URL of a server. No message quotes it, since it may contain a password.
 
 use super::conninfo::{ENCODE_PASSWORD, decoded};
-use crate::registry::no_such;
-pub(super) use causet_systems::net::tls::Trust;
+#[doc(hidden)]
+pub use crate::net::tls::Trust;
+use causet_report::registry::no_such;
 use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
@@ -10,7 +11,8 @@ use url::Url;
 
 /// What a connection does if its first choice, with or without TLS, fails.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Fallback {
+#[doc(hidden)]
+pub enum Fallback {
     #[default]
     Never,
     /// `sslmode=prefer`.
@@ -21,7 +23,8 @@ pub(super) enum Fallback {
 
 /// The settings that only PostgreSQL has.
 #[derive(Clone, Default)]
-pub(super) struct PostgresSettings {
+#[doc(hidden)]
+pub struct PostgresSettings {
     pub options: Option<String>,
     pub application_name: Option<String>,
     pub fallback: Fallback,
@@ -30,7 +33,8 @@ pub(super) struct PostgresSettings {
 
 /// A value of `target_session_attrs`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum SessionTarget {
+#[doc(hidden)]
+pub enum SessionTarget {
     #[default]
     Any,
     ReadWrite,
@@ -52,17 +56,19 @@ pub(super) const SCHEMES: [(&str, Product); 8] = [
 const PARAMETERS: [&str; 5] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "master"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Product {
+#[doc(hidden)]
+pub enum Product {
     Postgres,
     Mysql,
     Redis,
     Etcd,
 }
 
-words!(Product: Postgres = "postgres", Mysql = "mysql", Redis = "redis", Etcd = "etcd");
+causet_report::words!(Product: Postgres = "postgres", Mysql = "mysql", Redis = "redis", Etcd = "etcd");
 
 impl Product {
-    pub(super) fn is_sql(self) -> bool {
+    #[doc(hidden)]
+    pub fn is_sql(self) -> bool {
         matches!(self, Self::Postgres | Self::Mysql)
     }
 
@@ -78,7 +84,8 @@ impl Product {
 
 /// The contents of PEM files.
 #[derive(Clone)]
-pub(super) struct Certificates {
+#[doc(hidden)]
+pub struct Certificates {
     /// The issuers to trust instead of the usual ones.
     pub roots: Option<Vec<u8>>,
     /// The client's certificate and its key.
@@ -88,7 +95,8 @@ pub(super) struct Certificates {
 
 impl Certificates {
     /// Reads the files of `sslrootcert`, `sslcert` and `sslkey`.
-    pub(super) fn read(
+    #[doc(hidden)]
+    pub fn read(
         roots: Option<&str>,
         certificate: Option<&str>,
         key: Option<&str>,
@@ -109,21 +117,32 @@ impl Certificates {
 /// Where a server is, and how to log in. It is displayed as `HOST:PORT`.
 #[derive(Clone)]
 pub struct DatabaseUrl {
-    pub(super) product: Product,
+    #[doc(hidden)]
+    pub product: Product,
     /// A name or an IP address; for PostgreSQL also the folder of a Unix-domain socket.
-    pub(super) host: String,
+    #[doc(hidden)]
+    pub host: String,
     /// The address to connect to instead of that of `host`.
-    pub(super) address: Option<IpAddr>,
-    pub(super) port: u16,
-    pub(super) user: Option<String>,
-    pub(super) password: Option<String>,
-    pub(super) database: Option<String>,
+    #[doc(hidden)]
+    pub address: Option<IpAddr>,
+    #[doc(hidden)]
+    pub port: u16,
+    #[doc(hidden)]
+    pub user: Option<String>,
+    #[doc(hidden)]
+    pub password: Option<String>,
+    #[doc(hidden)]
+    pub database: Option<String>,
     /// The name under which a Sentinel knows the primary.
-    pub(super) master: Option<String>,
+    #[doc(hidden)]
+    pub master: Option<String>,
     /// `None`: no TLS.
-    pub(super) tls: Option<Certificates>,
-    pub(super) connect_timeout: Option<Duration>,
-    pub(super) postgres: PostgresSettings,
+    #[doc(hidden)]
+    pub tls: Option<Certificates>,
+    #[doc(hidden)]
+    pub connect_timeout: Option<Duration>,
+    #[doc(hidden)]
+    pub postgres: PostgresSettings,
 }
 
 impl DatabaseUrl {
@@ -188,25 +207,29 @@ impl DatabaseUrl {
     }
 
     /// The path of the server's Unix-domain socket, if it is reached by one.
-    pub(super) fn socket(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn socket(&self) -> Option<String> {
         (self.address.is_none() && is_socket_folder(&self.host))
             .then(|| format!("{}/.s.PGSQL.{}", self.host, self.port))
     }
 
     /// Whether another machine could pose as the server, although the URL does not turn TLS off.
-    pub(super) fn is_unverified(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_unverified(&self) -> bool {
         let is_lax = |tls: &Certificates| tls.trust == Trust::Anyone || self.postgres.fallback != Fallback::Never;
         !is_local(&self.host, self.address) && self.tls.as_ref().is_some_and(is_lax)
     }
 
     /// Another server with the same login.
-    pub(super) fn at(&self, host: &str, port: u16) -> Self {
+    #[doc(hidden)]
+    pub fn at(&self, host: &str, port: u16) -> Self {
         let host = if host.is_empty() { &self.host } else { host };
         Self { host: host.to_owned(), port, ..self.clone() }
     }
 
     /// A message of a server or a library, without the password, should it quote that.
-    pub(super) fn scrubbed(&self, message: &str) -> String {
+    #[doc(hidden)]
+    pub fn scrubbed(&self, message: &str) -> String {
         self.password.as_ref().map_or_else(|| message.to_owned(), |password| message.replace(password, "***"))
     }
 }

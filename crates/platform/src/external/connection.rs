@@ -7,10 +7,10 @@
 
 use super::ModelProgram;
 use super::protocol::{Needs, Reply};
-use crate::runner::ChildProcess;
-use crate::units::show_size;
+use crate::child::ChildProcess;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_report::units::show_size;
 use std::collections::{BTreeSet, VecDeque};
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
 use std::process::Stdio;

@@ -53,7 +53,8 @@ impl ChildProcess {
     }
 
     /// Starts another command in the group of a process that has ended. What that one has left running goes on.
-    pub(super) fn succeed_with(&mut self, command: &mut Command) -> io::Result<()> {
+    #[doc(hidden)]
+    pub fn succeed_with(&mut self, command: &mut Command) -> io::Result<()> {
         log_start(command);
         self.child = join_group(command, self.guardian.id())?.spawn()?;
         Ok(())
@@ -66,7 +67,8 @@ impl ChildProcess {
 
     /// The id of the process group.
     #[cfg(unix)]
-    pub(crate) fn group(&self) -> u32 {
+    #[doc(hidden)]
+    pub fn group(&self) -> u32 {
         self.guardian.id()
     }
 
@@ -89,7 +91,8 @@ impl ChildProcess {
     }
 
     /// Whether the process is stopped by a signal now. Only Linux tells; elsewhere, any process that has not ended counts.
-    pub(crate) fn is_stopped(&mut self) -> bool {
+    #[doc(hidden)]
+    pub fn is_stopped(&mut self) -> bool {
         #[cfg(target_os = "linux")]
         {
             use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid};
@@ -102,12 +105,14 @@ impl ChildProcess {
     }
 
     /// Sends SIGINT to the process and its descendants.
-    pub(crate) fn interrupt(&self) -> io::Result<()> {
+    #[doc(hidden)]
+    pub fn interrupt(&self) -> io::Result<()> {
         signal(self.guardian.id(), GroupSignal::Interrupt)
     }
 
     /// Kills the process and its descendants, without waiting for them.
-    pub(crate) fn kill(&mut self) {
+    #[doc(hidden)]
+    pub fn kill(&mut self) {
         // The guardian has not been waited for, so no other group can have its id.
         let _ = signal(self.guardian.id(), GroupSignal::Kill);
         // The child may have left the group.

@@ -35,7 +35,8 @@ const PYTHON_LOADER: &str =
 const COMMAND_NAME: &str = "custom";
 
 /// The command that runs the text of a Python program, with a file of the user's as its argument.
-pub(crate) fn python_command(runner: &str, file: &Path) -> Command {
+#[doc(hidden)]
+pub fn python_command(runner: &str, file: &Path) -> Command {
     let python = std::env::var_os("CAUSET_PYTHON").filter(|python| !python.is_empty());
     let mut command = Command::new(python.unwrap_or_else(|| "python3".into()));
     command.args(["-B", "-c", PYTHON_LOADER, runner]).arg(file);

@@ -5,8 +5,8 @@ use super::address::{
     self, Certificates, DatabaseUrl, Fallback, PostgresSettings, Product, SCHEMES, SessionTarget, Trust,
 };
 use super::conninfo::{self, ENCODE_PASSWORD, Keywords};
-use crate::registry::suggest;
 use Support::{Full, Only};
+use causet_report::registry::suggest;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::Path;

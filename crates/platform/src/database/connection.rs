@@ -1,7 +1,7 @@
 //! A connection to PostgreSQL or MySQL that returns whole results as text, for `causet provoke`.
 
 use super::address::{DatabaseUrl, Product, is_local};
-use super::session::Deadline;
+use super::deadline::Deadline;
 use super::transport::Driver;
 use super::{mysql, postgres};
 use mysql_async::prelude::Queryable;

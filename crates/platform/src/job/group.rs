@@ -3,7 +3,7 @@
 use super::EndSignal;
 #[cfg(target_os = "linux")]
 use super::descendants::Descendants;
-use crate::runner::ChildProcess;
+use crate::child::ChildProcess;
 use nix::sys::signal::{SigSet, Signal, killpg};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, getpgrp, tcsetpgrp};

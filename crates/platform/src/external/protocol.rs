@@ -1,7 +1,7 @@
 //! The messages of the model protocol: one JSON object per line, and one reply for each request.
 
-use crate::formats::json_text;
 use causet_checkers::history::{History, OPEN, Status, Value};
+use causet_formats::json_text;
 use serde::Deserialize;
 use std::fmt::Write;
 

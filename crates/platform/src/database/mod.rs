@@ -1,0 +1,13 @@
+//! Where a database is, and how to log in to it.
+
+pub mod address;
+#[doc(hidden)]
+pub mod connection;
+mod conninfo;
+pub mod deadline;
+mod libpq;
+pub mod mysql;
+pub mod postgres;
+pub mod transport;
+
+pub use address::DatabaseUrl;
