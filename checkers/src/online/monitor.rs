@@ -62,6 +62,9 @@ pub struct MonitorCounts {
     /// Those that are not judged, because operations from before the monitor began could explain them.
     #[doc(hidden)]
     pub early: u64,
+    /// Those of the accepted ones that had already been delivered.
+    #[doc(hidden)]
+    pub repeated: u64,
 }
 
 /// The checks of all objects. It reads no clock: `now` is the time since it was created.
@@ -283,7 +286,9 @@ impl<R: Reporter> Monitor<R> {
             object.operations.retain(|operation| operation.found() != Some(&Value::Nil));
         }
         if object.is_changed {
+            let delivered = object.operations.len();
             object.remove_duplicates();
+            self.counts.repeated += (delivered - object.operations.len()) as u64;
         }
         if object.operations.iter().any(|operation| crate::history::is_joint(&operation.function)) {
             return Err(MonitorEvent::Unchecked("operations on several keys".into()));

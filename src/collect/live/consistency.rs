@@ -104,7 +104,8 @@ impl Consistency {
         Counters::add(&self.counters.operations, counts.accepted);
         Counters::add(&self.counters.unchecked_operations, counts.unchecked);
         Counters::add(&self.counters.late_operations, counts.late);
-        self.summary.operations += counts.accepted;
+        // An export that is sent again must not look like operations that were checked.
+        self.summary.operations = (self.summary.operations + counts.accepted).saturating_sub(counts.repeated);
         self.summary.early += counts.early;
         let report = |event| {
             let message = match event {
