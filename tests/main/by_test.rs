@@ -185,7 +185,7 @@ fn a_cache_is_filled_by_whichever_test_comes_first() {
 #[test]
 fn any_order_of_tests_that_share_a_cache_passes_and_no_selection_is_violated() {
     let folder = &folder("cold");
-    for seed in 0..crate::sized(8, 200) {
+    for seed in crate::sample::seeds(8, 200) {
         let mut random = random(seed + 1);
         let needs: Vec<Vec<_>> = (0..12).map(|test| (0..=test).map(|_| random(6)).collect()).collect();
         let run = |file: &str, tests: &[usize]| {

@@ -38,7 +38,7 @@ fn the_corpus_is_read() {
 #[test]
 fn no_negative_number_in_parquet_causes_a_crash() {
     let whole = fs::read("fuzz/corpus/parquet/duckdb.parquet").unwrap();
-    for at in (0..whole.len()).step_by(crate::sized(11, 1)) {
+    for at in crate::sample::one_in(11, 0..whole.len()) {
         let mut damaged = whole.clone();
         damaged[at] ^= 1;
         examine::examine("parquet", &damaged);

@@ -64,6 +64,7 @@ mod reports;
 mod robustness;
 mod root_cause;
 mod round_trips;
+mod sample;
 mod scripts;
 #[cfg(all(unix, feature = "serve"))]
 mod serving;

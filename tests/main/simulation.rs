@@ -29,6 +29,11 @@ fn experiment(system: &'static dyn System, seed: u64) -> Experiment {
     Experiment { operations: 120, active_ns: 3 * causet::sim::SECOND, ..Experiment::new(system, seed) }
 }
 
+/// A run that is short enough for the gate.
+fn small(experiment: Experiment) -> Experiment {
+    Experiment { operations: 40, active_ns: SECOND, ..experiment }
+}
+
 fn record(experiment: &Experiment) -> Run {
     simulate(experiment.system, &experiment.config(Recording::Full))
 }
@@ -209,22 +214,28 @@ fn bugs_of_spanner_break_no_more_than_they_say() {
 #[ignore = "slow"]
 fn the_rebuilt_order_is_the_truth() {
     for system in algorithms::ALL {
-        let ids = faults::ALL.iter().map(|fault| (*fault, fault.knob.default));
-        let all = FaultChoice::Kinds(ids.collect());
-        for seed in 1..=6 {
-            let mut experiment = experiment(*system, seed);
-            if seed % 2 == 0 {
-                // Include faults that the system does not tolerate: lost, torn and wiped disks produce unusual orders.
-                experiment.faults = all.clone();
-            }
-            let run = record(&experiment);
-            let store = traces(&experiment, &run);
-            let order = ExactOrder::new(&store).expect("the traces carry exact events");
-            let name = format!("{} seed {seed}", system.about().entry.id);
-            assert!(order.is_complete() && order.problems().is_empty(), "{name}: {:?}", order.problems());
-            compare(&run, &order, &name);
-        }
+        (1..=6).for_each(|seed| assert_order_is_rebuilt(experiment(*system, seed)));
     }
+}
+
+#[test]
+fn the_rebuilt_order_of_small_runs_is_the_truth() {
+    for system in algorithms::ALL {
+        crate::sample::seeds(1, 6).for_each(|seed| assert_order_is_rebuilt(small(experiment(*system, seed))));
+    }
+}
+
+fn assert_order_is_rebuilt(mut experiment: Experiment) {
+    if experiment.seed.is_multiple_of(2) {
+        // Include faults that the system does not tolerate: lost, torn and wiped disks produce unusual orders.
+        experiment.faults = FaultChoice::Kinds(faults::ALL.iter().map(|fault| (*fault, fault.knob.default)).collect());
+    }
+
+    let run = record(&experiment);
+    let order = ExactOrder::new(&traces(&experiment, &run)).expect("the traces carry exact events");
+    let name = format!("{} seed {}", experiment.system.about().entry.id, experiment.seed);
+    assert!(order.is_complete() && order.problems().is_empty(), "{name}: {:?}", order.problems());
+    compare(&run, &order, &name);
 }
 
 /// If spans are sampled away, the relations of the remaining events are correct or `unknown`.
@@ -328,10 +339,21 @@ fn compare(run: &Run, order: &ExactOrder, name: &str) {
 #[test]
 #[ignore = "slow"]
 fn correct_systems_are_not_accused() {
+    assert_none_is_accused(1, 60, |experiment| experiment);
+}
+
+#[test]
+fn correct_systems_are_not_accused_in_small_runs() {
+    crate::sample::seeds(4, 24).for_each(|seed| assert_none_is_accused(seed, 1, small));
+}
+
+fn assert_none_is_accused(first_seed: u64, runs: u64, resized: fn(Experiment) -> Experiment) {
     for system in algorithms::ALL {
-        let of = |seed| if seed % 2 == 0 { experiment(*system, seed) } else { Experiment::hard(*system, seed, None) };
-        let found = lab::search(of, 1..=60, &Stop::new(), || {});
-        assert_eq!(found.seeds, 60);
+        let of = |seed| {
+            resized(if seed % 2 == 0 { experiment(*system, seed) } else { Experiment::hard(*system, seed, None) })
+        };
+        let found = lab::search(of, first_seed..=first_seed + runs - 1, &Stop::new(), || {});
+        assert_eq!(found.seeds, runs);
         let failures: Vec<_> = found.failures.iter().map(|failure| (failure.seed, &failure.wrong)).collect();
         assert!(failures.is_empty(), "{}: {failures:?}", system.about().entry.id);
         assert_eq!(found.unknown, Vec::<u64>::new(), "{}", system.about().entry.id);

@@ -203,7 +203,7 @@ const DIFF: &str = "diff base head --fail-on medium";
 
 #[test]
 fn each_regression_fails_on_any_machine_until_it_is_accepted() {
-    for (seed, (edit, in_diff, in_gate)) in (0..).zip(REGRESSIONS).step_by(crate::sized(3, 1)) {
+    for (seed, (edit, in_diff, in_gate)) in crate::sample::one_in(3, (0..).zip(REGRESSIONS)) {
         let folder = project("regression");
         for load in [1, 4] {
             record(&folder.join("head"), seed, edit, load);
@@ -335,7 +335,7 @@ fn forum_with_real_spans() {
     let changed = changed.map(|name| (name.to_owned(), 1, 1));
     let unchanged = (1..=14).map(|run| (format!("same{run}"), 0, 0));
     let busy = (1..=6).map(|run| (format!("busy{run}"), 3, 0));
-    for (name, of_diff, of_gate) in unchanged.chain(busy).chain(changed).step_by(crate::stride()) {
+    for (name, of_diff, of_gate) in crate::sample::one_in(5, unchanged.chain(busy).chain(changed)) {
         fs::copy(format!("testdata/forum/{name}.otlp.zst"), desk.0.join("head")).unwrap();
         desk.run(DIFF).assert_exit(&[of_diff], &name);
         desk.run("gate head").assert_exit(&[of_gate], &name);

@@ -97,7 +97,7 @@ fn no_cut_or_flipped_bit_changes_an_archive_without_a_word() {
                 || content(&data)
                     .map_or(true, |found| found.len() == whole.len() && found.lines().all(|line| whole.contains(line)))
         };
-        for at in (1..archive.len()).step_by(crate::stride()) {
+        for at in crate::sample::one_in(5, 1..archive.len()) {
             let mut flipped = archive.clone();
             flipped[at] ^= 1 << (at % 8);
             assert!(is_noticed(&archive[..at]) && is_noticed(&flipped), "byte {at} of {}", archive.len());

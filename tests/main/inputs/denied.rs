@@ -97,7 +97,7 @@ pub(super) fn report(history: &str, section: &str, unknown_fields: UnknownFields
 
 #[test]
 fn a_field_of_any_name_gives_no_wrong_verdict_and_one_line_gives_the_right_one() {
-    for seed in 0..crate::sized(60, 600) {
+    for seed in crate::sample::seeds(60, 600) {
         let mut random = Random(seed);
         let (path, is_wrong) = (random.name(), random.below(2) == 0);
         let meaning = [Meaning::PartOfKey, Meaning::Refused, Meaning::Applied][random.below(3)];

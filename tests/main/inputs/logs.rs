@@ -63,7 +63,7 @@ fn no_layer_changes_what_is_read() {
     for (file, clean) in clean_files().iter().enumerate() {
         let expected = content(&read(clean));
         assert!(expected.as_ref().is_ok_and(|text| !text.is_empty()), "{clean}: {expected:?}");
-        for seed in 0..crate::sized(5, 25) {
+        for seed in crate::sample::seeds(5, 25) {
             let bytes = dressed(clean, &mut Random::stream(seed, &file.to_string()));
             let shown = String::from_utf8_lossy(&bytes).trim_matches('\0').chars().take(400).collect::<String>();
             assert_eq!(content(&read(&bytes)), expected, "file {file}, seed {seed}: {shown:?}");

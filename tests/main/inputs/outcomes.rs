@@ -54,7 +54,7 @@ fn csv(rows: &[Value]) -> String {
 
 #[test]
 fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
-    for seed in 0..crate::sized(21, 700) {
+    for seed in crate::sample::seeds(21, 700) {
         let mut random = random(seed);
         let mut word = || (0..4 + random(6)).map(|_| char::from(b'a' + random(26) as u8)).collect::<String>();
         let (column, one, other) = (word(), word(), word());
@@ -95,7 +95,7 @@ fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
 
 #[test]
 fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
-    for seed in 0..crate::sized(8, 60) {
+    for seed in crate::sample::seeds(8, 60) {
         let mut random = random(seed);
         let mut word = || (0..4 + random(6)).map(|_| char::from(b'a' + random(26) as u8)).collect::<String>();
         let (key, good, bad, is_healthy) = (format!("{}.{}", word(), word()), word(), word(), seed % 2 == 0);

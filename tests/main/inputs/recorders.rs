@@ -201,7 +201,7 @@ fn different_values_never_become_one_without_a_word() {
 fn the_styles_of_many_clients_have_their_verdicts_and_none_is_wrong_without_its_mapping() {
     let mut styles = Vec::from_iter(fs::read_dir("testdata/styles").unwrap().map(|entry| entry.unwrap().path()));
     styles.sort();
-    for style in styles.into_iter().step_by(crate::stride()) {
+    for style in crate::sample::one_in(5, styles) {
         let options = fs::read_to_string(style.join("options")).unwrap();
         for (code, verdict) in [(0, "holds"), (1, "violated")] {
             let mut files =

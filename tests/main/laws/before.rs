@@ -26,7 +26,7 @@ fn request(random: &mut Random, id: u64, service: &'static str, offset: u64, wri
 #[test]
 fn the_gate_and_order_find_the_true_order_of_awaited_calls() {
     let desk = Desk::new("before-awaited");
-    for seed in (0..12).step_by(crate::stride()) {
+    for seed in crate::sample::one_in(5, 0..12) {
         let mut random = Random::new(seed);
         let service = ["node", "python"][seed as usize % 2];
         let offset = [0, 7 * MS, 5_000 * MS][seed as usize % 3];

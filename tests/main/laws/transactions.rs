@@ -112,7 +112,7 @@ fn verdicts(desk: &Desk, spans: &[Sketch]) -> Verdicts {
 }
 
 fn seeded_faults() -> impl Iterator<Item = (u64, Vec<Fault>)> {
-    (0..crate::sized(16, 200)).map(|seed| {
+    crate::sample::seeds(16, 200).map(|seed| {
         let mut random = Random::new(seed);
         (seed, FAULTS.into_iter().filter(|_| random.chance(0.4)).collect())
     })
