@@ -20,6 +20,8 @@ const RELEASE_0_1_1: &str = "testdata/released/c1bfe2f";
 const RELEASE_0_1_2: &str = "testdata/released/ec46694";
 /// Its `commands.json` says what its files must give.
 const RELEASE_0_1_3: &str = "testdata/released/a02a9a4";
+/// It has a `commands.json` too. `provoke/released.rs` tests the files that need a database.
+pub(crate) const RELEASE_0_1_4: &str = "testdata/released/c46daca";
 
 /// Names every public path, field, variant and signature of all releases. The test is that this compiles.
 #[allow(
@@ -70,7 +72,7 @@ fn stored_files(test: &str) -> PathBuf {
 }
 
 /// The files of several releases in one folder. The store is that of the last one.
-fn stored_by(releases: &[&str], test: &str) -> PathBuf {
+pub(crate) fn stored_by(releases: &[&str], test: &str) -> PathBuf {
     fn copy(from: &Path, to: &Path) {
         fs::create_dir_all(to).unwrap();
         for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
@@ -155,6 +157,9 @@ fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
     assert_spans_and_logs_are_whole(collect_on(&stored_by(&[RELEASE_0_1_1], "latest-collector")), "store");
     assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_2], "indexed-collector")));
     assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_3], "merged-collector")));
+
+    let folder = stored_by(&[RELEASE_0_1_4], "killed-collector");
+    assert_exceptions_are_whole(collect_on(&folder), "store");
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -193,18 +198,71 @@ fn assert_indexed_store_is_whole(folder: &Path) {
 
 #[test]
 fn the_files_of_0_1_3_give_what_they_gave() {
-    let folder = stored_by(&[RELEASE_0_1_3], "commands");
+    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_3], "commands"), 27);
+}
+
+#[test]
+fn the_files_of_0_1_4_give_what_they_gave() {
+    let folder = stored_by(&[RELEASE_0_1_4], "later-commands");
+    assert_commands_give_what_they_gave(&folder, 49);
+    for input in ["store", "traces.parquet", "traces.jsonl.gz", "traces.jsonl.zst"] {
+        assert_exceptions_are_whole(&folder, input);
+    }
+
+    unpack(&folder, "lossy.tar.gz");
+    assert!(stdout(&folder, "gate --config lossy/causet.toml", 3).contains("1 export request"));
+}
+
+fn assert_exceptions_are_whole(folder: &Path, input: &str) {
+    let query = format!("query {input} --no-config --report csv");
+    assert!(stdout(folder, &query, 0).contains("\n360,45,"), "{input}");
+    assert!(stdout(folder, &format!("{query} --where recipes.py:52"), 0).contains("\n15,15,"), "{input}");
+}
+
+fn unpack(folder: &Path, archive: &str) {
+    let archive = fs::File::open(folder.join(archive)).unwrap();
+    tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(folder).unwrap();
+}
+
+#[test]
+fn the_reports_of_0_1_4_deserialize_and_their_fields_are_written() {
+    let folder = stored_by(&[RELEASE_0_1_4], "reports");
+    for (report, command, code) in [
+        ("races", "races races/unique.jsonl --no-config", 1),
+        ("selection", "analyze slow.jsonl.zst --where >300ms --no-config", 0),
+        ("tests", "gate --config tests/causet.toml tests/lost-condition.jsonl.zst", 1),
+    ] {
+        let written = stdout(&folder, &format!("{command} --json"), code);
+        assert_report_is_kept(&folder.join(format!("reports/{report}.json")), &written);
+    }
+}
+
+/// A stored report deserializes, and one that is written today has all its fields.
+#[track_caller]
+pub(crate) fn assert_report_is_kept(stored: &Path, written: &str) {
+    let text = fs::read_to_string(stored).unwrap();
+    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+    assert_none_lost(fields(&parse(&text), "").difference(&fields(&parse(written), "")));
+}
+
+fn assert_commands_give_what_they_gave(folder: &Path, count: usize) {
     let commands = parse(&fs::read_to_string(folder.join("commands.json")).unwrap());
-    assert_eq!(elements(&commands).count(), 27);
+    assert_eq!(elements(&commands).count(), count);
 
     for command in elements(&commands) {
         let arguments: Vec<&str> = elements(&command["args"]).filter_map(Value::as_str).collect();
         // Only Linux runs a cluster file.
-        if arguments[0] == "run" && !cfg!(target_os = "linux") {
+        let is_available = match arguments[0] {
+            "run" => cfg!(target_os = "linux"),
+            "provoke" => cfg!(all(unix, feature = "provoke")),
+            "view" => cfg!(feature = "collect"),
+            _ => true,
+        };
+        if !is_available {
             continue;
         }
 
-        let output = causet(&folder, &arguments.join(" ")).output().unwrap();
+        let output = causet(folder, arguments[0]).args(&arguments[1..]).output().unwrap();
         let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert_eq!(json!(output.status.code()), command["exit"], "{arguments:?}\n{printed}");
         for text in elements(&command["contains"]).filter_map(Value::as_str) {
@@ -216,11 +274,8 @@ fn the_files_of_0_1_3_give_what_they_gave() {
 #[test]
 fn the_report_of_races_deserializes_and_its_fields_are_written() {
     let folder = stored_by(&[RELEASE_0_1_3], "races");
-    let text = fs::read_to_string(folder.join("races/report.json")).unwrap();
-    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
-
-    let written = parse(&stdout(&folder, "races races/causet-gate/traces --no-config --json", 1));
-    assert_none_lost(fields(&parse(&text), "").difference(&fields(&written, "")));
+    let written = stdout(&folder, "races races/causet-gate/traces --no-config --json", 1);
+    assert_report_is_kept(&folder.join("races/report.json"), &written);
 }
 
 #[test]
@@ -232,8 +287,7 @@ fn the_files_of_0_1_2_open_whole() {
     assert_eq!(report["summary"]["spans"], 10_040);
     assert_eq!(elements(&report["gate"]["excuses"]).count(), 14);
 
-    let archive = fs::File::open(folder.join("run.tar.gz")).unwrap();
-    tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&folder).unwrap();
+    unpack(&folder, "run.tar.gz");
     stdout(&folder, "check run --no-config", 1);
 }
 
@@ -242,8 +296,7 @@ fn the_files_of_0_1_1_open_whole() {
     let folder = stored_by(&[RELEASE_0_1_1], "latest");
     ["store", "traces.parquet"].into_iter().for_each(|input| assert_spans_and_logs_are_whole(&folder, input));
     assert!(stdout(&folder, "gate", 1).contains("requests.error_rate is 25 % over 8 requests"));
-    let archive = fs::File::open(folder.join("run.tar.gz")).unwrap();
-    tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&folder).unwrap();
+    unpack(&folder, "run.tar.gz");
     assert_eq!(elements(&parse(&stdout(&folder, "check run --no-config --report json", 0))["results"]).count(), 5);
 }
 

@@ -1,18 +1,20 @@
 //! The exit codes, severities and fingerprints that a release gave the recordings in `testdata`. Jobs and baselines rest on them,
 //! so each difference needs its reason in `testdata/released/corrections.toml`.
 //!
-//! To pin a release, change `PINNED`, and run this test with `CAUSET_UNDER_TEST` naming the release's binary. It writes the file.
-//! The corrections up to that release are then part of it; the changelog keeps their reasons.
+//! To pin a release, change `PINNED`, and run the tests `released_verdicts` with `CAUSET_UNDER_TEST` naming the release's binary.
+//! They write the missing files, also those of `collect/timed.rs` and `provoke/released.rs`, which needs PostgreSQL.
+//! The corrections up to that release are then part of them; the changelog keeps their reasons.
 
 use causet::outcome::{Report, Severity};
 use rayon::prelude::*;
 use serde::Deserialize;
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-const PINNED: &str = "testdata/released/a02a9a4/verdicts.txt";
+const PINNED: &str = "testdata/released/c46daca/verdicts";
 /// Each folder of recordings, with one of normal operation.
 const FOLDERS: [(&str, &str); 4] = [
     ("bookshop", "bookshop/reference.otlp.zst"),
@@ -20,6 +22,13 @@ const FOLDERS: [(&str, &str); 4] = [
     ("normal", "normal/rides.jsonl.zst"),
     ("rides", "normal/rides.jsonl.zst"),
 ];
+
+/// What a command gave, as words such as `exit=1`.
+pub(crate) type Facts = BTreeSet<String>;
+
+pub(crate) fn under_test() -> Command {
+    Command::new(std::env::var_os("CAUSET_UNDER_TEST").unwrap_or_else(|| env!("CARGO_BIN_EXE_causet").into()))
+}
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -37,9 +46,8 @@ pub(crate) struct Judgment {
 
 impl Judgment {
     pub(crate) fn of(folder: &Path, command: &str) -> Self {
-        let binary = std::env::var_os("CAUSET_UNDER_TEST").unwrap_or_else(|| env!("CARGO_BIN_EXE_causet").into());
         let options = ["--fail-on", "medium", "--report", "json", "--limit", "0"];
-        let output = Command::new(binary).current_dir(folder).args(command.split(' ')).args(options).output().unwrap();
+        let output = under_test().current_dir(folder).args(command.split(' ')).args(options).output().unwrap();
         let report = serde_json::from_slice(&output.stdout)
             .unwrap_or_else(|error| panic!("{command}: {error}\n{}", String::from_utf8_lossy(&output.stderr)));
         Self { exit_code: output.status.code().unwrap(), report }
@@ -52,7 +60,7 @@ impl Judgment {
     }
 }
 
-fn facts(command: &str) -> BTreeSet<String> {
+fn facts(command: &str) -> Facts {
     let config = if command.starts_with("gate") { "--config released/verdicts.toml" } else { "--no-config" };
     let judgment = Judgment::of(Path::new("testdata"), &format!("{command} {config}"));
 
@@ -64,46 +72,44 @@ fn facts(command: &str) -> BTreeSet<String> {
     facts
 }
 
-fn record() -> String {
-    let mut commands = BTreeSet::new();
-    for (folder, normal) in FOLDERS {
-        for entry in fs::read_dir(Path::new("testdata").join(folder)).unwrap().map(Result::unwrap) {
-            if entry.path().extension().is_some_and(|extension| extension == "zst") {
-                let file = format!("{folder}/{}", entry.file_name().display());
-                commands.extend(["analyze", "gate"].map(|verb| format!("{verb} {file}")));
-                commands.extend([normal, &file].map(|base| format!("diff {base} {file}")));
-            }
+/// The exit code, and the fingerprint of each element of a list in a JSON report, with one more of its fields.
+pub(crate) fn listed_facts(exit_code: Option<i32>, list: &[Value], field: &str) -> Facts {
+    let elements =
+        list.iter().map(|each| format!("{}={}", each["fingerprint"].as_str().unwrap(), each[field].as_str().unwrap()));
+    elements.chain([format!("exit={}", exit_code.unwrap())]).collect()
+}
+
+/// The recordings in a folder and below it. All paths are relative to `testdata`.
+fn recordings(folder: &str) -> Vec<String> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(Path::new("testdata").join(folder)).unwrap().map(Result::unwrap) {
+        let path = format!("{folder}/{}", entry.file_name().display());
+        if entry.path().is_dir() {
+            files.extend(recordings(&path));
+        } else if entry.path().extension().is_some_and(|extension| extension == "zst") {
+            files.push(path);
         }
     }
-    commands.par_iter().map(|command| format!("{command}: {}\n", Vec::from_iter(facts(command)).join(" "))).collect()
+    files
 }
 
-/// How the facts of a command differ from the expected ones, as a line for `corrections.toml`.
-fn difference(command: &str, expected: &BTreeSet<String>) -> Option<String> {
-    let found = facts(command);
-    let gone = expected.difference(&found).map(|fact| format!("-{fact}"));
-    let changes: Vec<String> = gone.chain(found.difference(expected).map(|fact| format!("+{fact}"))).collect();
-    (!changes.is_empty()).then(|| format!("{command:?} = {:?}\n", changes.join(" ")))
+fn pinned(file: &Path) -> BTreeMap<String, Facts> {
+    let text = fs::read_to_string(file).unwrap();
+    let lines = text.lines().map(|line| line.split_once(": ").unwrap());
+    lines.map(|(command, facts)| (command.to_owned(), facts.split(' ').map(String::from).collect())).collect()
 }
 
-#[test]
-fn recordings_keep_their_verdicts_unless_a_correction_says_why() {
-    if std::env::var_os("CAUSET_UNDER_TEST").is_some() && !Path::new(PINNED).exists() {
-        fs::write(PINNED, record()).unwrap();
-        return;
-    }
-
-    let pinned = fs::read_to_string(PINNED).unwrap();
-    let lines = pinned.lines().map(|line| line.split_once(": ").unwrap());
-    let mut expected: BTreeMap<&str, BTreeSet<String>> =
-        lines.map(|(command, facts)| (command, facts.split(' ').map(String::from).collect())).collect();
+/// The facts of all pinned commands, after the corrections.
+fn corrected() -> BTreeMap<String, Facts> {
+    let mut expected: BTreeMap<String, Facts> =
+        fs::read_dir(PINNED).unwrap().flat_map(|entry| pinned(&entry.unwrap().path())).collect();
 
     let corrections: BTreeMap<String, Vec<Correction>> =
         toml::from_str(&fs::read_to_string("testdata/released/corrections.toml").unwrap()).unwrap();
     for Correction { reason, changes } in corrections.values().flatten() {
         assert!(!reason.is_empty());
         for (command, changes) in changes {
-            let facts = expected.get_mut(&**command).expect(command);
+            let facts = expected.get_mut(command).expect(command);
             for change in changes.split(' ') {
                 let applies = match change.split_at(1) {
                     ("+", fact) => facts.insert(fact.to_owned()),
@@ -114,7 +120,58 @@ fn recordings_keep_their_verdicts_unless_a_correction_says_why() {
         }
     }
 
-    let sample: Vec<_> = expected.iter().step_by(crate::sized(23, 1)).collect();
-    let differences: String = sample.par_iter().filter_map(|(command, facts)| difference(command, facts)).collect();
+    expected
+}
+
+/// How the facts of a command differ from the expected ones, as a line for `corrections.toml`.
+fn difference(command: &str, expected: &Facts, found: &Facts) -> Option<String> {
+    let gone = expected.difference(found).map(|fact| format!("-{fact}"));
+    let changes: Vec<String> = gone.chain(found.difference(expected).map(|fact| format!("+{fact}"))).collect();
+    (!changes.is_empty()).then(|| format!("{command:?} = {:?}\n", changes.join(" ")))
+}
+
+/// Runs a sample of the commands in a pinned file. `to_record` are the commands for that of a new release.
+pub(crate) fn assert_kept(
+    file: &str,
+    to_record: impl IntoIterator<Item = String>,
+    one_in: usize,
+    run: impl Fn(&str) -> Facts + Sync,
+) {
+    let file = Path::new(PINNED).join(file);
+    if std::env::var_os("CAUSET_UNDER_TEST").is_some() && !file.exists() {
+        let commands = BTreeSet::from_iter(to_record);
+        let lines =
+            commands.par_iter().map(|command| format!("{command}: {}\n", Vec::from_iter(run(command)).join(" ")));
+        fs::create_dir_all(PINNED).unwrap();
+        return fs::write(file, lines.collect::<String>()).unwrap();
+    }
+
+    let expected = corrected();
+    let commands = crate::sample::one_in(one_in, pinned(&file).into_keys());
+    let differences: String =
+        commands.par_iter().filter_map(|command| difference(command, &expected[command], &run(command))).collect();
     assert!(differences.is_empty(), "fix the code, or give the reason in corrections.toml:\n{differences}");
+}
+
+#[test]
+fn recordings_keep_their_verdicts_unless_a_correction_says_why() {
+    let mut commands = Vec::new();
+    for (folder, normal) in FOLDERS {
+        for file in recordings(folder) {
+            commands.extend(["analyze", "gate"].map(|verb| format!("{verb} {file}")));
+            commands.extend([normal, &file].map(|base| format!("diff {base} {file}")));
+        }
+    }
+    assert_kept("traces.txt", commands, 23, facts);
+}
+
+#[test]
+fn races_keep_their_fingerprints_and_certainties() {
+    let files = recordings("races").into_iter().chain(["released/c46daca/stored/races/mysql.jsonl".to_owned()]);
+    assert_kept("races.txt", files.map(|file| format!("races {file}")), 23, |command| {
+        let options = ["--no-config", "--json", "--limit", "0"];
+        let output = under_test().current_dir("testdata").args(command.split(' ')).args(options).output().unwrap();
+        let report: Value = serde_json::from_slice(&output.stdout).expect(command);
+        listed_facts(output.status.code(), report["races"].as_array().expect(command), "certainty")
+    });
 }

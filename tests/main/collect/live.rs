@@ -9,8 +9,8 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
 
-/// A request with operations on a register, as spans: function, input or output, start and end.
-fn operations(first_id: u64, operations: &[(&str, i64, u64, u64)]) -> Vec<u8> {
+/// A request with operations on one object, as spans: function, input or output, start and end.
+pub(super) fn operations(first_id: u64, operations: &[(&str, i64, u64, u64)]) -> Vec<u8> {
     let mut data = TracesData::decode(&request(first_id..first_id + operations.len() as u64)[..]).unwrap();
     let spans = &mut data.resource_spans[0].scope_spans[0].spans;
     for (span, (function, value, start, end)) in spans.iter_mut().zip(operations) {
@@ -19,7 +19,7 @@ fn operations(first_id: u64, operations: &[(&str, i64, u64, u64)]) -> Vec<u8> {
             value: Some(AnyValue { value: Some(value) }),
             ..KeyValue::default()
         };
-        let value_of = if *function == "read" { "output" } else { "input" };
+        let value_of = if matches!(*function, "read" | "dequeue" | "pop") { "output" } else { "input" };
         span.attributes = vec![
             attribute("f", any_value::Value::StringValue((*function).to_owned())),
             attribute("key", any_value::Value::StringValue("x".to_owned())),
@@ -106,33 +106,4 @@ fn the_page_shows_what_arrives() {
     // The name of a foreign site that leads to this computer.
     assert_eq!(get("/", "host: attacker.example\r\n").0, 403);
     collector.stop();
-}
-
-/// Sends the requests to a collector that its time limit ends, and returns the exit code and the warnings.
-fn until_timeout(model: &str, requests: &[Vec<u8>]) -> (Option<i32>, String) {
-    // On a busy machine, the time may run out before the requests arrive.
-    for timeout in ["2s", "20s"] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--max-delay", "1h", "--property", "linearizable", "--model", model]);
-        // A store is no excuse: nothing says that anybody will check it.
-        command.arg("--store").arg(crate::sketch::Desk::new("timed-store").0);
-        command.args(["--timeout", timeout]).stdout(Stdio::null());
-        let mut collector = Collector::run(command);
-        if requests.iter().all(|request| collector.send(request)) {
-            let said = std::io::read_to_string(&mut collector.notes).unwrap();
-            return (collector.process.wait().unwrap().code(), said);
-        }
-    }
-    panic!("the collector took no requests");
-}
-
-#[test]
-fn a_timed_run_passes_only_if_it_checked_something_and_no_violation_stands() {
-    let stale = operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 70, 80)]);
-    assert_eq!(until_timeout("register", std::slice::from_ref(&stale)).0, Some(1));
-    assert_eq!(until_timeout("register", &[stale, operations(11, &[("write", 1, 35, 75)])]).0, Some(0));
-
-    let lost = operations(1, &[("read", 0, 10, 20), ("add", 1, 30, 40), ("read", 0, 50, 60)]);
-    let (code, said) = until_timeout("counter", &[lost]);
-    assert!(code == Some(3) && said.contains("the first 3 and the last 0 of 3 operations"), "{code:?}: {said}");
 }

@@ -11,6 +11,7 @@ mod receiving;
 mod searching;
 mod several;
 mod storing;
+mod timed;
 
 use http_body_util::{BodyExt, Full};
 use hyper::Request;

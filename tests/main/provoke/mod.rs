@@ -2,6 +2,7 @@
 
 pub(crate) mod application;
 mod proxy;
+mod released;
 mod safety;
 mod twins;
 mod undo;
