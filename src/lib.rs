@@ -72,7 +72,7 @@ mod compat;
 pub mod pipeline;
 
 #[doc(inline)]
-pub use causet_analyses::{compare, overview, root_cause};
+pub use causet_analyses::compare;
 #[cfg(feature = "collect")]
 use causet_formats::durable;
 /// ```
@@ -114,7 +114,10 @@ use causet_traces::conditions;
 pub use causet_traces::{calls, extract, latency};
 #[doc(inline)]
 pub use causet_why as why;
-pub use compat::{algorithms, causal, config, detect, formats, gate, lab, node, outcome, sim, store, trace_context};
+pub use compat::{
+    algorithms, causal, config, detect, formats, gate, lab, node, outcome, overview, root_cause, sim, store,
+    trace_context,
+};
 
 /// The version of petgraph whose graphs this crate returns.
 pub use petgraph;

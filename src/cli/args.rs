@@ -3,11 +3,11 @@
 use super::ids::Ids;
 use crate::formats::input::{IgnoreRules, is_backend};
 use crate::formats::{Format, InputLimits, KeyMode, UnknownFields};
-use crate::outcome::{InputError, Severity};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{self, Filter, Moment, TracePrefix, quoted};
 use crate::units::{duration, size};
 use causet_gate::config::{self, Loaded};
+use causet_report::outcome::{InputError, Severity};
 use clap::{Args, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! Exit codes. They are part of the contract: see `causet --help`.
 
 use super::args::{Inconclusive, Reporting};
-use crate::outcome::{Answer, Report};
+use causet_report::outcome::{Leniency, Report};
 
 /// Usage, configuration or input error.
 pub(super) const USAGE: u8 = 2;
@@ -12,17 +12,11 @@ pub(super) const INTERRUPTED: u8 = 130;
 
 /// The exit code of a run: the worst result determines it.
 pub(super) fn code(report: &Report, asked: &Reporting) -> u8 {
-    let code = |answer| match answer {
-        Answer::Error => USAGE,
-        // Errors fail the run even if nothing is gated.
-        _ if asked.exit_zero => 0,
-        Answer::Violated => 1,
-        Answer::Unknown if asked.inconclusive == Inconclusive::Fail => INCONCLUSIVE,
-        Answer::Empty if !asked.allow_empty => 4,
-        Answer::Holds | Answer::Unknown | Answer::Empty => 0,
-    };
-    let codes: Vec<u8> = report.answers().map(code).collect();
-    [USAGE, 1, INCONCLUSIVE, 4].into_iter().find(|code| codes.contains(code)).unwrap_or(0)
+    report.ruling().exit_code(Leniency {
+        violated: asked.exit_zero,
+        unknown: asked.exit_zero || asked.inconclusive == Inconclusive::Pass,
+        empty: asked.exit_zero || asked.allow_empty,
+    })
 }
 
 /// The section about exit codes in `--help`.

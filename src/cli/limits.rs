@@ -8,10 +8,10 @@ use super::args::{Global, Reporting};
 use super::exit::{BUG, INCONCLUSIVE, INTERRUPTED as INTERRUPT};
 use super::output::{Destinations, Known, complain};
 use super::progress::Display;
-use crate::outcome::{FullReport, Report};
 use crate::pipeline::{self, Context, Limits};
 use causet_checkers::verdict::CauseKind;
 use causet_platform::job::EndSignal;
+use causet_report::outcome::Report;
 use causet_traces::private::Privacy;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -118,7 +118,7 @@ pub(super) fn code(code: u8) -> u8 {
 
 /// Runs a verb within the limits and writes its report. Everything that the work adds to [`Known`] is reported, even if
 /// the work is stopped or returns an error.
-pub(super) fn report<R: Into<FullReport>>(
+pub(super) fn report<R: Into<Report>>(
     command: &str,
     reporting: &Reporting,
     global: &Global,
@@ -132,9 +132,9 @@ pub(super) fn report<R: Into<FullReport>>(
         let context = if destinations.has_page() { context.with_exhibits() } else { context.clone() };
         let context =
             context.with_privacy(Arc::clone(&destinations.privacy)).with_tables(destinations.show_tables(command));
-        let report: FullReport = work(&context, &known)?.into();
+        let report: Report = work(&context, &known)?.into();
         let (exhibits, glance) = context.take_exhibits();
-        Ok(filled!(FullReport { exhibits, glance, ..report }))
+        Ok(Report { exhibits, glance, ..report })
     });
     Ok(match report {
         Ok(report) => destinations.deliver(report),

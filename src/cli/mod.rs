@@ -1,7 +1,7 @@
 //! The command line: the only module that prints and exits.
 //!
 //! Each verb has a file in `commands/`, with its arguments. The work is done in [`crate::pipeline`], which returns a
-//! [`Report`](crate::outcome::Report); `output.rs` writes it to the destinations of `--report`, and `exit.rs` derives
+//! [`Report`](causet_report::outcome::Report); `output.rs` writes it to the destinations of `--report`, and `exit.rs` derives
 //! the exit code from its verdict.
 
 #![expect(clippy::disallowed_methods, reason = "the command line is where clocks and threads are")]

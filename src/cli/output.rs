@@ -6,10 +6,10 @@ use super::notes::{note, note_formatted, printed};
 use super::progress::Display;
 use super::{browser, exit};
 use crate::formats::input;
-use crate::outcome::{Answer, FullReport, InputError, MatchingTrace, RemarkKind, Report, Unknown};
 use crate::pipeline::{Done, OutputFile, Progress};
 use crate::registry::no_such;
 use crate::report::{self, Look, Renderer, Syntax};
+use causet_report::outcome::{Answer, InputError, MatchingTrace, RemarkKind, Report, Unknown};
 use causet_traces::private::Privacy;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
@@ -62,14 +62,14 @@ pub(super) fn complain(text: &str) {
 }
 
 /// Prints the warnings of a report on standard error, for runs that do not show its text.
-fn warn_of(report: &FullReport) {
+fn warn_of(report: &Report) {
     for remark in report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning) {
         note(&format!("warning: {}: {}", remark.input, remark.text));
     }
 }
 
 /// Says on standard error why the rows of a query are incomplete or missing, which CSV has no place for.
-fn warn_of_missing_rows(report: &FullReport) {
+fn warn_of_missing_rows(report: &Report) {
     let lost = report.inputs.iter().filter_map(|input| Some(format!("{}: {}", input.path, input.lost()?)));
     let cause = report.cause.iter().map(|Unknown { kind, detail }| format!("{kind}: {detail}"));
     let empty = (report.answer() == Some(Answer::Empty)).then(|| "no span matches".to_owned());
@@ -201,7 +201,7 @@ impl Destinations {
     }
 
     /// Writes every report, prints the errors, and returns the exit code.
-    pub(super) fn deliver(&self, mut report: FullReport) -> u8 {
+    pub(super) fn deliver(&self, mut report: Report) -> u8 {
         if let Some(rows) = self.look.limit
             && self.reports.iter().all(|(renderer, _)| renderer.entry.id == "text")
         {
@@ -227,9 +227,9 @@ impl Destinations {
                 None => self.look,
                 Some(_) => Look { width: usize::MAX, height: None, ..self.look },
             };
-            let mut text = renderer.render_full(report, &look);
+            let mut text = renderer.text(report, &look);
             let summary =
-                renderer.summary_full(report).map(|summary| report::inert(&summary, Syntax::Text).into_owned());
+                renderer.step_summary(report).map(|summary| report::inert(&summary, Syntax::Text).into_owned());
             let summary = summary.map(super::passwords::hidden);
             let summary = summary.map_or(Ok(()), |summary| put_summary(&summary, &mut text));
             let mut failures: Vec<String> = summary.err().into_iter().collect();
@@ -255,7 +255,7 @@ impl Destinations {
     }
 
     /// If all reports go to files, the log of a run that does not pass would show nothing but its exit code.
-    fn note_verdict(&self, report: &FullReport) {
+    fn note_verdict(&self, report: &Report) {
         let files = self.reports.iter().map(|(_, path)| Some(path.as_ref()?.display().to_string()));
         let Some(files) = files.collect::<Option<Vec<String>>>().filter(|files| !files.is_empty()) else { return };
         if matches!(report.answer(), Some(Answer::Violated | Answer::Unknown | Answer::Empty)) {
@@ -274,7 +274,7 @@ impl Destinations {
     }
 
     /// Reports invalid arguments as an error in every requested report.
-    pub(super) fn refuse(&self, mut report: FullReport, message: String) -> u8 {
+    pub(super) fn refuse(&self, mut report: Report, message: String) -> u8 {
         report.errors.push(InputError { path: "command line".to_owned(), position: None, message });
         self.deliver(report)
     }
@@ -282,31 +282,31 @@ impl Destinations {
 
 /// The partial result of a run, in parts: they are only merged if the run can't end as it should.
 #[derive(Clone)]
-pub(super) struct Known(Arc<Mutex<Vec<FullReport>>>);
+pub(super) struct Known(Arc<Mutex<Vec<Report>>>);
 
 impl Known {
     pub(super) fn new(report: &Report) -> Self {
-        Self(Arc::new(Mutex::new(vec![report.clone().into()])))
+        Self(Arc::new(Mutex::new(vec![report.clone()])))
     }
 
-    fn parts(&self) -> MutexGuard<'_, Vec<FullReport>> {
+    fn parts(&self) -> MutexGuard<'_, Vec<Report>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn take(&self) -> FullReport {
-        let mut all = FullReport::default();
+    pub(super) fn take(&self) -> Report {
+        let mut all = Report::default();
         std::mem::take(&mut *self.parts()).into_iter().for_each(|part| all.merge(part));
         all
     }
 
     /// Keeps this instead of all that was kept before.
-    pub(super) fn replace(&self, part: impl Into<FullReport>) {
+    pub(super) fn replace(&self, part: Report) {
         self.parts().truncate(1);
         self.keep(part);
     }
 
-    pub(super) fn keep(&self, part: impl Into<FullReport>) {
-        self.parts().push(part.into());
+    pub(super) fn keep(&self, part: Report) {
+        self.parts().push(part);
     }
 }
 

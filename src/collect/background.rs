@@ -1,7 +1,7 @@
 //! A collector in a thread of its own that only stores spans, for verbs that record them while something else runs.
 
 use super::counters::Counters;
-use super::{Addresses, CollectOptions, Collector, Publish, StoreOptions};
+use super::{Addresses, Announce, CollectOptions, Collector, StoreOptions};
 use crate::pipeline::Context;
 use causet_checkers::verdict::CauseKind;
 use std::path::Path;
@@ -36,7 +36,7 @@ impl BackgroundCollector {
 
         let (sender, started) = mpsc::channel();
         running.thread = Some(std::thread::spawn(move || {
-            let publish: Publish = Arc::new(|_| {});
+            let publish: Announce = Arc::new(|_| {});
             collector.run_counting(counters, &context, &publish, move |addresses| _ = sender.send(*addresses)).map(drop)
         }));
         match started.recv() {

@@ -23,7 +23,7 @@ mod storage;
 pub(crate) mod view;
 
 pub(crate) use background::{Arrivals, BackgroundCollector};
-pub use live::Publish;
+pub(crate) use live::Announce;
 #[doc(hidden)]
 pub use live::{LiveTraces, Snapshot};
 pub use receive::route::{ClusterConsistency, ClusterOptions, Route};
@@ -31,8 +31,8 @@ pub use receive::tls::TlsOptions;
 pub use storage::options::{Durability, StoreOptions};
 
 use crate::detect::Settings;
-use crate::outcome::Report;
 use crate::pipeline::{CheckOptions, Context};
+use causet_report::outcome::Report;
 use counters::Counters;
 use live::Live;
 use page::{Page, Violations};
@@ -142,6 +142,9 @@ const PERIOD: Duration = Duration::from_millis(20);
 /// Protobuf's limit for a message.
 const MAX_REQUEST_BYTES: usize = (1 << 31) - 1;
 
+/// Is called with each violation and finding as soon as it is known.
+pub type Publish = Arc<dyn Fn(&causet_report::compat::Report) + Send + Sync>;
+
 /// Runs a [`Collector`] whose further options have their defaults.
 ///
 /// # Errors
@@ -168,14 +171,16 @@ impl Collector {
     /// # Errors
     /// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
     pub fn run(&self, context: &Context, publish: &Publish, started: impl FnOnce(&Addresses)) -> Result<(), String> {
-        self.run_checks(context, publish, started).map(drop)
+        let publish = Arc::clone(publish);
+        let announce: Announce = Arc::new(move |report| publish(&report.clone().into()));
+        self.run_checks(context, &announce, started).map(drop)
     }
 
     /// [`Self::run`], which also returns what each of the checks has found.
     pub(crate) fn run_checks(
         &self,
         context: &Context,
-        publish: &Publish,
+        publish: &Announce,
         started: impl FnOnce(&Addresses),
     ) -> Result<Vec<live::CheckSummary>, String> {
         self.run_counting(Arc::default(), context, publish, started)
@@ -185,7 +190,7 @@ impl Collector {
         &self,
         counters: Arc<Counters>,
         context: &Context,
-        publish: &Publish,
+        publish: &Announce,
         started: impl FnOnce(&Addresses),
     ) -> Result<Vec<live::CheckSummary>, String> {
         // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
@@ -198,10 +203,10 @@ impl Collector {
             .build()
             .map_err(|error| format!("can't start threads: {error}"))?;
         let tls = self.options.tls.as_ref().map(receive::tls::acceptor).transpose()?;
-        let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect").into(), ..Snapshot::default() }));
+        let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
         let violations = Arc::new(Violations::default());
         let (shown, told) = (Arc::clone(&violations), Arc::clone(publish));
-        let publish: Publish = Arc::new(move |report| {
+        let publish: Announce = Arc::new(move |report| {
             shown.keep(report);
             told(report);
         });
@@ -226,7 +231,7 @@ impl Collector {
         &self,
         counters: Arc<Counters>,
         context: &Context,
-        publish: &Publish,
+        publish: &Announce,
         latest: &Arc<Mutex<Snapshot>>,
     ) -> Result<Receiver, String> {
         let options = &self.options;

@@ -5,6 +5,7 @@
 
 pub mod config;
 pub(crate) mod plan;
+pub(crate) mod verbs;
 
 /// Raft, Paxos and the other included systems, each with its invariants and known bugs.
 pub mod algorithms {
@@ -136,8 +137,8 @@ pub mod gate {
 
     /// `[[suppress]]`: accepted problems, each with a reason and optionally an expiry date.
     pub mod suppress {
-        pub use crate::compat::plan::suppressions;
-        pub use causet_gate::suppress::{Suppression, apply};
+        pub use crate::compat::plan::{apply, suppressions};
+        pub use causet_gate::suppress::Suppression;
     }
 
     /// The grammar of expectations.
@@ -195,23 +196,25 @@ pub mod node {
 
 /// The report as plain data: verdicts, findings, counterexamples.
 pub mod outcome {
+    pub use causet_report::compat::{
+        Analysis, Bottleneck, Expectation, Finding, FullReport, Gap, Gate, Report, Tables,
+    };
     pub use causet_report::outcome::{
-        Analysis, Answer, Aspect, Bottleneck, CallChange, CallStats, CausalSummary, Certainty, ChangeKind, Changes,
-        CheckResult, Circumstances, Comparison, Concurrent, Confidence, Dependency, Difference, Distinction,
-        EMPTY_FOLDER, EMPTY_RUN, ErrorCount, Evidence, Evidenced, ExactSummary, ExcerptEvent, ExcerptMessage,
-        ExcerptNode, Excuse, ExcuseKind, ExhaustiveRun, Exhibits, Expectation, Extent, FaultCoverage, FaultDuring,
-        FaultSummary, FaultWindow, FilterFlag, Filtered, Finding, FullReport, Gap, Gate, Ignored, Impact, InputAccount,
-        InputError, InputState, Interval, Issue, LabReport, LevelAnswer, LinkDirection, LiveRun, Measured, Mechanism,
-        MessageCounts, MissingFact, MutantRow, OperationStats, OperationStatus, OperationValue, Order, Pair, Pairs,
-        PathStep, Place, Position, ProblemCount, QueryRow, Race, RaceCoverage, RaceExample, RaceKind, RaceRequest,
-        RaceStep, Reason, Remark, RemarkKind, Repair, Report, RootCause, RunCoverage, RunExcerpt, RunFailure,
-        RunInterval, ScheduleSize, ScriptRun, ScriptStep, SeedFailure, SeedSearch, ServerCoverage, Severity,
-        ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace, ShrunkRun, Simulation, Skip,
-        Skipped, SlowTrace, SpanEvent, SpanRef, Speedup, StableLatencies, Step, StoryLine, Summary, Sweep, SweepRow,
-        Tables, TestChange, TestChangeKind, TimeWindow, TimedEvent, Timeline, TraceGroup, UnexaminedStatement,
-        Unjudged, Unknown, UnreadField, UnreadKind, Value, ValueHolder, ViolatingOperation, Violation, Warning,
-        Waterfall, WaterfallLink, WaterfallRow, Why, WhyBasis, WhyStep, distinct, fingerprint, nearest_to_marks,
-        path_from,
+        Answer, Aspect, CallChange, CallStats, CausalSummary, Certainty, ChangeKind, Changes, CheckResult,
+        Circumstances, Comparison, Concurrent, Confidence, Dependency, Difference, Distinction, EMPTY_FOLDER,
+        EMPTY_RUN, ErrorCount, Evidence, Evidenced, ExactSummary, ExcerptEvent, ExcerptMessage, ExcerptNode, Excuse,
+        ExcuseKind, ExhaustiveRun, Exhibits, Extent, FaultCoverage, FaultDuring, FaultSummary, FaultWindow, FilterFlag,
+        Filtered, Ignored, Impact, InputAccount, InputError, InputState, Interval, Issue, LabReport, LevelAnswer,
+        LinkDirection, LiveRun, Measured, Mechanism, MessageCounts, MissingFact, MutantRow, OperationStats,
+        OperationStatus, OperationValue, Order, Pair, Pairs, PathStep, Place, Position, ProblemCount, QueryRow, Race,
+        RaceCoverage, RaceExample, RaceKind, RaceRequest, RaceStep, Reason, Remark, RemarkKind, Repair, RootCause,
+        RunCoverage, RunExcerpt, RunFailure, RunInterval, ScheduleSize, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
+        ServerCoverage, Severity, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace,
+        ShrunkRun, Simulation, Skip, Skipped, SlowTrace, SpanEvent, SpanRef, Speedup, StableLatencies, Step, StoryLine,
+        Summary, Sweep, SweepRow, TestChange, TestChangeKind, TimeWindow, TimedEvent, Timeline, TraceGroup,
+        UnexaminedStatement, Unjudged, Unknown, UnreadField, UnreadKind, Value, ValueHolder, ViolatingOperation,
+        Violation, Warning, Waterfall, WaterfallLink, WaterfallRow, Why, WhyBasis, WhyStep, distinct, fingerprint,
+        nearest_to_marks, path_from,
     };
     pub use causet_report::outcome::{DiskChange, LogLine, ViolationPeriod};
     pub use causet_report::outcome::{MatchingTrace, SelectionValue};
@@ -228,6 +231,42 @@ pub mod outcome {
         Operation = outcome::ViolatingOperation;
         TraceSpan = outcome::SpanRef;
         Wrong = outcome::RunFailure;
+    }
+}
+
+/// An overview of some traces: the tables that `analyze` shows.
+pub mod overview {
+    use causet_report::compat::Analysis;
+    use causet_traces::causal::CausalOutline;
+    use causet_traces::store::{SpanStore, StoredSpan};
+
+    pub use causet_analyses::overview::*;
+
+    /// The overview of a store. O(n log n).
+    pub fn overview(store: &SpanStore, graph: &CausalOutline) -> Analysis {
+        causet_analyses::overview::overview(store, graph).into()
+    }
+
+    /// The overview of the selected spans of a store: totals, operations, and the calls from or to them. Slowest traces and
+    /// the causal order are those of the whole store. O(n log n).
+    pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: &dyn Fn(StoredSpan<'_>) -> bool) -> Analysis {
+        causet_analyses::overview::overview_of(store, graph, asked).into()
+    }
+}
+
+/// Finds the service that is the likely cause of what changed.
+pub mod root_cause {
+    use causet_report::compat::{Analysis, edit};
+    use causet_traces::calls::Family;
+    use causet_traces::store::SpanStore;
+
+    pub use causet_analyses::root_cause::*;
+
+    /// Adds the suspected root causes to the analysis of a store. Without normal traffic, it compares the traces with each other:
+    /// periods, instances, and bad requests with good ones. It adds nothing if none of these differ. A warm-up is no cause, but a
+    /// finding.
+    pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, analysis: &mut Analysis) {
+        edit(analysis, |analysis| causet_analyses::root_cause::compare(store, family, normal, analysis));
     }
 }
 

@@ -74,20 +74,20 @@ impl Plan {
     /// Runs the plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only
     /// `strict` and `ignore` are used.
     pub fn run(&self, inputs: &Inputs, context: &Context) -> FullReport {
-        self.to_inner().run(inputs, context)
+        self.to_inner().run(inputs, context).into()
     }
 
     /// The same with the sizes at which traces go to partitions, and the folder for these.
     #[doc(hidden)]
     pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> FullReport {
-        self.to_inner().run_at(inputs, spill, context)
+        self.to_inner().run_at(inputs, spill, context).into()
     }
 }
 
 /// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
 /// `accept`, adds new problems.
 pub fn update_baseline(plan: &Plan, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
-    plan.to_inner().update_baseline(report, accept)
+    plan.to_inner().update_baseline(&report.clone().into(), accept)
 }
 
 /// The files and folders that a configuration ignores.
@@ -116,4 +116,9 @@ pub fn rules(loaded: &Loaded) -> Result<Vec<Rule>, Vec<InputError>> {
 /// all expectations.
 pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>, Vec<InputError>> {
     causet_gate::suppress::suppressions(&loaded.clone().into_inner(), rules)
+}
+
+/// Suppresses problems in a report, and warns of suppressions without effect.
+pub fn apply(suppressions: &[Suppression], path: &str, today: jiff::civil::Date, report: &mut Report) {
+    causet_report::compat::edit(report, |report| causet_gate::suppress::apply(suppressions, path, today, report));
 }

@@ -23,18 +23,20 @@ mod context;
 mod gate;
 mod inputs;
 mod output;
-mod released;
 pub(crate) mod systems;
 mod traces;
 
 pub use crate::compat::plan::{Plan, consensus_names, ignore_rules, update_baseline, with_defaults};
+pub use crate::compat::verbs::{
+    Demonstration, analyze, analyze_inputs, check, check_each, demonstrate, diff, diff_inputs, gate, is_conclusive,
+    kill_mutants, order, play_script, query, races, simulate, simulate_and_explain, simulate_exhaustively,
+    simulate_seeds, sweep,
+};
 pub(crate) use any_size::by_test;
 #[cfg(any(feature = "collect", feature = "mcp"))]
 pub(crate) use any_size::explorer;
 #[doc(hidden)]
 pub use any_size::fold_traces;
-pub use any_size::races::races;
-pub use any_size::{analyze_inputs, diff_inputs};
 pub(crate) use any_size::{analyze_paths, diff_paths, read_or_convert};
 #[doc(hidden)]
 pub use check::acknowledgments::early_acknowledgment;
@@ -53,7 +55,7 @@ pub use context::memory::available_memory;
 pub(crate) use context::search::has_comparison;
 pub(crate) use context::shell::{input_again, quoted};
 pub use context::{Context, Done, Limits, Progress};
-pub use gate::baseline::{BaselineUpdate, is_conclusive};
+pub use gate::baseline::BaselineUpdate;
 pub(crate) use gate::plan;
 pub use gate::plan::{PlannedExpectation, key_mode};
 pub(crate) use inputs::kept;
@@ -64,29 +66,31 @@ pub use inputs::pushdown::{Scale, fits, read_if_fitting, read_selected};
 pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
 pub(crate) use output::converted_file::ConvertedFile;
 pub use output::output_file::{OutputFile, discard_unfinished};
-pub use released::{check, check_each, gate};
-pub(crate) use systems::demo::demonstrate_in_full;
-pub use systems::demo::{Demonstration, demonstrate};
 pub use systems::sealed::explain_sealed;
-pub use systems::simulate::{
-    SimulateOptions, describe, kill_mutants, play_script, simulate, simulate_and_explain, simulate_seeds, traces,
-};
-pub use systems::small::{simulate_exhaustively, sweep};
+pub use systems::simulate::{SimulateOptions, describe, traces};
 pub use systems::trial::{ClusterTest, Guarantee};
-pub(crate) use traces::analyze::full_analysis;
-pub use traces::analyze::{AnalyzeOptions, analyze};
+pub use traces::analyze::AnalyzeOptions;
 pub use traces::convert::convert;
 pub(crate) use traces::convert::writable_format;
-pub use traces::diff::diff;
 #[doc(hidden)]
-pub use traces::diff::{DiffOptions, full_diff};
+pub use traces::diff::DiffOptions;
 #[doc(hidden)]
 pub use traces::division::Division;
 #[cfg(feature = "collect")]
 pub(crate) use traces::glance::exhibit_glance;
 pub use traces::listing::TraceOrder;
 pub(crate) use traces::listing::TraceSort;
-pub use traces::order::{OrderQuestion, SpanName, order};
-pub use traces::query::{QueryOptions, query};
+pub use traces::order::{OrderQuestion, SpanName};
+pub use traces::query::QueryOptions;
 pub use traces::races::RaceOptions;
 pub(crate) use traces::races::races_in;
+
+/// The verbs that return the inner form of the report. Their released namesakes above convert it.
+#[doc(hidden)]
+pub mod verbs {
+    pub use super::any_size::races::races;
+    pub use super::systems::demo::demonstrate;
+    pub use super::systems::simulate::{kill_mutants, play_script, simulate, simulate_seeds};
+    pub use super::systems::small::{simulate_exhaustively, sweep};
+    pub use super::traces::{analyze::analyze, diff::diff, order::order, query::query};
+}

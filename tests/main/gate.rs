@@ -377,7 +377,7 @@ fn what_is_known_of_some_keys_excuses_none_that_could_not_be_decided() {
     assert_eq!(said(&run(&folder, &["baseline", "write"])).0, 0);
     let (code, text) = gate(&folder, &config);
     assert_eq!(code, 3, "{text}");
-    assert!(text.contains("? gate: unknown"), "{text}");
+    assert!(text.lines().last().unwrap().starts_with("? unknown"), "{text}");
     let junit = said(&run(&folder, &["gate", "--report", "junit"])).1;
     assert!(junit.contains("undecided keys") && !junit.contains("the other keys"), "{junit}");
     assert!(junit.contains("1 key could not be decided: &quot;hard&quot;"), "{junit}");

@@ -62,14 +62,14 @@ fn operations_that_no_check_reads_make_the_gate_inconclusive() {
             3,
             "`INCR` is not understood",
         ),
-        (traces("plain.jsonl", HISTORIES), "gate", 0, "gate: holds"),
-        (traces("redis.json", "[analyze]\n"), "gate", 0, "gate: holds"),
-        (traces("operations.json", "[[check]]\nfail-on = 'never'\n"), "gate", 0, "gate: holds"),
+        (traces("plain.jsonl", HISTORIES), "gate", 0, "✓ holds"),
+        (traces("redis.json", "[analyze]\n"), "gate", 0, "✓ holds"),
+        (traces("operations.json", "[[check]]\nfail-on = 'never'\n"), "gate", 0, "✓ holds"),
         (
             traces("operations.json", "[[check]]\ninputs = ['./operations.json']\nfail-on = 'never'\n"),
             "gate",
             0,
-            "gate: holds",
+            "✓ holds",
         ),
     ] {
         let (code, text, errors) = run("unchecked", &config, arguments);

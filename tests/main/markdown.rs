@@ -3,7 +3,7 @@
 use causet::report::{Look, by_id};
 use causet::statistics::mixed;
 use causet_report::outcome::{
-    Certainty, Comparison, Finding, FullReport, InputError, Race, RaceCoverage, Report, RootCause, Severity, SpanRef,
+    Certainty, Comparison, Finding, InputError, Race, RaceCoverage, Report, RootCause, Severity, SpanRef,
 };
 
 const PIECES: &[&str] = &[
@@ -49,7 +49,7 @@ fn rendered(seed: u64, findings: u64, pieces: u64) -> String {
         let span = SpanRef { operation, span_id, ..SpanRef::default() };
         report.analysis.findings.push(Finding { title, span, ..Finding::default() });
     }
-    by_id("markdown").unwrap().render(&report, &Look::default())
+    by_id("markdown").unwrap().text(&report, &Look::default())
 }
 
 /// What is outside of code. As in CommonMark, code ends at the next run of backticks that is as long as the first.
@@ -91,7 +91,7 @@ fn any_report_fits_a_screen_and_a_comment() {
 
 #[test]
 fn races_come_before_changed_calls_and_the_cause() {
-    let mut report = FullReport::from(Report { fail_on: Some(Severity::Low), ..Report::new("gate") });
+    let mut report = Report { fail_on: Some(Severity::Low), ..Report::new("gate") };
     for rule in ["error-status", Finding::STRUCTURE] {
         report.analysis.findings.push(Finding { rule: rule.to_owned(), ..Finding::default() });
     }
@@ -104,7 +104,7 @@ fn races_come_before_changed_calls_and_the_cause() {
     race.certainty = Certainty::Observed;
     report.set_races(vec![race], RaceCoverage::default());
 
-    let markdown = by_id("markdown").unwrap().render_full(&report, &Look::default());
+    let markdown = by_id("markdown").unwrap().text(&report, &Look::default());
     let parts = [
         "gate: violated",
         "### Races",

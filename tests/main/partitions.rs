@@ -97,11 +97,11 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
         if !reference.is_empty() {
             options.compare_with(&pipeline::read(&Inputs::new(&reference), &context).spans, |_| true);
         }
-        let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
+        let expected = pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
         assert!(expected.analysis.summary.unwrap().traces > 1);
         let mut all = Vec::new();
         // Rows with the same number of calls are in the order of their names, or of their first spans.
-        let [found, expected] = [found.report, expected].map(|mut report| {
+        let [found, expected] = [found, expected].map(|mut report| {
             let rows = &mut report.analysis.tables.as_mut().unwrap().dependencies;
             rows.chunk_by_mut(|a, b| a.calls == b.calls)
                 .for_each(|equal| equal.sort_by_key(|row| (row.caller.clone(), row.callee.clone())));
@@ -255,7 +255,9 @@ fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
     let with = |sample_spans| {
         let spill = (Scale { sample_spans, partition_spans: 2000, ..TINY }, &*folder);
         let options = DiffOptions { fail_on: Some(Severity::Medium), ..DiffOptions::default() };
-        pipeline::diff_in_partitions((&head, &base), &options, spill, &context).unwrap().unwrap().report
+        causet::outcome::Report::from(
+            pipeline::diff_in_partitions((&head, &base), &options, spill, &context).unwrap().unwrap(),
+        )
     };
     let mut all = Vec::new();
     differences(&json!(with(TINY.sample_spans)), &json!(expected), "", &mut all);
@@ -315,8 +317,8 @@ fn a_diff_within_one_input_is_that_from_memory() {
     {
         let options = DiffOptions { filter, division, fail_on: Some(Severity::Medium) };
         let found = pipeline::diff_in_partitions((&inputs, &[]), &options, (SMALL, &folder), &context).unwrap();
-        let (expected, mut all) = (pipeline::full_diff(&[&data], &options, &context), Vec::new());
-        differences(&json!(found.unwrap().report), &json!(expected.unwrap().report), "", &mut all);
+        let (expected, mut all) = (pipeline::verbs::diff(&[&data], &options, &context), Vec::new());
+        differences(&json!(found.unwrap()), &json!(expected.unwrap()), "", &mut all);
         assert!(all.is_empty(), "{options:?}: {all:#?}");
     }
 }
@@ -355,7 +357,7 @@ fn logs_are_joined_in_partitions() {
         .unwrap();
     let (inputs, options) = (Inputs::new([folder.to_str().unwrap()]), AnalyzeOptions::default());
     let found = analyze_in_partitions(&options, (&inputs, &[]), (TINY, &folder), &context).unwrap().unwrap();
-    let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
+    let expected = pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
     assert_eq!((&found.inputs, &found.analysis.findings), (&expected.inputs, &expected.analysis.findings));
     assert_eq!((found.inputs[0].ignored.duplicates, found.inputs[1].ignored.logs), (1, 0));
 }
@@ -366,7 +368,8 @@ fn causes_come_from_all_selected_traces_and_survive_smaller_samples() {
     let inputs = Inputs::new(["testdata/rides/locked-table.jsonl.zst"]);
     for filter in [Filter::default(), filters()[2].clone()].into_iter().skip(crate::sized(1, 0)) {
         let options = AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() };
-        let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap().analysis;
+        let expected =
+            pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap().analysis;
         for answer_bytes in [u64::MAX, 0] {
             let spill = (Scale { sample_spans: 2000, answer_bytes, ..SMALL }, &*folder);
             let found = analyze_in_partitions(&options, (&inputs, &[]), spill, &context).unwrap().unwrap();

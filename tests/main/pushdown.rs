@@ -210,13 +210,13 @@ fn a_query_in_batches_is_that_of_everything() {
             // With a period, the first finds the traces, and the second aggregates in batches.
             let scale = Scale { small_spans: dice.pick(&[100, 0]), ..TINY };
             let found = pipeline::query_inputs(&inputs, &options, scale, &|_| {}, &context);
-            let [found, expected] = [found, pipeline::query(&all, &options, &context)].map(|report| {
+            let [found, expected] = [found, pipeline::verbs::query(&all, &options, &context)].map(|report| {
                 let Ok(mut report) = report else { return Value::Null };
                 report.repairs.sort_by(|a, b| a.id.cmp(&b.id));
                 // Which span is the first depends on the order of the batches.
                 let texts = report.remarks.iter_mut().map(|remark| &mut remark.text);
                 texts
-                    .chain(report.report.cause.iter_mut().map(|cause| &mut cause.detail))
+                    .chain(report.cause.iter_mut().map(|cause| &mut cause.detail))
                     .for_each(|text| text.truncate(text.find("(first").unwrap_or(text.len())));
                 if options.filter.is_empty() { json!(report) } else { of_selection(json!(report)) }
             });

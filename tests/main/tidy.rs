@@ -215,7 +215,7 @@ fn test_data_says_where_it_comes_from() {
 }
 
 /// Types that every system or model has under the same name: `Server` is found in the folder of each system.
-const ROLES: &[&str] = &["algorithms/", "models/"];
+const ROLES: &[&str] = &["algorithms/", "models/", "compat/"];
 
 #[test]
 fn a_type_name_leads_to_one_type() {

@@ -2,6 +2,7 @@
 //! severity rises.
 
 use crate::outcome::{Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
+use causet_report::compat;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -45,7 +46,13 @@ impl KnownIssues {
     }
 
     /// Excuses known problems in a report. Returns the entries that match nothing in it.
-    pub fn excuse(&self, report: &mut Report) -> Vec<Issue> {
+    pub fn excuse(&self, report: &mut compat::Report) -> Vec<Issue> {
+        compat::edit(report, |report| self.excuse_in(report))
+    }
+
+    /// [`Self::excuse`] for the inner form of a report.
+    #[doc(hidden)]
+    pub fn excuse_in(&self, report: &mut Report) -> Vec<Issue> {
         let now = report.issues();
         let difference = Difference::between(&self.entries, &now);
         let worse: BTreeSet<&str> = difference.worse().map(|issue| issue.fingerprint.as_str()).collect();

@@ -1,7 +1,7 @@
 //! The claims in expectations, such as `before("A", "B")`: what traces show about each, and its answer.
 
 use super::precedence::{Preceded, TraceOrder};
-use super::subject::{Judged, Observed, arguments, name_of};
+use super::subject::{Evaluation, Observed, arguments, name_of};
 use super::tally::Count;
 use crate::causal::before::Finished;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
@@ -58,7 +58,7 @@ impl Claim {
     }
 
     /// The answer, and whether it is certain although spans are missing or open.
-    pub(super) fn judged(&self, call: &Node, has_missing: bool) -> (Judged, bool) {
+    pub(super) fn judged(&self, call: &Node, has_missing: bool) -> (Evaluation, bool) {
         let (Count { all, found, unseen, .. }, name) = (&self.cases, name_of(call));
         let [first, second] = [(0, "first"), (1, "second")].map(|(at, which)| match arguments(call).get(at) {
             Some(Node { kind: NodeKind::Text(name), .. }) => format!("`{name}`"),
@@ -70,7 +70,7 @@ impl Claim {
                 "the clocks are too coarse or too far apart to tell whether {first} happens before {second} in {} of {all} cases",
                 self.unordered.found
             );
-            return (Judged { answer: Answer::Unknown, detail, exemplars: self.unordered.examples.spans() }, true);
+            return (Evaluation::new(Answer::Unknown, detail, self.unordered.examples.spans()), true);
         }
         let clocks = match (self.by_clock, self.within_resolution) {
             (0, _) => String::new(),
@@ -97,7 +97,7 @@ impl Claim {
             (.., 0) => holds(format!("{first} happens before {second} in {all} of {all} cases{clocks}")),
             _ => violated(format!("{first} does not happen before {second} in {found} of {all} cases{clocks}")),
         };
-        (Judged { answer, detail, exemplars: self.cases.examples.spans() }, is_certain)
+        (Evaluation::new(answer, detail, self.cases.examples.spans()), is_certain)
     }
 }
 

@@ -10,7 +10,7 @@ use super::limit::{Limit, Unit};
 use super::measure::{self, limit_of, unknown};
 use super::metrics::{self, Measured, Results};
 #[doc(hidden)]
-pub use super::subject::Observed;
+pub use super::subject::{Evaluation, Observed};
 pub use super::subject::{Judged, Subject};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
@@ -20,6 +20,7 @@ use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives,
 use crate::outcome::{Answer, Completeness, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
+use causet_report::compat::{Convert, detail_with_timeline};
 
 pub use crate::conditions::syntax::SyntaxError;
 
@@ -56,7 +57,7 @@ impl Expression {
 
     /// Judges it by the evidence of all traces.
     #[doc(hidden)]
-    pub fn judged(&self, evidence: &Evidence, results: Results<'_>) -> Result<Judged, SyntaxError> {
+    pub fn judged(&self, evidence: &Evidence, results: Results<'_>) -> Result<Evaluation, SyntaxError> {
         if evidence.facts.spans == 0 && self.concerns_spans() {
             return Ok(empty("there are no spans"));
         }
@@ -95,8 +96,9 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
 /// Judges an expectation.
 pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
     let is_sample = Sampling::new(subject.store).is_sample(subject.store);
+    let findings: Vec<_> = subject.findings.to_vec().convert();
     let results = Results {
-        findings: subject.findings,
+        findings: &findings,
         violations: subject.violations,
         completeness: if is_sample { Completeness::Sampled } else { Completeness::Whole },
         stand_in: &|_| "…".to_owned(),
@@ -104,7 +106,9 @@ pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, 
     };
     let Subject { store, graph, missing, .. } = *subject;
     let traces = Observed { store, family: graph.family(), graph: &graph, missing };
-    expectation.judged(&expectation.evidence(&traces)?, results)
+    let Evaluation { answer, detail, exemplars, timeline, .. } =
+        expectation.judged(&expectation.evidence(&traces)?, results)?;
+    Ok(Judged { answer, detail: detail_with_timeline(&detail, &timeline), exemplars })
 }
 
 /// Whether an expression uses only check results, and therefore needs no spans.
@@ -117,8 +121,8 @@ fn concerns_checks(node: &Node) -> bool {
     }
 }
 
-fn empty(detail: impl Into<String>) -> Judged {
-    Judged { answer: Answer::Empty, detail: detail.into(), exemplars: Vec::new() }
+fn empty(detail: impl Into<String>) -> Evaluation {
+    Evaluation::new(Answer::Empty, detail.into(), Vec::new())
 }
 
 struct Judge<'a> {
@@ -128,7 +132,7 @@ struct Judge<'a> {
 
 impl Judge<'_> {
     /// `pass` is the answer with which the whole expectation holds: `Violated` inside `not`.
-    fn node(&self, node: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
+    fn node(&self, node: &Node, pass: Answer) -> Result<Evaluation, SyntaxError> {
         let each = |parts: &[Node]| parts.iter().map(|part| self.node(part, pass)).collect::<Result<Vec<_>, _>>();
         match &node.kind {
             // Every part is judged, so that an unknown name is reported even if an earlier part fails.
@@ -145,7 +149,7 @@ impl Judge<'_> {
                     Answer::Violated => Answer::Holds,
                     other => other,
                 };
-                Ok(Judged { answer, detail: inner.detail, exemplars: Vec::new() })
+                Ok(Evaluation { answer, exemplars: Vec::new(), ..inner })
             }
             NodeKind::Compare(_, left, _) => self.unless_faked(node, left, pass),
             _ => self.unless_faked(node, node, pass),
@@ -154,7 +158,7 @@ impl Judge<'_> {
 
     /// Accepting incomplete traces lets an undecided condition on relatives pass, but never fail: a failure of `node`, whose
     /// metric or claim is `call`, is judged again with these spans undecided. It accepts no undecided outcome at all.
-    fn unless_faked(&self, node: &Node, call: &Node, pass: Answer) -> Result<Judged, SyntaxError> {
+    fn unless_faked(&self, node: &Node, call: &Node, pass: Answer) -> Result<Evaluation, SyntaxError> {
         let leaf = &self.evidence.leaves[&call.at];
         let judged = self.leaf((node, call), leaf, pass)?;
         let may_be_faked = arguments(call).iter().any(concerns_relatives) && judged.answer != pass
@@ -163,16 +167,16 @@ impl Judge<'_> {
     }
 
     /// A failure that further traces could mend is unknown if traces may be absent.
-    fn unless_partial(&self, judged: Judged, needs_more_traces: bool, pass: Answer) -> Judged {
+    fn unless_partial(&self, judged: Evaluation, needs_more_traces: bool, pass: Answer) -> Evaluation {
         match self.results.completeness.lack().filter(|_| needs_more_traces && judged.answer != pass) {
             Some(lack) => {
-                Judged { answer: Answer::Unknown, detail: format!("{}; but {lack}", judged.detail), ..judged }
+                Evaluation { answer: Answer::Unknown, detail: format!("{}; but {lack}", judged.detail), ..judged }
             }
             None => judged,
         }
     }
 
-    fn leaf(&self, (node, call): (&Node, &Node), leaf: &Leaf, pass: Answer) -> Result<Judged, SyntaxError> {
+    fn leaf(&self, (node, call): (&Node, &Node), leaf: &Leaf, pass: Answer) -> Result<Evaluation, SyntaxError> {
         let (facts, has_missing) = (&self.evidence.facts, leaf.missing > Some(0));
         match (&leaf.shown, limit_of(node)?) {
             (Shown::Metric(seen), Some(limit)) => {
@@ -205,12 +209,16 @@ impl Judge<'_> {
 /// What would pass, but could be otherwise with the spans that are missing or open, is unknown. If one of the arguments is
 /// a condition on relatives, so is every other answer that could be otherwise; also if the metric or an argument depends on
 /// spans whose outcome is undecided.
-fn unless_uncertain((judged, is_certain): (Judged, bool), pass: Answer, (call, leaf): (&Node, &Leaf)) -> Judged {
+fn unless_uncertain(
+    (judged, is_certain): (Evaluation, bool),
+    pass: Answer,
+    (call, leaf): (&Node, &Leaf),
+) -> Evaluation {
     if (!is_certain || judged.answer == Answer::Empty)
         && let Some(reason) = leaf.unsure.0.describe()
     {
         let detail = format!("{}; {reason}", judged.detail);
-        return Judged { answer: Answer::Unknown, detail, exemplars: leaf.unsure.1.examples.spans() };
+        return Evaluation::new(Answer::Unknown, detail, leaf.unsure.1.examples.spans());
     }
     let is_unknown = match judged.answer {
         Answer::Empty => leaf.unrelated.found > 0 && leaf.missing.is_some(),
@@ -228,20 +236,20 @@ fn unless_uncertain((judged, is_certain): (Judged, bool), pass: Answer, (call, l
     };
     let detail = format!("{}; {reason}", judged.detail);
     match is_unknown {
-        true => Judged { answer: Answer::Unknown, detail, exemplars: leaf.unrelated.examples.spans() },
-        false => Judged { detail, ..judged },
+        true => Evaluation::new(Answer::Unknown, detail, leaf.unrelated.examples.spans()),
+        false => Evaluation { detail, ..judged },
     }
 }
 
-fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Leaf)) -> Judged {
+fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Leaf)) -> Evaluation {
     let Measured { value, range: (low, high), exemplars, of, if_mistaken } = measured;
     let Limit { metric: ref name, unit, operator, number } = *limit;
     let Some(value) = value else { return unless_uncertain((empty(format!("{name}: {of}")), true), pass, about) };
     let over = if of.is_empty() { of } else { format!(" over {of}") };
     let detail = format!("{name} is {}{over}, expected {}", unit.show(value), limit.show());
     let judged = match operator.holds(value, number) {
-        true => Judged { answer: Answer::Holds, detail, exemplars: Vec::new() },
-        false => Judged { answer: Answer::Violated, detail, exemplars },
+        true => Evaluation::new(Answer::Holds, detail, Vec::new()),
+        false => Evaluation::new(Answer::Violated, detail, exemplars),
     };
     let is_certain = |(low, high): (f64, f64)| match operator {
         Operator::Equal | Operator::NotEqual => low == high || number < low || number > high,
@@ -259,19 +267,20 @@ fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Le
         _ => "without the traces that serve no call or message, which may be polls",
     };
     let detail = format!("{}; {} {doubt}; {advice}", judged.detail, unit.show(other));
-    Judged { answer: Answer::Unknown, detail, ..judged }
+    Evaluation { answer: Answer::Unknown, detail, ..judged }
 }
 
 /// Combines results: returns the first answer in `order` that occurs among them, with the details of the results that
 /// have it.
-fn together(parts: Vec<Judged>, order: &[Answer]) -> Judged {
+fn together(parts: Vec<Evaluation>, order: &[Answer]) -> Evaluation {
     let answer = order.iter().copied().find(|answer| parts.iter().any(|part| part.answer == *answer));
     let answer = answer.unwrap_or(Answer::Empty);
-    let telling: Vec<Judged> = parts.into_iter().filter(|part| part.answer == answer).collect();
+    let telling: Vec<Evaluation> = parts.into_iter().filter(|part| part.answer == answer).collect();
     let detail = telling.iter().map(|part| part.detail.as_str()).collect::<Vec<_>>().join("; ");
+    let timeline = telling.iter().flat_map(|part| part.timeline.clone()).collect();
     let mut exemplars: Vec<SpanRef> = telling.into_iter().flat_map(|part| part.exemplars).collect();
     exemplars.truncate(EXEMPLARS);
-    Judged { answer, detail, exemplars }
+    Evaluation { timeline, ..Evaluation::new(answer, detail, exemplars) }
 }
 
 /// Pairs of expectations that contradict each other because no value satisfies both limits, with a message. A pair of

@@ -4,8 +4,9 @@ use crate::calls::Family;
 use crate::causal::CausalGraph;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
-use crate::outcome::{Answer, Finding, SpanRef};
+use crate::outcome::{Answer, SpanRef};
 use crate::store::{SpanStore, StoredSpan};
+use causet_report::compat::Finding;
 use std::ops::Deref;
 
 /// The data that expectations are evaluated on.
@@ -56,6 +57,24 @@ pub struct Judged {
     pub detail: String,
     /// Example spans of a violation.
     pub exemplars: Vec<SpanRef>,
+}
+
+/// The inner form of [`Judged`].
+#[doc(hidden)]
+pub struct Evaluation {
+    pub answer: Answer,
+    pub detail: String,
+    pub exemplars: Vec<SpanRef>,
+    /// The spans of a key that violates a rule by key, as rows.
+    pub timeline: Vec<String>,
+    /// What the verdict rests on.
+    pub condition: Option<String>,
+}
+
+impl Evaluation {
+    pub(super) fn new(answer: Answer, detail: String, exemplars: Vec<SpanRef>) -> Self {
+        Self { answer, detail, exemplars, timeline: Vec::new(), condition: None }
+    }
 }
 
 pub(super) fn name_of(call: &Node) -> &str {

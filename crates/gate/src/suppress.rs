@@ -3,7 +3,8 @@
 
 use crate::config::{Loaded, Suppress};
 use crate::outcome::{
-    Answer, Excuse, ExcuseKind, Expectation, Finding, InputError, PairOutcome, RaceKind, Report, Warning,
+    Answer, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, RaceKind, Report, SpanRef,
+    Warning,
 };
 use crate::registry::suggest;
 use globset::{GlobBuilder, GlobMatcher};
@@ -93,18 +94,21 @@ fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
 
 impl Suppression {
     #[doc(hidden)]
-    pub fn covers(&self, finding: &Finding) -> bool {
-        finding.rule == self.rule
-            && fits(&self.service, &finding.span.service)
-            && fits(&self.operation, &finding.span.operation)
+    pub fn covers(&self, rule: &str, span: &SpanRef) -> bool {
+        rule == self.rule
+            && fits(&self.service, &span.service)
+            && fits(&self.operation, &span.operation)
             && self.input.is_none()
     }
 
     /// A race stands for all occurrences on its object, so a further route must not be accepted with a known one.
     fn covers_race(&self, race: &Expectation) -> bool {
         let mut requests = race.exemplars.iter();
-        let objects: Vec<&str> =
-            if race.is_provoked() { race.expression.split(", ").collect() } else { vec![&race.expression] };
+        let objects: Vec<&str> = if race.kind == ExpectationKind::Provoked {
+            race.expression.split(", ").collect()
+        } else {
+            vec![&race.expression]
+        };
         objects.iter().all(|object| fits(&self.object, object))
             && requests
                 .all(|request| fits(&self.service, &request.service) && fits(&self.operation, &request.operation))
@@ -112,7 +116,7 @@ impl Suppression {
 
     /// The fingerprints of the problems in a report that it matches.
     fn matches(&self, report: &Report) -> Vec<String> {
-        let findings = report.analysis.findings.iter().filter(|finding| self.covers(finding));
+        let findings = report.analysis.findings.iter().filter(|finding| self.covers(&finding.rule, &finding.span));
         let of_traces = self.service.is_none() && self.operation.is_none();
         let results = report.results.iter().filter(|result| {
             result.property == self.rule
@@ -120,7 +124,7 @@ impl Suppression {
                 && fits(&self.input, &result.input)
                 && of_traces
         });
-        let expectations = report.gate.iter().flat_map(|gate| &gate.expectations).filter(|expectation| {
+        let expectations = report.expectations().iter().filter(|expectation| {
             let is_selected = if expectation.is_race() { self.covers_race(expectation) } else { of_traces };
             expectation.name == self.rule && expectation.is_excusable() && is_selected && self.input.is_none()
         });

@@ -8,8 +8,8 @@ use crate::stage::Meanwhile;
 use crate::trial::{REPLAYS, Race, Trial, TrialResult, Undecided};
 use causet_checkers::order::Sort;
 use causet_report::outcome::{
-    Answer, Expectation, FullReport, Gap, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, Severity, SpanRef,
-    fingerprint,
+    Answer, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, PairOutcome, ProvokedPair, ProvokedRace,
+    ProvokedRequest, Report, Severity, SpanRef, fingerprint,
 };
 use causet_report::units::{counted, show_size};
 use std::collections::BTreeSet;
@@ -194,7 +194,7 @@ fn harmed_tables(race: &ProvokedRace) -> String {
 ///
 /// As with races in traces, each race that counts is also an expectation of the gate, so that the verdict, the baseline and
 /// suppressions know it. Errors count if `fail_on` is medium or less.
-pub fn add_pairs(report: &mut FullReport, mut pairs: Vec<ProvokedPair>, fail_on: Severity) {
+pub fn add_pairs(report: &mut Report, mut pairs: Vec<ProvokedPair>, fail_on: Severity) {
     const PLACE: &str = "provoke";
     pairs.order_by_key(|pair| {
         (pair.race.as_ref().is_none(), pair.race.as_ref().is_some_and(|race| race.only_repeats_log), pair.outcome)
@@ -207,32 +207,27 @@ pub fn add_pairs(report: &mut FullReport, mut pairs: Vec<ProvokedPair>, fail_on:
         gate.expectations.push(Expectation {
             name: pair.outcome.id().to_owned(),
             expression: harmed_tables(race),
-            line: 0,
-            answer: Answer::Violated,
-            detail: pair.title(),
             exemplars: pair.requests.iter().map(request).collect(),
             fingerprint: pair.fingerprint.clone(),
+            ..Expectation::explained(ExpectationKind::Provoked, Answer::Violated, vec![pair.title()])
         });
     }
 
-    let decided =
-        pairs.iter().filter(|pair| pair.race.is_some() || pair.outcome == PairOutcome::Serializable).count() as u64;
-    if decided > 0 && gate.expectations.is_empty() {
-        gate.expectations.push(Expectation {
-            name: PLACE.to_owned(),
-            expression: PLACE.to_owned(),
-            line: 0,
-            answer: Answer::Holds,
-            detail: format!("no wrong data in {}", counted(decided, "pair")),
-            exemplars: Vec::new(),
-            fingerprint: fingerprint(&["race", PLACE, PLACE]),
-        });
-    } else if decided == 0 && !pairs.is_empty() {
-        gate.gaps.push(Gap {
-            answer: Answer::Unknown,
-            place: PLACE.to_owned(),
-            message: "no pair was decided".to_owned(),
-        });
+    let (decided, undecided): (Vec<_>, Vec<_>) =
+        pairs.iter().partition(|pair| pair.race.is_some() || pair.outcome == PairOutcome::Serializable);
+    let mut coverage = Coverage::given(Judge::Pairs, pairs.len() as u64).decided(decided.len() as u64);
+    for outcome in PairOutcome::ALL {
+        let count = undecided.iter().filter(|pair| pair.outcome == outcome).count();
+        coverage.omit(count as u64, &outcome.id().replace('-', " "), OmissionEffect::Named);
+    }
+
+    if coverage.is_sufficient() && gate.expectations.is_empty() {
+        let summary = format!("no wrong data in {}", counted(decided.len() as u64, "pair"));
+        gate.expectations.push(Expectation::without_race(PLACE, summary));
+    }
+    // Without a pair, the caller knows the reason.
+    if !pairs.is_empty() {
+        gate.cover(PLACE, coverage);
     }
     report.pairs = Some(pairs);
 }

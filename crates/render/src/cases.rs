@@ -7,8 +7,8 @@ use super::numbers::{count, counted, duration};
 use super::pairs;
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use crate::outcome::{
-    Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, FaultDuring, FaultWindow, Finding, FullReport,
-    OperationValue, PairOutcome, ProvokedPair, Race, Report, Severity, SpanRef, TestChange, Unknown,
+    Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, ExpectationKind, FaultDuring, FaultWindow,
+    Finding, OperationValue, PairOutcome, ProvokedPair, Race, Report, Severity, SpanRef, TestChange, Unknown,
     ViolatingOperation, Violation, fingerprint,
 };
 use causet_checkers::order::Sort;
@@ -33,6 +33,10 @@ pub(super) struct Case<'a> {
     pub condition: Option<String>,
     /// Details, one per line.
     pub text: String,
+    /// The details without the severity and the example spans, for a page that shows those itself. `None`: all of the text.
+    pub facts: Option<String>,
+    /// The headline of a counterexample without its reason.
+    pub claim: Option<String>,
     /// The file, and the line in it.
     pub path: String,
     pub line: u64,
@@ -77,10 +81,6 @@ const STORIES: usize = 10 << 20;
 pub(super) fn story_length(cases: usize) -> usize {
     (STORIES / cases.max(1)).clamp(200, 20_000)
 }
-
-/// The kinds of steps that state a violation by themselves, although others follow them.
-const NAMED_ANOMALIES: [&str; 7] =
-    ["anomaly", "lost", "stale", "non-monotonic", "out-of-bounds", "wrong-sum", "wrong-total"];
 
 /// Rules that are not in a registry.
 pub(super) const OWN_RULES: [(&str, &str); 4] = [
@@ -151,7 +151,7 @@ impl Case<'_> {
 }
 
 /// All cases, in the order of the report; at least one.
-pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
+pub(super) fn cases(report: &Report) -> Vec<Case<'_>> {
     let mut all: Vec<Case<'_>> = Vec::new();
     for result in &report.results {
         let first = all.len();
@@ -169,7 +169,7 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
     all.extend(report.test_changes.iter().flatten().map(of_test_change));
     if let Some(gate) = &report.gate {
         let is_listed = |each: &&Expectation| {
-            each.is_of_tests() && each.answer != Answer::Holds
+            each.kind == ExpectationKind::Tests && each.answer != Answer::Holds
                 || each.is_race() && (report.pairs.is_some() || report.races.is_some() && each.answer != Answer::Holds)
         };
         all.extend(
@@ -189,12 +189,12 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
     if let Some((diff, limit)) = report.diff.as_ref().zip(report.fail_on) {
         all.extend(diff.calls.iter().filter(|call| call.severity >= Some(limit)).map(of_change));
     }
-    for gap in report.gate.iter().flat_map(|gate| &gate.gaps) {
-        let (path, line) = gap.place.split_once(", line ").unwrap_or((&gap.place, "1"));
-        let line = line.split(|c: char| !c.is_ascii_digit()).next().and_then(|line| line.parse().ok());
-        let mut case = plain("inputs", "completeness", gap.place.clone(), gap.answer, gap.message.clone());
-        (case.path, case.line) = (path.to_owned(), line.unwrap_or(1));
-        all.push(case);
+    if let Some(gate) = &report.gate {
+        all.extend(gate.gaps.iter().map(|gap| Case {
+            path: if gap.line.is_some() { &gate.config } else { &gap.place }.clone(),
+            line: gap.line.unwrap_or(1),
+            ..plain("inputs", "completeness", gap.place.clone(), gap.answer, gap.message.clone())
+        }));
     }
     for error in &report.errors {
         let why = match &error.position {
@@ -207,11 +207,13 @@ pub(super) fn cases(report: &FullReport) -> Vec<Case<'_>> {
     if let Some(Unknown { kind, detail }) = &report.cause {
         all.push(plain("inputs", "completeness", kind.clone(), Answer::Unknown, format!("{kind}: {detail}")));
     }
-    let empty = report.analysis.summary.is_some_and(|summary| summary.spans == 0);
-    if all.is_empty() || (empty && all.iter().all(|case| !case.fails())) {
-        let (answer, why) = match report.answer() {
+
+    // A format that only counts its cases must not pass where the run does not.
+    let ruling = report.ruling();
+    if all.is_empty() || (ruling.answer() > Some(Answer::Holds) && all.iter().all(|case| !case.fails())) {
+        let (answer, why) = match ruling.answer() {
             Some(Answer::Empty) => (Answer::Empty, "nothing to check".to_owned()),
-            Some(answer) => (answer, String::new()),
+            Some(answer) => (answer, ruling.ground().unwrap_or_default()),
             // Test reports need at least one case.
             None => (Answer::Holds, headline(report)),
         };
@@ -239,6 +241,8 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         why,
         condition: None,
         text: String::new(),
+        facts: None,
+        claim: None,
         path: String::new(),
         line: 1,
         spans: Vec::new(),
@@ -309,9 +313,7 @@ fn of_example<'a>(
     example: &'a Violation,
 ) -> Case<'a> {
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-    // An invariant is stated first, and a search ends with its conclusion.
-    let named = example.because.iter().find(|step| NAMED_ANOMALIES.contains(&&*step.kind));
-    let why = named.or(example.because.last()).map_or(String::new(), |step| step.text.clone());
+    let why = example.conclusion().map_or(String::new(), |step| step.text.clone());
     let span = |operation: &ViolatingOperation| {
         let span_id = operation.span_id.clone()?;
         Some(SpanRef { span_id, operation: operation.function.clone(), ..SpanRef::default() })
@@ -319,6 +321,7 @@ fn of_example<'a>(
     let mut case = Case {
         name: format!("{}{key}", whole.name),
         headline: format!("{what} is violated in {}{key}: {why}", result.input),
+        claim: Some(format!("{what} is violated in {}{key}", result.input)),
         why,
         weight: match report.excuse(&example.fingerprint) {
             _ if whole.weight == Weight::Tolerated => Weight::Tolerated,
@@ -427,12 +430,13 @@ pub(super) fn title_of(evidence: &str, service: &str) -> String {
 
 fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -> Case<'a> {
     let mut text = if each.expression == each.name { String::new() } else { format!("{}\n", each.expression) };
-    let is_change = each.expression == Expectation::STRUCTURE && each.answer == Answer::Violated;
+    let is_change = each.kind == ExpectationKind::Handler && each.answer == Answer::Violated;
     let group = if is_change { "changes" } else { "expectations" };
     if is_change {
-        put!(text, "{}", each.detail_lines().join("\n"));
+        put!(text, "{}", each.lines.join("\n"));
     }
-    each.timeline().for_each(|row| put!(text, "{row}"));
+    each.timeline.iter().for_each(|row| put!(text, "{row}"));
+    let facts = Some(text.clone());
     each.exemplars.iter().for_each(|exemplar| {
         let SpanRef { trace_id, span_id, service, operation, .. } = exemplar;
         put!(text, "trace {trace_id} span {span_id}: {service} {operation}");
@@ -448,6 +452,7 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
         spans: each.exemplars.clone(),
         fingerprint: each.fingerprint.clone(),
         text,
+        facts,
         ..plain(group, "expectation", each.name.clone(), each.answer, each.summary())
     }
 }
@@ -475,7 +480,7 @@ pub(super) fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
     }
 }
 
-fn of_pair<'a>(report: &'a FullReport, pair: &'a ProvokedPair) -> Case<'a> {
+fn of_pair<'a>(report: &'a Report, pair: &'a ProvokedPair) -> Case<'a> {
     let answer = match pair.outcome {
         PairOutcome::WrongData | PairOutcome::Error => Answer::Violated,
         PairOutcome::Serializable => Answer::Holds,
@@ -538,6 +543,7 @@ pub(super) fn of_change(call: &CallChange) -> Case<'_> {
         severity: call.severity.unwrap_or(Severity::Low),
         headline: format!("{name}: {why}"),
         text: format!("for example span {} of trace {}\n", example.span_id, example.trace_id),
+        facts: Some(String::new()),
         path,
         line,
         spans: vec![example.clone()],
@@ -550,11 +556,16 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
     let Finding { rule, severity, title, span, .. } = finding;
     let SpanRef { service, operation, .. } = span;
     let group = if rule == Finding::STRUCTURE { "changes" } else { "findings" };
-    let mut text = format!("severity: {severity}\n");
+    let mut facts = String::new();
     for evidence in &finding.evidence {
-        put!(text, "{}: {}", title_of(&evidence.name, &finding.span.service), measured(evidence.value, &evidence.unit));
+        put!(
+            facts,
+            "{}: {}",
+            title_of(&evidence.name, &finding.span.service),
+            measured(evidence.value, &evidence.unit)
+        );
     }
-    put!(text, "for example span {} of trace {}", span.span_id, span.trace_id);
+    let text = format!("severity: {severity}\n{facts}for example span {} of trace {}\n", span.span_id, span.trace_id);
     let first_input = || report.inputs.iter().find(|input| input.spans > 0).map(|input| (input.path.clone(), 1));
     let place = span.place.as_ref().map(|place| (place.input.clone(), place.line()));
     let (path, line) = place.or_else(first_input).unwrap_or_default();
@@ -572,6 +583,7 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
         spans: finding.exemplars.clone(),
         fingerprint: finding.fingerprint.clone(),
         text,
+        facts: Some(facts),
         ..plain(group, rule, format!("{rule}: {service} {operation}"), Answer::Violated, title.clone())
     }
 }

@@ -2,13 +2,13 @@
 
 use super::printable::is_wild;
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{FullReport, MatchingTrace, QueryRow};
+use crate::outcome::{MatchingTrace, QueryRow, Report};
 use csv::{QuoteStyle, WriterBuilder};
 use serde_json::Value;
 
 pub(super) const RENDERER: Renderer = Renderer::new("csv", include_str!("docs/csv.md"), Syntax::Text, render);
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
     match (&report.traces, &report.rows) {
         (Some(traces), _) => write(&trace_records(traces)),
         (None, Some(rows)) => write(&group_records(report, rows)),
@@ -28,7 +28,7 @@ fn trace_records(traces: &[MatchingTrace]) -> Vec<Vec<String>> {
     records
 }
 
-fn group_records(report: &FullReport, rows: &[QueryRow]) -> Vec<Vec<String>> {
+fn group_records(report: &Report, rows: &[QueryRow]) -> Vec<Vec<String>> {
     let names = report.by.iter().map(String::as_str).chain(["count", "errors", "p50_ns", "p90_ns", "p99_ns"]);
     let names = names.chain(report.measures.iter().map(String::as_str));
     let record = |row: &QueryRow| -> Vec<String> {

@@ -2,7 +2,7 @@
 //! Only the text and the page group findings. Gates, baselines and the other formats see each of them.
 
 use super::numbers::counted;
-use crate::outcome::{Analysis, Confidence, Finding, RootCause};
+use crate::outcome::{Analysis, Finding, RootCause};
 use crate::statistics::grouped;
 use std::collections::BTreeSet;
 
@@ -56,14 +56,9 @@ enum Key<'a> {
 /// The findings of an analysis: causes first, and then in the order of the worst of each group. Unless they are `merged`, equal ones stay apart.
 pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let findings = &analysis.findings;
-    let causes = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
-    let finding_of = |cause: &RootCause| {
-        findings.iter().position(|of| {
-            of.rule == Finding::CAUSE && of.span.service == cause.service && of.title.ends_with(&cause.reason)
-        })
-    };
+    let causes = analysis.root_causes.iter();
     let causes: Vec<_> =
-        causes.filter_map(|cause| Some((cause, finding_of(cause)?, callers(cause, analysis)))).collect();
+        causes.filter_map(|cause| Some((cause, analysis.finding_of(cause)?, callers(cause, analysis)))).collect();
     let wordings: Vec<String> = findings.iter().map(|finding| wording(&finding.title)).collect();
     let key = |(at, finding): (usize, &Finding)| {
         let mut explaining =

@@ -2,15 +2,24 @@
 
 use super::lattice;
 use super::numbers::{count, counted, duration};
-use crate::outcome::{Answer, FaultCoverage, FullReport, LabReport, Order, RemarkKind, Report, RunCoverage};
+use crate::outcome::{Answer, FaultCoverage, LabReport, Order, RemarkKind, Report, RunCoverage};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
 #[doc(hidden)]
-pub fn headline(report: &FullReport) -> String {
+pub fn headline(report: &Report) -> String {
+    headline_with(report, findings(report))
+}
+
+/// The headline beside a cause or a race that is no finding.
+pub(super) fn beside_a_problem(report: &Report) -> String {
+    headline_with(report, findings_or(report, "no other findings"))
+}
+
+fn headline_with(report: &Report, findings: Option<String>) -> String {
     let word = |answer: Answer| if lattice::is_only_partial(report) { lattice::PARTIAL } else { answer.id() };
     let verdict = report.answer().map(|answer| format!("{}{}", word(answer), condition(report)));
     let mut parts = [
-        findings(report),
+        findings,
         results(report).filter(|_| !matches!(&*report.command, "races" | "provoke")),
         other(report),
         super::races::totals(report),
@@ -25,7 +34,7 @@ pub fn headline(report: &FullReport) -> String {
 }
 
 /// What the verdict of the whole report rests on, or what limits it, to follow its word; empty if nothing.
-pub(super) fn condition(report: &FullReport) -> String {
+pub(super) fn condition(report: &Report) -> String {
     let answer = report.answer();
     let deciding = report.results.iter().filter(|result| result.counts && Some(result.answer) == answer);
     let condition = report.condition(deciding).map(|condition| format!(" {condition}")).unwrap_or_default();
@@ -33,13 +42,8 @@ pub(super) fn condition(report: &FullReport) -> String {
 }
 
 /// What follows "holds" if a run has only a weak property.
-pub(super) fn stronger_level(report: &FullReport) -> Option<String> {
+pub(super) fn stronger_level(report: &Report) -> Option<String> {
     Some(format!("but the stronger {} is violated", report.run.as_ref()?.violated_level.as_ref()?))
-}
-
-/// Whether a file is one that a store keeps beside its data.
-pub(super) fn is_marker(path: &str) -> bool {
-    [".lock", ".archiving", ".causet-end"].iter().any(|name| std::path::Path::new(path).ends_with(name))
 }
 
 /// `2 files ignored: runs/.tmp (hidden), …`; `None` if there are none.
@@ -48,7 +52,7 @@ pub(super) fn ignored_files(report: &Report) -> Option<String> {
     let files = report
         .inputs
         .iter()
-        .filter(|input| !is_marker(&input.path))
+        .filter(|input| !input.is_marker())
         .filter_map(|input| Some(format!("{} ({})", input.path, input.ignored_by.as_ref()?)));
     let files: Vec<String> = files.collect();
     let (named, more) = if files.len() > NAMED { (&files[..NAMED], ", …") } else { (&files[..], "") };
@@ -56,14 +60,15 @@ pub(super) fn ignored_files(report: &Report) -> Option<String> {
 }
 
 /// What the verdicts do not say, such as that a history tested nothing.
-pub(super) fn warnings(report: &FullReport) -> impl Iterator<Item = String> + Clone {
+pub(super) fn warnings(report: &Report) -> impl Iterator<Item = String> + Clone {
     let warnings = report.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning);
     warnings.map(|remark| format!("{}: {}", remark.input, remark.text))
 }
 
-/// What a test of real processes has covered, in one line; `None` for other reports.
-pub(super) fn coverage(report: &FullReport) -> Option<String> {
-    report.run.as_ref().map(|run| covered(&run.coverage).join("; "))
+/// The ground of the verdict in one line, after what a test of real processes has exercised.
+pub(super) fn coverage(report: &Report) -> Option<String> {
+    let exercised = report.run.iter().flat_map(|run| covered(&run.coverage));
+    exercised.chain(report.ruling().ground()).reduce(|all, part| format!("{all}; {part}"))
 }
 
 /// The same in parts.
@@ -111,19 +116,23 @@ fn during_fault(fault: &FaultCoverage) -> String {
 }
 
 /// The repairs of the traces, a line each.
-pub(super) fn repairs(report: &FullReport) -> impl Iterator<Item = String> {
+pub(super) fn repairs(report: &Report) -> impl Iterator<Item = String> {
     report.repairs.iter().map(|repair| format!("{} ({}): {}", repair.id, counted(repair.spans, "span"), repair.summary))
 }
 
 /// `12 findings, 1 critical`, without known and suppressed ones; `None` if no spans were analyzed.
 #[doc(hidden)]
 pub fn findings(report: &Report) -> Option<String> {
+    findings_or(report, "no findings")
+}
+
+fn findings_or(report: &Report, none: &str) -> Option<String> {
     if report.analysis.spans() == 0 {
         return None;
     }
     let findings = report.analysis.findings.iter().filter(|finding| report.excuse(&finding.fingerprint).is_none());
     let severities: Vec<_> = findings.map(|finding| finding.severity).collect();
-    let Some(worst) = severities.iter().max() else { return Some("no findings".to_owned()) };
+    let Some(worst) = severities.iter().max() else { return Some(none.to_owned()) };
     let (all, bad) = (severities.len() as u64, severities.iter().filter(|severity| *severity == worst).count() as u64);
     Some(match all == bad {
         true => counted(all, &format!("{worst} finding")),

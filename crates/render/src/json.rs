@@ -2,7 +2,7 @@
 
 use super::headline::headline;
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{Answer, FullReport};
+use crate::outcome::{Answer, Coverage, Report};
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde::Serialize;
@@ -21,8 +21,12 @@ struct Document<'a> {
     verdict: Option<Answer>,
     /// The result in one line, findings first.
     headline: String,
+    /// What the verdict covers and what it does not, as in the last line of the text; null without a verdict.
+    ground: Option<String>,
+    /// The same for each judge.
+    coverage: Vec<Coverage>,
     #[serde(flatten)]
-    report: &'a FullReport,
+    report: &'a Report,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -31,10 +35,19 @@ struct Tool {
     version: &'static str,
 }
 
-/// The report with its version and verdict. Both are ignored when it is read back as a [`FullReport`].
-pub(super) fn document(report: &FullReport) -> impl Serialize + '_ {
+/// The report with its version and verdict. Both are ignored when it is read back as a [`Report`].
+pub(super) fn document(report: &Report) -> impl Serialize + '_ {
     let tool = Tool { name: "causet", version: env!("CARGO_PKG_VERSION") };
-    Document { schema_version: SCHEMA_VERSION, tool, verdict: report.answer(), headline: headline(report), report }
+    let ruling = report.ruling();
+    Document {
+        schema_version: SCHEMA_VERSION,
+        tool,
+        verdict: ruling.answer(),
+        headline: headline(report),
+        ground: ruling.ground(),
+        coverage: ruling.coverage().to_vec(),
+        report,
+    }
 }
 
 /// The JSON Schema of the report.
@@ -46,6 +59,6 @@ pub fn schema() -> String {
 
 pub(super) const RENDERER: Renderer = Renderer::new("json", include_str!("docs/json.md"), Syntax::Json, render);
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
     serde_json::to_string_pretty(&document(report)).expect("a report is plain data") + "\n"
 }

@@ -44,11 +44,12 @@ pub use {
     html::{live, search},
     numbers::{counted, moment},
     text::live::{news, news_as_json},
+    text::ruling::last_line,
 };
 
-use crate::outcome::{FullReport, Report};
+use crate::outcome::Report;
 use crate::registry::Entry;
-use causet_report::{outcome, registry, statistics, units};
+use causet_report::{compat, outcome, registry, statistics, units};
 
 /// All renderers.
 pub static ALL: &[Renderer] = &[
@@ -68,36 +69,37 @@ pub static ALL: &[Renderer] = &[
 pub struct Renderer {
     /// The renderer's registry entry.
     pub entry: Entry,
-    render: fn(&FullReport, &Look) -> String,
+    render: fn(&Report, &Look) -> String,
     /// How its text can express a character that must not be there as itself.
     pub syntax: Syntax,
     /// The summary for a CI step in Markdown, if the CI system shows it separately.
-    pub summary: Option<fn(&Report) -> String>,
+    pub summary: Option<fn(&compat::Report) -> String>,
 }
 
 impl Renderer {
-    const fn new(
-        id: &'static str,
-        about: &'static str,
-        syntax: Syntax,
-        render: fn(&FullReport, &Look) -> String,
-    ) -> Self {
+    const fn new(id: &'static str, about: &'static str, syntax: Syntax, render: fn(&Report, &Look) -> String) -> Self {
         Self { entry: Entry::documented(id, about), render, syntax, summary: None }
     }
 
     /// Renders the whole report. The text ends with a line feed.
-    pub fn render(&self, report: &Report, look: &Look) -> String {
-        self.render_full(&report.clone().into(), look)
+    pub fn render(&self, report: &compat::Report, look: &Look) -> String {
+        self.text(&report.clone().into(), look)
     }
 
     /// The same for a report with remarks.
-    pub fn render_full(&self, report: &FullReport, look: &Look) -> String {
+    pub fn render_full(&self, report: &compat::FullReport, look: &Look) -> String {
+        self.text(&report.clone().into(), look)
+    }
+
+    /// [`Renderer::render`] for the inner form of a report.
+    #[doc(hidden)]
+    pub fn text(&self, report: &Report, look: &Look) -> String {
         (self.render)(report, look)
     }
 
-    /// [`Renderer::summary`], and what only a full report has.
+    /// [`Renderer::summary`] for the inner form of a report.
     #[doc(hidden)]
-    pub fn summary_full(&self, report: &FullReport) -> Option<String> {
+    pub fn step_summary(&self, report: &Report) -> Option<String> {
         self.summary.map(|_| markdown::summary(report))
     }
 }

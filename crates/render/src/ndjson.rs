@@ -1,26 +1,41 @@
 //! `ndjson`: the report as JSON lines, one object per line, each with a `type`.
 
 use super::{Look, Renderer, Syntax, json};
-use crate::outcome::FullReport;
+use crate::outcome::Report;
 use serde_json::{Value, to_value};
 
 pub(super) const RENDERER: Renderer = Renderer::new("ndjson", include_str!("docs/ndjson.md"), Syntax::Json, render);
 
 /// The fields of the last line.
-const LAST: [&str; 9] =
-    ["schema_version", "tool", "command", "verdict", "headline", "cause", "errors", "summary", "filtered"];
+const LAST: [&str; 11] = [
+    "schema_version",
+    "tool",
+    "command",
+    "verdict",
+    "headline",
+    "ground",
+    "coverage",
+    "cause",
+    "errors",
+    "summary",
+    "filtered",
+];
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
+    objects(report).iter().map(|object| format!("{object}\n")).collect()
+}
+
+/// One object for each line. The last is about the whole run.
+pub(super) fn objects(report: &Report) -> Vec<Value> {
     let mut report = to_value(json::document(report)).expect("a report is plain data");
-    let mut text = String::new();
+    let mut objects = Vec::new();
     let mut line = |kind: &str, mut object: Value| {
         // A query can group by an attribute of this name.
         if let Some(value) = object.get_mut("type").filter(|_| kind == "row").map(Value::take) {
             object["attribute(\"type\")"] = value;
         }
         object["type"] = kind.into();
-        text.push_str(&object.to_string());
-        text.push('\n');
+        objects.push(object);
     };
     for (kind, list) in [
         ("input", "/inputs"),
@@ -47,5 +62,5 @@ fn render(report: &FullReport, _: &Look) -> String {
         }
     }
     line("report", LAST.iter().map(|name| ((*name).to_owned(), report[name].take())).collect());
-    text
+    objects
 }

@@ -2,7 +2,7 @@
 
 use super::numbers::counted;
 use crate::outcome::{
-    ExcuseKind, FullReport, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference, RowDifferenceKind,
+    ExcuseKind, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, Report, RowDifference, RowDifferenceKind,
 };
 
 /// How many writes of a request a picture names before and after its hold.
@@ -10,7 +10,7 @@ const MAX_WRITES: usize = 4;
 const MAX_PICTURE_WIDTH: usize = 98;
 
 /// The races that no suppression hides, with the same harm together. Those of the baseline come last.
-pub(super) fn groups(report: &FullReport) -> Vec<Vec<&ProvokedPair>> {
+pub(super) fn groups(report: &Report) -> Vec<Vec<&ProvokedPair>> {
     let excuse = |pair: &ProvokedPair| report.excuse(&pair.fingerprint).map(|excuse| excuse.kind);
     let races = report.pairs.iter().flatten().filter(|pair| pair.race.is_some());
     let new = races.clone().filter(|pair| excuse(pair).is_none());
@@ -62,7 +62,7 @@ pub(super) fn headline(pair: &ProvokedPair) -> String {
 }
 
 /// `23 pairs: 6 with wrong data, 9 with errors, 8 serializable`.
-pub(super) fn totals(report: &FullReport) -> Option<String> {
+pub(super) fn totals(report: &Report) -> Option<String> {
     let pairs = report.pairs.as_ref().filter(|pairs| !pairs.is_empty())?;
     let count = |outcome: PairOutcome| {
         let number = pairs.iter().filter(|pair| pair.outcome == outcome).count();
@@ -175,6 +175,6 @@ pub(super) fn details(pair: &ProvokedPair) -> Vec<String> {
 }
 
 /// Whether the race of a pair fails the run, unless it is accepted. An error does so only on request.
-pub(super) fn counts(report: &FullReport, pair: &ProvokedPair) -> bool {
+pub(super) fn counts(report: &Report, pair: &ProvokedPair) -> bool {
     report.gate.iter().flat_map(|gate| &gate.expectations).any(|each| each.fingerprint == pair.fingerprint)
 }

@@ -1,11 +1,11 @@
 //! A race in plain lines, for the terminal and the formats for CI.
 
 use super::markup::shortened;
-use crate::outcome::{Certainty, ExcuseKind, FullReport, Race, RaceExample, RaceStep};
+use crate::outcome::{Certainty, ExcuseKind, Race, RaceExample, RaceStep, Report};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The races that no suppression hides. Those of the baseline come last, so that a limit does not cut off a new one.
-pub(super) fn shown(report: &FullReport) -> impl Iterator<Item = &Race> + Clone {
+pub(super) fn shown(report: &Report) -> impl Iterator<Item = &Race> + Clone {
     let races = report.races.iter().flatten();
     let new = races.clone().filter(|race| report.excuse(&race.fingerprint).is_none());
     new.chain(
@@ -16,7 +16,7 @@ pub(super) fn shown(report: &FullReport) -> impl Iterator<Item = &Race> + Clone 
 }
 
 /// `races: 2 observed, 1 possible; examined …`. It never says that there are none, because only recorded overlaps were examined.
-pub(super) fn totals(report: &FullReport) -> Option<String> {
+pub(super) fn totals(report: &Report) -> Option<String> {
     let coverage = report.race_coverage.as_ref()?.sentence();
     let words = report.races.iter().flatten().map(|race| match report.excuse(&race.fingerprint) {
         Some(_) => "accepted",
@@ -35,7 +35,7 @@ pub(super) fn totals(report: &FullReport) -> Option<String> {
 }
 
 /// What to set, if the first race depends on a level that nothing states.
-pub(super) fn deciding_setting(report: &FullReport) -> Option<&'static str> {
+pub(super) fn deciding_setting(report: &Report) -> Option<&'static str> {
     let first = shown(report).next().filter(|race| report.excuse(&race.fingerprint).is_none())?;
     first.depends_on_isolation.then_some(
         "set `isolation = \"read-committed\"` or `\"repeatable-read\"` in [races] of causet.toml: the database's level decides this race",

@@ -48,6 +48,7 @@ macro_rules! words {
     };
 }
 
+pub mod compat;
 pub mod outcome;
 pub mod registry;
 pub mod statistics;

@@ -4,9 +4,9 @@ use crate::cli::args::{self, Global, severity};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, misplaced, rows};
 use crate::formats::KeyMode;
-use crate::outcome::{FullReport, Severity};
 pub(super) use crate::pipeline::quoted;
 use crate::pipeline::{self, AnalyzeOptions, Context, Moment};
+use causet_report::outcome::{Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -94,7 +94,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 /// Commands to suggest: first the trace that shows the most likely root cause, else the worst finding, else the slowest
 /// trace.
-fn next(args: &Arguments, report: &FullReport) -> Vec<String> {
+fn next(args: &Arguments, report: &Report) -> Vec<String> {
     let inputs = &args.inputs.inputs;
     let Some(read) = args.inputs.repeated(&args.configuration).filter(|_| report.errors.is_empty()) else {
         return Vec::new();

@@ -6,11 +6,11 @@ use crate::cli::notes::note_formatted;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
 use crate::compare::structure::{Structure, StructureFile, StructureSnapshot, TestRuns};
-use crate::outcome::InputError;
 use crate::pipeline::plan::Plan;
-use crate::pipeline::{self, Inputs, OutputFile, kept, quoted};
+use crate::pipeline::{Inputs, OutputFile, kept, quoted};
 use crate::report::{self, Look};
 use crate::units::counted;
+use causet_report::outcome::InputError;
 use clap::Subcommand;
 
 #[derive(Clone, Debug, Subcommand)]
@@ -104,9 +104,9 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         context.privacy().conceal(&mut report);
         report
     });
-    if !pipeline::is_conclusive(&report) {
+    if !report.is_conclusive() {
         report.errors.iter().for_each(|error| complain(&error.to_string()));
-        let text = report::by_id("text").map(|text| text.render(&report, &Look::default()));
+        let text = report::by_id("text").map(|text| text.text(&report, &Look::default()));
         note_formatted(&text.unwrap_or_default());
         complain("the baseline is unchanged, because not everything could be checked");
         let code = exit::code(&report, &Reporting::default());

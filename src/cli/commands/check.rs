@@ -4,12 +4,12 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use crate::outcome::{Answer, InputError, Report};
 use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, clocks_within};
 use crate::units::ClockDifference;
 use causet_checkers::{Clocks, Shrink};
 use causet_gate::config::{KeyOption, Loaded};
 use causet_gate::rules;
+use causet_report::outcome::{Answer, InputError, Report};
 use clap::ValueEnum;
 use std::sync::Arc;
 
@@ -90,13 +90,13 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
     limits::report(command, &args.reporting, global, |context, known| {
         let (inputs, request, context) = match args.request(context)? {
             Ok(request) => request,
-            Err(errors) => return Ok(Report { errors, ..Report::new(command) }.into()),
+            Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
         };
         let request = CheckRequest { always_explains: command == "why", ..request };
         // Standard input can't be read again when a violation is to be explained.
         let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
-            true => request.check(&pipeline::read(&inputs, &context), &context),
-            false => request.check_each(&inputs, &context, |part| known.keep(part.clone())),
+            true => request.judge(&pipeline::read(&inputs, &context), &context),
+            false => request.judge_each(&inputs, &context, |part| known.keep(part.clone())),
         };
         command.clone_into(&mut report.command);
 

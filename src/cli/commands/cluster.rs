@@ -8,9 +8,9 @@ use crate::cli::engine::{DRIVER, EngineProcess, read_message, write_message};
 use crate::cli::{exit, limits, rows};
 use crate::external::ModelProgram;
 use crate::formats::KeyMode;
-use crate::outcome::Report;
 use crate::pipeline::Inputs;
 use crate::pipeline::cluster::{self, Division, Output, Task, Worker};
+use causet_report::outcome::Report;
 use clap::Parser;
 use serde::{Deserialize, Serialize};
 use std::io::{self, Read};
@@ -79,7 +79,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         Verb::Check(args) => limits::report("check", &args.reporting, global, |context, _| {
             let (inputs, request, context) = match args.request(context)? {
                 Ok(request) => request,
-                Err(errors) => return Ok(Report { errors, ..Report::new("check") }.into()),
+                Err(errors) => return Ok(Report { errors, ..Report::new("check") }),
             };
             cluster::check(&request, &inputs, (&mut engine(&args.configuration)?, division), &context)
         }),

@@ -9,8 +9,8 @@ use crate::cli::{exit, limits};
 use crate::config::KeyOption;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::{Format, Writes};
-use crate::outcome::{Skip, UnreadField, UnreadKind};
 use crate::pipeline::{self, Context, ConvertedFile, Data, Filter, Inputs};
+use causet_report::outcome::{Skip, UnreadField, UnreadKind};
 use std::io::{self, Write};
 use std::path::PathBuf;
 

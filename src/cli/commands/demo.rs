@@ -5,9 +5,9 @@
 use crate::cli::args::Global;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::outcome::FullReport;
 use crate::pipeline::{self, AnalyzeOptions, Context};
 use crate::report::{self, Look};
+use causet_report::outcome::Report;
 
 const DEPOSITS: &[u8] = include_bytes!("../../../testdata/demo/deposits.otlp.zst");
 const RIDES: &[u8] = include_bytes!("../../../testdata/rides/locked-table.jsonl.zst");
@@ -48,7 +48,8 @@ fn race(context: &Context) -> Result<Vec<String>, String> {
 
 fn cause(context: &Context) -> Result<Vec<String>, String> {
     let rides = pipeline::read_bytes("rides.jsonl.zst", RIDES, context);
-    let report = pipeline::analyze(&rides, &AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, context)?;
+    let report =
+        pipeline::verbs::analyze(&rides, &AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, context)?;
     if report.analysis.root_causes.is_empty() {
         return Err("the slow rides have no cause".to_owned());
     }
@@ -56,7 +57,7 @@ fn cause(context: &Context) -> Result<Vec<String>, String> {
 }
 
 fn stale_read() -> Result<Vec<String>, String> {
-    let (seed, mut report) = pipeline::demonstrate_in_full()?;
+    let (seed, mut report) = pipeline::verbs::demonstrate()?;
 
     // The timeline and the steps tell the story. The rest would repeat it, or name spans that are in no file.
     report.lab = None;
@@ -82,8 +83,8 @@ fn stale_read() -> Result<Vec<String>, String> {
 }
 
 /// The first line of the text report, and what is indented below it.
-fn first_result(report: &FullReport) -> Result<Vec<String>, String> {
-    let text = report::by_id("text").ok_or("there is no text report")?.render_full(report, &Look::default());
+fn first_result(report: &Report) -> Result<Vec<String>, String> {
+    let text = report::by_id("text").ok_or("there is no text report")?.text(report, &Look::default());
     let mut lines = text.lines().map(str::to_owned);
     Ok(lines.next().into_iter().chain(lines.take_while(|line| line.starts_with(' '))).collect())
 }

@@ -3,9 +3,9 @@
 use crate::cli::args::{self, Global, severity};
 use crate::cli::limits;
 use crate::formats::KeyMode;
-use crate::outcome::Severity;
 use crate::pipeline::{self, DiffOptions, Division, Inputs, Moment};
 use crate::query::SpanField;
+use causet_report::outcome::Severity;
 
 const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may have changed; or the inputs that \
     --reference-window or --by divides. Each is a file, a folder, an archive, a glob, a backend, or - for standard input";

@@ -2,9 +2,9 @@
 
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
-use crate::outcome::{Expectation, InputError, Report, Severity};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{Inputs, kept};
+use causet_report::outcome::{Expectation, InputError, Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -65,7 +65,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("gate", &args.reporting, global, |context, _| {
         let mut plan = match args.plan() {
             Ok(plan) => plan,
-            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
+            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }),
         };
         let inputs = args.apply(&mut plan)?;
         let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };
@@ -79,7 +79,7 @@ fn run_command(args: &Arguments, global: &Global) -> Result<u8, String> {
     let code = limits::report("gate", &args.reporting, global, |context, _| {
         let mut plan = match args.running.plan(&args.configuration, context) {
             Ok(plan) => plan,
-            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }.into()),
+            Err(errors) => return Ok(Report { errors, ..Report::new("gate") }),
         };
         let inputs = args.apply(&mut plan)?;
         let gated = args.running.gate(plan, inputs, context)?;

@@ -2,9 +2,9 @@
 
 use crate::cli::output::print;
 use crate::formats::proposed_mapping;
-use crate::outcome::{Gate, InputError};
 use crate::pipeline::plan::Plan;
 use causet_gate::config::{self, FILE_NAME, TEMPLATE};
+use causet_report::outcome::{Gate, InputError};
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 

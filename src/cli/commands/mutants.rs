@@ -30,7 +30,7 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("mutants", &args.reporting, global, |context, _| {
-        Ok(pipeline::kill_mutants(&chosen(args)?, args.seeds, context))
+        Ok(pipeline::verbs::kill_mutants(&chosen(args)?, args.seeds, context))
     })
 }
 

@@ -52,8 +52,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("order", &args.reporting, global, |context, known| {
         let context = &args.window.searching(args.configuration.reading(context)?, &args.inputs.inputs)?;
         let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
-        known.keep(data.report("order"));
-        let mut report = pipeline::order(&data, &question, context)?;
+        known.keep(data.new_report("order"));
+        let mut report = pipeline::verbs::order(&data, &question, context)?;
         rows::limit(&mut report, args.reporting.limit, &data.spans);
         Ok(report)
     })

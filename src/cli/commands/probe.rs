@@ -3,8 +3,8 @@
 use super::trial::TrialArguments;
 use crate::cli::args::Global;
 use crate::cli::limits;
-use crate::outcome::FullReport;
 use crate::pipeline::Context;
+use causet_report::outcome::Report;
 
 #[derive(Clone, clap::Args)]
 #[command(after_help = "Examples:
@@ -44,11 +44,11 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 }
 
 #[cfg(feature = "probe")]
-fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
+fn probe(args: &Arguments, context: &Context) -> Result<Report, String> {
     use crate::harness::{ClusterUnderTest, HISTORY_FILE};
-    use crate::outcome::RemarkKind;
     use crate::pipeline::ClusterTest;
     use crate::probe::{DatabaseUrl, IsolationSetting, ProbedDatabase};
+    use causet_report::outcome::RemarkKind;
 
     const RATE: u32 = 1000;
     let password = std::env::var("CAUSET_PASSWORD").ok();
@@ -85,7 +85,7 @@ fn probe(args: &Arguments, context: &Context) -> Result<FullReport, String> {
 }
 
 #[cfg(not(feature = "probe"))]
-fn probe(args: &Arguments, _: &Context) -> Result<FullReport, String> {
+fn probe(args: &Arguments, _: &Context) -> Result<Report, String> {
     let _ = (&args.urls, &args.workload, &args.isolation, &args.read_from);
     Err("this program was built without the cargo feature `probe`".to_owned())
 }

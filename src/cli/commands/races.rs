@@ -3,10 +3,10 @@
 use crate::cli::args::{self, Global};
 use crate::cli::limits;
 use crate::formats::KeyMode;
-use crate::outcome::{FullReport, InputError, Report};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{self, RaceOptions};
 use crate::units;
+use causet_report::outcome::{InputError, Report};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -43,7 +43,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("races", &args.reporting, global, |context, _| {
         let plan = match plan(&args.configuration) {
             Ok(plan) => plan,
-            Err(errors) => return Ok(Report { errors, ..Report::new("races") }.into()),
+            Err(errors) => return Ok(Report { errors, ..Report::new("races") }),
         };
 
         let configured = plan.as_ref().and_then(|plan| RaceOptions::configured(&plan.loaded)).unwrap_or_default();
@@ -60,7 +60,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         }
         let context = &args.window.searching(args.configuration.reading(context)?, &inputs.paths)?;
 
-        let mut report = pipeline::races(&inputs, &options, context);
+        let mut report = pipeline::verbs::races(&inputs, &options, context);
         if let Some(plan) = &plan {
             plan.excuse(&mut report, context);
         }
@@ -77,7 +77,7 @@ fn plan(configuration: &args::Configuration) -> Result<Option<Plan>, Vec<InputEr
 }
 
 /// The command that shows a request of the first race; without any, the one that predicts races.
-fn next(args: &Arguments, options: &RaceOptions, report: &FullReport) -> Option<String> {
+fn next(args: &Arguments, options: &RaceOptions, report: &Report) -> Option<String> {
     if report.race_coverage.as_ref()?.statements == 0 {
         return None;
     }

@@ -6,11 +6,11 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::lab::{self, Experiment, Exploration, files};
 use crate::node::{Cluster, System};
-use crate::outcome::{FullReport, LabReport, Report};
 use crate::pipeline::{self, Context, SimulateOptions, quoted};
 use crate::registry::no_such;
 use crate::sim::faults;
 use crate::units::duration;
+use causet_report::outcome::{LabReport, Report};
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -104,24 +104,24 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let id = experiment.system.about().entry.id;
         let out = |name: &str| args.out.clone().unwrap_or_else(|| PathBuf::from("causet-simulate").join(name));
         if let Some(steps) = args.exhaustive {
-            return Ok(pipeline::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context).into());
+            return Ok(
+                pipeline::verbs::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context).into()
+            );
         }
         if let Some(text) = &args.sweep {
-            return sweep(&experiment, text, args, context).map(FullReport::from);
+            return sweep(&experiment, text, args, context).map(Report::from);
         }
         let options = |out| SimulateOptions { shrink: args.shrink, out: Some(out) };
         let mut report = match &args.seeds {
-            None => pipeline::simulate_and_explain(
-                &experiment,
-                &options(out(&format!("{id}-{}", experiment.seed))),
-                context,
-            ),
+            None => {
+                pipeline::verbs::simulate(&experiment, &options(out(&format!("{id}-{}", experiment.seed))), context)
+            }
             Some(seeds) => {
                 let of = |seed: u64| match args.hard {
                     true => Experiment::hard(experiment.system, seed, experiment.mutant),
                     false => Experiment { seed, ..experiment.clone() },
                 };
-                pipeline::simulate_seeds(of, seeds.clone(), &options(out(id)), context).into()
+                pipeline::verbs::simulate_seeds(of, seeds.clone(), &options(out(id)), context).into()
             }
         };
         report.next = next(&experiment, &report);
@@ -162,7 +162,7 @@ fn sweep(experiment: &Experiment, text: &str, args: &Arguments, context: &Contex
         usual.filter_map(faults::by_id).map(|fault| (fault, fault.knob.default)).collect()
     };
     let seeds = args.seeds.clone().unwrap_or(1..=10);
-    Ok(pipeline::sweep(experiment, (option, &values), &faults, &seeds, context))
+    Ok(pipeline::verbs::sweep(experiment, (option, &values), &faults, &seeds, context))
 }
 
 /// Suggested commands for the files of a run.

@@ -6,9 +6,9 @@ use crate::cli::limits;
 use crate::cli::model::ModelArguments;
 use crate::harness::workloads::StandardWorkload;
 use crate::harness::{ClusterUnderTest, Conducted, OperationSource, TrialPlan};
-use crate::outcome::{Answer, FullReport};
 use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use crate::units::duration;
+use causet_report::outcome::{Answer, Report};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -172,8 +172,8 @@ pub(super) fn record(
     limits::to_its_end(|| test.record(cluster, source, context))
 }
 
-pub(super) fn check(test: &ClusterTest, run: Conducted, context: &Context) -> FullReport {
-    let mut report = test.check(run, context);
+pub(super) fn check(test: &ClusterTest, run: Conducted, context: &Context) -> Report {
+    let mut report = test.judge(run, context);
     let is_own_model = test.request.as_ref().is_some_and(|request| request.program.is_some());
     // Of a database, the traces have only the clients' side.
     if test.command != "probe" && !is_own_model && report.answer() == Some(Answer::Violated) {

@@ -4,9 +4,9 @@
 //! are kept, and become the reference once the search no longer finds it.
 
 use crate::detect::Settings;
-use crate::outcome::{Confidence, FullReport, Report, RootCause, Severity};
-use crate::pipeline::{AnalyzeOptions, Context, Data, full_analysis};
-use crate::root_cause::{self, FINDING};
+use crate::pipeline::{AnalyzeOptions, Context, Data, verbs};
+use causet_analyses::root_cause::{self, FINDING};
+use causet_report::outcome::{Confidence, Report, RootCause, Severity};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -56,15 +56,15 @@ impl Analyst {
         Self { search, reference: None, findings: BTreeMap::new(), suspects: BTreeMap::new() }
     }
 
-    pub(super) fn analyze(&mut self, data: &Data, now: Instant) -> Option<FullReport> {
+    pub(super) fn analyze(&mut self, data: &Data, now: Instant) -> Option<Report> {
         // What was received is analyzed even if the collector is to stop.
         let context = Context::default();
-        let searched = full_analysis(data, &self.search, &context).ok()?;
+        let searched = verbs::analyze(data, &self.search, &context).ok()?;
         if let Some(Reference { service, options, since }) = &self.reference {
             if searched.analysis.root_causes.iter().any(|cause| cause.service == *service && cause.onset_ns.is_some()) {
                 return Some(searched);
             }
-            let compared = full_analysis(data, options, &context).ok()?;
+            let compared = verbs::analyze(data, options, &context).ok()?;
             if now - *since < MAX_REFERENCE_AGE && likely(&compared).any(|cause| cause.service == *service) {
                 return Some(compared);
             }

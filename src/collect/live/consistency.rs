@@ -5,13 +5,13 @@ use super::summary::CheckSummary;
 use crate::collect::counters::Counters;
 use crate::extract::{Stream, extraction};
 use crate::formats::json_value;
-use crate::outcome::{Answer, CheckResult, Circumstances, InputAccount, InputError, Report, Unknown};
-use crate::pipeline::{CheckOptions, Context, Data, check};
+use crate::pipeline::{CheckOptions, CheckRequest, Context, Data};
 use crate::store::SpanStore;
 use causet_checkers::history::{History, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::online::{Monitor, MonitorEvent, Reporter};
 use causet_checkers::verdict::Verdict;
+use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, InputError, Report, Unknown};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -170,7 +170,7 @@ impl Reporter for Reports {
         data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
         data.histories.push((0, history));
         // What was received is judged even if the collector is to stop.
-        let report = check(&data, &self.0, &Context::default());
+        let report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
         match report.errors.first() {
             Some(error) => Err(error.message.clone()),
             None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),

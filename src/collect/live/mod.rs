@@ -18,9 +18,9 @@ pub use traffic::LiveTraces;
 
 use super::CollectOptions;
 use super::counters::Counters;
-use crate::outcome::{FullReport, Report};
 use crate::pipeline::{CheckOptions, Context, Data};
 use crate::store::{SpanLog, SpanStore};
+use causet_report::outcome::Report;
 use consistency::Consistency;
 use final_check::Undecided;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -31,7 +31,7 @@ use std::time::{Duration, Instant};
 use traffic::{hash, sample};
 
 /// Receives violations and findings as they appear.
-pub type Publish = Arc<dyn Fn(&Report) + Send + Sync>;
+pub(crate) type Announce = Arc<dyn Fn(&Report) + Send + Sync>;
 
 /// How often operations are checked after new ones have arrived.
 const CHECK_PERIOD: Duration = Duration::from_millis(100);
@@ -56,7 +56,7 @@ pub(super) struct Live {
 #[doc(hidden)]
 pub struct Snapshot {
     pub data: Arc<Data>,
-    pub report: FullReport,
+    pub report: Report,
     /// One in this many traces is analyzed.
     pub one_in: u64,
 }
@@ -86,7 +86,7 @@ impl Live {
     pub(super) fn start(
         options: &CollectOptions,
         counters: &Arc<Counters>,
-        publish: &Publish,
+        publish: &Announce,
         latest: &Arc<Mutex<Snapshot>>,
         context: &Context,
     ) -> Self {
@@ -103,7 +103,7 @@ impl Live {
             Task::Miss => traces.miss(now),
             Task::Judge | Task::End => {
                 let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
-                if let Some(mut news) = news.map(crate::outcome::FullReport::from) {
+                if let Some(mut news) = news.map(causet_report::outcome::Report::from) {
                     privacy.learn(&snapshot.data.spans);
                     privacy.conceal(&mut news);
                     privacy.forget();
@@ -159,7 +159,7 @@ fn start_check(
     check: &CheckOptions,
     options: &CollectOptions,
     counters: &Arc<Counters>,
-    publish: &Publish,
+    publish: &Announce,
     context: &Context,
 ) -> (Worker, Arc<Mutex<CheckSummary>>) {
     let delay = options.delay;

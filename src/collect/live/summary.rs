@@ -1,8 +1,8 @@
 //! What a live check has found, and what it has not looked at: silence about those operations is no pass.
 
 use super::final_check::Undecided;
-use crate::outcome::{Answer, Report};
 use crate::units::counted;
+use causet_report::outcome::{Answer, Coverage, Judge, OmissionEffect, Report};
 use std::collections::BTreeSet;
 
 #[derive(Default)]
@@ -40,8 +40,17 @@ impl CheckSummary {
     }
 
     /// Whether there were operations, but the run was too short to check any.
-    pub(crate) fn is_too_short(&self) -> bool {
+    pub(super) fn is_too_short(&self) -> bool {
         self.operations > 0 && self.early + self.waiting >= self.operations
+    }
+
+    /// A run that was too short to check any operation is unknown.
+    pub(crate) fn coverage(&self) -> Coverage {
+        let checked = self.operations.saturating_sub(self.early + self.waiting);
+        let mut coverage = Coverage::given(Judge::Live, self.operations).decided(checked);
+        coverage.omit(self.early, "too close to the start", OmissionEffect::Named);
+        coverage.omit(self.waiting, "too close to the end", OmissionEffect::Named);
+        coverage
     }
 
     pub(super) fn warning(&self) -> Option<String> {

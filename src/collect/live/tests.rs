@@ -3,9 +3,9 @@
 use super::CHECK_PERIOD;
 use super::consistency::Consistency;
 use crate::collect::counters::Counters;
-use crate::outcome::{Answer, CheckResult};
 use crate::pipeline::CheckOptions;
 use crate::store::{Any, NewSpan, SpanStore, StoreBuilder};
+use causet_report::outcome::{Answer, CheckResult};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};

@@ -1,11 +1,11 @@
 //! The content of the live page: the report of the traces in memory, with the latest violations and the latest traces.
 
 use crate::collect::live::Snapshot;
-use crate::outcome::{Answer, CheckResult, Exhibits};
-use crate::overview::{Choice, exhibit_traces};
 use crate::pipeline::exhibit_glance;
 use crate::report::{counted, findings_in_words, live, moment};
+use causet_analyses::overview::{Choice, exhibit_traces};
 use causet_report::outcome::Glance;
+use causet_report::outcome::{Answer, CheckResult, Exhibits};
 use causet_traces::private::Privacy;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};

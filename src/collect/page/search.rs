@@ -2,12 +2,12 @@
 
 use super::response::{html, text};
 use crate::collect::receive::protocol::Body;
-use crate::outcome::ShownTrace;
 use crate::pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
 use crate::pipeline::{CheckRequest, Context, Data, Inputs, TraceSort};
 use crate::report::search::{self, MAX_TRACES, SearchForm};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_report::outcome::ShownTrace;
 use hyper::body::Incoming;
 use hyper::{Method, Request, Response, StatusCode};
 use std::sync::Arc;
@@ -232,7 +232,7 @@ fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);
     if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {
         let request = CheckRequest { follows_workload: true, ..CheckRequest::default() };
-        let checked = request.check_each(&explorer.inputs, &explorer.context, |_| {});
+        let checked = request.judge_each(&explorer.inputs, &explorer.context, |_| {});
         report = explorer.concealed(Ok(checked), &explorer.context)?;
     }
     Ok(search::report(&parameters.form, &report))

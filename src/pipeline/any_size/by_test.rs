@@ -1,19 +1,19 @@
 //! Compares each test with itself: in two runs, for `diff --by-test`, or with the committed file, for the gate.
 
 use crate::calls::Family;
-use crate::compare::structure::TestRuns;
-use crate::outcome::{Answer, FullReport, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
+use crate::compare::structure::{TestComparison, TestRuns};
 use crate::pipeline::{Context, Inputs, fold_traces};
 use crate::units::counted;
-use causet_report::outcome::Completeness;
+use causet_report::outcome::{Answer, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
+use causet_report::outcome::{Completeness, Coverage, Judge, OmissionEffect};
 
 pub(crate) fn diff(
     base: &Inputs,
     head: &Inputs,
     fail_on: Option<Severity>,
     context: &Context,
-) -> Result<FullReport, String> {
-    let mut report = FullReport::from(Report::new("diff"));
+) -> Result<Report, String> {
+    let mut report = Report::new("diff");
     let base = read(base, context, &mut report)?;
     let head = read(head, context, &mut report)?;
 
@@ -23,14 +23,13 @@ pub(crate) fn diff(
     }
     compare(&base, &head, fail_on, "tests", &mut report);
 
-    let Report { inputs, gate, .. } = &mut report.report;
-    let lost = inputs.iter().filter_map(|input| Some(unknown(&input.path, input.lost()?)));
+    report.require_whole_inputs();
     let incomplete = [&base, &head].into_iter().find_map(incompleteness).map(|message| unknown("tests", message));
-    gate.get_or_insert_default().gaps.extend(lost.chain(incomplete));
+    report.gate.get_or_insert_default().gaps.extend(incomplete);
     Ok(report)
 }
 
-fn read(inputs: &Inputs, context: &Context, report: &mut FullReport) -> Result<TestRuns, String> {
+fn read(inputs: &Inputs, context: &Context, report: &mut Report) -> Result<TestRuns, String> {
     let (runs, data) = fold_traces(inputs, context, TestRuns::default, |runs, spans| {
         let store = spans.repaired().store;
         runs.merge(TestRuns::new(&store, &Family::new(&store)));
@@ -38,12 +37,12 @@ fn read(inputs: &Inputs, context: &Context, report: &mut FullReport) -> Result<T
     })?;
 
     data.note_histories(context);
-    report.append(data.report("diff").into());
+    report.append(data.new_report("diff"));
     Ok(runs)
 }
 
 fn unknown(place: &str, message: String) -> Gap {
-    Gap { answer: Answer::Unknown, place: place.to_owned(), message }
+    Gap::new(Answer::Unknown, place, message)
 }
 
 pub(in crate::pipeline) fn incompleteness(runs: &TestRuns) -> Option<String> {
@@ -56,15 +55,16 @@ pub(in crate::pipeline) fn compare(
     head: &TestRuns,
     fail_on: Option<Severity>,
     place: &str,
-    report: &mut FullReport,
+    report: &mut Report,
 ) -> bool {
     let mut comparison = base.compare(head);
+    let mut coverage = coverage(&comparison, head);
     if report.completeness() == Completeness::Partial {
         let is_absence =
             |change: &TestChange| matches!(change.kind, TestChangeKind::LostLock | TestChangeKind::LostTransaction);
         if comparison.changes.extract_if(.., |change| is_absence(change)).count() > 0 {
             let message = "a lock or a transaction is gone, but its spans may be in the missing part of the input";
-            report.gate.get_or_insert_default().gaps.push(unknown(place, message.to_owned()));
+            coverage.doubt("a lock or a transaction may be lost", message.to_owned());
         }
     }
     let edited = comparison.edited_tests.len() as u64;
@@ -81,9 +81,11 @@ pub(in crate::pipeline) fn compare(
             0 => format!("a run has no request with `{}`", TestRuns::NAME_KEY),
             _ => "no test is in both runs with the same requests".to_owned(),
         };
-        gate.gaps.push(unknown(place, format!("nothing could be compared, because {reason}")));
+        coverage.doubt("nothing could be compared", format!("nothing could be compared, because {reason}"));
+        gate.cover(place, coverage);
         return is_outdated;
     }
+    gate.cover(place, coverage);
 
     let mut summary =
         format!("compared {} of {}", counted(comparison.requests, "request"), counted(comparison.tests, "test"));
@@ -96,4 +98,27 @@ pub(in crate::pipeline) fn compare(
     }
     report.set_test_changes(comparison.changes, fail_on, summary);
     is_outdated
+}
+
+/// A project may run a part of its tests, or add some, so the tests that only one run has withhold no pass.
+fn coverage(comparison: &TestComparison, head: &TestRuns) -> Coverage {
+    let TestComparison { tests, requests, calls, new_tests, absent_tests, incomplete_tests, .. } = *comparison;
+    let ran = head.tests() as u64;
+    let extent = format!("{} of {}", counted(calls, "statement"), counted(requests, "request"));
+    let mut coverage = Coverage::given(Judge::Tests, ran + absent_tests).decided(tests).with_extent(extent);
+
+    coverage.omit(new_tests, "new", OmissionEffect::Named);
+    coverage.omit(absent_tests, "did not run", OmissionEffect::Named);
+    coverage.omit(incomplete_tests, "with a missing span", OmissionEffect::Named);
+    coverage.omit(
+        ran.saturating_sub(tests + new_tests + incomplete_tests),
+        "with other requests",
+        OmissionEffect::Named,
+    );
+
+    let unclear = comparison.changes.iter().filter(|change| change.kind == TestChangeKind::NotUnderstood);
+    coverage.name(unclear.count() as u64, "change", "not understood");
+    coverage.name(comparison.edited_tests.len() as u64, "test", "compared only up to a new request");
+    coverage.name(comparison.unnamed_requests, "request", "outside of tests");
+    coverage
 }

@@ -4,18 +4,18 @@
 //! may grow meanwhile. Every report is free of private values.
 
 use crate::formats::input;
-use crate::outcome::{FullReport, InputError};
 use crate::pipeline::context::memory;
 use crate::pipeline::inputs::pushdown::Catalog;
 use crate::pipeline::inputs::read::{can_be_read_only_once, scan_places};
 use crate::pipeline::traces::query::QueryTally;
 use crate::pipeline::{
     AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, TraceSort,
-    analyze_paths, full_analysis, query, query_inputs, read, read_selected,
+    analyze_paths, query_inputs, read, read_selected, verbs,
 };
 use crate::query::split_fields;
 use crate::report::search::SearchTerms;
 use crate::store::Synopsis;
+use causet_report::outcome::{InputError, Report};
 use serde_json::Value;
 use std::sync::Arc;
 use std::time::Duration;
@@ -129,7 +129,7 @@ impl Explorer {
     }
 
     /// The first `limit` traces with a span in the scope.
-    pub(crate) fn search(&self, scope: &Scope, sort: Option<&str>, limit: usize) -> Result<FullReport, String> {
+    pub(crate) fn search(&self, scope: &Scope, sort: Option<&str>, limit: usize) -> Result<Report, String> {
         // The error of the query would name a flag, which pages and tools do not have.
         sort.map(TraceSort::parse).transpose()?;
 
@@ -144,7 +144,7 @@ impl Explorer {
         by: Option<&str>,
         sort: Option<&str>,
         limit: usize,
-    ) -> Result<FullReport, String> {
+    ) -> Result<Report, String> {
         let privacy = self.context.privacy();
         let mut report = self.query(QueryOptions {
             by: by.map(split_fields).unwrap_or_default(),
@@ -165,19 +165,19 @@ impl Explorer {
         Ok(report)
     }
 
-    fn query(&self, mut options: QueryOptions) -> Result<FullReport, String> {
+    fn query(&self, mut options: QueryOptions) -> Result<Report, String> {
         self.check_public(&options)?;
         let context = self.context.clone().searching(&mut options.filter, &self.inputs.paths);
 
         let report = match self.inputs.paths.is_empty() {
-            true => query(self.recent(), &options, &context),
+            true => verbs::query(self.recent(), &options, &context),
             false => query_inputs(&self.inputs, &options, self.scale(), &|_| {}, &context),
         };
         self.concealed(report, &context)
     }
 
     /// One trace, with its spans and their attributes in the exhibits; `None` if there is no such trace.
-    pub(crate) fn trace(&self, id: &str) -> Result<Option<FullReport>, String> {
+    pub(crate) fn trace(&self, id: &str) -> Result<Option<Report>, String> {
         let prefix: TracePrefix = id.trim().parse().map_err(|message| format!("trace id: {message}"))?;
         let is_short = prefix.digits().len() < MIN_ID_DIGITS;
         let mut options = AnalyzeOptions::default();
@@ -207,18 +207,18 @@ impl Explorer {
         Ok(Some(report))
     }
 
-    fn waterfall(&self, data: &Data, options: &AnalyzeOptions) -> Result<FullReport, String> {
+    fn waterfall(&self, data: &Data, options: &AnalyzeOptions) -> Result<Report, String> {
         let context = self.context.with_exhibits();
-        self.concealed(full_analysis(data, options, &context), &context)
+        self.concealed(verbs::analyze(data, options, &context), &context)
     }
 
     /// The overview, findings and causes of the traces in the scope, compared with those in the paths of `reference`, if any.
-    pub(crate) fn analyze(&self, scope: &Scope, reference: &[String]) -> Result<FullReport, String> {
+    pub(crate) fn analyze(&self, scope: &Scope, reference: &[String]) -> Result<Report, String> {
         let context = self.context_for(scope)?;
         let options = AnalyzeOptions { filter: scope.filter.clone(), search: true, ..AnalyzeOptions::default() };
 
         let report = match self.inputs.paths.is_empty() {
-            true => full_analysis(self.recent(), &options, &context),
+            true => verbs::analyze(self.recent(), &options, &context),
             false => analyze_paths(&self.inputs, reference, &options, &|_| {}, &context),
         };
         self.concealed(report, &context)
@@ -241,11 +241,7 @@ impl Explorer {
     }
 
     /// The result of a verb that ran in `context`, as it may leave the server.
-    pub(crate) fn concealed(
-        &self,
-        result: Result<FullReport, String>,
-        context: &Context,
-    ) -> Result<FullReport, String> {
+    pub(crate) fn concealed(&self, result: Result<Report, String>, context: &Context) -> Result<Report, String> {
         let privacy = self.context.privacy();
         let mut report = result.map_err(|message| privacy.text(&message))?;
         (report.exhibits, report.glance) = context.take_exhibits();

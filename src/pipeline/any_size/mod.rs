@@ -11,11 +11,11 @@ use super::inputs::pushdown::Catalog;
 use super::inputs::spill::{Demand, within_memory};
 use super::{
     AnalyzeOptions, Context, Data, DiffOptions, Filter, Inputs, Scale, analyze_in_partitions, convert_in_pieces,
-    diff_in_partitions, fits, full_analysis, full_diff, read, read_if_fitting, read_selected,
+    diff_in_partitions, fits, read, read_if_fitting, read_selected, verbs,
 };
 use crate::formats::Format;
-use crate::outcome::{FullReport, Report, Severity, Unknown};
 use crate::store::SpanStore;
+use causet_report::outcome::{Report, Unknown};
 use std::env::temp_dir;
 use std::io::Write;
 use std::path::PathBuf;
@@ -54,32 +54,14 @@ pub fn fold_traces<S>(
     })
 }
 
-/// Reads and analyzes traces, and compares them with those in the paths of `reference`, if any. Spans that exceed the memory
-/// limit of the context go to temporary files.
-///
-/// # Errors
-/// If the filter is invalid, the reference has no span, or temporary files can't be written. The reference must be given as
-/// paths, and not by [`AnalyzeOptions::compare_with`].
-pub fn analyze_inputs(
-    inputs: &Inputs,
-    reference: &[String],
-    options: &AnalyzeOptions,
-    context: &Context,
-) -> Result<FullReport, String> {
-    if options.reference.is_some() || options.normal.is_some() || options.calls.is_some() {
-        return Err("analyze_inputs takes the reference as paths, not in its options".to_owned());
-    }
-    analyze_paths(inputs, reference, options, &|_| {}, context)
-}
-
-/// [`analyze_inputs`], which gives `known` the account of the inputs whenever there is a new one.
+/// Analyzes traces beside those of `reference`, and gives `known` the account of the inputs whenever there is a new one.
 pub(crate) fn analyze_paths(
     inputs: &Inputs,
     reference: &[String],
     options: &AnalyzeOptions,
     known: &dyn Fn(Report),
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<Report, String> {
     let normal = Inputs { paths: reference.to_vec(), ..inputs.clone() };
     let reference_filter = Filter { trace: None, ..options.filter.clone() };
     let mut options = options.clone();
@@ -108,36 +90,19 @@ pub(crate) fn analyze_paths(
             options.compare_with(&read.spans, |_| true);
         }
 
-        known(data.report("analyze"));
-        full_analysis(&data, &options, context)
+        known(data.new_report("analyze"));
+        verbs::analyze(&data, &options, context)
     })
 }
 
-/// Reads the traces of `head` and those in the paths of `base`, and compares them as [`diff`](super::diff()) does. Spans that exceed
-/// the memory limit of the context go to temporary files.
-///
-/// # Errors
-/// If temporary files can't be written.
-pub fn diff_inputs(
-    base: &[String],
-    head: &Inputs,
-    fail_on: Option<Severity>,
-    context: &Context,
-) -> Result<FullReport, String> {
-    if base.is_empty() {
-        return Err("the base of a comparison needs at least one path".to_owned());
-    }
-    diff_paths(base, head, &DiffOptions { fail_on, ..DiffOptions::default() }, &|_| {}, context)
-}
-
-/// [`diff_inputs`] with all options, which divide the head if there is no `base`. `known` gets each new account of the inputs.
+/// Compares two groups of traces. The options divide the head if there is no `base`. `known` gets each new account of the inputs.
 pub(crate) fn diff_paths(
     base: &[String],
     head: &Inputs,
     options: &DiffOptions,
     known: &dyn Fn(Report),
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<Report, String> {
     let base_inputs = (!base.is_empty()).then(|| Inputs { paths: base.to_vec(), ..head.clone() });
     let sides: Vec<&Inputs> = base_inputs.iter().chain([head]).collect();
 
@@ -161,7 +126,7 @@ pub(crate) fn diff_paths(
             known(account.clone());
             all.push(data);
         }
-        full_diff(&all.iter().collect::<Vec<_>>(), options, context)
+        verbs::diff(&all.iter().collect::<Vec<_>>(), options, context)
     })?;
 
     // With `--where failed`, an empty base means that all failures are new. `--allow-empty` must not pass that.

@@ -2,14 +2,14 @@
 
 use super::fold_traces;
 use crate::calls::Family;
-use crate::outcome::{Answer, FullReport, Gap, InputError, Report};
 use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::{Context, Inputs, RaceOptions};
 use causet_races::RecordedRequests;
+use causet_report::outcome::{InputError, Report};
 
 /// Reads traces, and finds the races between their requests. The verdict is violated if one is observed, and unknown if one is
 /// possible. Spans that exceed the memory limit of the context go to temporary files.
-pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullReport {
+pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> Report {
     let recorded =
         fold_traces(inputs, context, <(RecordedRequests, Vec<_>)>::default, |(recording, repairs), spans| {
             let repaired = spans.repaired();
@@ -20,14 +20,14 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
     let (recording, mut report, spans) = match recorded {
         Ok(((recording, repairs), data)) => {
             data.note_histories(context);
-            let mut report = FullReport::from(data.report("races"));
+            let mut report = data.new_report("races");
             report.add_repairs(repairs);
             // A page shows the traces of the races.
             (recording, report, context.has_page().then_some(data.spans))
         }
         Err(message) => {
             let errors = vec![InputError { path: "traces".to_owned(), position: None, message }];
-            return Report { errors, ..Report::new("races") }.into();
+            return Report { errors, ..Report::new("races") };
         }
     };
 
@@ -39,11 +39,7 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> FullR
     }
 
     // An unreadable part may have the other half of a race.
-    let Report { inputs, gate, cause, .. } = &mut report.report;
-    if let Some(gate) = gate {
-        let lost = inputs.iter().filter_map(|input| Some((input.path.clone(), input.lost()?)));
-        gate.gaps.extend(lost.map(|(place, message)| Gap { answer: Answer::Unknown, place, message }));
-    }
-    *cause = context.stopped().or(cause.take());
+    report.require_whole_inputs();
+    report.cause = context.stopped().or(report.cause.take());
     report
 }

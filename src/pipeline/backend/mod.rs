@@ -14,10 +14,10 @@ use super::context::filter::{Filter, Moment};
 use super::{Context, Done};
 use crate::formats::Reading;
 use crate::formats::input::Loaded;
-use crate::outcome::{InputAccount, InputError};
 use crate::units::counted;
 use address::Address;
 use api::Api;
+use causet_report::outcome::{InputAccount, InputError};
 use search::Harvest;
 use std::ops::Range;
 

@@ -3,10 +3,10 @@
 use crate::formats::input::again;
 use crate::harness::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
 use crate::lab::truth::{self, Truth};
-use crate::outcome::{CheckResult, FaultWindow, Report};
 use crate::pipeline::Context;
 use crate::store::SpanStore;
 use causet_checkers::history::History;
+use causet_report::outcome::{CheckResult, FaultWindow, Report};
 use std::collections::BTreeMap;
 use std::path::Path;
 

@@ -12,15 +12,15 @@ use super::workload::Workload;
 use crate::config::FailOn;
 use crate::external::ModelSession;
 use crate::formats::input;
-use crate::outcome::{
-    Answer, CheckResult, Circumstances, FullReport, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
-};
 use crate::pipeline::inputs::read::read_streams;
 use crate::pipeline::{Context, Data, Done, Inputs, Limits};
 use crate::why::CheckedAs;
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::{Clocks, Prepared, Query, prepare, properties};
+use causet_report::outcome::{
+    Answer, CheckResult, Circumstances, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
+};
 use std::path::Path;
 
 pub(crate) const RUNS_BACKWARDS: &str =
@@ -28,8 +28,8 @@ pub(crate) const RUNS_BACKWARDS: &str =
 
 impl CheckRequest {
     /// Checks each history, and the operations of all traces together.
-    pub fn check(&self, data: &Data, context: &Context) -> FullReport {
-        let mut report = FullReport::from(data.report("check"));
+    pub(crate) fn judge(&self, data: &Data, context: &Context) -> Report {
+        let mut report = data.new_report("check");
         for (input, history) in &data.histories {
             self.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
         }
@@ -83,9 +83,9 @@ impl CheckRequest {
 
     /// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
     /// receives a report with the errors in the paths, and then the report of each input.
-    pub fn check_each(&self, inputs: &Inputs, context: &Context, mut done: impl FnMut(&FullReport)) -> FullReport {
+    pub(crate) fn judge_each(&self, inputs: &Inputs, context: &Context, mut done: impl FnMut(&Report)) -> Report {
         let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-        let mut report = FullReport::from(Report { errors, ..Report::new("check") });
+        let mut report = Report { errors, ..Report::new("check") };
         done(&report);
         self.check_places(&places, inputs, context, |part| {
             done(&part);
@@ -104,7 +104,7 @@ impl CheckRequest {
         places: &[input::InputPlace],
         how: &Inputs,
         context: &Context,
-        mut done: impl FnMut(FullReport),
+        mut done: impl FnMut(Report),
     ) {
         let context = &self.reading(context);
         let mut clients = SingleClients::default();
@@ -114,7 +114,7 @@ impl CheckRequest {
         for (at, data) in read_streams(places, how, context).enumerate() {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
-            let mut report = request.check(&data, context);
+            let mut report = request.judge(&data, context);
             for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
                 report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
             }
@@ -129,7 +129,7 @@ impl CheckRequest {
         input: &InputAccount,
         data: &Data,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) {
         for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == input.path) {
             report.remark(&input.path, *kind, [text.clone()]);
@@ -206,13 +206,7 @@ impl CheckOptions {
             .map_err(|error| error.to_string())
     }
 
-    pub(crate) fn each_property(
-        &self,
-        history: &History,
-        source: &Source<'_>,
-        context: &Context,
-        report: &mut FullReport,
-    ) {
+    pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
         let first_result = report.results.len();
         match source.program {
@@ -236,7 +230,7 @@ impl CheckOptions {
         history: &History,
         source: &Source<'_>,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) {
         let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
         let order = match history.is_empty() {
@@ -306,7 +300,7 @@ impl CheckOptions {
         (checked, prepared): (&Checked<'_>, Option<&Prepared<'_>>),
         source: &Source<'_>,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) {
         match session {
             Some(session) if !session.confirm() || obstacle(&source.unread_in(session), context).is_some() => return,

@@ -2,11 +2,11 @@
 //! those of several files that are one history.
 
 use crate::formats::UNNAMED_PROCESS;
-use crate::outcome::{InputAccount, RemarkKind};
 use crate::pipeline::Data;
 use crate::store::ReadPosition;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{InputAccount, RemarkKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 

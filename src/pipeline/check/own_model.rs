@@ -4,12 +4,12 @@ use super::request::{CheckOptions, Source};
 use super::unread::obstacle;
 use crate::causal::span_ref;
 use crate::external::{Failure, ModelProcess, ModelProgram, ModelSession, Needs, Supervision};
-use crate::outcome::{Answer, CheckResult, Circumstances, FullReport, InputError, RemarkKind, Unknown};
 use crate::pipeline::{CheckRequest, Context};
 use crate::store::ReadPosition;
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
 use causet_checkers::history::History;
+use causet_report::outcome::{Answer, CheckResult, Circumstances, InputError, RemarkKind, Report, Unknown};
 
 /// Ends a message about operations that no model knows.
 pub(crate) const ADVICE: &str = "for a rule of your own, give --model FILE.py (docs/models.md)";
@@ -67,7 +67,7 @@ impl CheckOptions {
         program: &ModelProgram,
         (history, source): (&History, &Source<'_>),
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) {
         let (mut ids, mut needs) = (Vec::new(), Needs::default());
         let checked = ModelProcess::start(program, self.supervision(program, context)).and_then(|process| {
@@ -103,7 +103,7 @@ impl CheckOptions {
         self.add_unknown(cause.as_ref(), history, source, report);
     }
 
-    fn add_unknown(&self, cause: Option<&Unknown>, history: &History, source: &Source<'_>, report: &mut FullReport) {
+    fn add_unknown(&self, cause: Option<&Unknown>, history: &History, source: &Source<'_>, report: &mut Report) {
         let unknown = |property| {
             let about = Circumstances { property, model: &source.model_name(""), ..self.circumstances(source) };
             CheckResult::unchecked(history, Answer::Unknown, cause.cloned(), &about)
@@ -117,8 +117,8 @@ impl CheckOptions {
         history: &History,
         source: &Source<'_>,
         context: &Context,
-    ) -> Result<FullReport, Failure> {
-        let mut part = FullReport::default();
+    ) -> Result<Report, Failure> {
+        let mut part = Report::default();
         self.with_model(Some(session), history, source, context, &mut part);
         let is_violated = part.results.iter().any(|result| result.answer == Answer::Violated);
         let hint = is_violated.then(|| session.refused_unknown(history)).flatten().map(|index| {
@@ -129,7 +129,7 @@ impl CheckOptions {
         let fields = source.unread_in(session);
         if let Some(mut cause) = obstacle(&fields, context) {
             cause.detail += ", or let the model read `op.fields`";
-            part = FullReport::default();
+            part = Report::default();
             self.add_unknown(Some(&cause), history, source, &mut part);
         }
         self.note_unread(source.input, fields, context, &mut part);

@@ -6,11 +6,11 @@ use crate::formats::input::again;
 use crate::harness::RunManifest;
 use crate::node::host::Observed;
 use crate::node::{ClientOperation, NodeId, Performed, Response, System};
-use crate::outcome::{Answer, FaultWindow, FullReport, InputError, RemarkKind, Report};
 use crate::pipeline::{Context, Data, Inputs, OperationOrder};
 use crate::{algorithms, lab};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::{Clocks, Shrink};
+use causet_report::outcome::{Answer, FaultWindow, InputError, RemarkKind, Report};
 use std::path::Path;
 
 /// What is known of a run, from the harness or from its files.
@@ -23,7 +23,7 @@ pub(crate) struct SystemRun<'a> {
 
 impl SystemRun<'_> {
     /// `history` is the path of the file that has the operations.
-    pub(crate) fn check(&self, performed: Vec<Performed>, history: &str, context: &Context) -> FullReport {
+    pub(crate) fn check(&self, performed: Vec<Performed>, history: &str, context: &Context) -> Report {
         context.begin("checking");
         let (broken, options) = (Vec::new(), self.options.to_vec());
         let observed = Observed { options, performed, broken, liveness: None, record: None };
@@ -44,18 +44,18 @@ impl SystemRun<'_> {
             }
         }
         context.exhibit_run(|| read_history(history, context), &results, self.faults);
-        let mut report = Report { results, ..Report::new("check") }.into();
+        let mut report = Report { results, ..Report::new("check") };
         super::why::explain_recorded_run(self.system, &observed, Path::new(history), context, &mut report);
         report
     }
 
     /// The same for the operations in the file.
-    fn check_file(&self, history: &str, context: &Context) -> FullReport {
+    fn check_file(&self, history: &str, context: &Context) -> Report {
         // The level of an operation is among its other fields.
         let literal = context.clone().with_reading(|reading| reading.is_literal = true);
         let data = read_history(history, &literal);
         if !data.errors.is_empty() {
-            return Report { errors: data.errors, ..Report::new("check") }.into();
+            return Report { errors: data.errors, ..Report::new("check") };
         }
         let performed = data.histories.iter().flat_map(|(_, history)| performed(history)).collect();
         self.check(performed, history, context)
@@ -79,7 +79,7 @@ impl CheckRequest {
         history: &str,
         is_inconclusive: bool,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) {
         let mut part = run.check_file(history, context);
         let mut results = std::mem::take(&mut part.results);

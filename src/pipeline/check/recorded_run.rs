@@ -4,11 +4,11 @@ use super::acknowledgments;
 use super::request::known_as;
 use crate::formats::json_value;
 use crate::harness::RunManifest;
-use crate::outcome::{Answer, CheckResult, Circumstances, FullReport, Reason, RemarkKind, Unknown, Violation};
 use crate::pipeline::{CheckOptions, CheckRequest};
 use crate::statistics::fnv1a;
 use causet_checkers::history::{History, Value};
 use causet_checkers::models;
+use causet_report::outcome::{Answer, CheckResult, Circumstances, Reason, RemarkKind, Report, Unknown, Violation};
 use std::path::Path;
 
 /// The invariant that a server comes up after a fault, and stays up.
@@ -16,13 +16,7 @@ pub(crate) const RECOVERS: &str = "recovers";
 
 impl CheckOptions {
     /// Adds the violation of an invariant of the servers, which no operation shows.
-    pub(crate) fn add_violated_invariant(
-        &self,
-        input: &str,
-        property: &str,
-        description: &str,
-        report: &mut FullReport,
-    ) {
+    pub(crate) fn add_violated_invariant(&self, input: &str, property: &str, description: &str, report: &mut Report) {
         let known_as = &known_as(&self.folder, input);
         let about = Circumstances { check: &self.name, input, known_as, property, ..Circumstances::default() };
         let fingerprint = format!("{:016x}", fnv1a(format!("{property} {known_as}").bytes()));
@@ -42,7 +36,7 @@ impl CheckOptions {
 impl CheckRequest {
     /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
     /// If that run was inconclusive, so is the report.
-    pub(crate) fn of_recorded_run(&self, input: &str, report: &mut FullReport) -> Option<Self> {
+    pub(crate) fn of_recorded_run(&self, input: &str, report: &mut Report) -> Option<Self> {
         let run = note_recorded_run(input, input, report)?;
         if let Some(description) = &run.early_acknowledgment {
             self.options.add_violated_invariant(input, acknowledgments::PROPERTY, description, report);
@@ -73,7 +67,7 @@ impl CheckRequest {
 }
 
 /// The run that has written a file of this input, if there is one. The report says if it was inconclusive, or can't be read.
-pub(crate) fn note_recorded_run(file: &str, input: &str, report: &mut FullReport) -> Option<RunManifest> {
+pub(crate) fn note_recorded_run(file: &str, input: &str, report: &mut Report) -> Option<RunManifest> {
     let run = RunManifest::beside(Path::new(file))?;
     let run = run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
     report.cause = report.cause.take().or_else(|| run.inconclusive.clone());

@@ -3,9 +3,9 @@
 use crate::algorithms;
 use crate::lab::diagnosis::DiagnosedRun;
 use crate::lab::files;
-use crate::outcome::{FaultWindow, RunExcerpt, Why};
 use crate::pipeline::Context;
 use causet_checkers::history::History;
+use causet_report::outcome::{FaultWindow, RunExcerpt, Why};
 use std::path::Path;
 
 /// The maximum number of events of a run times its faults. Each fault takes a few replays.

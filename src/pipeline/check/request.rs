@@ -4,11 +4,11 @@ use super::why::Surroundings;
 use crate::config::FailOn;
 use crate::external::ModelProgram;
 use crate::extract::Rule;
-use crate::outcome::{UnreadField, path_from};
 use crate::pipeline::OperationOrder;
 use crate::store::SpanStore;
 use causet_checkers::Shrink;
 use causet_checkers::history::Value;
+use causet_report::outcome::{UnreadField, path_from};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -82,7 +82,7 @@ pub(crate) struct Source<'a> {
     /// A result that can't be checked, with its position and what settles it.
     pub unread: Option<String>,
     /// A read without a result, which is taken for null although it may mean something else.
-    pub omitted_result: Option<&'a crate::outcome::Skip>,
+    pub omitted_result: Option<&'a causet_report::outcome::Skip>,
     /// The fields that the reader did not understand; `None` if the input defines all that it has.
     pub fields: Option<&'a [UnreadField]>,
     /// Where to look for an explanation of a violation.

@@ -6,7 +6,6 @@ use super::request::Source;
 use super::suggest::{renaming_advice, suggestion};
 use crate::causal::{place, span_ref};
 use crate::external::ModelProgram;
-use crate::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured};
 use crate::pipeline::Context;
 use crate::store::ReadPosition;
 use causet_checkers::budget::Budget;
@@ -14,6 +13,7 @@ use causet_checkers::history::History;
 use causet_checkers::properties::{Standing, overall};
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Outcome, Prepared, Query, QueryError, models};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured};
 use std::time::Duration;
 
 /// The property whose result lists all levels.

@@ -5,12 +5,12 @@ use crate::calls::Family;
 use crate::config::FailOn;
 use crate::extract::{self, Doubt, Extraction};
 use crate::formats::json_value;
-use crate::outcome::{Answer, CheckResult, FullReport, InputError, Reason, Unknown};
 use crate::pipeline::Context;
 use crate::pipeline::inputs::undecided::Proviso;
 use crate::store::SpanStore;
 use causet_checkers::Shrink;
 use causet_checkers::history::{History, Value};
+use causet_report::outcome::{Answer, CheckResult, InputError, Reason, Report, Unknown};
 use std::collections::BTreeSet;
 
 /// Describes the spans that do not say whether they failed, and have no status of an operation in its place.
@@ -27,13 +27,18 @@ fn undecided(spans: &SpanStore) -> Option<String> {
 impl CheckOptions {
     /// Checks spans that come from no file.
     #[cfg(feature = "collect")]
-    pub(crate) fn received_spans(&self, spans: &SpanStore, name: &str, context: &Context) -> crate::outcome::Report {
-        let mut report = FullReport::default();
+    pub(crate) fn received_spans(
+        &self,
+        spans: &SpanStore,
+        name: &str,
+        context: &Context,
+    ) -> causet_report::outcome::Report {
+        let mut report = Report::default();
         self.spans(spans, Source { input: name, known_as: name, ..Source::default() }, context, &mut report);
-        report.report
+        report
     }
 
-    pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut FullReport) {
+    pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, None);
         if let Some(selected) = source.selected {
             extraction.select(selected);
@@ -87,7 +92,7 @@ impl CheckOptions {
         if extraction.disputed().next().is_none() {
             return Vec::new();
         }
-        let mut trusted = FullReport::default();
+        let mut trusted = Report::default();
         let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
         options.each_property(
             &extraction.history_with_disputed_outputs().beginning_late(),

@@ -4,15 +4,15 @@
 use super::request::{CheckOptions, Source};
 use crate::external::ModelSession;
 use crate::formats::UnknownFields;
-use crate::outcome::{
-    Answer, CheckResult, FullReport, RemarkKind, Skip, Unknown, UnreadField, UnreadKind, ViolatingOperation,
-};
 use crate::pipeline::Context;
 use crate::store::ReadPosition;
 use causet_checkers::Prepared;
 use causet_checkers::history::History;
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::operations::{SYNONYMS, is_observation};
+use causet_report::outcome::{
+    Answer, CheckResult, RemarkKind, Report, Skip, Unknown, UnreadField, UnreadKind, ViolatingOperation,
+};
 
 /// Names in documents may be data, and as many as there are operations.
 const MAX_PARTS: usize = 20;
@@ -49,7 +49,7 @@ impl CheckOptions {
         (history, prepared): (&History, Option<&Prepared<'_>>),
         source: &Source<'_>,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) -> Option<Unknown> {
         let cause = cause.or_else(|| Some(Unknown::new("missing-data", source.unread.clone()?)));
         let fields = source.unread_by(history, prepared, context);
@@ -66,7 +66,7 @@ impl CheckOptions {
         input: &str,
         mut fields: Vec<UnreadField>,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) {
         if obstacle(&fields, context).is_none() {
             // The reader has named its guesses among its assumptions.

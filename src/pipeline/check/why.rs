@@ -11,7 +11,6 @@ use crate::harness::RunManifest;
 use crate::lab;
 use crate::node::System;
 use crate::node::host::Observed;
-use crate::outcome::{CheckResult, FullReport, Mechanism, RemarkKind, Violation, Why, WhyBasis};
 use crate::pipeline::inputs::read::read_places;
 use crate::pipeline::{Context, Inputs};
 use crate::store::SpanStore;
@@ -19,6 +18,7 @@ use crate::why::{CheckedAs, Inquiry, RunRecords, unreadable_values};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{CheckResult, Mechanism, RemarkKind, Report, Violation, Why, WhyBasis};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -56,7 +56,7 @@ pub(crate) struct Checked<'a> {
 
 impl Surroundings<'_> {
     /// An explanation rests on what reads and writes mean, which a model of the user's does not say.
-    pub(crate) fn decline(&self, checked: &Checked<'_>, report: &mut FullReport) {
+    pub(crate) fn decline(&self, checked: &Checked<'_>, report: &mut Report) {
         let violated = report.results[checked.first_result..].iter().find(|result| !result.counterexamples.is_empty());
         if let Some(input) = violated.filter(|_| self.is_always).map(|result| result.input.clone()) {
             let text = "mechanisms are named only for built-in models; the counterexample is all that is known";
@@ -64,7 +64,7 @@ impl Surroundings<'_> {
         }
     }
 
-    pub(crate) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut FullReport) {
+    pub(crate) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut Report) {
         let examples = examples_of(&report.results[checked.first_result..]);
         let Some(input) = examples.first().map(|(result, _)| result.input.clone()) else { return };
         if context.stopped().is_some() {
@@ -247,7 +247,7 @@ pub(crate) fn explain_promises(
     observed: &Observed,
     (spans, notes): (&SpanStore, &Sidenotes),
     stop: &Stop,
-    report: &mut FullReport,
+    report: &mut Report,
 ) {
     let carried = operations_of(spans, &[]);
     for at in 0..report.results.len() {
@@ -267,7 +267,7 @@ pub(crate) fn explain_recorded_run(
     observed: &Observed,
     history: &Path,
     context: &Context,
-    report: &mut FullReport,
+    report: &mut Report,
 ) {
     let surroundings = Surroundings { file: Some((history, "jsonl")), ..Surroundings::default() };
     let mut problems = Vec::new();
@@ -287,7 +287,7 @@ fn rereading(context: &Context) -> Rereading<'_> {
 }
 
 /// Says what was not used; or that a limit cut off an explanation, after which all files seem damaged.
-fn warn(input: &str, problems: Vec<String>, is_wanted: bool, context: &Context, report: &mut FullReport) {
+fn warn(input: &str, problems: Vec<String>, is_wanted: bool, context: &Context, report: &mut Report) {
     let texts: Vec<String> = match context.stopped() {
         Some(cause) => is_wanted.then(|| format!("not fully explained: {}", cause.detail)).into_iter().collect(),
         None => problems.into_iter().map(|problem| format!("not used to explain: {problem}")).collect(),

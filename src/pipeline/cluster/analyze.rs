@@ -3,9 +3,9 @@
 use super::local::LocalEngine;
 use super::traces::{ForDiff, Job};
 use super::{Division, Worker};
-use crate::outcome::{FullReport, Report, Unknown};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
+use causet_report::outcome::{Report, Unknown};
 use std::path::Path;
 use std::sync::PoisonError;
 
@@ -16,7 +16,7 @@ pub fn analyze_in_partitions(
     (inputs, reference): (&Inputs, &[String]),
     (scale, folder): (Scale, &Path),
     context: &Context,
-) -> Option<Result<FullReport, String>> {
+) -> Option<Result<Report, String>> {
     Some(in_partitions(Job::new(options, (inputs, reference)), (scale, folder), context)?.map(|(report, _)| report))
 }
 
@@ -25,7 +25,7 @@ pub(super) fn in_partitions(
     mut job: Job<'_>,
     (scale, folder): (Scale, &Path),
     context: &Context,
-) -> Option<Result<(FullReport, ForDiff), String>> {
+) -> Option<Result<(Report, ForDiff), String>> {
     let Job { options, inputs, reference, .. } = job;
     options.filter.trace.is_none().then_some(())?;
     let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
@@ -54,6 +54,6 @@ pub(super) fn in_partitions(
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
         let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
-        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }.into(), ForDiff::default()))
+        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }, ForDiff::default()))
     }))
 }

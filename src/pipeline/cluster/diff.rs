@@ -2,13 +2,13 @@
 
 use super::analyze::in_partitions;
 use super::traces::{ForDiff, Job};
-use crate::outcome::{Analysis, Changes, FullReport};
 use crate::pipeline::traces::diff::{DiffOptions, add_changes};
 use crate::pipeline::{AnalyzeOptions, Context, Inputs, Scale};
-use crate::root_cause;
+use causet_analyses::root_cause;
+use causet_report::outcome::{Analysis, Changes, Report};
 use std::path::Path;
 
-/// As [`full_diff`](crate::pipeline::full_diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
+/// As [`diff`](crate::pipeline::verbs::diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
 /// The temporary files are in the folder of `spill`.
 #[doc(hidden)]
 pub fn diff_in_partitions(
@@ -16,7 +16,7 @@ pub fn diff_in_partitions(
     options: &DiffOptions,
     spill: (Scale, &Path),
     context: &Context,
-) -> Option<Result<FullReport, String>> {
+) -> Option<Result<Report, String>> {
     let DiffOptions { filter, division, fail_on } = options;
     let options = &AnalyzeOptions { filter: filter.clone(), fail_on: *fail_on, ..AnalyzeOptions::default() };
     let job = Job { is_diff: true, by: division.as_ref(), ..Job::new(options, (head, base)) };

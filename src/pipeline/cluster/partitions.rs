@@ -4,12 +4,12 @@ use super::Task;
 use super::local::Shuffle;
 use super::traces::{Ties, by_trace, decode};
 use crate::detect::Settings;
-use crate::outcome::InputAccount;
 use crate::pipeline::inputs::logs::WaitingLogs;
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::inputs::read::scan_until_failure;
 use crate::pipeline::{Context, Data, Done, Inputs};
 use crate::store::{SpanStore, Synopsis};
+use causet_report::outcome::InputAccount;
 use std::path::Path;
 use std::sync::Arc;
 

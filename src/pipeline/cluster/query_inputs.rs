@@ -2,13 +2,13 @@
 //! Other inputs that do not fit into memory are aggregated partition by partition.
 
 use crate::formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
-use crate::outcome::{FullReport, Report};
 use crate::pipeline::inputs::pushdown::{Catalog, Scale};
 use crate::pipeline::inputs::spill::{Demand, within_memory};
 use crate::pipeline::traces::listing::TraceList;
 use crate::pipeline::traces::query::{QueryOptions, QueryTally, query};
 use crate::pipeline::{Context, Done, Inputs};
 use crate::store::{SpanStore, Synopsis, trace_key};
+use causet_report::outcome::Report;
 use foldhash::HashSet;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub fn query_inputs(
     scale: Scale,
     known: &dyn Fn(Report),
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<Report, String> {
     options.parse()?;
     within_memory(Demand::Analysis, scale, context, |scale, context| query_at(inputs, options, scale, known, context))
 }
@@ -42,7 +42,7 @@ fn query_at(
     scale: Scale,
     known: &dyn Fn(Report),
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<Report, String> {
     // Batches have a fixed size, so they are no way to use less memory.
     let is_repeated = context.attempt().is_some_and(|attempt| attempt.counts.is_some());
     let (filter, how) = (&options.filter, (inputs, scale, context));
@@ -84,7 +84,7 @@ fn query_at(
         }
         break catalog.read_whole(inputs, context);
     };
-    known(data.report("query"));
+    known(data.new_report("query"));
     query(&data, options, context)
 }
 
@@ -93,7 +93,7 @@ fn in_batches(
     catalog: &Catalog,
     options: &QueryOptions,
     how: (&Inputs, Scale, &Context),
-) -> Result<Option<Result<FullReport, String>>, usize> {
+) -> Result<Option<Result<Report, String>>, usize> {
     let (_, scale, context) = how;
     // The traces of the other files, such as the open segment of a store, are the last batch.
     let (mut keys, mut synopsis) = (HashSet::default(), catalog.synopsis.clone());

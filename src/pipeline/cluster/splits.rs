@@ -7,10 +7,10 @@ use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, t
 use crate::formats::input::{self, InputPlace};
 use crate::formats::traces::otlp::segment::StoreName;
 use crate::formats::{self, HEAD, HistoryMapping};
-use crate::outcome::{InputAccount, InputError, InputState, RemarkKind, Skip};
 use crate::pipeline::inputs::read::{read_places, scan_until_failure, unreadable};
 use crate::pipeline::{Context, Data, Done, Inputs, Progress};
 use crate::store::{PositionUnit, ReadPosition, SpanStore};
+use causet_report::outcome::{InputAccount, InputError, InputState, RemarkKind, Skip};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -56,7 +56,7 @@ struct SplitReply<T> {
     errors: Vec<InputError>,
     remarks: Vec<(String, RemarkKind, String)>,
     unread: Vec<(String, Skip)>,
-    unread_fields: Vec<crate::outcome::UnreadField>,
+    unread_fields: Vec<causet_report::outcome::UnreadField>,
     notes: Vec<String>,
     lines: u64,
     /// For the lines, without those of earlier ranges.

@@ -4,13 +4,13 @@
 //! a trace id select traces. A service and an operation select the traces that have a matching span, and only matching
 //! spans are shown. Omitted traces and spans are counted.
 
-use crate::outcome::{Extent, FilterFlag, Filtered, Finding, Report};
 use crate::store::repair::{ID_PLACEHOLDER, Renaming, without_ids};
 use crate::store::{SpanStore, StoredSpan};
 use crate::trace_context::TraceParent;
 use crate::units::duration;
 use causet_checkers::order::Sort;
 use causet_formats::traces::recorded_trace_id;
+use causet_report::outcome::{Extent, FilterFlag, Filtered, Finding, Report};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::str::FromStr;

@@ -13,7 +13,6 @@ pub(super) mod shell;
 pub(super) mod trace_conditions;
 
 use crate::formats::ReadOptions;
-use crate::outcome::{Exhibits, Unknown};
 use crate::store::SpanStore;
 use crate::units::show_size;
 use attempt::{Attempt, Reprieve};
@@ -21,6 +20,7 @@ use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use causet_gate::config::Loaded;
 use causet_report::outcome::Glance;
+use causet_report::outcome::{Exhibits, Unknown};
 use causet_traces::private::Privacy;
 use causet_traces::statements::SqlIsolation;
 use filter::Filter;

@@ -4,8 +4,8 @@ use super::filter::{Filter, Selection};
 use super::search::{self, predicate};
 use crate::conditions::syntax::{Node, SyntaxError};
 use crate::conditions::{attribute_keys, concerns_symptoms, keys_in, other_names};
-use crate::outcome::{Extent, FilterFlag};
 use crate::store::SpanStore;
+use causet_report::outcome::{Extent, FilterFlag};
 use foldhash::HashSet;
 use std::sync::{Arc, OnceLock};
 

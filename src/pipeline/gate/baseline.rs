@@ -1,9 +1,9 @@
 //! The baseline: violations and findings that are known and do not fail the gate.
 
 use crate::gate::baseline::KnownIssues;
-use crate::outcome::{Answer, Difference, Issue, Report, distinct};
 use crate::pipeline::OutputFile;
 use crate::pipeline::plan::Plan;
+use causet_report::outcome::{Difference, Issue, Report, distinct};
 use std::io;
 
 /// The result of an update.
@@ -14,18 +14,6 @@ pub struct BaselineUpdate {
     pub new: Vec<Issue>,
     /// Entries of the old baseline that no longer occur.
     pub gone: Vec<Issue>,
-}
-
-/// Whether a gate's report is complete. A baseline made of an incomplete report would lack the problems that could not
-/// be checked.
-pub fn is_conclusive(report: &Report) -> bool {
-    let decided = |answer| matches!(answer, Answer::Holds | Answer::Violated);
-    // A possible race is a result that the baseline can accept.
-    let expectations = report.gate.iter().flat_map(|gate| &gate.expectations);
-    let possible = expectations
-        .filter(|each| each.is_excusable() && !decided(each.answer) && report.excuse(&each.fingerprint).is_none());
-    report.answers().filter(|answer| !decided(*answer)).count() == possible.count()
-        && report.results.iter().all(|result| result.undecided == 0)
 }
 
 impl Plan {

@@ -2,8 +2,9 @@
 //! the span with which the request entered it. And it could blame a visit for the error of its call, where the call is named now.
 
 use crate::calls::Family;
-use crate::outcome::{Finding, SpanRef, fingerprint};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
+use causet_report::compat::Finding;
+use causet_report::outcome::{SpanRef, fingerprint};
 use std::collections::{BTreeMap, BTreeSet};
 
 const ABOUT_CALLS: [&str; 3] = ["sequential-calls", "fan-out", "concurrency-limit"];

@@ -19,9 +19,11 @@ use super::inputs::spill::{Demand, within_memory};
 use super::{CheckRequest, Context, Data, Inputs};
 use crate::config::Incomplete;
 use crate::formats::input::{self, InputPlace};
-use crate::outcome::{Answer, FullReport, Gap, Gate, InputAccount, InputError, InputState, Report, Skip, Warning};
 use crate::store::SpanStore;
 use causet_checkers::history::History;
+use causet_report::outcome::{
+    Answer, Coverage, Gap, Gate, InputAccount, InputError, InputState, Judge, OmissionEffect, Report, Skip, Warning,
+};
 use plan::{Plan, beside, key_mode};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -40,21 +42,21 @@ impl Plan {
 
     /// Runs the plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only
     /// `strict` and `ignore` are used.
-    pub fn run(&self, inputs: &Inputs, context: &Context) -> FullReport {
+    pub fn run(&self, inputs: &Inputs, context: &Context) -> Report {
         self.run_at(inputs, (Scale::of(context), &std::env::temp_dir()), context)
     }
 
     /// The same with the sizes at which traces go to partitions, and the folder for these.
     #[doc(hidden)]
-    pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> FullReport {
+    pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> Report {
         let (scale, folder) = spill;
         within_memory(Demand::Analysis, scale, context, |scale, context| gate(self, inputs, (scale, folder), context))
     }
 }
 
-fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> FullReport {
+fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> Report {
     let config = plan.loaded.path.display().to_string();
-    let mut report = FullReport::from(Report { fail_on: plan.fail_on, ..Report::new("gate") });
+    let mut report = Report { fail_on: plan.fail_on, ..Report::new("gate") };
     report.gate = Some(Gate { config, ..Gate::default() });
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
     let context = &context.clone().configured(&plan.loaded);
@@ -85,7 +87,7 @@ struct Run<'a> {
     plan: &'a Plan,
     inputs: &'a Inputs,
     context: &'a Context,
-    report: FullReport,
+    report: Report,
     /// The files that a check has read.
     checked: BTreeSet<PathBuf>,
     spill: (Scale, &'a Path),
@@ -99,7 +101,7 @@ impl Run<'_> {
     }
 
     fn gap(&mut self, answer: Answer, place: String, message: String) {
-        self.report.gate.get_or_insert_default().gaps.push(Gap { answer, place, message });
+        self.report.gate.get_or_insert_default().gaps.push(Gap::new(answer, place, message));
     }
 
     fn warn(&mut self, place: String, message: String) {
@@ -123,7 +125,12 @@ impl Run<'_> {
     fn note_incomplete(&mut self, place: &str, message: String) {
         match self.plan.loaded.config.traces.incomplete {
             Incomplete::Fail => self.gap(Answer::Unknown, place.to_owned(), message),
-            Incomplete::Warn => self.warn(place.to_owned(), message),
+            Incomplete::Warn => {
+                self.warn(place.to_owned(), message);
+                let mut coverage = Coverage::given(Judge::Inputs, 0);
+                coverage.note("incomplete traces accepted", OmissionEffect::Accepted);
+                self.report.gate.get_or_insert_default().cover(place, coverage);
+            }
         }
     }
 
@@ -155,7 +162,9 @@ impl Run<'_> {
                 let place = format!("{}, {}", self.config(), self.plan.loaded.position(&input.span()));
                 let why =
                     errors.first().map_or("no such file or folder, or the folder is empty", |error| &error.message);
-                self.gap(Answer::Empty, place, format!("`{}`: {why}", input.as_ref()));
+                let gap = Gap::new(Answer::Empty, place, format!("`{}`: {why}", input.as_ref()));
+                let line = Some(self.plan.loaded.line(&input.span()));
+                self.report.gate.get_or_insert_default().gaps.push(Gap { line, ..gap });
                 continue;
             }
             self.report.errors.extend(errors);

@@ -6,7 +6,6 @@ use crate::formats::input::{self, IgnoreRules};
 use crate::formats::{KeyMode, json_value};
 use crate::gate::baseline::{self, KnownIssues};
 use crate::gate::{self, Expression};
-use crate::outcome::{InputError, Issue, PairOutcome, RaceKind, Report, Severity};
 use crate::pipeline::check::request::absolute;
 use crate::pipeline::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
 use crate::registry::no_such;
@@ -15,6 +14,7 @@ use causet_checkers::{Clocks, Shrink, models, properties};
 use causet_gate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
 use causet_gate::rules;
 use causet_gate::suppress::{self, Suppression};
+use causet_report::outcome::{InputError, Issue, PairOutcome, RaceKind, Report, Severity};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use toml::Spanned;
@@ -104,13 +104,13 @@ impl Plan {
         let now = jiff::Timestamp::from_second(context.now().as_secs() as i64).unwrap_or_default();
         let today = now.to_zoned(jiff::tz::TimeZone::UTC).date();
         suppress::apply(&self.suppressions, &self.loaded.path.display().to_string(), today, report);
-        self.baseline.as_ref().map(|known| known.excuse(report)).unwrap_or_default()
+        self.baseline.as_ref().map(|known| known.excuse_in(report)).unwrap_or_default()
     }
 
     /// Replaces the inputs of `[traces]` by the traces of a run. As an input of the gate, they would also replace the histories,
     /// and fingerprints would depend on the names of their files.
     pub(crate) fn use_traces(&mut self, store: &str) {
-        let store = crate::outcome::path_from(&absolute(self.loaded.folder()), &absolute(Path::new(store)));
+        let store = causet_report::outcome::path_from(&absolute(self.loaded.folder()), &absolute(Path::new(store)));
         self.loaded.config.traces.inputs = vec![Spanned::new(0..0, store)];
     }
 

@@ -1,9 +1,9 @@
 //! `where` of a `[[check]]`: the spans whose operations it checks.
 
 use crate::conditions::{predicate, syntax};
-use crate::outcome::InputError;
 use crate::store::SpanStore;
 use causet_gate::config::Loaded;
+use causet_report::outcome::InputError;
 
 /// What is wrong with `where` of the check with this index, as far as that shows without data.
 pub(super) fn error(loaded: &Loaded, check: usize) -> Option<InputError> {

@@ -4,12 +4,12 @@ use super::Run;
 use super::plan::beside;
 use crate::calls::Family;
 use crate::compare::structure::{HandlerDiff, SnapshotError, Structure, StructureFile, StructureSnapshot, TestRuns};
-use crate::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{Context, Inputs, by_test};
 use crate::store::SpanStore;
 use crate::units::counted;
-use causet_report::outcome::Completeness;
+use causet_report::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
+use causet_report::outcome::{Completeness, Coverage, ExpectationKind, Judge, OmissionEffect};
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
@@ -102,10 +102,16 @@ impl Run<'_> {
         }
 
         let visited = snapshot.handlers() - unvisited.len() - incomplete.len();
-        if visited == 0 {
-            return self.gap(Answer::Empty, path, "the traces visit none of its handlers".to_owned());
-        }
         let unknown = snapshot.unknown(run);
+        let handlers = snapshot.handlers() + unknown.len();
+        let mut coverage = Coverage::given(Judge::Handlers, handlers as u64).decided(visited as u64);
+        coverage.omit(unvisited.len() as u64, "not visited", OmissionEffect::Named);
+        coverage.omit(incomplete.len() as u64, "with a missing span", OmissionEffect::Named);
+        coverage.omit(unknown.len() as u64, "not in the file", OmissionEffect::Named);
+        if visited == 0 {
+            coverage.note("the traces visit none of its handlers", OmissionEffect::Empty);
+            return self.report.gate.get_or_insert_default().cover(&path, coverage);
+        }
         for (names, what) in [(&unvisited, "not visited"), (&unknown, "not in the file")] {
             if !names.is_empty() {
                 self.warn(path.clone(), format!("{what}, so not checked: {}", names.join(", ")));
@@ -131,15 +137,22 @@ impl Run<'_> {
                 lines.push("the spans of the called service may be missing".to_owned());
             }
             let name = format!("{handler} makes the calls in {}", Expectation::STRUCTURE);
-            let mut changed = Expectation { exemplars: vec![example], ..expectation(name, answer, &lines) };
-            changed.detail.extend(origin.map(|origin| format!("{}{origin}", Expectation::LINE_SEPARATOR)));
-            expectations.push(changed);
+            expectations.push(Expectation { exemplars: vec![example], ..expectation(name, answer, lines, origin) });
         }
         if expectations.is_empty() {
             let name = format!("the handlers make the calls in {}", Expectation::STRUCTURE);
-            expectations.push(expectation(name, Answer::Holds, &[counted(visited as u64, "handler") + " visited"]));
+            expectations.push(expectation(
+                name,
+                Answer::Holds,
+                vec![counted(visited as u64, "handler") + " visited"],
+                None,
+            ));
         }
-        self.report.gate.get_or_insert_default().expectations.extend(expectations);
+        let doubtful = expectations.iter().filter(|each| each.answer == Answer::Unknown).count();
+        coverage.name(doubtful as u64, "handler", "changed, unless spans are missing");
+        let gate = self.report.gate.get_or_insert_default();
+        gate.expectations.extend(expectations);
+        gate.cover(&path, coverage);
 
         if is_outdated {
             self.suggest_accepting(path);
@@ -157,15 +170,15 @@ impl Run<'_> {
     }
 }
 
-fn expectation(name: String, answer: Answer, lines: &[String]) -> Expectation {
-    let detail = lines.join(Expectation::LINE_SEPARATOR);
+/// The `origin` in the code is no part of the fingerprint, since lines move.
+fn expectation(name: String, answer: Answer, mut lines: Vec<String>, origin: Option<String>) -> Expectation {
+    let fingerprint = fingerprint(&["structure", &name, &lines.join(" | ")]);
+    lines.extend(origin);
     Expectation {
-        fingerprint: fingerprint(&["structure", &name, &detail]),
         name,
         expression: Expectation::STRUCTURE.to_owned(),
         line: 1,
-        answer,
-        detail,
-        exemplars: Vec::new(),
+        fingerprint,
+        ..Expectation::explained(ExpectationKind::Handler, answer, lines)
     }
 }

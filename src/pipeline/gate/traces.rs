@@ -10,11 +10,8 @@ use crate::config::Incomplete;
 use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::json_value;
-use crate::gate::judge::Judged;
+use crate::gate::judge::Evaluation;
 use crate::gate::{self, Results, baseline};
-use crate::outcome::{
-    Answer, Certainty, Expectation, Finding, FullReport, InputAccount, Report, fingerprint, path_from,
-};
 use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
 use crate::pipeline::inputs::repair::repairs_of;
@@ -23,6 +20,10 @@ use crate::pipeline::traces::races::RaceOptions;
 use crate::pipeline::{Data, kept};
 use crate::store::SpanStore;
 use causet_races::RecordedRequests;
+use causet_report::compat::{self, Convert};
+use causet_report::outcome::{
+    Answer, Certainty, Expectation, ExpectationKind, Finding, InputAccount, Report, fingerprint, path_from,
+};
 use std::collections::BTreeSet;
 
 impl Run<'_> {
@@ -49,8 +50,10 @@ impl Run<'_> {
                 repairs.extend(repairs_of(&repaired));
                 match &mut totals {
                     Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
-                    None if context.shows_tables() => overview = Some(crate::overview::overview(store, graph)),
-                    None => overview = Some(crate::overview::totals(store)),
+                    None if context.shows_tables() => {
+                        overview = Some(causet_analyses::overview::overview(store, graph))
+                    }
+                    None => overview = Some(causet_analyses::overview::totals(store)),
                 }
             }
 
@@ -153,7 +156,7 @@ impl Run<'_> {
         if recording.is_empty() {
             return;
         }
-        let mut found = FullReport::from(Report::new("races"));
+        let mut found = Report::new("races");
         RaceOptions::default().search(recording, self.context, &mut found);
         self.plan.excuse(&mut found, self.context);
 
@@ -192,13 +195,13 @@ impl Run<'_> {
         let setting = |rule: &str| settings.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting);
         let mut findings = tallies.judge(None, &self.plan.thresholds);
         findings.retain(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled));
-        let is_known = |finding: &Finding| {
+        let is_known = |finding: &compat::Finding| {
             self.plan
                 .baseline
                 .iter()
                 .flat_map(|known| &known.entries)
                 .any(|entry| entry.fingerprint == finding.fingerprint)
-                || self.plan.suppressions.iter().any(|suppression| suppression.covers(finding))
+                || self.plan.suppressions.iter().any(|suppression| suppression.covers(&finding.rule, &finding.span))
         };
         let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
         for finding in &mut findings {
@@ -208,7 +211,7 @@ impl Run<'_> {
             }
         }
         detect::rank(&mut findings);
-        findings
+        findings.convert()
     }
 
     /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about
@@ -254,11 +257,11 @@ impl Run<'_> {
     /// An answer with what it rests on: fields that nothing has read, and attributes that no span has.
     fn qualified(
         &self,
-        mut judged: Judged,
+        mut judged: Evaluation,
         that: &gate::Expression,
         store: &SpanStore,
         unread: Option<&Proviso>,
-    ) -> Judged {
+    ) -> Evaluation {
         let absent = if judged.answer == Answer::Holds { that.absent_attributes(store) } else { Vec::new() };
         let is_denied = absent.iter().any(|key| !is_outcome_key(key));
         let supposed = ["is rightly absent from all spans", "are rightly absent from all spans"];
@@ -267,10 +270,12 @@ impl Run<'_> {
         let provisos: Vec<&Proviso> = unread.filter(|_| that.concerns_spans()).into_iter().chain(&absent).collect();
         if !provisos.is_empty() && matches!(judged.answer, Answer::Holds | Answer::Violated) {
             let condition = provisos.iter().map(|proviso| &*proviso.condition).collect::<Vec<_>>().join(", and ");
-            judged.detail = Expectation::conditional_detail(&judged.detail, judged.answer, &condition);
+            judged.detail += &format!("; {} {condition}", judged.answer.id());
             if provisos.iter().any(|proviso| proviso.is_denied) {
                 judged.answer = Answer::Unknown;
                 absent.iter().for_each(|proviso| judged.detail += &format!("; {}", proviso.advice));
+            } else {
+                judged.condition = Some(condition);
             }
         }
         judged
@@ -281,7 +286,7 @@ impl Run<'_> {
         let warnings = self.report.gate.as_ref().map_or(0, |gate| gate.warnings.len());
         let stale = self.plan.excuse(&mut self.report, self.context);
         // A problem may only be missing because something was not checked.
-        let stale = if super::baseline::is_conclusive(&self.report) { stale } else { Vec::new() };
+        let stale = if self.report.is_conclusive() { stale } else { Vec::new() };
         let prune = self.baseline_command("prune", &[]);
 
         let Some(gate) = &mut self.report.gate else { return };
@@ -308,7 +313,7 @@ impl Run<'_> {
         let violations = (!self.plan.checks.is_empty()).then_some(violations);
         if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing > 0 {
             let message = format!("the parents of some spans are missing: {} in all", survey.missing);
-            self.warn("traces".to_owned(), message);
+            self.note_incomplete("traces", message);
         }
         let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
         if survey.hidden_failures > 0 && expressions.any(|that| that.contains("requests.error_rate")) {
@@ -349,7 +354,11 @@ impl Run<'_> {
                         expression: expect.that.as_ref().clone(),
                         line: planned.line,
                         answer: judged.answer,
-                        detail: judged.detail,
+                        kind: ExpectationKind::Configured,
+                        detail: compat::detail_with_timeline(&judged.detail, &judged.timeline),
+                        lines: vec![judged.detail],
+                        timeline: judged.timeline,
+                        condition: judged.condition,
                         exemplars: judged.exemplars,
                         fingerprint: fingerprint(&["expect", expect.that.as_ref()]),
                     };

@@ -1,6 +1,6 @@
 //! The folder in which `causet gate --run` keeps its traces.
 
-use crate::outcome::InputAccount;
+use causet_report::outcome::InputAccount;
 use std::collections::BTreeSet;
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};

@@ -1,9 +1,9 @@
 //! Joins the log records that were read to their spans, and says which ones were omitted.
 
-use crate::outcome::InputAccount;
 use crate::pipeline::{Context, Data};
 use crate::store::{OmittedLogs, SpanLogs, SpanStore, StoreBuilder};
 use crate::units::{counted, show_count, show_size};
+use causet_report::outcome::InputAccount;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -81,7 +81,7 @@ pub(crate) struct Catalog {
     pub others: Vec<InputPlace>,
     /// Of the files with an index.
     pub synopsis: Synopsis,
-    pub errors: Vec<crate::outcome::InputError>,
+    pub errors: Vec<causet_report::outcome::InputError>,
     /// The paths of the others.
     unindexed: BTreeSet<PathBuf>,
     /// About how many spans a search by time has ruled out.

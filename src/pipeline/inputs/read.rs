@@ -4,9 +4,6 @@ use super::merged;
 use crate::formats::input::jepsen_run::JepsenRun;
 use crate::formats::input::{self, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream};
 use crate::formats::{self, Format, KeyMode, Reading};
-use crate::outcome::{
-    InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped, UnreadField, UnreadKind,
-};
 #[cfg(feature = "backends")]
 use crate::pipeline::backend::load as load_backend;
 use crate::pipeline::context::{Context, Done, Limits};
@@ -15,6 +12,9 @@ use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::CauseKind;
 use causet_formats::input::HitsPage;
+use causet_report::outcome::{
+    InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped, UnreadField, UnreadKind,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -81,7 +81,7 @@ pub struct Data {
 
 impl Data {
     /// A report for a command that contains only the account of the inputs.
-    pub fn report(&self, command: &str) -> Report {
+    pub(crate) fn new_report(&self, command: &str) -> Report {
         Report { inputs: self.inputs.clone(), errors: self.errors.clone(), ..Report::new(command) }
     }
 

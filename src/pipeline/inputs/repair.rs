@@ -2,10 +2,10 @@
 
 use crate::calls::waiting::is_leaked;
 use crate::calls::{Family, Sampling};
-use crate::outcome::Repair;
 use crate::store::SpanStore;
 use crate::store::repair::{Defect, Repaired};
 use causet_report::outcome::Completeness;
+use causet_report::outcome::Repair;
 
 /// The repairs for a report.
 pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {

@@ -1,7 +1,7 @@
 //! Reads the unique keys from a dump of a database, or from a folder of migrations.
 
 use crate::formats::Source;
-use crate::outcome::{InputError, Warning};
+use causet_report::outcome::{InputError, Warning};
 use causet_traces::statements::DatabaseSchema;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};

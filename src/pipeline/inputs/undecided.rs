@@ -1,9 +1,9 @@
 //! What a verdict on traces may not rest on: spans whose outcome is undecided, and fields of tables that nothing has read.
 
 use crate::formats::{ReadOptions, UnknownFields};
-use crate::outcome::{Finding, Severity};
 use crate::pipeline::Context;
 use crate::store::SpanStore;
+use causet_report::outcome::{Finding, Severity};
 
 /// Says which of the findings that there are if all undecided spans have failed would reach a severity that it has not reached so far.
 pub(crate) fn hidden_finding(undecided: &str, found: &[Finding], worst: &[Finding], limit: Severity) -> Option<String> {

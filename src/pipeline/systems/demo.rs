@@ -3,41 +3,21 @@
 use super::simulate::explain;
 use crate::algorithms;
 use crate::lab::{self, Experiment, FaultChoice, JudgedBy};
-use crate::outcome::{FullReport, LabReport, Report};
 use crate::pipeline::describe;
-use crate::report::{Look, explanation};
 use crate::sim::{Recording, SECOND, faults};
 use causet_checkers::Shrink;
+use causet_report::outcome::{LabReport, Report};
 
 /// Maximum number of seeds to try until the bug shows.
 const SEEDS: u64 = 2000;
 
-/// A run with a known bug, and its explanation.
-pub struct Demonstration {
-    /// The seed of the run.
-    pub seed: u64,
-    /// The run and its verdict.
-    pub report: Report,
-    /// Why the history is wrong, in words.
-    pub why: String,
-}
-
-/// Runs a Raft cluster whose leader answers reads without checking that it still leads, until a partition shows the bug.
-///
-/// # Errors
-/// If no seed shows it, or a part of the explanation is missing; both are bugs.
-pub fn demonstrate() -> Result<Demonstration, String> {
-    let (seed, FullReport { report, why, .. }) = demonstrate_in_full()?;
-    Ok(Demonstration { seed, report, why: why.iter().map(|why| explanation(why, &Look::default())).collect() })
-}
-
-/// The same run: its seed, and the report with the explanation.
-pub(crate) fn demonstrate_in_full() -> Result<(u64, FullReport), String> {
+/// Finds a seed with which a partition shows a stale read of Raft. Returns it, and the report with the explanation.
+pub fn demonstrate() -> Result<(u64, Report), String> {
     let experiment = experiment()?;
     let seed = (1..=SEEDS).find(|seed| breaks_history(&Experiment { seed: *seed, ..experiment.clone() }));
     let experiment = Experiment { seed: seed.ok_or("no seed shows the bug")?, ..experiment };
     let (run, judgement) = lab::perform(&experiment, Recording::Full, Shrink::Full);
-    let mut report = FullReport::from(Report::new("simulate"));
+    let mut report = Report::new("simulate");
     report.lab = Some(LabReport::Simulation(describe(&experiment, &run, &judgement)));
     report.results.clone_from(&judgement.results);
     for result in &mut report.results {

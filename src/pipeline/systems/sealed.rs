@@ -3,11 +3,11 @@
 use crate::formats;
 use crate::formats::sidenotes::Sidenotes;
 use crate::lab::diagnosis::{DiagnosedRun, sealed_traces};
-use crate::outcome::Why;
 use crate::pipeline::check::why::operations_of;
 use crate::pipeline::traces;
 use crate::why::{CheckedAs, Inquiry, RunRecords};
 use causet_checkers::budget::Stop;
+use causet_report::outcome::Why;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;

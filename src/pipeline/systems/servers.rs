@@ -1,17 +1,17 @@
 //! What the servers of a run add to the verdict on its history: their logs around a violation, and the races in their spans.
 
 use crate::harness::{Disruption, ServerLogs, TrialPlan};
-use crate::outcome::{Answer, FullReport, LiveRun, RemarkKind, ViolationPeriod};
 use crate::pipeline::check::faults::TRACES_FILE;
-use crate::pipeline::{Context, Inputs, RaceOptions, races};
+use crate::pipeline::{Context, Inputs, RaceOptions, verbs};
 use crate::units::counted;
+use causet_report::outcome::{Answer, Coverage, LiveRun, RemarkKind, Report, ViolationPeriod};
 
 /// The cause of a violation often precedes its operations. Lines are dated when they are seen, which is a little late.
 const LEAD_NS: u64 = 2_000_000_000;
 const LAG_NS: u64 = 100_000_000;
 
 /// The period of the first counterexample. One without operations, such as a failed restart, is at the end of the run.
-pub(super) fn around_violation(report: &FullReport, run: &LiveRun, logs: &ServerLogs) -> Option<ViolationPeriod> {
+pub(super) fn around_violation(report: &Report, run: &LiveRun, logs: &ServerLogs) -> Option<ViolationPeriod> {
     let result = report.results.iter().find(|result| result.answer == Answer::Violated)?;
     let operations = result.counterexamples.iter().take(1).flat_map(|example| &example.operations);
     let times = operations.flat_map(|of| [of.call_ns, of.return_ns]).flatten().map(|time_ns| time_ns as u64);
@@ -33,14 +33,14 @@ pub(super) fn disk_assumption(run: &LiveRun) -> Option<String> {
 }
 
 /// Adds the races in the spans of the nodes. They count only in a cluster with roles, so that files without keep their verdicts.
-pub(super) fn add_races(trial: &TrialPlan, run: &LiveRun, context: &Context, report: &mut FullReport) {
+pub(super) fn add_races(trial: &TrialPlan, run: &LiveRun, context: &Context, report: &mut Report) {
     // The search orders statements by the clocks of the nodes.
     if trial.faults.contains(&Disruption::ClockJump) {
         return;
     }
 
     let traces = trial.out.join(TRACES_FILE).display().to_string();
-    let search = races(&Inputs::new([&traces]), &RaceOptions::default(), context);
+    let search = verbs::races(&Inputs::new([&traces]), &RaceOptions::default(), context);
     let errors = search.errors.iter().map(|error| format!("not searched for races: {error}"));
     report.remark(&traces, RemarkKind::Warning, errors);
     if !run.roles.is_empty() {
@@ -55,6 +55,7 @@ pub(super) fn add_races(trial: &TrialPlan, run: &LiveRun, context: &Context, rep
         report.set_races(found, coverage);
         // Nobody has asked for this search, so statements that it can't read do not withhold the pass.
         let gate = report.gate.get_or_insert_default();
+        gate.coverage.iter_mut().for_each(Coverage::accept_omissions);
         let gaps = gate.gaps.drain(..).map(|gap| gap.message);
         let warnings: Vec<String> = gaps.chain(gate.warnings.drain(..).map(|warning| warning.message)).collect();
         report.remark(&traces, RemarkKind::Warning, warnings.iter().map(|warning| format!("races: {warning}")));

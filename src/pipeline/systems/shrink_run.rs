@@ -5,8 +5,8 @@
 
 use crate::harness::{RunSchedule, ScheduledOperation};
 use crate::lab::reduce;
-use crate::outcome::{Answer, CheckResult, FullReport, ScheduleSize, ShrunkRun};
 use crate::pipeline::{Context, Done, Limits};
+use causet_report::outcome::{Answer, CheckResult, Report, ScheduleSize, ShrunkRun};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ const REPEATS: (u64, u64) = (5, 10);
 const PAUSES: [Duration; 3] = [Duration::from_millis(200), Duration::from_secs(1), Duration::MAX];
 
 /// Replays a schedule on a new cluster, and checks its history.
-pub(crate) type Replayer<'a> = &'a dyn Fn(&RunSchedule, &Context) -> Result<FullReport, String>;
+pub(crate) type Replayer<'a> = &'a dyn Fn(&RunSchedule, &Context) -> Result<Report, String>;
 
 /// A run with a violation.
 pub(crate) struct ViolatedRun<'a> {

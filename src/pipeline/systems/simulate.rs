@@ -5,10 +5,6 @@ use crate::formats::{self, json_text};
 use crate::lab::{self, Experiment, FaultChoice, Judgement, Script, files};
 use crate::node::record::note_text;
 use crate::node::{Mutant, Response, System};
-use crate::outcome::{
-    Answer, CheckResult, Circumstances, FaultSummary, FullReport, InputError, LabReport, MutantRow, Report, RunFailure,
-    ScriptRun, SeedFailure, SeedSearch, Simulation, StoryLine, Unjudged, Unknown,
-};
 use crate::pipeline::check::why::explain_promises;
 use crate::pipeline::{Context, Done, OutputFile};
 use crate::sim::{Recording, Run};
@@ -17,6 +13,10 @@ use crate::units::show_seconds;
 use causet_checkers::Shrink;
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{
+    Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
+    SeedFailure, SeedSearch, Simulation, StoryLine, Unjudged, Unknown,
+};
 use cpu_time::ProcessTime;
 use std::collections::BTreeMap;
 use std::fs;
@@ -34,14 +34,9 @@ pub struct SimulateOptions {
     pub out: Option<PathBuf>,
 }
 
-/// Runs and checks an experiment.
+/// Runs and checks an experiment. The explanations of its violations come from the history, the traces and the list of faults.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
-    simulate_and_explain(experiment, options, context).report
-}
-
-/// The same, with the explanations of the violations. They come from the history, the traces and the list of faults.
-pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> FullReport {
-    let mut report = FullReport::from(Report::new("simulate"));
+    let mut report = Report::new("simulate");
     let (smaller, run, judgement) = perform(experiment, options.shrink, context);
     let mut simulation = describe(&smaller, &run, &judgement);
     if let Some(folder) = &options.out {
@@ -63,7 +58,7 @@ pub fn simulate_and_explain(experiment: &Experiment, options: &SimulateOptions, 
 }
 
 /// Explains the counterexamples of a run.
-pub(crate) fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &mut FullReport) {
+pub(crate) fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &mut Report) {
     if report.results.iter().any(|result| !result.counterexamples.is_empty()) {
         let mut notes = Sidenotes::default();
         (notes.faults, notes.has_all_faults) = (files::windows(experiment.cluster(), run), true);

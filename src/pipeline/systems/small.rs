@@ -3,12 +3,12 @@
 
 use super::simulate::play_script;
 use crate::lab::{Experiment, Exploration, FaultChoice, Script, explore, measure};
-use crate::outcome::{
-    Answer, CheckResult, Circumstances, ExhaustiveRun, InputError, LabReport, Report, Sweep, SweepRow, Unknown,
-};
 use crate::pipeline::{Context, Done};
 use crate::sim::faults::Fault;
 use causet_checkers::history::History;
+use causet_report::outcome::{
+    Answer, CheckResult, Circumstances, ExhaustiveRun, InputError, LabReport, Report, Sweep, SweepRow, Unknown,
+};
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::Path;

@@ -7,12 +7,12 @@ use crate::harness::{
     self, ClusterUnderTest, Conducted, Disruption, HISTORY_FILE, OperationSource, RunManifest, TrialPlan,
 };
 use crate::node::System;
-use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report, Unknown};
 use crate::pipeline::check::acknowledgments;
 use crate::pipeline::check::faults::TRACES_FILE;
 use crate::pipeline::check::promises::SystemRun;
 use crate::pipeline::check::recorded_run::{RECOVERS, options, withhold_passes};
 use crate::pipeline::{CheckOptions, CheckRequest, Context, Done, Inputs};
+use causet_report::outcome::{Answer, InputError, RemarkKind, Report, Unknown};
 use std::time::Duration;
 
 /// What a cluster should guarantee.
@@ -105,15 +105,15 @@ impl ClusterTest {
     }
 
     /// Checks a run against the guarantee.
-    pub fn check(&self, run: Conducted, context: &Context) -> FullReport {
+    pub(crate) fn judge(&self, run: Conducted, context: &Context) -> Report {
         let Conducted {
             mut performed, mut summary, mut failures, gap, has_final_reads, caveats, claim: _claim, ..
         } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {
-            _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command).into(),
+            _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command),
             Guarantee::Properties { model, properties } => {
-                self.request(model, properties).check_each(&Inputs::new([&history]), context, |_| {})
+                self.request(model, properties).judge_each(&Inputs::new([&history]), context, |_| {})
             }
             Guarantee::System(system, options) => {
                 let run = SystemRun { system: *system, options, faults: &summary.faults, has_final_reads };
@@ -170,7 +170,7 @@ impl ClusterTest {
     }
 
     /// Of an included system under `power-loss`. The manifest keeps a violation for later checks, which read only the history.
-    fn check_acknowledgments(&self, history: &str, context: &Context, report: &mut FullReport) -> Result<(), String> {
+    fn check_acknowledgments(&self, history: &str, context: &Context, report: &mut Report) -> Result<(), String> {
         let Guarantee::System(system, _) = self.guarantee else { return Ok(()) };
         if !self.trial.faults.contains(&Disruption::PowerLoss) || context.stopped().is_some() {
             return Ok(());

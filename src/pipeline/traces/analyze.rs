@@ -7,19 +7,20 @@ use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
 use crate::detect::{self, Settings, Tallies, View};
 use crate::extract;
-use crate::outcome::{Analysis, Finding, FullReport, ProblemCount, Report, Severity, Summary, Tables, Unknown};
-use crate::overview::{
-    LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
-};
 use crate::pipeline::context::filter::Selection;
 use crate::pipeline::inputs::repair::leaked_contexts;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
 use crate::pipeline::traces::glance;
 use crate::pipeline::traces::races::exhibit_races;
 use crate::pipeline::{Context, Data, Filter};
-use crate::root_cause::{self, Traffic};
 use crate::store::repair::Renaming;
 use crate::store::{SpanStore, StoredSpan};
+use causet_analyses::overview::{
+    LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
+};
+use causet_analyses::root_cause::{self, Traffic};
+use causet_report::compat::Convert;
+use causet_report::outcome::{Analysis, Finding, ProblemCount, Report, Severity, Summary, Tables, Unknown};
 use foldhash::HashSet;
 use std::borrow::Cow;
 
@@ -68,16 +69,8 @@ impl AnalyzeOptions {
 }
 
 /// Analyzes traces. If a limit is reached, the report has the partial result.
-///
-/// # Errors
-/// If the filter is invalid or matches nothing.
 pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<Report, String> {
-    full_analysis(data, options, context).map(|full| full.report)
-}
-
-/// The same with the repairs of the traces, and the events of a selected trace.
-pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<FullReport, String> {
-    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..data.report("analyze") });
+    let mut report = Report { fail_on: options.fail_on, ..data.new_report("analyze") };
     data.note_histories(context);
     let renaming = Renaming::of(&[&data.spans]).like(options.normal.iter().flat_map(Traffic::operations));
     let repaired = data.spans.repaired().with_names(&renaming);
@@ -140,7 +133,7 @@ pub(crate) fn full_analysis(data: &Data, options: &AnalyzeOptions, context: &Con
 }
 
 /// Undecided spans leave the verdict unknown if their failures would be a finding that fails the run.
-fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context, report: &mut FullReport) {
+fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context, report: &mut Report) {
     let Some(undecided) = report.cause.is_none().then(|| store.describe_undecided(0..store.len())).flatten() else {
         return;
     };
@@ -148,7 +141,7 @@ fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context
         let store = store.with_undecided_failed()?;
         let graph = CausalOutline::new(&store);
         let view = View::new(&store, &graph, &options.thresholds);
-        let mut worst = detect::detect(&view, options.reference.as_ref(), &options.thresholds);
+        let mut worst: Vec<Finding> = detect::detect(&view, options.reference.as_ref(), &options.thresholds).convert();
         worst.retain(|finding| options.filter.shows(finding));
         hidden_finding(&undecided, &report.analysis.findings, &worst, limit)
     });
@@ -168,13 +161,7 @@ pub(crate) struct Part {
 }
 
 /// Fills the report, and checks the limits between the steps.
-pub(crate) fn look(
-    store: &SpanStore,
-    part: Part,
-    options: &AnalyzeOptions,
-    context: &Context,
-    report: &mut FullReport,
-) {
+pub(crate) fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Context, report: &mut Report) {
     let stopped =
         |step: &str| context.stopped().map(|cause| Unknown { detail: format!("{} {step}", cause.detail), ..cause });
     let spans = store.len() as u64;
@@ -244,7 +231,7 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
         },
         || {
             let view = View::new(store, graph, &options.thresholds);
-            detect::detect(&view, options.reference.as_ref(), &options.thresholds)
+            detect::detect(&view, options.reference.as_ref(), &options.thresholds).convert()
         },
     );
     let causes = root_cause::take_findings(&mut analysis);

@@ -6,15 +6,15 @@ use crate::compare::pace::{GeneralSlowdown, Pace};
 use crate::compare::structure::Structure;
 use crate::compare::{Calls, changes, distinctions};
 use crate::conditions::attribute_keys;
-use crate::outcome::{Answer, Changes, Extent, FullReport, RemarkKind, Report, Severity, Unknown};
-use crate::overview::timeline;
 use crate::pipeline::context::filter::Selection;
 use crate::pipeline::context::trace_conditions::SelectedTraces;
 use crate::pipeline::inputs::undecided::Proviso;
 use crate::pipeline::{Context, Data, Filter};
-use crate::root_cause::{self, Traffic};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
+use causet_analyses::overview::timeline;
+use causet_analyses::root_cause::{self, Traffic};
+use causet_report::outcome::{Changes, Extent, RemarkKind, Report, Severity, Unknown};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
@@ -31,20 +31,12 @@ pub struct DiffOptions {
     pub fail_on: Option<Severity>,
 }
 
-/// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
-/// worse of severity `fail_on` and above are violations; without it, none are.
-pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> Report {
-    let options = DiffOptions { fail_on, ..DiffOptions::default() };
-    full_diff(&[base, head], &options, context).expect("only a filter or a division can be wrong").report
-}
-
-/// The same with the repairs of the traces. `inputs` are the base and the head, or one input that the options divide.
-#[doc(hidden)]
-pub fn full_diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<FullReport, String> {
-    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..Report::new("diff") });
+/// Compares the calls of two groups of traces. `inputs` are the base and the head, or one input that the options divide.
+pub fn diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<Report, String> {
+    let mut report = Report { fail_on: options.fail_on, ..Report::new("diff") };
     for data in inputs {
         data.note_histories(context);
-        report.append(data.report("diff").into());
+        report.append(data.new_report("diff"));
     }
     let after = |cause: Unknown| Unknown::new(cause.kind, format!("{} before the traces were compared", cause.detail));
     report.cause = context.stopped().map(after).or(report.cause.take());
@@ -95,7 +87,7 @@ pub(crate) struct Profiles {
 }
 
 /// Blames nobody for durations. If they would have failed the run, it is inconclusive: a busy machine is no way to pass.
-fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &mut FullReport) {
+fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &mut Report) {
     let findings = report.analysis.root_causes.iter().map(|cause| root_cause::finding_of(&report.analysis, cause));
     let of_causes = findings.map(|finding| finding.map_or(Severity::Low, |finding| finding.severity));
     let Some(worst) = changes.calls.iter().filter_map(|call| call.severity).chain(of_causes).max() else { return };
@@ -110,7 +102,7 @@ fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &m
 }
 
 /// Adds the changes that the filter shows to a report with root causes.
-pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Filter, report: &mut FullReport) {
+pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Filter, report: &mut Report) {
     let Profiles { base, head } = profiles;
     changes.calls.retain(|call| filter.has(&call.service, &call.operation));
     changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
@@ -138,7 +130,7 @@ pub(crate) fn add_changes(mut changes: Changes, profiles: &Profiles, filter: &Fi
     report.diff = Some(changes);
 
     // A change that fails on any machine decides the run, so the advice to run it again would mislead.
-    if report.answers().any(|answer| answer == Answer::Violated) {
+    if report.reaches_threshold() {
         report.cause.take_if(|cause| cause.kind == GENERAL_SLOWDOWN);
     }
 }
@@ -148,7 +140,7 @@ fn sides(
     stores: [&SpanStore; 2],
     selected: [&SelectedTraces; 2],
     options: &DiffOptions,
-    report: &mut FullReport,
+    report: &mut Report,
 ) -> Result<[SpanStore; 2], String> {
     let filter = &options.filter;
     let select = |side: usize, filter: &Filter| {
@@ -177,7 +169,7 @@ fn sides(
     Ok([base, head])
 }
 
-fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Context, report: &mut FullReport) {
+fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Context, report: &mut Report) {
     // Only the counts of the base are kept, so on one thread the head gets the memory of its table.
     let ((old, normal, base_profile), (family, new, head_profile)) = rayon::join(
         || {
@@ -208,7 +200,7 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
     let denial = || Proviso::denial(head, context.reading()).filter(|_| report.fail_on.is_some());
     match head.describe_undecided(0..head.len()).or_else(denial) {
         Some(detail) if report.fail_on.is_some() && report.cause.is_none() => {
-            report.cause = Some(crate::outcome::Unknown::new("missing-data", &detail));
+            report.cause = Some(causet_report::outcome::Unknown::new("missing-data", &detail));
         }
         undecided => undecided.iter().for_each(|text| context.note(text)),
     }

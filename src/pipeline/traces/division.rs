@@ -1,12 +1,12 @@
 //! Divides the traces of one input into the two sides of a `diff` by the value of an attribute.
 
-use crate::outcome::{FilterFlag, Filtered, FullReport, RemarkKind};
 use crate::pipeline::Filter;
 use crate::query::SpanField;
 use crate::registry::suggest;
 use crate::store::{SpanStore, StoredSpan};
 use crate::units::counted;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{FilterFlag, Filtered, RemarkKind, Report};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -127,7 +127,7 @@ impl Divider {
     }
 
     /// Names the division in the account of both sides, or fails if one is empty.
-    pub(crate) fn note(&self, mixed: u64, account: &mut Filtered, report: &mut FullReport) -> Result<(), String> {
+    pub(crate) fn note(&self, mixed: u64, account: &mut Filtered, report: &mut Report) -> Result<(), String> {
         let Self { key, values, .. } = self;
         if let Some(side) = [account.reference, account.matching].iter().position(|side| side.traces == 0) {
             let (value, other) = (&values[side], &values[1 - side]);

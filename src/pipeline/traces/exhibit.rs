@@ -3,21 +3,21 @@
 use super::glance::exhibit_glance;
 use crate::conditions::ExceptionField;
 use crate::lab::{Experiment, files};
-use crate::outcome::{
-    Answer, CheckResult, FaultWindow, FullReport, OperationStatus, ShownHistory, ShownKey, ShownMoment, ShownOperation,
-    ViolatingOperation, nearest_to_marks,
-};
-use crate::overview::{self, Choice};
 use crate::pipeline::check::why::{Checked, Surroundings};
 use crate::pipeline::{Context, Data, read_bytes};
 use crate::sim::Run;
 use crate::store::{ReadPosition, SpanStore};
+use causet_analyses::overview::{self, Choice};
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
 use causet_checkers::history::{History, OPEN, Operation, Status, Value};
 use causet_checkers::isolation::step_words;
 use causet_checkers::order::Sort;
 use causet_checkers::{Prepared, Query, prepare};
+use causet_report::outcome::{
+    Answer, CheckResult, FaultWindow, OperationStatus, Report, ShownHistory, ShownKey, ShownMoment, ShownOperation,
+    ViolatingOperation, nearest_to_marks,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of operations of all histories with a violation, and of all others.
@@ -40,7 +40,7 @@ impl Context {
     }
 
     /// Shows some of the traces that a report is about.
-    pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &FullReport) {
+    pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &Report) {
         if let Some(mut exhibits) = self.exhibits().filter(|_| self.stopped().is_none() && !store.is_empty()) {
             let mut glance = self.glance();
             exhibit_glance(store, self.privacy(), &mut glance);
@@ -85,7 +85,7 @@ impl Context {
         checked: &Checked<'_>,
         surroundings: &Surroundings<'_>,
         prepared: Option<&Prepared<'_>>,
-        report: &FullReport,
+        report: &Report,
     ) {
         let results = &report.results[checked.first_result..];
         // An archive is not decompressed again for each history that holds.
@@ -266,7 +266,7 @@ fn copy<'h>(
                 position: op.ret,
                 time_ns: times.map(|(_, ret)| ret).filter(|ret| *ret != OPEN),
             }),
-            line: if let Some(crate::outcome::Position::Line(line)) = place { Some(line) } else { None },
+            line: if let Some(causet_report::outcome::Position::Line(line)) = place { Some(line) } else { None },
             span: spans.zip(position).map(|(spans, at)| spans.span(at as usize).id()),
             step: None,
             is_marked: marked.contains(&at),

@@ -2,9 +2,9 @@
 
 use crate::causal::span_ref;
 use crate::conditions::{ExceptionField, attribute_keys, trace_periods};
-use crate::outcome::SpanRef;
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::outcome::SpanRef;
 use causet_report::outcome::{DurationPlot, ExceptionGroup, Glance, PlotCell};
 use causet_traces::private::Privacy;
 use foldhash::HashMap;

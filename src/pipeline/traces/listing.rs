@@ -1,9 +1,9 @@
 //! The first traces of a search in some order. Its memory depends on the limit, and not on the input.
 
 use crate::calls::Family;
-use crate::outcome::MatchingTrace;
 use crate::query::GroupOrder;
 use crate::store::{SpanStore, StoredSpan};
+use causet_report::outcome::MatchingTrace;
 use foldhash::HashMap;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

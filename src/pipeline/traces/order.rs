@@ -1,10 +1,10 @@
 //! Answers questions about the causal order: how two spans are related, and which spans are concurrent with a span.
 
 use crate::causal::{At, Comparer};
-use crate::outcome::{Order, Report, Unknown};
 use crate::pipeline::{Context, Data};
 use crate::store::SpanStore;
 use crate::trace_context::TraceParent;
+use causet_report::outcome::{Order, Report, Unknown};
 use std::str::FromStr;
 
 /// A question about the causal order.
@@ -21,7 +21,7 @@ pub enum OrderQuestion {
 /// # Errors
 /// If a span is not in the data, or several spans match.
 pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result<Report, String> {
-    let (mut report, store) = (data.report("order"), &*data.spans.repaired().store);
+    let (mut report, store) = (data.new_report("order"), &*data.spans.repaired().store);
     let after =
         |cause: Unknown| Unknown::new(cause.kind, format!("{} after reading {} spans", cause.detail, store.len()));
     report.cause = context.stopped().map(after);

@@ -7,13 +7,15 @@ use crate::conditions::{
     other_names,
 };
 use crate::formats::traces::parquet::OutlineNeeds;
-use crate::outcome::{Extent, FilterFlag, Filtered, FullReport, MatchingTrace, QueryRow, RemarkKind, Repair, Unknown};
 use crate::pipeline::context::search::{self, predicate};
 use crate::pipeline::context::trace_conditions::{located, missing_namespace};
 use crate::pipeline::{Context, Data, Filter};
 use crate::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use crate::registry::suggest;
 use crate::store::{Any, SpanStore};
+use causet_report::outcome::{
+    Extent, FilterFlag, Filtered, MatchingTrace, QueryRow, RemarkKind, Repair, Report, Unknown,
+};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 
@@ -33,7 +35,7 @@ pub struct QueryOptions {
     pub filter: Filter,
     /// Maximum number of rows; `None`: all.
     pub limit: Option<usize>,
-    /// Lists the traces of the matching spans in [`FullReport::traces`], in this order, instead of groups.
+    /// Lists the traces of the matching spans in [`Report::traces`], in this order, instead of groups.
     pub traces: Option<TraceOrder>,
     /// The column that groups are sorted by; `None`: their time if they have one, or else their size.
     /// `:asc` or `:desc` may follow. In a list of traces, it replaces the order of `traces`.
@@ -104,24 +106,11 @@ fn measured_key(flag: &str, text: &str) -> Result<String, String> {
 }
 
 /// Counts the spans, their errors and their percentiles in each group. The report has them in
-/// [`rows`](FullReport::rows), the largest group first, and is `empty` if no span matches.
-///
-/// ```
-/// use causet::pipeline::{Context, Inputs, QueryOptions, query, read};
-///
-/// let context = Context::default();
-/// let data = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &context);
-/// let mut options = QueryOptions::default();
-/// options.conditions.push("status == 'error'".into());
-/// options.by.push("service".into());
-/// let rows = query(&data, &options, &context)?.rows.unwrap_or_default();
-/// assert!(rows[0].fields["service"].is_string() && rows[0].errors == rows[0].count);
-/// # Ok::<(), String>(())
-/// ```
+/// [`rows`](Report::rows), the largest group first, and is `empty` if no span matches.
 ///
 /// # Errors
 /// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
-pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<FullReport, String> {
+pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<Report, String> {
     QueryTally::new(options)?.finish(data, usize::MAX, context)
 }
 
@@ -219,13 +208,8 @@ impl<'a> QueryTally<'a> {
     }
 
     /// Adds the last traces, which come with the account of all inputs.
-    pub(crate) fn finish(
-        mut self,
-        data: &Data,
-        exact_durations: usize,
-        context: &Context,
-    ) -> Result<FullReport, String> {
-        let (store, mut report) = (&data.spans, FullReport::from(data.report("query")));
+    pub(crate) fn finish(mut self, data: &Data, exact_durations: usize, context: &Context) -> Result<Report, String> {
+        let (store, mut report) = (&data.spans, data.new_report("query"));
         report.by = self.parsed.1.iter().map(SpanField::name).collect();
         match self.options.traces {
             Some(_) => report.traces = Some(Vec::new()),
@@ -306,7 +290,7 @@ impl Undecided {
     }
 
     /// Warns of them. If a question about relatives finds only such spans, "none" would be a wrong answer.
-    fn note(&self, is_about_relatives: bool, report: &mut FullReport) {
+    fn note(&self, is_about_relatives: bool, report: &mut Report) {
         let Some((trace, span)) = self.first else { return };
         let reason = match self.outcomes.describe() {
             _ if is_about_relatives => {

@@ -1,12 +1,12 @@
 //! The search for races, and its options.
 
 use crate::calls::Family;
-use crate::outcome::{FullReport, Report};
 use crate::pipeline::Context;
 use crate::pipeline::inputs::schema::Schema;
 use crate::store::SpanStore;
 use causet_gate::config::Loaded;
 use causet_races::{RaceSearch, RecordedRequests};
+use causet_report::outcome::Report;
 use causet_traces::statements::SqlIsolation;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -29,9 +29,9 @@ pub struct RaceOptions {
 }
 
 /// The races among spans that are in memory, without predictions.
-pub(crate) fn races_in(spans: &SpanStore, context: &Context) -> FullReport {
+pub(crate) fn races_in(spans: &SpanStore, context: &Context) -> Report {
     let store = &*spans.repaired().store;
-    let mut report = FullReport::from(Report::new("races"));
+    let mut report = Report::new("races");
     let options = RaceOptions {
         isolation: context.isolation,
         clock_uncertainty: context.clock_uncertainty,
@@ -46,7 +46,7 @@ pub(crate) fn races_in(spans: &SpanStore, context: &Context) -> FullReport {
 pub(in crate::pipeline) fn exhibit_races(
     recorded: &SpanStore,
     analyzed: &SpanStore,
-    report: &FullReport,
+    report: &Report,
     context: &Context,
 ) {
     if !context.has_page() || report.analysis.trace.is_some() {
@@ -90,7 +90,7 @@ impl RaceOptions {
     }
 
     /// Adds the races of a recording to a report.
-    pub(in crate::pipeline) fn search(&self, recording: RecordedRequests, context: &Context, report: &mut FullReport) {
+    pub(in crate::pipeline) fn search(&self, recording: RecordedRequests, context: &Context, report: &mut Report) {
         let Schema { keys, skipped } = match self.schema.as_deref().map(Schema::read).transpose() {
             Ok(schema) => schema.unwrap_or_default(),
             Err(error) => return report.errors.push(error),

@@ -5,11 +5,11 @@
 
 use crate::calls::Family;
 use crate::compare::selection_values;
-use crate::outcome::{Analysis, Confidence, RootCause, SelectionValue};
 use crate::pipeline::Context;
-use crate::root_cause::{self, Traffic};
 use crate::statistics::mixed;
 use crate::store::SpanStore;
+use causet_analyses::root_cause::{self, Traffic};
+use causet_report::outcome::{Analysis, Confidence, RootCause, SelectionValue};
 use foldhash::{HashMap, HashSet};
 
 /// A larger side is sampled, which bounds the cost of a selection.

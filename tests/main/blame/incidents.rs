@@ -1,7 +1,7 @@
 //! One incident is one finding, however much healthy traffic surrounds it.
 
 use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, brief, causes, record, services};
-use causet::outcome::{Confidence, Finding, Report, Severity};
+use causet::outcome::{Confidence, Report, Severity};
 use causet::pipeline::Data;
 use causet::report::{Look, by_id};
 use std::ops::Range;
@@ -36,7 +36,7 @@ fn findings_that_the_cause_explains_stand_below_it() {
     let (findings, text) = (&report.analysis.findings, brief(&report));
     assert!(findings.len() > ROUTES.len(), "{findings:?}");
     let mut rows = text.lines().filter(|line| line.contains(" F-"));
-    assert!(rows.next().is_some_and(|row| row.contains(Finding::CAUSE)), "{text}");
+    assert!(rows.next().is_some_and(|row| row.contains(causet_report::outcome::Finding::CAUSE)), "{text}");
     assert!(rows.all(|row| row.contains('↳')) && text.lines().count() <= 24, "{text}");
     let page = by_id("html").unwrap().render(&report, &Look::default());
     assert!(page.contains(">stock is the possible cause</h1>"));
@@ -424,7 +424,9 @@ fn with_incidents(incidents: &[Incident]) -> Data {
 
 fn severity_of_cause(report: &Report, service: &str) -> Option<Severity> {
     let mut findings = report.analysis.findings.iter();
-    findings.find(|of| of.rule == Finding::CAUSE && of.span.service == service).map(|finding| finding.severity)
+    findings
+        .find(|of| of.rule == causet_report::outcome::Finding::CAUSE && of.span.service == service)
+        .map(|finding| finding.severity)
 }
 
 #[test]

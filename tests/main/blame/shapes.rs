@@ -3,7 +3,7 @@
 use super::calls::differences;
 use super::rewrites::Rewrite;
 use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, record};
-use causet::outcome::{Confidence, Finding, Severity};
+use causet::outcome::{Confidence, Severity};
 use causet::pipeline::{Context, Data, diff};
 
 /// Each route has the pattern of one detector.
@@ -106,7 +106,7 @@ fn diff_root_causes_and_high_latency_grade_a_slowdown_alike() {
         let findings = analyzed(&recorded(ms), Some(&normal)).analysis.findings;
         let of = |rule: &str| findings.iter().find(|finding| finding.rule == rule).map(|finding| finding.severity);
         assert_eq!(
-            [worst_change(&normal, &recorded(ms)), of(Finding::CAUSE), of("high-latency")],
+            [worst_change(&normal, &recorded(ms)), of(causet_report::outcome::Finding::CAUSE), of("high-latency")],
             [severity, severity, of_detector],
             "{ms}"
         );

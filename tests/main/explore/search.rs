@@ -135,7 +135,7 @@ fn partitions_select_the_same_although_most_lack_the_name() {
     assert_eq!(in_parts.filtered, in_memory.filtered);
 
     let compared = pipeline::diff_in_partitions((&inputs, &inputs.paths), &DiffOptions::default(), spill, &context);
-    let filtered = compared.unwrap().unwrap().report.filtered.unwrap();
+    let filtered = compared.unwrap().unwrap().filtered.unwrap();
     assert_eq!((filtered.matching.spans, filtered.reference.spans), (23, 23));
 
     let targets = [(causet::formats::by_id("otlp-json").unwrap(), None)];

@@ -3,14 +3,14 @@
 use super::{SECRET, expect, recorded, requests};
 use crate::partitions::TINY;
 use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
-use causet::outcome::FullReport;
 use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, QueryOptions, Scale};
+use causet_report::outcome::Report;
 use serde_json::Value;
 
 const THROWN: &str = "testdata/field/browse/thrown.jsonl.zst";
 const ONE_SLOW: &str = "testdata/field/browse/one-slow.jsonl.zst";
 
-fn query(path: &str, change: impl FnOnce(&mut QueryOptions)) -> Result<FullReport, String> {
+fn query(path: &str, change: impl FnOnce(&mut QueryOptions)) -> Result<Report, String> {
     let (mut options, context) = (QueryOptions::default(), Context::default());
     change(&mut options);
     pipeline::query_inputs(&Inputs::new([path]), &options, Scale::of(&context), &|_| {}, &context)

@@ -107,7 +107,7 @@ fn a_field_of_any_name_gives_no_wrong_verdict_and_one_line_gives_the_right_one()
         let [field] = &denied.unread_fields[..] else { panic!("seed {seed}: {:?}\n{history}", denied.unread_fields) };
         assert_eq!(field.field, path, "seed {seed}");
         let warned = report(&history, "", UnknownFields::Warn);
-        let condition = warned.condition(&warned.results);
+        let condition = causet_report::outcome::Report::from(warned.clone()).condition(&warned.results);
         let is_named = condition == Some(format!("if `{path}` does not matter"));
         assert!(is_named || warned.answer() == Some(Answer::Unknown), "seed {seed}:\n{history}");
         let line = match meaning {

@@ -5,6 +5,7 @@ mod monotonic;
 mod partial;
 #[cfg(target_os = "linux")]
 mod resources;
+mod ruling;
 mod spelling;
 mod transactions;
 mod waiting;

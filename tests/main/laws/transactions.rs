@@ -87,7 +87,8 @@ fn verdicts_at(desk: &Desk, scale: Scale) -> Verdicts {
     let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, &desk.0), &Context::default());
     assert_eq!(report.errors, []);
 
-    let all = report.gate.iter().flat_map(|gate| &gate.expectations);
+    let report = causet_report::outcome::Report::from(report);
+    let all = report.expectations().iter();
     Verdicts {
         whole: report.answer(),
         races: all.clone().filter(|each| each.is_race()).map(|each| each.answer).max(),

@@ -1,9 +1,10 @@
 //! Helpers for the results of detectors: severities, texts, and findings.
 
+use super::Finding;
 use super::tally::{Counts, Key};
 use super::{Detector, Tally, Thresholds, View};
 use crate::calls::waiting::is_leaked;
-use crate::outcome::{Evidence, Finding, Severity, SpanRef, fingerprint};
+use crate::outcome::{Evidence, Severity, SpanRef, fingerprint};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 pub(super) use crate::units::counted;

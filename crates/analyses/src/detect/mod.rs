@@ -24,10 +24,12 @@ pub use tally::Tally;
 
 use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
 use crate::causal::CausalOutline;
-use crate::outcome::{Finding, Severity, SpanRef};
+use crate::outcome::{Severity, SpanRef};
+// Programs can define and call a `Detector`, so detectors give the released form.
 use crate::registry::Entry;
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::compat::Finding;
 use consensus::Cluster;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -39,8 +41,8 @@ use tally::Period;
 mod prelude {
     pub(super) use super::group::*;
     pub(super) use super::tally::*;
-    pub(super) use super::{Detector, Tally, Thresholds, View, threshold};
-    pub(super) use crate::outcome::{Evidence, Finding, Severity};
+    pub(super) use super::{Detector, Finding, Tally, Thresholds, View, threshold};
+    pub(super) use crate::outcome::{Evidence, Severity};
     pub(super) use crate::registry::Entry;
 }
 

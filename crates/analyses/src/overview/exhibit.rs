@@ -5,7 +5,7 @@ use super::nodes::Nodes;
 use crate::calls::waiting::aligned;
 use crate::calls::{Failures, Family, raised_at};
 use crate::latency::{critical_path, self_times};
-use crate::outcome::{CallChange, ExceptionGroup, Exhibits, FullReport, Glance, Pairs, ShownSpan, ShownTrace};
+use crate::outcome::{CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace};
 use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
@@ -39,7 +39,7 @@ pub struct Choice {
 #[doc(hidden)]
 pub fn exhibit_traces(
     store: &SpanStore,
-    report: &FullReport,
+    report: &Report,
     choice: Choice,
     privacy: &Privacy,
     exhibits: &mut Exhibits,
@@ -77,7 +77,7 @@ pub fn exhibit_traces(
 }
 
 /// The traces that a report names, the most important first, each with the reason; and the ids of the spans that it names.
-fn named(store: &SpanStore, report: &FullReport, glance: &Glance) -> (Vec<(usize, &'static str)>, BTreeSet<u64>) {
+fn named(store: &SpanStore, report: &Report, glance: &Glance) -> (Vec<(usize, &'static str)>, BTreeSet<u64>) {
     let analysis = &report.analysis;
     // The trace id, if it is known, the span id, and the reason.
     let mut wanted: Vec<(&str, &str, &'static str)> = Vec::new();

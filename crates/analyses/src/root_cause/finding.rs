@@ -7,7 +7,7 @@ use super::measures::timing::Place;
 use super::sentence::{self, sentence};
 use super::share::Share;
 use super::shift::Shift;
-use crate::outcome::{Analysis, Confidence, Evidence, Finding, RootCause, Severity, SpanRef, fingerprint};
+use crate::outcome::{Analysis, Evidence, Finding, RootCause, Severity, SpanRef};
 use crate::registry::Entry;
 
 /// The rule of these findings.
@@ -24,8 +24,7 @@ const EXAMPLES: usize = 3;
 /// The finding of a cause in its analysis. An unlikely cause has none.
 #[doc(hidden)]
 pub fn finding_of<'a>(analysis: &'a Analysis, cause: &RootCause) -> Option<&'a Finding> {
-    let wanted = fingerprint_of(FINDING.id, cause);
-    analysis.findings.iter().find(|finding| finding.fingerprint == wanted && cause.confidence > Confidence::Low)
+    analysis.finding_of(cause).map(|at| &analysis.findings[at])
 }
 
 /// Removes the findings of causes from an analysis, and returns those of the causes that it still has, by rank.
@@ -34,10 +33,6 @@ pub fn take_findings(analysis: &mut Analysis) -> Vec<Finding> {
     let taken = analysis.root_causes.iter().filter_map(|cause| finding_of(analysis, cause)).cloned().collect();
     analysis.findings.retain(|finding| finding.rule != FINDING.id);
     taken
-}
-
-fn fingerprint_of(rule: &str, cause: &RootCause) -> String {
-    fingerprint(&[rule, &cause.service, cause.instance.as_deref().unwrap_or_default()])
 }
 
 /// Some causes in the order of their ranks.
@@ -72,7 +67,9 @@ fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
         severity: Severity::Low,
         title: format!("{place}{title}"),
         count,
-        fingerprint: fingerprint_of(rule, &cause),
+        fingerprint: Finding::fingerprint_of_cause(rule, &cause),
+        instance: cause.instance,
+        fault: cause.fault,
         span: SpanRef { service: cause.service, operation: cause.operation.unwrap_or_default(), ..first },
         exemplars: cause.exemplars,
         evidence: cause.evidence,

@@ -6,8 +6,8 @@ use super::rule::{Demand, KeyedRule};
 use super::sightings::{Side, Sightings};
 use super::timeline::KeyTimeline;
 use crate::conditions::syntax::SyntaxError;
-use crate::outcome::{Answer, Expectation};
-use crate::subject::Judged;
+use crate::outcome::Answer;
+use crate::subject::Evaluation;
 use crate::units::{counted, show_limit};
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ pub(crate) fn judged(
     seen: &Sightings,
     recording: Recording<'_>,
     pass: Answer,
-) -> Result<Judged, SyntaxError> {
+) -> Result<Evaluation, SyntaxError> {
     // Under `not`, a misspelled name would pass.
     if let Some(error) = seen.absent_name.clone().filter(|_| pass == Answer::Violated) {
         return Err(error);
@@ -101,14 +101,10 @@ pub(crate) fn judged(
     let key: Vec<String> =
         rule.by.iter().zip(&example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
     parts.push(format!("the first is {}", key.join(", ")));
-    Ok(Judged {
-        answer,
-        detail: Expectation::detail_with_timeline(&parts.join("; "), &timeline.draw(show)),
-        exemplars: timeline.spans(),
-    })
+    Ok(Evaluation { timeline: timeline.draw(show), ..Evaluation::new(answer, parts.join("; "), timeline.spans()) })
 }
 
-fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'_>) -> Judged {
+fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'_>) -> Evaluation {
     let (answer, detail) = match seen.subjects.by_key.key_count() {
         0 => (Answer::Empty, format!("no {} has a key", rule.subject_name())),
         keys => (Answer::Holds, format!("it holds for {keys} of {}", counted(keys as u64, "key"))),
@@ -118,12 +114,10 @@ fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'
     let counts_partners = matches!(rule.demand, Demand::LeadsTo { times: Some(_), .. });
     let side = if counts_partners && seen.subjects.unplaced.found == 0 { &seen.partners } else { &seen.subjects };
     match unplaced(rule, side).or_else(|| recording.gap(1).filter(|_| recording.missing.is_some())) {
-        Some(doubt) => Judged {
-            answer: Answer::Unknown,
-            detail: format!("{detail}; but {doubt}"),
-            exemplars: side.unplaced.examples.spans(),
-        },
-        None => Judged { answer, detail, exemplars: Vec::new() },
+        Some(doubt) => {
+            Evaluation::new(Answer::Unknown, format!("{detail}; but {doubt}"), side.unplaced.examples.spans())
+        }
+        None => Evaluation::new(answer, detail, Vec::new()),
     }
 }
 

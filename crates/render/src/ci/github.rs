@@ -3,7 +3,7 @@
 use crate::cases::{Case, Level, by_severity, cases};
 use crate::headline::{coverage, warnings};
 use crate::markdown::summary;
-use crate::outcome::{Expectation, FullReport, Gate};
+use crate::outcome::{Expectation, Gate, Report};
 use crate::printable::is_wild;
 use crate::{Look, Renderer, Syntax};
 
@@ -15,7 +15,7 @@ pub(crate) const RENDERER: Renderer = Renderer {
 /// GitHub silently drops further annotations of the same level in a step.
 const ANNOTATIONS: usize = 10;
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
     let all = cases(report);
     let mut out = String::new();
     for level in [Level::Error, Level::Warning] {
@@ -35,7 +35,7 @@ fn render(report: &FullReport, _: &Look) -> String {
 }
 
 /// The place of missing data may also be a command, or all traces.
-fn names_file(report: &FullReport, case: &Case<'_>) -> bool {
+fn names_file(report: &Report, case: &Case<'_>) -> bool {
     let is_known = report.inputs.iter().any(|input| input.path == case.path)
         || report.gate.as_ref().is_some_and(|gate| gate.config == case.path)
         || case.path.ends_with(Expectation::STRUCTURE);
@@ -65,18 +65,18 @@ mod tests {
         let error =
             |at: u32| InputError { path: format!("a,{at}"), position: None, message: "50%\n::error::no".to_owned() };
         let report = Report { errors: (0..12).map(error).collect(), ..Report::default() };
-        let text = RENDERER.render(&report, &Look::default());
+        let text = RENDERER.text(&report, &Look::default());
         assert_eq!(text.lines().filter(|line| line.starts_with("::error file=a%2C")).count(), 10);
         assert!(text.contains("50%25%0A::error::no"));
         assert!(text.contains("10 of 12 error annotations"));
-        assert!(summary(&report.into()).contains("## ❌"));
+        assert!(summary(&report).contains("## ❌"));
     }
 
     #[test]
     fn annotations_have_no_control_characters() {
         let message = "a\u{1b}[31m\u{9b}\u{200f}b".to_owned();
         let errors = vec![InputError { path: "x\u{202e}".to_owned(), position: None, message }];
-        let text = RENDERER.render(&Report { errors, ..Report::default() }, &Look::default());
+        let text = RENDERER.text(&Report { errors, ..Report::default() }, &Look::default());
         assert!(!text.trim_end().contains(is_wild) && text.contains("file=x\u{fffd},"), "{text:?}");
     }
 }

@@ -3,14 +3,14 @@
 use crate::cases::{Case, Weight, cases, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::markup::{escape, shorten};
-use crate::outcome::{Answer, FullReport};
+use crate::outcome::{Answer, Report};
 use crate::{Look, Renderer, Syntax};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 pub(crate) const RENDERER: Renderer = Renderer::new("junit", include_str!("../docs/junit.md"), Syntax::Markup, render);
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
     let all = cases(report);
     let most = story_length(all.len());
     let mut suites: BTreeMap<&str, Vec<&Case<'_>>> = BTreeMap::new();

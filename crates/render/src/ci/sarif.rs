@@ -3,7 +3,7 @@
 use crate::cases::{Case, OWN_RULES, Weight, cases, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::numbers::count;
-use crate::outcome::{Answer, ExcuseKind, FullReport, Report, SpanRef};
+use crate::outcome::{Answer, ExcuseKind, Report, SpanRef};
 use crate::printable::printable;
 use crate::registry::Entry;
 use crate::{Look, Renderer, Syntax};
@@ -17,7 +17,7 @@ const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os
 /// GitHub code scanning rejects files with more results.
 const MOST: usize = 5000;
 
-fn render(report: &FullReport, look: &Look) -> String {
+fn render(report: &Report, look: &Look) -> String {
     // Viewers show the decoded text, so the escapes of JSON do not protect them.
     let report = &*printable(report);
     let all = cases(report);
@@ -177,14 +177,14 @@ mod tests {
         };
         let short = "(shortened; the json report has all of it)";
         let (many, look) = (report(MOST + 1), Look::default());
-        let render_junit = |report: &Report| by_id("junit").unwrap().render(report, &look);
-        let (sarif, junit) = (RENDERER.render(&many, &look), render_junit(&many));
+        let render_junit = |report: &Report| by_id("junit").unwrap().text(report, &look);
+        let (sarif, junit) = (RENDERER.text(&many, &look), render_junit(&many));
         assert!(sarif.contains("showing 5,000 of 5,001 results; the json report has all"));
         assert_eq!(sarif.matches("\"ruleId\"").count(), MOST);
         assert_eq!(junit.matches("<failure ").count(), MOST + 1);
         assert_eq!((sarif.matches(short).count(), junit.matches(short).count()), (MOST, MOST + 1));
         assert!(sarif.len().max(junit.len()) < 30_000_000, "{} {}", sarif.len(), junit.len());
         let few = report(3);
-        assert!(!RENDERER.render(&few, &look).contains("of 3 results") && !render_junit(&few).contains(short));
+        assert!(!RENDERER.text(&few, &look).contains("of 3 results") && !render_junit(&few).contains(short));
     }
 }

@@ -7,7 +7,7 @@ use crate::grouping::groups;
 use crate::lattice;
 use crate::markup::{escape, shorten};
 use crate::numbers::counted;
-use crate::outcome::{CheckResult, Confidence, Evidence, Finding, FullReport, Report, RootCause, Violation, Why};
+use crate::outcome::{CheckResult, Confidence, Evidence, Report, RootCause, Violation, Why};
 use crate::text::root_causes;
 use crate::timeline::{MAX_OPERATIONS, sources};
 use causet_checkers::order::Sort;
@@ -37,7 +37,7 @@ impl Card<'_> {
 }
 
 /// The cases that are open or have a counterexample, the worst first; among equals, those with an explanation.
-pub(super) fn of<'a>(report: &'a FullReport, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
+pub(super) fn of<'a>(report: &'a Report, all: &'a [Case<'a>]) -> Vec<Card<'a>> {
     let mut results: BTreeMap<*const Violation, (&CheckResult, bool)> = BTreeMap::new();
     for result in report.results.iter().filter(|result| !result.counterexamples.is_empty()) {
         let explains = lattice::is_explanation(report, result);
@@ -147,10 +147,8 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
 }
 
 fn facts(out: &mut String, case: &Case<'_>, most: usize) {
-    let lines = shorten(case.text.trim_end(), most);
-    // The heading shows the severity, and the examples are links.
-    let names_span = |line: &str| case.spans.iter().any(|span| line.contains(&span.trace_id));
-    let lines = lines.lines().filter(|line| !line.starts_with("severity: ") && !names_span(line));
+    let facts = shorten(case.facts.as_ref().unwrap_or(&case.text).trim_end(), most);
+    let lines = facts.lines();
     put!(out, "<ul class=\"facts\">{}</ul>", lines.map(|line| format!("<li>{}</li>", name(line))).collect::<String>());
 }
 
@@ -177,8 +175,7 @@ fn counterexample(out: &mut String, title: &str, example: &Violation, most: usiz
 
 /// The fingerprint of the finding that would only repeat the card of a cause. A gate lists all that fail it.
 fn replaced_finding<'a>(report: &'a Report, cause: &RootCause) -> Option<&'a str> {
-    let mut findings = report.analysis.findings.iter().filter(|finding| finding.rule == Finding::CAUSE);
-    let finding = findings.find(|of| of.span.service == cause.service && of.title.ends_with(&cause.reason))?;
+    let finding = &report.analysis.findings[report.analysis.finding_of(cause)?];
     report.gate.is_none().then_some(&*finding.fingerprint)
 }
 

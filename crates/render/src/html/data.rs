@@ -7,8 +7,8 @@ use super::why::{EXPLANATIONS, in_order};
 use crate::changes;
 use crate::markup::shorten;
 use crate::outcome::{
-    Aspect, CallChange, Dependency, FaultWindow, FullReport, OperationStatus, Report, ShownHistory, ShownMoment,
-    ShownOperation, ViolatingOperation, Why, nearest_to_marks,
+    Aspect, CallChange, Dependency, FaultWindow, OperationStatus, Report, ShownHistory, ShownMoment, ShownOperation,
+    ViolatingOperation, Why, nearest_to_marks,
 };
 use base64::prelude::{BASE64_STANDARD, Engine};
 use causet_checkers::order::Sort;
@@ -24,7 +24,7 @@ const ITEMS: usize = 1_000;
 const TEXT: usize = 2_001;
 
 /// The element with the data, of at most `room` bytes. Operations and traces are dropped until it fits.
-pub(super) fn element(report: &FullReport, cards: &[Card<'_>], room: usize) -> String {
+pub(super) fn element(report: &Report, cards: &[Card<'_>], room: usize) -> String {
     let mut share = 1.0;
     let packed = loop {
         let packed = pack(report, cards, share).unwrap_or_default();
@@ -41,7 +41,7 @@ pub(super) fn element(report: &FullReport, cards: &[Card<'_>], room: usize) -> S
 }
 
 /// The data with a share of the operations and of the spans.
-fn pack(report: &FullReport, cards: &[Card<'_>], share: f64) -> std::io::Result<String> {
+fn pack(report: &Report, cards: &[Card<'_>], share: f64) -> std::io::Result<String> {
     #[derive(Serialize)]
     struct Data<'a, T, R> {
         #[serde(flatten)]
@@ -104,7 +104,7 @@ pub(super) fn calls(report: &Report) -> Vec<Dependency> {
 }
 
 /// Everything but histories and traces.
-fn overview(report: &FullReport, cards: &[Card<'_>]) -> Value {
+fn overview(report: &Report, cards: &[Card<'_>]) -> Value {
     let call = |call: &Dependency| {
         let is_it =
             |change: &&CallChange| change.caller.as_ref() == Some(&call.caller) && change.service == call.callee;

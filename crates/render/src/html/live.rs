@@ -6,7 +6,7 @@ use super::frame::{self, Home};
 use super::parts::{Links, name, table};
 use super::{Setting, main};
 use crate::numbers::{clock, count, counted, duration, moment};
-use crate::outcome::{Comparison, FullReport, TimeWindow};
+use crate::outcome::{Comparison, Report, TimeWindow};
 use causet_checkers::order::Sort;
 
 /// Seconds in the chart of rates.
@@ -24,7 +24,7 @@ pub fn policy() -> String {
 /// The content of the live page without its rates. One in `one_in` traces was analyzed, and `served`
 /// tells whether a trace is in memory.
 #[doc(hidden)]
-pub fn content(report: &FullReport, headline: &str, one_in: u64, served: &dyn Fn(&str) -> bool) -> String {
+pub fn content(report: &Report, headline: &str, one_in: u64, served: &dyn Fn(&str) -> bool) -> String {
     if report.analysis.summary.is_none() && report.results.is_empty() {
         return waiting();
     }
@@ -34,7 +34,7 @@ pub fn content(report: &FullReport, headline: &str, one_in: u64, served: &dyn Fn
 }
 
 /// Which traces the counts are about, and what they were compared with.
-fn window(report: &FullReport, one_in: u64) -> String {
+fn window(report: &Report, one_in: u64) -> String {
     let Some(summary) = report.analysis.summary else { return String::new() };
     let period = |start, end| format!("{} to {}", clock(start), clock(end));
     let when =
@@ -101,7 +101,7 @@ pub fn rates(rates: &[u64], [spans, logs, operations]: [u64; 3]) -> String {
 }
 
 /// The traces that began last.
-fn latest(report: &FullReport, links: Links<'_>) -> String {
+fn latest(report: &Report, links: Links<'_>) -> String {
     let mut traces: Vec<_> = report.exhibits.traces.iter().collect();
     traces.order_by_number(|trace| std::cmp::Reverse(trace.start));
     let rows = traces.iter().take(TRACES).filter_map(|trace| {

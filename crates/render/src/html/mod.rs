@@ -39,7 +39,7 @@ use super::markup::{escape, shorten};
 use super::numbers::{count, counted, share};
 use super::text::{distinctions, root_causes};
 use super::{Look, Renderer, Syntax, filtered, lattice};
-use crate::outcome::{Answer, Confidence, FullReport, Report, Severity, Summary};
+use crate::outcome::{Answer, Confidence, Report, Severity, Summary};
 use cards::Card;
 use parts::{Fold, NAME, Page};
 
@@ -68,7 +68,7 @@ struct Setting<'a> {
     links: Links<'a>,
 }
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
     let main = main(report, &Setting::default());
     frame::document(
         &format!("causet {}: {}", report.command, cause(report).unwrap_or_else(|| summary(report))),
@@ -78,7 +78,7 @@ fn render(report: &FullReport, _: &Look) -> String {
 }
 
 /// The content of the page, with its data.
-fn main(report: &FullReport, setting: &Setting<'_>) -> String {
+fn main(report: &Report, setting: &Setting<'_>) -> String {
     let mut all = cases(report);
     all.extend(report.glance.races.iter().map(|race| of_race(report, race)));
     let cards = cards::of(report, &all);
@@ -94,7 +94,7 @@ fn main(report: &FullReport, setting: &Setting<'_>) -> String {
     markup + &data
 }
 
-fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
+fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
     let (mut page, links) = (Page::default(), setting.links);
     page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
     let races = |page: &mut Page| {
@@ -169,7 +169,7 @@ fn markup(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting
 }
 
 /// The headline and the most important numbers.
-fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
+fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
     let mut out = String::new();
     let class = match (report.answer(), all.iter().map(Case::level).max()) {
         (Some(Answer::Holds), _) if lattice::is_only_partial(report) => "unknown",
@@ -204,12 +204,12 @@ fn top(report: &FullReport, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &
 }
 
 /// The headline, with the races that only the page has.
-fn summary(report: &FullReport) -> String {
+fn summary(report: &Report) -> String {
     match report.glance.races.len() as u64 {
-        0 if cause(report).is_some() => headline(report).replace("no findings", "no other findings"),
+        0 if cause(report).is_some() => crate::headline::beside_a_problem(report),
         0 => headline(report),
         races => {
-            format!("{}; {}", counted(races, "race"), headline(report).replace("no findings", "no other findings"))
+            format!("{}; {}", counted(races, "race"), crate::headline::beside_a_problem(report))
         }
     }
 }
@@ -232,13 +232,7 @@ fn what_is_wrong(report: &Report, cards: &[Card<'_>], setting: &Setting<'_>) -> 
             .map(|card| card.case)
             .filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts)
     };
-    let title = |case: &Case<'_>| {
-        case.headline
-            .strip_suffix(&format!(": {}", case.why))
-            .filter(|_| case.counterexample.is_some())
-            .unwrap_or(&case.headline)
-            .to_owned()
-    };
+    let title = |case: &Case<'_>| case.claim.as_ref().unwrap_or(&case.headline).clone();
     let is_aside = |case: &Case<'_>| {
         ["findings", "changes"].contains(&&*case.group) || case.race.is_some() && report.gate.is_none()
     };

@@ -2,14 +2,14 @@
 
 use super::parts::{name, omitted, table};
 use crate::markup::escape;
-use crate::outcome::{FullReport, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifferenceKind};
+use crate::outcome::{ProvokedPair, ProvokedRace, ProvokedRequest, Report, RowDifferenceKind};
 use crate::pairs::{around_hold, consequences, counts, groups, label, place, status, without_repeats};
 
 /// Number of cards that begin unfolded.
 const UNFOLDED: usize = 3;
 
 /// A card for each harm.
-pub(super) fn races(out: &mut String, report: &FullReport, most: usize) {
+pub(super) fn races(out: &mut String, report: &Report, most: usize) {
     let groups = groups(report);
     if groups.is_empty() {
         return;
@@ -93,7 +93,7 @@ fn rows(out: &mut String, race: &ProvokedRace, most: usize) {
 }
 
 /// All pairs with their outcomes and masks.
-pub(super) fn all(out: &mut String, report: &FullReport, most: usize) {
+pub(super) fn all(out: &mut String, report: &Report, most: usize) {
     let Some(pairs) = &report.pairs else { return };
     let row = |pair: &ProvokedPair| {
         let outcome = label(pair.outcome);

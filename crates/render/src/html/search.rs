@@ -9,7 +9,7 @@ use super::{Setting, main, summary};
 use crate::headline::warnings;
 use crate::markup::escape;
 use crate::numbers::{count, counted, duration, moment};
-use crate::outcome::{FullReport, MatchingTrace, QueryRow, ShownTrace};
+use crate::outcome::{MatchingTrace, QueryRow, Report, ShownTrace};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -44,7 +44,7 @@ fn titled(form: &SearchForm, title: &str, page: Page) -> String {
 }
 
 /// The page of a report, whose links lead to any trace of the input.
-pub fn report(form: &SearchForm, report: &FullReport) -> String {
+pub fn report(form: &SearchForm, report: &Report) -> String {
     let mut lead = if report.results.is_empty() { navigation(form) } else { String::new() };
     if let Some(trace) = &report.analysis.trace {
         put!(
@@ -64,7 +64,7 @@ pub fn report(form: &SearchForm, report: &FullReport) -> String {
 }
 
 /// The traces that a search has found.
-pub fn results(form: &SearchForm, report: &FullReport) -> String {
+pub fn results(form: &SearchForm, report: &Report) -> String {
     let traces = report.traces.as_deref().unwrap_or_default();
     let matching = report.filtered.as_ref().map_or(0, |filtered| filtered.matching.traces);
 
@@ -80,7 +80,7 @@ pub fn results(form: &SearchForm, report: &FullReport) -> String {
 }
 
 /// The groups of the spans that a search has found. The server sorts them, since the page has only the first.
-pub fn groups(form: &SearchForm, report: &FullReport) -> String {
+pub fn groups(form: &SearchForm, report: &Report) -> String {
     let rows = report.rows.as_deref().unwrap_or_default();
     let (by, sort) = (form.by.as_deref().unwrap_or_default(), form.sort.as_deref().unwrap_or_default());
     let columns: Vec<&str> =
@@ -137,7 +137,7 @@ fn group_row(row: &QueryRow, by: &[String]) -> Vec<String> {
 }
 
 /// All reasons why further traces may match.
-fn gaps(out: &mut String, report: &FullReport) {
+fn gaps(out: &mut String, report: &Report) {
     let mut lines: Vec<String> = report.cause.iter().map(|cause| format!("{}: {}", cause.kind, cause.detail)).collect();
     lines.extend(report.errors.iter().map(ToString::to_string));
     lines.extend(warnings(report));

@@ -3,12 +3,12 @@
 use super::parts::{name, term};
 use crate::course::DAY_NS;
 use crate::numbers::{clock, count, duration, moment};
-use crate::outcome::{DurationPlot, FullReport, PlotCell};
+use crate::outcome::{DurationPlot, PlotCell, Report};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 /// Each trace as a dot. `assets/region.js` reads the ends of the axes from the attributes.
-pub(super) fn plot(out: &mut String, report: &FullReport) {
+pub(super) fn plot(out: &mut String, report: &Report) {
     let Some(plot) = &report.glance.plot else { return };
     let (first, last) = (plot.starts_ns.start, plot.starts_ns.end);
     let (shortest, longest) = (plot.durations_ns.start, plot.durations_ns.end);
@@ -62,7 +62,7 @@ fn dots(plot: &DurationPlot) -> String {
 }
 
 /// For each value, its share of the selected traces and of the others.
-pub(super) fn values(out: &mut String, report: &FullReport) {
+pub(super) fn values(out: &mut String, report: &Report) {
     let Some(all) = &report.selection_values else { return };
     if all.is_empty() {
         return put!(

@@ -6,7 +6,7 @@
 
 use crate::cases::{FAULTS, fault_text};
 use crate::markup::{escape, shorten};
-use crate::outcome::{FaultDuring, FullReport, ViolatingOperation, Violation};
+use crate::outcome::{FaultDuring, Report, ViolatingOperation, Violation};
 use crate::timeline::label;
 use crate::{Look, Renderer, Syntax, filtered};
 use causet_checkers::order::Sort;
@@ -24,7 +24,7 @@ const BAR: usize = 22;
 const HEAD: usize = 26;
 const FAULT: usize = 20;
 
-fn render(report: &FullReport, _: &Look) -> String {
+fn render(report: &Report, _: &Look) -> String {
     let mut parts = Vec::new();
     for result in &report.results {
         for example in &result.counterexamples {

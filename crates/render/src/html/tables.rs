@@ -6,12 +6,12 @@ use crate::headline::repairs;
 use crate::markup::{escape, shorten};
 use crate::numbers::{count, duration, moment};
 use crate::outcome::{
-    Analysis, Bottleneck, Dependency, FullReport, InputAccount, OperationStats, RemarkKind, Report, SlowTrace,
+    Analysis, Bottleneck, Dependency, InputAccount, OperationStats, RemarkKind, Report, SlowTrace, WaitKind,
 };
 use crate::text::distinctions;
 
 /// The sections at the end of a page, which begin folded.
-pub(super) fn all(page: &mut Page, report: &FullReport, cases: &[Case<'_>], most: usize) {
+pub(super) fn all(page: &mut Page, report: &Report, cases: &[Case<'_>], most: usize) {
     // Without a card, the checks are the result.
     let checks = if cases.iter().any(Case::is_open) { Fold::Closed } else { Fold::Open };
     page.part("common", distinctions::IN_COMMON, Fold::Closed, |out| distinctions(out, report, most));
@@ -62,12 +62,12 @@ fn judged(out: &mut String, all: &[Case<'_>], most: usize) {
     }
 }
 
-fn remarks(report: &FullReport, kind: RemarkKind) -> impl Iterator<Item = String> {
+fn remarks(report: &Report, kind: RemarkKind) -> impl Iterator<Item = String> {
     let remarks = report.remarks.iter().filter(move |remark| remark.kind == kind);
     remarks.map(|remark| format!("{}: {}", remark.input, remark.text))
 }
 
-pub(super) fn warnings(out: &mut String, report: &FullReport, most: usize) {
+pub(super) fn warnings(out: &mut String, report: &Report, most: usize) {
     let of_gate = report.gate.iter().flat_map(|gate| &gate.warnings);
     let of_gate = of_gate.map(|warning| format!("{}: {}", warning.place, warning.message));
     list(out, &of_gate.chain(remarks(report, RemarkKind::Warning)).collect::<Vec<_>>(), most);
@@ -129,18 +129,16 @@ fn critical_path(out: &mut String, analysis: &Analysis, most: usize) {
         });
         let [root, p95, faster] = effect.unwrap_or_default();
         let share = format!("{:.1} %", row.share * 100.0);
-        vec![term("service", &row.service), path_term(&row.operation), root, share, slack, p95, faster]
+        vec![term("service", &row.service), path_term(row), root, share, slack, p95, faster]
     };
     let columns = ["service", "operation", "root span", "share", "slack", "root p95", "if 2× as fast"];
     table(out, &columns, 3, most, tables.critical_path.iter().map(row).collect());
 }
 
-/// Of a label such as `[queue] GET → cart`, only the name in the middle can be searched for.
-fn path_term(label: &str) -> String {
-    let has_gap = label.strip_prefix('[').is_some_and(|kind| kind.starts_with(char::is_lowercase));
-    let (gap, rest) = label.split_at(label.find("] ").filter(|_| has_gap).map_or(0, |at| at + 2));
-    let (operation, peer) = rest.split_at(rest.rfind(" → ").unwrap_or(rest.len()));
-    [name(gap), term("operation", operation), name(peer)].concat()
+/// Only the name of the spans can be searched for.
+fn path_term(row: &Bottleneck) -> String {
+    let peer = row.peer.as_ref().map(|peer| format!(" → {peer}")).unwrap_or_default();
+    [name(&WaitKind::label(row.gap, "")), term("operation", &row.name), name(&peer)].concat()
 }
 
 fn operations(out: &mut String, analysis: &Analysis, most: usize) {

@@ -3,7 +3,7 @@
 use super::parts::{name as text, omitted, table};
 use crate::markup::escape;
 use crate::numbers::duration;
-use crate::outcome::{FullReport, PathStep, Waterfall, WaterfallRow};
+use crate::outcome::{PathStep, Report, Waterfall, WaterfallRow};
 use crate::text::waterfall::{details, facts, fitting, name, timed, times};
 
 /// Maximum indentation of a span.
@@ -20,7 +20,7 @@ const KEY: [(&str, &str); 4] =
     [("wb", "running"), ("wc", "on the critical path"), ("wx", "failed"), ("wf", "failed, on the critical path")];
 
 /// At most `most` spans of a trace, and as many steps of its critical path.
-pub(super) fn waterfall(out: &mut String, report: &FullReport, trace: &Waterfall, most: usize) {
+pub(super) fn waterfall(out: &mut String, report: &Report, trace: &Waterfall, most: usize) {
     let [size, begin] = facts(trace);
     put!(out, "<h3>Trace <code>{}</code></h3>\n<p>{size}<br>{begin}</p>", escape(&trace.trace_id));
     let swatch = |(class, meaning): (&str, &str)| {

@@ -5,7 +5,7 @@ use super::cards::Card;
 use super::parts::{Links, name, omitted, prose};
 use crate::markup::escape;
 use crate::numbers::clock;
-use crate::outcome::{FaultWindow, FullReport, Why, WhyStep};
+use crate::outcome::{FaultWindow, Report, Why, WhyStep};
 use causet_checkers::order::Sort;
 
 /// Maximum number of explanations.
@@ -14,13 +14,13 @@ pub(super) const EXPLANATIONS: usize = 20;
 const SHORT_ID: usize = 6;
 
 /// The explanations in the order of their cards, so that both lists begin with the same violation.
-pub(super) fn in_order<'r>(report: &'r FullReport, cards: &[Card<'_>]) -> Vec<&'r Why> {
+pub(super) fn in_order<'r>(report: &'r Report, cards: &[Card<'_>]) -> Vec<&'r Why> {
     let mut whys: Vec<&Why> = report.why.iter().collect();
     whys.order_by_number(|why| cards.iter().position(|card| card.is_explained_by(why)).unwrap_or(usize::MAX));
     whys
 }
 
-pub(super) fn explanations(out: &mut String, report: &FullReport, cards: &[Card<'_>], links: Links<'_>, most: Most) {
+pub(super) fn explanations(out: &mut String, report: &Report, cards: &[Card<'_>], links: Links<'_>, most: Most) {
     let shown = EXPLANATIONS.min(most.cases).min(report.why.len());
     for (why, number) in in_order(report, cards)[..shown].iter().zip(1..) {
         let open = if number == 1 { " open" } else { "" };

@@ -8,7 +8,7 @@ use super::headline::{condition, coverage, headline, ignored_files, warnings};
 use super::markup::shorten;
 use super::printable::printable;
 use super::{Look, Renderer, Syntax, filtered, text};
-use crate::outcome::{Answer, Finding, FullReport};
+use crate::outcome::{Answer, Finding, Report};
 use document::Comment;
 use escape::{fenced, inline};
 
@@ -17,6 +17,7 @@ pub(super) const RENDERER: Renderer =
 
 const MAX_NAME_CHARS: usize = 200;
 const MAX_LINE_CHARS: usize = 500;
+const MAX_GROUND_CHARS: usize = 1_000;
 const MAX_DIFF_ROWS: usize = 4;
 const MAX_DETAIL_CHARS: usize = 4_000;
 
@@ -41,7 +42,7 @@ impl Topic {
     }
 }
 
-pub(super) fn summary(report: &FullReport) -> String {
+pub(super) fn summary(report: &Report) -> String {
     let report = &*printable(report);
     let all = cases(report);
     let changed = changes_that_pass(report);
@@ -59,10 +60,13 @@ pub(super) fn summary(report: &FullReport) -> String {
     let known = all.iter().filter(|case| case.answer != Answer::Holds && !case.is_open() && !case.is_suppressed());
     comment.fold("Details", open.iter().filter(|case| !case.text.is_empty()).map(|case| details(case)).collect());
     comment.fold("Known or tolerated", by_severity(known).into_iter().map(entry).collect());
-    comment.finish()
+
+    let covered =
+        coverage(report).map(|text| format!("\n{}\n", inline(&shorten(&format!("Covered: {text}"), MAX_GROUND_CHARS))));
+    comment.finish() + &covered.unwrap_or_default()
 }
 
-fn verdict(report: &FullReport) -> String {
+fn verdict(report: &Report) -> String {
     let command = line(&report.command);
     let headline = line(&headline(report));
     let Some(answer) = report.answer() else { return format!("## causet {command}: {headline}\n") };
@@ -73,7 +77,7 @@ fn verdict(report: &FullReport) -> String {
 }
 
 /// Calls that became worse but fail no job are no cases of other reports. A reviewer wants to see them anyway.
-fn changes_that_pass(report: &FullReport) -> Vec<Case<'_>> {
+fn changes_that_pass(report: &Report) -> Vec<Case<'_>> {
     let limit = report.fail_on.filter(|_| report.diff.is_some());
     let calls = report.diff.iter().chain(&report.analysis.changes).flat_map(|changes| &changes.calls);
     let passing = calls.filter(|call| call.severity.is_some_and(|severity| limit.is_none_or(|limit| severity < limit)));
@@ -81,7 +85,7 @@ fn changes_that_pass(report: &FullReport) -> Vec<Case<'_>> {
 }
 
 /// The lines with which the text report begins, if they name a cause.
-fn cause(report: &FullReport) -> Vec<String> {
+fn cause(report: &Report) -> Vec<String> {
     let mut styled = String::new();
     if !report.analysis.root_causes.is_empty() {
         text::root_causes::text(&mut styled, report, &Look::default());
@@ -91,9 +95,8 @@ fn cause(report: &FullReport) -> Vec<String> {
     plain.lines().filter(|text| !text.is_empty()).map(bullet).collect()
 }
 
-fn notes(report: &FullReport) -> Vec<String> {
-    let mut notes = Vec::from_iter(coverage(report).map(|text| format!("Covered: {text}")));
-    notes.extend(report.filtered.as_ref().and_then(filtered::sentence));
+fn notes(report: &Report) -> Vec<String> {
+    let mut notes = Vec::from_iter(report.filtered.as_ref().and_then(filtered::sentence));
     notes.extend(ignored_files(report));
     notes.extend(warnings(report));
 

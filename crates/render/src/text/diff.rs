@@ -5,11 +5,11 @@ use super::overview::{Table, row, table};
 use crate::Look;
 use crate::changes::{COLUMNS, UNPROVEN, differences, structural, summary};
 use crate::numbers::counted;
-use crate::outcome::{Changes, Finding, FullReport};
+use crate::outcome::{Changes, Finding, Report};
 use crate::style::{BAD, DIM};
 
 /// All of a comparison that was asked for.
-pub(super) fn text(out: &mut String, report: &FullReport, changes: &Changes, look: &Look) {
+pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {
     let structural = structural(report);
     structure(out, &structural, look);
 

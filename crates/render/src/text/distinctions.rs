@@ -3,7 +3,7 @@
 use super::shortened;
 use crate::Look;
 use crate::numbers::count;
-use crate::outcome::{Distinction, FullReport};
+use crate::outcome::{Distinction, Report};
 use crate::style::{DIM, HEAD};
 
 /// Attribute values that distinguish slow and failed traces.
@@ -19,7 +19,7 @@ pub(crate) fn distinctions(out: &mut String, all: &[Distinction], look: &Look, r
 }
 
 /// The values that distinguish the traces of `--where` from the others.
-pub(crate) fn of_selection(out: &mut String, report: &FullReport, look: &Look) {
+pub(crate) fn of_selection(out: &mut String, report: &Report, look: &Look) {
     let Some(all) = report.selection_values.as_ref().filter(|all| !all.is_empty()) else { return };
 
     put!(out, "{HEAD}{OF_SELECTION}{HEAD:#}");

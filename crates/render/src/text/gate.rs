@@ -1,15 +1,13 @@
-//! The gate's part of the `text` report: expectations, findings, missing data, and a summary line.
+//! The gate's part of the `text` report: expectations, findings and missing data.
 
 use super::more;
 use crate::Look;
-use crate::numbers::counted;
-use crate::outcome::{Answer, ExcuseKind, Expectation, FullReport, Gate, Report, SpanRef};
-use crate::style::{BAD, DIM, HEAD, ODD, mark};
-use std::collections::BTreeSet;
+use crate::outcome::{Answer, ExcuseKind, ExpectationKind, Gate, Report, SpanRef};
+use crate::style::{BAD, DIM, ODD, mark};
 
 /// Everything except the results of checks.
-pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Look) {
-    for expectation in gate.expectations.iter().filter(|each| !each.is_race() && !each.is_of_tests()) {
+pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) {
+    for expectation in gate.expectations.iter().filter(|each| !each.is_race() && each.kind != ExpectationKind::Tests) {
         let excuse = report.excuse(&expectation.fingerprint).filter(|_| expectation.answer == Answer::Violated);
         if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
             continue;
@@ -17,15 +15,15 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
         let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(expectation.answer) };
         let known =
             excuse.map_or_else(String::new, |excuse| format!("  {DIM}{}: {}{DIM:#}", excuse.kind.id(), excuse.reason));
-        let condition = expectation.condition().map(|condition| format!(", {condition}")).unwrap_or_default();
+        let condition = expectation.condition.as_ref().map(|condition| format!(", {condition}")).unwrap_or_default();
         put!(out, "{style}{sign} {:<8}{style:#} {}{condition}{known}", expectation.answer.id(), expectation.name);
         if look.verbosity < 0 || (expectation.answer == Answer::Holds && look.verbosity == 0) {
             continue;
         }
-        for line in expectation.detail_lines() {
+        for line in &expectation.lines {
             put!(out, "    {line}");
         }
-        expectation.timeline().for_each(|row| put!(out, "  {row}"));
+        expectation.timeline.iter().for_each(|row| put!(out, "  {row}"));
         for SpanRef { trace_id, span_id, service, operation, .. } in &expectation.exemplars {
             put!(out, "    {DIM}trace {trace_id} span {span_id}: {service} {operation}{DIM:#}");
         }
@@ -48,7 +46,7 @@ pub(super) fn gate(out: &mut String, report: &FullReport, gate: &Gate, look: &Lo
                 put!(out, "{DIM}to confirm a fix, run again with{DIM:#} {option}");
             }
         }
-        _ => last_line(out, report, gate),
+        _ => {}
     }
 }
 
@@ -71,31 +69,4 @@ fn findings(out: &mut String, report: &Report, look: &Look) {
         }
     }
     more(out, shown.len().saturating_sub(limit) as u64);
-}
-
-fn last_line(out: &mut String, report: &FullReport, gate: &Gate) {
-    let answer = report.answer().unwrap_or(Answer::Holds);
-    let (style, sign) = mark(answer);
-    let mut parts = Vec::new();
-    let mut add = |number: usize, noun: &str| {
-        if number > 0 {
-            parts.push(counted(number as u64, noun));
-        }
-    };
-    add(report.results.len(), "check result");
-    add(gate.expectations.iter().filter(|each| !each.is_race()).count(), "expectation");
-    add(report.races.as_ref().map_or(0, Vec::len), "race");
-    add(report.analysis.findings.len(), "finding");
-    add(report.analysis.spans() as usize, "span");
-    let conditions: BTreeSet<&str> = gate.expectations.iter().filter_map(Expectation::condition).collect();
-    parts.extend(conditions.into_iter().map(str::to_owned));
-    let excused = |kind| gate.excuses.iter().filter(|excuse| excuse.kind == kind).count();
-    for (kind, word) in [(ExcuseKind::Baseline, "known"), (ExcuseKind::Suppressed, "suppressed")] {
-        if excused(kind) > 0 {
-            parts.push(format!("{} {word}", excused(kind)));
-        }
-    }
-    let of = if parts.is_empty() { "nothing".to_owned() } else { parts.join(", ") };
-    let condition = crate::headline::condition(report);
-    put!(out, "{style}{sign}{style:#} {HEAD}gate: {}{condition}{HEAD:#} ({of}; {})", answer.id(), gate.config);
 }

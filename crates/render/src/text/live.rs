@@ -1,8 +1,7 @@
 //! What is new while traces arrive, in lines: `causet collect` prints them.
 
-use crate::ndjson::RENDERER;
 use crate::outcome::{CheckResult, Report, SpanRef};
-use crate::{Look, tame};
+use crate::{ndjson, tame};
 
 /// A line for each error, violation, correction, finding and suspect.
 #[doc(hidden)]
@@ -27,9 +26,10 @@ pub fn news_as_json(report: &Report) -> String {
         object.to_string()
     }
     let errors = report.errors.iter().map(|error| object("error", error));
-    let others = RENDERER.render(report, &Look::default());
-    // The last line is about the whole run, which has not ended.
-    let others = others.lines().filter(|line| !line.ends_with(r#""type":"report"}"#)).map(str::to_owned);
+    let mut others = ndjson::objects(report);
+    // The last one is about the whole run, which has not ended.
+    others.pop();
+    let others = others.iter().map(ToString::to_string);
     let causes = report.analysis.root_causes.iter().map(|cause| object("root-cause", cause));
     lines(errors.chain(others).chain(causes))
 }
@@ -39,9 +39,9 @@ fn result(result: &CheckResult) -> String {
         return format!("corrected  {}, {}: late spans explain the violation", result.property, result.input);
     };
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-    // The contradiction says more than the details around it.
-    let contradiction = example.because.iter().find(|reason| reason.text.contains(", but "));
-    let why = contradiction.or(example.because.last()).map_or_else(String::new, |why| format!(": {}", why.text));
+    // What the model has refused says more than the details around it.
+    let refusal = example.because.iter().find(|step| step.kind == "refused");
+    let why = refusal.or(example.conclusion()).map_or_else(String::new, |why| format!(": {}", why.text));
     format!("violated   {}{key}{why}", result.property)
 }
 

@@ -13,6 +13,7 @@ mod pairs;
 mod query;
 mod races;
 pub(super) mod root_causes;
+pub(super) mod ruling;
 mod test_changes;
 pub(super) mod waterfall;
 pub(super) mod why;
@@ -25,8 +26,8 @@ use super::style::{BAD, DIM, HEAD, ODD, mark};
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use super::{Look, Renderer, Syntax, headline, lattice};
 use crate::outcome::{
-    Answer, CheckResult, ExcuseKind, FullReport, InputAccount, InputState, LabReport, OperationValue, RemarkKind,
-    Report, Severity, Skip, Summary, Unknown, Violation,
+    Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, OperationValue, RemarkKind, Report, Severity,
+    Skip, Summary, Unknown, Violation,
 };
 use causet_checkers::order::Sort;
 use std::collections::BTreeSet;
@@ -36,7 +37,7 @@ pub(super) const RENDERER: Renderer = Renderer::new("text", include_str!("../doc
 /// Maximum number of explained counterexamples; for the others, only the key is shown.
 const TOLD: usize = 3;
 
-fn render(report: &FullReport, look: &Look) -> String {
+fn render(report: &Report, look: &Look) -> String {
     let report = &printable(report);
     let mut out = String::new();
     ignored(&mut out, report, look);
@@ -50,7 +51,7 @@ fn render(report: &FullReport, look: &Look) -> String {
         pairs::text(&mut out, report, look);
         test_changes::text(&mut out, report, look);
         gate::gate(&mut out, report, gate, look);
-        cause(&mut out, report);
+        ruling::text(&mut out, report);
         return out;
     }
     if let Some(summary) = report.analysis.summary.filter(|summary| summary.traces > 0) {
@@ -98,14 +99,13 @@ fn render(report: &FullReport, look: &Look) -> String {
     }
     if report.results.is_empty() && report.answer() == Some(Answer::Empty) {
         overview::account(&mut out, report, look);
-        put!(out, "{DIM}∅{DIM:#} nothing to {}", if report.command == "why" { "explain" } else { &report.command });
     }
-    cause(&mut out, report);
+    ruling::text(&mut out, report);
     out
 }
 
 /// The cause and the findings in brief, then one trace or the overview.
-fn analysis(out: &mut String, report: &FullReport, summary: &Summary, look: &Look) {
+fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     root_causes::text(out, report, look);
     distinctions::of_selection(out, report, look);
     if let Some(worst) = report.analysis.findings.iter().map(|finding| finding.severity).max() {
@@ -134,25 +134,17 @@ fn analysis(out: &mut String, report: &FullReport, summary: &Summary, look: &Loo
     laboratory::afterwards(out, &[], &next, look);
 }
 
-fn repairs(out: &mut String, report: &FullReport, look: &Look) {
+fn repairs(out: &mut String, report: &Report, look: &Look) {
     for repair in headline::repairs(report).filter(|_| look.verbosity >= 0) {
         put!(out, "{DIM}{}{DIM:#}", shortened(&format!("repaired {repair}"), look.width));
-    }
-}
-
-fn cause(out: &mut String, report: &Report) {
-    if let Some(Unknown { kind, detail }) = &report.cause {
-        put!(out, "{ODD}? unknown{ODD:#}: {kind}: {detail}");
     }
 }
 
 /// Files that rules pass over. Hidden ones have their own line, since no one chose to ignore them; the tool's own are
 /// shown only on request.
 fn ignored(out: &mut String, report: &Report, look: &Look) {
-    let is_expected =
-        |path: &str, rule: &str| matches!(rule, "simulated run" | "recorded run") || headline::is_marker(path);
-    let files = report.inputs.iter().filter_map(|input| Some((&*input.path, input.ignored_by.as_deref()?)));
-    let files = files.filter(|(path, rule)| look.verbosity > 0 || !is_expected(path, rule));
+    let files = report.inputs.iter().filter(|input| look.verbosity > 0 || input.is_passed_over());
+    let files = files.filter_map(|input| Some((&*input.path, input.ignored_by.as_deref()?)));
     let groups: (Vec<_>, Vec<_>) = files.partition(|(_, rule)| look.verbosity > 0 || *rule != "hidden");
     for files in [groups.0, groups.1].into_iter().filter(|files| look.verbosity >= 0 && !files.is_empty()) {
         let most = if look.verbosity > 0 { usize::MAX } else { 3 };
@@ -197,7 +189,7 @@ fn skipped(out: &mut String, report: &Report, look: &Look) {
 
 // ---- check -----------------------------------------------------------------------------------------------------
 
-fn results(out: &mut String, report: &FullReport, look: &Look) {
+fn results(out: &mut String, report: &Report, look: &Look) {
     let width = report.results.iter().map(|result| result.input.chars().count()).max().unwrap_or(0);
     let (mut told, mut remarked, mut advised) = (0, BTreeSet::new(), BTreeSet::new());
     for result in &report.results {
@@ -264,7 +256,7 @@ fn results(out: &mut String, report: &FullReport, look: &Look) {
 }
 
 /// What was assumed about an input, and what its verdicts do not say.
-fn remarks(out: &mut String, report: &FullReport, input: &str, look: &Look) {
+fn remarks(out: &mut String, report: &Report, input: &str, look: &Look) {
     for remark in report.remarks.iter().filter(|remark| remark.input == input) {
         match remark.kind {
             RemarkKind::Warning => put!(out, "    {ODD}warning{ODD:#}: {}", remark.text),
@@ -319,7 +311,7 @@ fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
     }
 }
 
-fn explain(out: &mut String, report: &FullReport, result: &CheckResult, look: &Look) {
+fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look) {
     let limit = if look.verbosity > 0 { usize::MAX } else { TOLD };
     // New violations come before known ones; suppressed ones are hidden.
     let excuse = |example: &Violation| report.excuse(&example.fingerprint).map(|excuse| excuse.kind);

@@ -6,14 +6,12 @@ use super::{more, shortened};
 use crate::changes::{COLUMNS, numbers, what};
 use crate::markup::shorten;
 use crate::numbers::{count, counted, duration, moment, share};
-use crate::outcome::{
-    CallChange, CausalSummary, Changes, ExactSummary, FullReport, Report, SlowTrace, Summary, Tables,
-};
+use crate::outcome::{CallChange, CausalSummary, Changes, ExactSummary, Report, SlowTrace, Summary, Tables};
 use crate::style::{DIM, HEAD, ODD};
 use crate::{Look, course, filtered};
 use std::fmt::Write;
 
-pub(crate) fn overview(out: &mut String, report: &FullReport, summary: &Summary, look: &Look) {
+pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     head(out, report, summary, look);
     let findings = Findings::new(&report.analysis, look);
     let Some(tables) = report.analysis.tables.as_ref().filter(|_| look.verbosity >= 0) else {
@@ -127,7 +125,9 @@ fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used, findings): 
             0 => 0,
             _ => title + each * rows + usize::from(rows < all),
         });
-        lines.sum()
+        let verdict =
+            report.ruling().ground().map(|ground| ("? unknown  ".len() + ground.chars().count()).div_ceil(look.width));
+        lines.chain(verdict).sum()
     };
     let mut rows = [1, 0, 3.min(parts[2].1), 0, 1.min(parts[4].1), 0, 0, 0];
     loop {
@@ -150,7 +150,9 @@ fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used, findings): 
 /// Number of lines of the suggested commands, which may be wider than the terminal.
 pub(crate) fn next_lines(report: &Report, look: &Look) -> usize {
     let lines = report.next.iter().map(|command| ("next: ".len() + command.chars().count()).div_ceil(look.width));
-    lines.sum()
+    let verdict =
+        report.ruling().ground().map(|ground| ("? unknown  ".len() + ground.chars().count()).div_ceil(look.width));
+    lines.chain(verdict).sum()
 }
 
 /// Maximum number of rows of changes and of the critical path: the others matter little.
@@ -292,7 +294,7 @@ fn critical_path(out: &mut String, report: &Report, tables: &Tables, look: &Look
 }
 
 /// One line for each trace, with the longest step of its critical path; with `-v`, the first three.
-fn slowest(out: &mut String, report: &FullReport, tables: &Tables, look: &Look, rows: usize) {
+fn slowest(out: &mut String, report: &Report, tables: &Tables, look: &Look, rows: usize) {
     if rows == 0 {
         return;
     }

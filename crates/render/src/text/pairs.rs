@@ -1,7 +1,7 @@
 //! Provoked pairs in the `text` report.
 
 use super::more;
-use crate::outcome::{Answer, FullReport, PairOutcome, ProvokedPair};
+use crate::outcome::{Answer, PairOutcome, ProvokedPair, Report};
 use crate::style::{DIM, HEAD, ODD, mark};
 use crate::{Look, numbers, pairs};
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 /// How many undecided pairs are named without `-v`, and how many further pairs of one harm.
 const MAX_NAMED: usize = 3;
 
-pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
+pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     let groups = pairs::groups(report);
     let limit = look.limit.unwrap_or(usize::MAX);
     for group in groups.iter().take(limit) {
@@ -45,7 +45,7 @@ fn named(look: &Look) -> usize {
 }
 
 /// Pairs with the same harm: the first one whole, and the others by name.
-fn race(out: &mut String, report: &FullReport, group: &[&ProvokedPair], look: &Look) {
+fn race(out: &mut String, report: &Report, group: &[&ProvokedPair], look: &Look) {
     let pair = group[0];
     if let Some(excuse) = report.excuse(&pair.fingerprint) {
         put!(out, "{DIM}~ {}  {}: {}{DIM:#}", pairs::headline(pair), excuse.kind.id(), excuse.reason);
@@ -69,13 +69,13 @@ fn race(out: &mut String, report: &FullReport, group: &[&ProvokedPair], look: &L
 }
 
 /// The masks of all pairs, each once.
-fn masks(out: &mut String, report: &FullReport) {
+fn masks(out: &mut String, report: &Report) {
     for mask in report.pairs.iter().flatten().flat_map(|pair| &pair.masks).collect::<BTreeSet<_>>() {
         put!(out, "{DIM}masked {mask}{DIM:#}");
     }
 }
 
-fn effort(out: &mut String, report: &FullReport) {
+fn effort(out: &mut String, report: &Report) {
     let Some(coverage) = &report.pair_coverage else { return };
     let time = |milliseconds: f64| numbers::duration((milliseconds * 1e6) as u64);
     put!(

@@ -3,7 +3,7 @@
 use super::more;
 use super::overview::{account, next_lines, wrapped};
 use crate::numbers::{count, duration, moment};
-use crate::outcome::{FullReport, MatchingTrace, QueryRow};
+use crate::outcome::{MatchingTrace, QueryRow, Report};
 use crate::style::{HEAD, ODD};
 use crate::{Look, headline};
 use serde_json::Value;
@@ -15,7 +15,7 @@ const READABLE: usize = 10;
 /// Without a terminal, a longer value does not widen its column.
 const LONG_VALUE: usize = 120;
 
-pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
+pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     let length = match (&report.traces, &report.rows) {
         (Some(traces), _) if report.command == "query" => traces.len(),
         (_, Some(rows)) => rows.len(),
@@ -70,7 +70,7 @@ fn trace_table(out: &mut String, traces: &[MatchingTrace], look: &Look) {
     }
 }
 
-fn group_table(out: &mut String, report: &FullReport, shown: &[QueryRow], look: &Look) {
+fn group_table(out: &mut String, report: &Report, shown: &[QueryRow], look: &Look) {
     let names = report.by.iter().cloned().chain(["count", "errors", "p50", "p90", "p99"].map(str::to_owned));
     let mut table: Vec<Vec<String>> = vec![names.chain(headings(&report.measures)).collect()];
     table.extend(shown.iter().map(|row| cells(row, report)));
@@ -105,7 +105,7 @@ fn measured(value: &Value) -> String {
     }
 }
 
-fn cells(row: &QueryRow, report: &FullReport) -> Vec<String> {
+fn cells(row: &QueryRow, report: &Report) -> Vec<String> {
     let values = row.values(&report.by).map(|value| match value {
         Value::Null => "–".to_owned(),
         Value::String(text) if !text.trim().is_empty() => text.clone(),

@@ -1,11 +1,11 @@
 //! Races in the `text` report.
 
 use super::more;
-use crate::outcome::{FullReport, RaceExample, SpanRef};
+use crate::outcome::{RaceExample, Report, SpanRef};
 use crate::style::{DIM, HEAD, mark};
 use crate::{Look, races};
 
-pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
+pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     let limit = look.limit.unwrap_or(usize::MAX);
     let width =
         if look.verbosity > 0 { usize::MAX } else { look.width.saturating_sub(4).clamp(40, races::STATEMENT_WIDTH) };

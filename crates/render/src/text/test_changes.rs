@@ -3,10 +3,10 @@
 use super::more;
 use crate::Look;
 use crate::cases::tests_of;
-use crate::outcome::{Answer, FullReport, TestChange};
+use crate::outcome::{Answer, Report, TestChange};
 use crate::style::{DIM, ODD, mark};
 
-pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
+pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     let Some(changes) = &report.test_changes else { return };
     let (worse, others): (Vec<&TestChange>, Vec<_>) =
         changes.iter().partition(|change| change.kind.severity().is_some());
@@ -27,10 +27,4 @@ pub(super) fn text(out: &mut String, report: &FullReport, look: &Look) {
         }
     }
     more(out, others.len().saturating_sub(limit) as u64);
-
-    let expectations = report.gate.iter().flat_map(|gate| &gate.expectations);
-    for summary in expectations.filter(|each| each.is_of_tests()) {
-        let (style, sign) = mark(summary.answer);
-        put!(out, "{style}{sign} {:<8}{style:#} {}", summary.answer.id(), summary.detail);
-    }
 }

@@ -4,7 +4,7 @@ use super::overview::root_time;
 use super::{more, shortened};
 use crate::Look;
 use crate::numbers::{counted, duration, moment};
-use crate::outcome::{FullReport, LinkDirection, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
+use crate::outcome::{LinkDirection, Report, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
 use causet_checkers::order::Sort;
 use std::fmt::Write;
@@ -19,7 +19,7 @@ const LINES: usize = 4;
 const LOGS: usize = 2;
 
 /// The waterfall; it fits in `room` lines if that is given.
-pub(crate) fn text(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, room: Option<usize>) {
+pub(crate) fn text(out: &mut String, report: &Report, trace: &Waterfall, look: &Look, room: Option<usize>) {
     let mut head = String::new();
     let timed = timed(trace);
     let [size, begin] = facts(trace);
@@ -61,7 +61,7 @@ pub(crate) fn timed(trace: &Waterfall) -> bool {
     trace.end_ns >= 1_000_000_000
 }
 
-fn rows(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, lines: usize) {
+fn rows(out: &mut String, report: &Report, trace: &Waterfall, look: &Look, lines: usize) {
     let rows = fitting(report, trace, look.waterfall.unwrap_or(usize::MAX), lines);
     let longest = rows.iter().map(|(_, row)| indent(row) + name(report, row).chars().count() + 2).max().unwrap_or(0);
     let names = longest.clamp(16, (look.width.min(240) * 45 / 100).max(16));
@@ -111,7 +111,7 @@ fn rows(out: &mut String, report: &FullReport, trace: &Waterfall, look: &Look, l
 
 /// The rows that tell most, each with the number of omitted rows before it: at most `limit`, which fit into `lines`.
 pub(crate) fn fitting<'a>(
-    report: &FullReport,
+    report: &Report,
     trace: &'a Waterfall,
     limit: usize,
     lines: usize,
@@ -153,14 +153,14 @@ pub(crate) fn times(row: &WaterfallRow) -> [String; 2] {
     [took, duration(row.self_ns)]
 }
 
-pub(crate) fn name(report: &FullReport, row: &WaterfallRow) -> String {
+pub(crate) fn name(report: &Report, row: &WaterfallRow) -> String {
     let node = report.span_nodes.get(&row.span.span_id).map_or_else(String::new, |node| format!("/{node}"));
     format!("{}{node} {}", row.span.service, row.span.operation)
 }
 
 /// Lines below a span with their style: the error, a missing parent, links, logged warnings and errors, and the other
 /// events of a long span.
-pub(crate) fn details(report: &FullReport, row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::Style, String)> {
+pub(crate) fn details(report: &Report, row: &WaterfallRow, trace: &Waterfall) -> Vec<(anstyle::Style, String)> {
     let mut lines = Vec::new();
     if row.error && !row.message.is_empty() {
         lines.push((BAD, row.message.clone()));

@@ -2,7 +2,7 @@
 
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
-use super::{Changes, Comparison, Finding, RootCause, SpanRef, Waterfall};
+use super::{Changes, Comparison, Confidence, Finding, RootCause, SpanRef, Waterfall};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -13,7 +13,7 @@ pub struct Analysis {
     pub summary: Option<Summary>,
     /// Findings, the most severe first; their ids are `F-1`, `F-2`, … in this order.
     #[serde(serialize_with = "numbered")]
-    #[schemars(with = "Vec<Numbered<'static>>")]
+    #[schemars(with = "Vec<Numbered<Finding>>")]
     pub findings: Vec<Finding>,
     /// Suspected root causes, the most likely first.
     pub root_causes: Vec<RootCause>,
@@ -40,17 +40,24 @@ impl Analysis {
     pub fn spans(&self) -> u64 {
         self.summary.map_or(0, |summary| summary.spans)
     }
+
+    /// The position of the finding that reports a cause. An unlikely cause has none.
+    pub fn finding_of(&self, cause: &RootCause) -> Option<usize> {
+        let wanted = Finding::fingerprint_of_cause(Finding::CAUSE, cause);
+        self.findings.iter().position(|finding| finding.fingerprint == wanted && cause.confidence > Confidence::Low)
+    }
 }
 
 /// A finding with its id in this report.
 #[derive(Serialize, JsonSchema)]
-struct Numbered<'a> {
+#[schemars(rename = "Numbered")]
+pub(crate) struct Numbered<F> {
     id: String,
     #[serde(flatten)]
-    finding: &'a Finding,
+    finding: F,
 }
 
-fn numbered<S: Serializer>(findings: &[Finding], to: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn numbered<F: Serialize, S: Serializer>(findings: &[F], to: S) -> Result<S::Ok, S::Error> {
     let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding };
     to.collect_seq(findings.iter().enumerate().map(number))
 }
@@ -150,8 +157,17 @@ words!(TraceGroup: Slow = "slow", Failed = "failed");
 pub struct Bottleneck {
     /// The service.
     pub service: String,
-    /// The name of its spans; of client spans, followed by `→` and the service that they call.
+    /// The next three fields as one label, such as `[queue] GET → cart`.
     pub operation: String,
+    /// Why the operation waits, if this is not its own work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap: Option<WaitKind>,
+    /// The name of its spans.
+    #[serde(default)]
+    pub name: String,
+    /// Of client spans: the service that they call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub peer: Option<String>,
     /// The time that critical paths spend in the operation itself, without its children.
     pub critical_ns: u64,
     /// Of all critical paths, from 0 to 1.
@@ -160,6 +176,30 @@ pub struct Bottleneck {
     pub slack_ns: Option<u64>,
     /// What would change if the operation itself took half the time; null if that was not calculated.
     pub twice_as_fast: Option<Speedup>,
+}
+
+/// Why a span waits in a gap of its critical path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum WaitKind {
+    /// A message waits for its consumer.
+    Queue,
+    /// A caller waits before it tries again.
+    #[serde(rename = "retry-pause")]
+    Pause,
+    /// The spans of a service on the way are missing.
+    MissingHop,
+    /// The work is in another trace.
+    OtherTrace,
+}
+
+words!(WaitKind: Queue = "queue", Pause = "retry pause", MissingHop = "missing hop", OtherTrace = "other trace");
+
+impl WaitKind {
+    /// The name of a gap or, without one, of its operation. The kind comes first, since tables cut off long names.
+    pub fn label(gap: Option<Self>, operation: &str) -> String {
+        gap.map_or_else(|| operation.to_owned(), |gap| format!("[{}] {operation}", gap.id()))
+    }
 }
 
 /// The effect of a faster operation on the root spans that it matters to most.

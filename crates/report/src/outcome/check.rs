@@ -125,7 +125,17 @@ pub struct Violation {
     pub faults: Vec<FaultDuring>,
 }
 
+/// The kinds of steps that state a violation by themselves, although others follow them.
+const NAMED_ANOMALIES: [&str; 7] =
+    ["anomaly", "lost", "stale", "non-monotonic", "out-of-bounds", "wrong-sum", "wrong-total"];
+
 impl Violation {
+    /// The step that says most by itself. An invariant is stated first, and a search ends with its conclusion.
+    #[doc(hidden)]
+    pub fn conclusion(&self) -> Option<&Reason> {
+        self.because.iter().find(|step| NAMED_ANOMALIES.contains(&&*step.kind)).or(self.because.last())
+    }
+
     /// The steps of the argument, each with the number of cases that it is nested in.
     #[doc(hidden)]
     pub fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {

@@ -1,6 +1,6 @@
 //! Whether the traces of a report are all that there were.
 
-use super::{FullReport, InputAccount, RemarkKind};
+use super::{Answer, Changes, Gap, InputAccount, RemarkKind, Report, Unknown};
 
 /// How much of the traces is there, the most first. What depends on the rest is unknown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,8 +29,8 @@ impl Completeness {
     }
 }
 
-impl FullReport {
-    #[doc(hidden)]
+impl Report {
+    /// How much of the traces is there.
     pub fn completeness(&self) -> Completeness {
         let lacks_spans =
             |input: &InputAccount| (input.spans > 0 || input.operations == 0) && !input.skipped.is_empty();
@@ -44,13 +44,35 @@ impl FullReport {
     }
 
     /// Lets a threshold on findings or changes account for what is missing. It asks about rates and durations, for which a
-    /// sample stands, so that is a warning. Other losses leave it undecided.
-    #[doc(hidden)]
+    /// sample stands, so that is a warning. Other losses leave it undecided, and so does a comparison of too few traces.
     pub fn note_completeness(&mut self) {
-        self.note_losses();
-        if self.fail_on.is_some() && self.completeness() == Completeness::Sampled {
+        if self.fail_on.is_none() {
+            return;
+        }
+
+        let lost = self.losses().next().map(|gap| format!("{}: {}", gap.place, gap.message));
+        let compared = self.diff.as_ref().or(self.analysis.changes.as_ref());
+        let few = compared.filter(|changes| changes.has_too_few_traces()).map(|Changes { base, head, .. }| {
+            let least = Changes::MIN_TRACES;
+            format!("too few traces to compare: {} and {}, but each side needs {least}", base.traces, head.traces)
+        });
+        self.cause = self.cause.take().or(lost.or(few).map(|detail| Unknown::new("missing-data", detail)));
+
+        if self.completeness() == Completeness::Sampled {
             let text = "they are sampled, so a rare failure may not be among them";
             self.remark("traces", RemarkKind::Warning, [text.to_owned()]);
         }
+    }
+
+    /// Makes each input with an unreadable part a gap, for judges whose evidence may be a single span.
+    pub fn require_whole_inputs(&mut self) {
+        let losses: Vec<Gap> = self.losses().collect();
+        if let Some(gate) = &mut self.gate {
+            gate.gaps.extend(losses);
+        }
+    }
+
+    fn losses(&self) -> impl Iterator<Item = Gap> {
+        self.inputs.iter().filter_map(|input| Some(Gap::new(Answer::Unknown, &input.path, input.lost()?)))
     }
 }

@@ -1,6 +1,6 @@
 //! Findings of detectors and the root causes that rankers suspect.
 
-use super::SpanRef;
+use super::{RootCause, SpanRef, fingerprint};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -40,6 +40,12 @@ pub struct Finding {
     /// The clearest example. Its service and operation are those of the finding.
     #[serde(flatten)]
     pub span: SpanRef,
+    /// The server or instance that it is about, if it is not about the whole service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instance: Option<String>,
+    /// The kind of fault, if the finding reports a cause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fault: Option<String>,
     /// Number of affected spans.
     pub count: u64,
     /// When the problem began, if it was absent before: start of the first affected span, in nanoseconds since 1970.
@@ -59,17 +65,20 @@ pub struct Finding {
 
 impl Finding {
     /// The rule for a root cause.
-    #[doc(hidden)]
     pub const CAUSE: &str = "root-cause";
     /// The rule for a warm-up or a brief slowdown, which the headline mentions if there is no cause.
-    #[doc(hidden)]
     pub const PASSING: &str = "passing-slowdown";
     /// The evidence of an operation whose calls all begin a trace and end at their deadline, as background streams do.
-    #[doc(hidden)]
     pub const EXPIRED_STREAMS: &str = "calls-that-ran-until-their-deadline";
     /// The rule for a handler whose calls have changed.
-    #[doc(hidden)]
     pub const STRUCTURE: &str = "structure-change";
+    /// The rule for spans whose parent is missing.
+    pub const ORPHANS: &str = "orphan-spans";
+
+    /// The fingerprint of the finding that reports a cause under a rule.
+    pub fn fingerprint_of_cause(rule: &str, cause: &RootCause) -> String {
+        fingerprint(&[rule, &cause.service, cause.instance.as_deref().unwrap_or_default()])
+    }
 }
 
 /// A number that supports a finding or a root cause.

@@ -1,6 +1,6 @@
 //! What a gate adds to a report: expectations, gaps in the data, and what is known and accepted.
 
-use super::{Answer, SpanRef};
+use super::{Answer, CheckResult, Coverage, Judge, SpanRef};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -17,32 +17,42 @@ pub struct Gate {
     pub excuses: Vec<Excuse>,
     /// Problems with the configuration that do not fail the gate.
     pub warnings: Vec<Warning>,
+    /// The entries of the report's `coverage` that can't be counted from its other fields.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub coverage: Vec<Coverage>,
 }
 
 impl Gate {
     /// The name of the configuration if there is no file.
-    #[doc(hidden)]
     pub const DEFAULTS: &str = "defaults";
 
     /// Why something does not fail the gate, by its fingerprint.
     pub fn excuse(&self, key: &str) -> Option<&Excuse> {
-        let found = self.excuses.binary_search_by(|excuse| excuse.key.as_str().cmp(key));
-        found.ok().map(|at| &self.excuses[at])
+        Excuse::find(&self.excuses, key)
     }
 
     /// Accepts something. What is suppressed stays suppressed when it is in the baseline too.
     pub fn accept(&mut self, excuse: Excuse) {
-        match self.excuses.binary_search_by(|known| known.key.cmp(&excuse.key)) {
-            Ok(at) if excuse.kind <= self.excuses[at].kind => self.excuses[at] = excuse,
-            Ok(_) => {}
-            Err(at) => self.excuses.insert(at, excuse),
+        excuse.add_to(&mut self.excuses);
+    }
+
+    /// Adds what a judge has covered. Whatever withholds its pass is also a gap at `place`, for the formats that list gaps.
+    pub fn cover(&mut self, place: &str, coverage: Coverage) {
+        for omission in coverage.omissions() {
+            let Some(answer) = omission.effect.answer() else { continue };
+            let message = omission.detail.unwrap_or(omission.reason);
+            self.gaps.push(Gap { judge: Some(coverage.judge()), ..Gap::new(answer, place, message) });
         }
+        self.coverage.push(coverage);
     }
 }
 
 /// An expectation and whether it holds.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Expectation {
+    /// Where it comes from.
+    #[serde(default)]
+    pub kind: ExpectationKind,
     /// The name; without one, the expression.
     pub name: String,
     /// The expression.
@@ -52,77 +62,90 @@ pub struct Expectation {
     /// The verdict.
     #[serde(rename = "verdict")]
     pub answer: Answer,
-    /// The measured value, and what was expected.
+    /// `lines` and `timeline` in one line.
     pub detail: String,
+    /// The measured value and what was expected, or the diff of a handler's calls.
+    #[serde(default)]
+    pub lines: Vec<String>,
+    /// The spans of the first key that violates a rule by key, as indented rows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub timeline: Vec<String>,
+    /// What the verdict rests on, such as "if `region` does not matter".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub condition: Option<String>,
     /// Example spans of a violation.
     pub exemplars: Vec<SpanRef>,
     /// Identifies the expectation across runs.
     pub fingerprint: String,
 }
 
+/// Where an expectation comes from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ExpectationKind {
+    /// An `[[expect]]`.
+    #[default]
+    Configured,
+    /// A race in traces, whose kind is the name and whose object is the expression; or a search that found no race.
+    Race,
+    /// A race that `provoke` has found. The name is the outcome, and the expression lists the tables.
+    Provoked,
+    /// The calls of a handler in `causet-structure.txt`.
+    Handler,
+    /// All `test_changes`.
+    Tests,
+}
+
 impl Expectation {
     /// The file with the calls of each handler. It is the expression of the expectations that come from it.
-    #[doc(hidden)]
     pub const STRUCTURE: &str = "causet-structure.txt";
-    /// Their detail is a diff of that file, with this between its lines.
-    #[doc(hidden)]
-    pub const LINE_SEPARATOR: &str = " | ";
+    /// What joins the lines in the detail.
+    pub(crate) const LINE_SEPARATOR: &str = " | ";
 
-    /// The detail without its timeline, line by line.
-    #[doc(hidden)]
-    pub fn detail_lines(&self) -> Vec<String> {
-        match self.expression == Self::STRUCTURE {
-            true => self.detail.split(Self::LINE_SEPARATOR).map(str::to_owned).collect(),
-            false => vec![self.summary()],
-        }
+    /// A verdict with its explanation, and without a name yet.
+    pub fn explained(kind: ExpectationKind, answer: Answer, lines: Vec<String>) -> Self {
+        Self { kind, answer, detail: lines.join(Self::LINE_SEPARATOR), lines, ..Self::default() }
     }
 
-    /// A detail that ends with a condition of the verdict, such as "if `region` does not matter".
-    #[doc(hidden)]
-    pub fn conditional_detail(detail: &str, answer: Answer, condition: &str) -> String {
-        format!("{detail}; {} {condition}", answer.id())
-    }
-
-    /// A detail is one line, so this character stands before, between and after the rows of its timeline.
-    const ROW_MARK: &str = "┃";
-
-    /// A detail with the timeline of a rule by key.
-    #[doc(hidden)]
-    pub fn detail_with_timeline(summary: &str, rows: &[String]) -> String {
-        let parts = [summary].into_iter().chain(rows.iter().map(String::as_str));
-        parts.map(|part| part.replace(Self::ROW_MARK, "|") + Self::ROW_MARK).collect()
-    }
-
-    /// The detail without the timeline.
-    #[doc(hidden)]
+    /// The explanation in one line, without the timeline.
     pub fn summary(&self) -> String {
-        self.detail.split(Self::ROW_MARK).filter(|part| !part.starts_with("  ")).collect()
+        self.lines.join(Self::LINE_SEPARATOR)
     }
 
-    /// The rows of the timeline, which are indented.
-    #[doc(hidden)]
-    pub fn timeline(&self) -> impl Iterator<Item = &str> {
-        self.detail.split(Self::ROW_MARK).filter(|part| part.starts_with("  "))
+    /// Whether it stands for a race, or for a search.
+    pub fn is_race(&self) -> bool {
+        matches!(self.kind, ExpectationKind::Race | ExpectationKind::Provoked)
     }
 
-    /// The condition that the detail ends with.
-    #[doc(hidden)]
-    pub fn condition(&self) -> Option<&str> {
-        let before = format!("; {} ", self.answer.id());
-        Some(&self.detail[self.detail.rfind(&format!("{before}if `"))? + before.len()..])
+    /// Whether the baseline or a suppression can accept it. A possible race can be judged by reading the code.
+    pub fn is_excusable(&self) -> bool {
+        self.answer == Answer::Violated || self.answer == Answer::Unknown && self.is_race()
     }
 }
 
 /// Missing or unreadable data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Gap {
     /// Its effect on the verdict: `unknown` or `empty`.
     #[serde(rename = "verdict")]
     pub answer: Answer,
     /// The input, or the position in the configuration: `causet.toml, line 5, column 11`.
     pub place: String,
+    /// The line, if the place is in the configuration.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<u64>,
     /// What is missing.
     pub message: String,
+    /// The judge whose coverage has this gap; absent for a gap of the inputs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub judge: Option<Judge>,
+}
+
+impl Gap {
+    /// A gap of the inputs.
+    pub fn new(answer: Answer, place: impl Into<String>, message: impl Into<String>) -> Self {
+        Self { answer, place: place.into(), message: message.into(), line: None, judge: None }
+    }
 }
 
 /// Why a problem does not fail the gate.
@@ -134,6 +157,25 @@ pub struct Excuse {
     pub kind: ExcuseKind,
     /// The reason given in the suppression, or `known problem`.
     pub reason: String,
+}
+
+impl Excuse {
+    pub(crate) fn find<'a>(sorted: &'a [Self], key: &str) -> Option<&'a Self> {
+        sorted.binary_search_by(|excuse| excuse.key.as_str().cmp(key)).ok().map(|at| &sorted[at])
+    }
+
+    pub(crate) fn of_result<'a>(sorted: &'a [Self], result: &CheckResult) -> Option<&'a Self> {
+        let excuses: Option<Vec<&Self>> = result.fingerprints().map(|key| Self::find(sorted, key)).collect();
+        excuses?.into_iter().max_by_key(|excuse| excuse.kind)
+    }
+
+    pub(crate) fn add_to(self, sorted: &mut Vec<Self>) {
+        match sorted.binary_search_by(|known| known.key.cmp(&self.key)) {
+            Ok(at) if self.kind <= sorted[at].kind => sorted[at] = self,
+            Ok(_) => {}
+            Err(at) => sorted.insert(at, self),
+        }
+    }
 }
 
 /// How a problem was accepted.

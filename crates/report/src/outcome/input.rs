@@ -74,6 +74,18 @@ impl InputAccount {
         Self { path, state: InputState::Ignored, ignored_by: Some(rule.to_owned()), ..Self::default() }
     }
 
+    /// Whether it is a file that a store keeps beside its data.
+    #[doc(hidden)]
+    pub fn is_marker(&self) -> bool {
+        [".lock", ".archiving", ".causet-end"].iter().any(|name| std::path::Path::new(&self.path).ends_with(name))
+    }
+
+    /// Whether it was ignored, and is none of the files that Causet itself writes beside its data.
+    #[doc(hidden)]
+    pub fn is_passed_over(&self) -> bool {
+        !matches!(self.ignored_by.as_deref(), None | Some("simulated run" | "recorded run")) && !self.is_marker()
+    }
+
     /// What is missing, if anything.
     pub fn lost(&self) -> Option<String> {
         let Skip { position, reason } = self.skipped.first().first()?;

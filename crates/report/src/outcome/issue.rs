@@ -1,6 +1,6 @@
 //! The problems in a report as a flat list, which can be saved and compared with that of another report.
 
-use super::{Answer, ExcuseKind, PairOutcome, Report, Severity};
+use super::{Answer, ExcuseKind, ExpectationKind, PairOutcome, Report, Severity};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -115,14 +115,19 @@ impl Report {
                 fingerprint: fingerprint.to_owned(),
             })
         });
-        let expectations = self.gate.iter().flat_map(|gate| &gate.expectations);
         // A change of structure is accepted in its own file.
-        let expectations = expectations.filter(|each| each.expression != super::Expectation::STRUCTURE);
+        let expectations = self
+            .expectations()
+            .iter()
+            .filter(|each| !matches!(each.kind, ExpectationKind::Handler | ExpectationKind::Tests));
         let failed = expectations.filter(|each| each.is_excusable()).map(|expectation| Issue {
             kind: if expectation.is_race() { "race" } else { "expectation" }.to_owned(),
             rule: expectation.name.clone(),
             check: String::new(),
-            place: if expectation.is_provoked() { &expectation.detail } else { &expectation.expression }.clone(),
+            place: match expectation.kind {
+                ExpectationKind::Provoked => expectation.summary(),
+                _ => expectation.expression.clone(),
+            },
             severity: None,
             fingerprint: expectation.fingerprint.clone(),
         });

@@ -9,7 +9,7 @@ use causet_checkers::order::Sort;
 use serde::Serialize;
 
 impl Report {
-    /// Merges the report about another part of the same question.
+    /// Merges the report about another part of the same question. Of two queries, the rows of the first are kept.
     pub fn merge(&mut self, other: Self) {
         self.command = std::mem::take(&mut self.command).max(other.command);
         self.cause = self.cause.take().max(other.cause);
@@ -29,6 +29,38 @@ impl Report {
         self.order = self.order.take().or(other.order);
         self.lab = self.lab.take().or(other.lab);
         self.gate = self.gate.take().or(other.gate);
+
+        self.add_remarks(other.remarks);
+        self.add_unread(other.unread_fields);
+        self.add_repairs(other.repairs);
+        self.span_events.extend(other.span_events);
+        self.span_nodes.extend(other.span_nodes);
+        self.span_attributes.extend(other.span_attributes);
+        self.traces = self.traces.take().or(other.traces);
+        self.add_why(other.why);
+        // A race can span both parts, so searches don't merge either.
+        if self.races.is_none() {
+            self.races = other.races;
+            self.race_coverage = other.race_coverage;
+        }
+        if self.pairs.is_none() {
+            self.pairs = other.pairs;
+            self.pair_coverage = other.pair_coverage;
+        }
+        if self.rows.is_none() {
+            (self.by, self.measures, self.rows) = (other.by, other.measures, other.rows);
+        }
+    }
+
+    /// Adds the inputs, results, errors, cause and remarks of a check of further inputs.
+    pub fn append(&mut self, part: Self) {
+        self.inputs.extend(part.inputs);
+        self.results.extend(part.results);
+        self.errors.extend(part.errors);
+        self.cause = self.cause.take().or(part.cause);
+        self.add_remarks(part.remarks);
+        self.add_unread(part.unread_fields);
+        self.add_why(part.why);
     }
 }
 
@@ -177,7 +209,7 @@ mod tests {
             assert_eq!(bytes(&merged), sum(bytes));
             // The worst verdict wins; parts without anything to check do not matter.
             let worst = |reports: &[Report]| {
-                reports.iter().flat_map(Report::answers).filter(|answer| *answer != Answer::Empty).max()
+                reports.iter().filter_map(Report::answer).filter(|answer| *answer != Answer::Empty).max()
             };
             match parts.iter().all(|part| part.fail_on == parts[0].fail_on) {
                 true => assert_eq!(worst(&[merged]), worst(&parts), "{seed}"),

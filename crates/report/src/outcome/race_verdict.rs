@@ -1,10 +1,10 @@
 //! The effect of races on the verdict of a report.
 //!
-//! The verdict comes from the [`Report`](super::Report), which can get no further field. So each race that counts is also an
-//! [`Expectation`] of the gate, and the baseline, suppressions and the formats for CI treat it as one.
+//! Each race that counts is also an [`Expectation`] of the gate, so that the baseline and suppressions treat it as one.
 
 use super::{
-    Answer, Expectation, FullReport, Gap, PairOutcome, Race, RaceCoverage, UnexaminedStatement, Warning, fingerprint,
+    Answer, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, Race, RaceCoverage, Report,
+    UnexaminedStatement, Warning, fingerprint,
 };
 use crate::units::{counted, show_count as count};
 use std::collections::BTreeSet;
@@ -31,32 +31,22 @@ impl Race {
         Some(Expectation {
             name: self.kind.id().to_owned(),
             expression: self.object.clone(),
-            line: 0,
-            answer: self.answer()?,
-            detail: self.title(),
             exemplars: requests.cloned().collect(),
             fingerprint: self.fingerprint.clone(),
+            ..Expectation::explained(ExpectationKind::Race, self.answer()?, vec![self.title()])
         })
     }
 }
 
 impl Expectation {
-    /// Whether it stands for a race, or for the search. Its name is then the kind, and its expression the object.
-    #[doc(hidden)]
-    pub fn is_race(&self) -> bool {
-        self.is_provoked() || self.line == 0 && self.fingerprint == fingerprint(&["race", &self.name, &self.expression])
-    }
-
-    /// Whether it stands for a race that `provoke` has found. Its name is then the outcome, and its expression lists the tables.
-    #[doc(hidden)]
-    pub fn is_provoked(&self) -> bool {
-        self.line == 0 && PairOutcome::RACES.iter().any(|outcome| outcome.id() == self.name)
-    }
-
-    /// Whether the baseline or a suppression can accept it. A possible race can be judged by reading the code.
-    #[doc(hidden)]
-    pub fn is_excusable(&self) -> bool {
-        self.answer == Answer::Violated || self.answer == Answer::Unknown && self.is_race()
+    /// The entry of a search that has found no race.
+    pub fn without_race(search: &str, summary: String) -> Self {
+        Self {
+            name: search.to_owned(),
+            expression: search.to_owned(),
+            fingerprint: fingerprint(&["race", search, search]),
+            ..Self::explained(ExpectationKind::Race, Answer::Holds, vec![summary])
+        }
     }
 }
 
@@ -72,8 +62,8 @@ impl RaceCoverage {
         )
     }
 
-    /// What could not be examined. Each makes the result inconclusive.
-    fn gaps(&self) -> Vec<String> {
+    /// A write that could not be examined may be one half of a race.
+    fn ground(&self) -> Coverage {
         let options = self.scopes_without_parameters.iter().map(|scope| {
             PARAMETER_OPTIONS
                 .iter()
@@ -85,22 +75,33 @@ impl RaceCoverage {
             Vec::from_iter(BTreeSet::from_iter(options)).join(", and ")
         );
 
-        let gaps = [
-            (self.writes_without_parameters, &*without_parameters),
-            (
-                self.writes_without_keys,
-                "to Redis without the key; `causet explain recording-races` shows how to record it",
-            ),
-            (self.unparsed_writes, "could not be parsed"),
-        ];
-        gaps.into_iter()
-            .filter(|(number, _)| *number > 0)
-            .map(|(number, text)| format!("{} {text}", counted(number, "write")))
-            .chain(
-                self.is_sampled
-                    .then(|| "the traces are sampled, and a race only shows if all its requests were kept".to_owned()),
-            )
-            .collect()
+        let without_keys = "to Redis without the key; `causet explain recording-races` shows how to record it";
+
+        let mut coverage = Coverage::given(Judge::Races, self.requests)
+            .decided(self.requests)
+            .with_extent(counted(self.statements, "statement"));
+        for (number, state, detail) in [
+            (self.writes_without_parameters, "without parameters", &*without_parameters),
+            (self.writes_without_keys, "without a key", without_keys),
+            (self.unparsed_writes, "not parsed", "could not be parsed"),
+        ] {
+            if number > 0 {
+                let writes = counted(number, "write");
+                coverage.doubt(format!("{writes} {state}"), format!("{writes} {detail}"));
+            }
+        }
+        if self.is_sampled {
+            let reason = "the traces are sampled";
+            coverage.doubt(reason, format!("{reason}, and a race only shows if all its requests were kept"));
+        }
+
+        coverage.name(self.unparsed_statements.saturating_sub(self.unparsed_writes), "read", "not parsed");
+        coverage.name(self.writes_without_request, "write", "outside of any request");
+        coverage.name(self.writes_presumed_rolled_back, "write", "taken as rolled back");
+        if self.shared_objects > 0 && self.overlapping_requests == 0 {
+            coverage.note("no two requests overlapped", OmissionEffect::Named);
+        }
+        coverage
     }
 
     fn warnings(&self) -> Vec<String> {
@@ -124,42 +125,36 @@ impl RaceCoverage {
     }
 }
 
-impl FullReport {
+impl Report {
     /// Adds the result of a search for races, with its effect on the verdict.
-    #[doc(hidden)]
-    pub fn set_races(&mut self, races: Vec<Race>, coverage: RaceCoverage) {
+    pub fn set_races(&mut self, races: Vec<Race>, examined: RaceCoverage) {
         const PLACE: &str = "races";
         let is_own_verb = self.command == PLACE;
-        let gate = self.report.gate.get_or_insert_default();
+        let gate = self.gate.get_or_insert_default();
 
-        let mut warnings = coverage.warnings();
-        let mut gaps: Vec<Gap> = coverage
-            .gaps()
-            .into_iter()
-            .map(|message| Gap { answer: Answer::Unknown, place: PLACE.to_owned(), message })
-            .collect();
+        let mut warnings = examined.warnings();
+        let mut coverage = examined.ground();
         let mut expectations: Vec<Expectation> = races.iter().filter_map(Race::expectation).collect();
-        if expectations.is_empty() && gaps.is_empty() {
-            let nothing = "no two requests touched the same table, key or queue".to_owned();
-            match coverage.shared_objects {
-                0 if is_own_verb => gaps.push(Gap { answer: Answer::Empty, place: PLACE.to_owned(), message: nothing }),
-                0 => warnings.push(nothing),
-                _ => expectations.push(Expectation {
-                    name: PLACE.to_owned(),
-                    expression: PLACE.to_owned(),
-                    line: 0,
-                    answer: Answer::Holds,
-                    detail: coverage.sentence(),
-                    exemplars: Vec::new(),
-                    fingerprint: fingerprint(&["race", PLACE, PLACE]),
-                }),
+        let possible = expectations.iter().filter(|race| race.answer == Answer::Unknown).count();
+        coverage.name(possible as u64, "race", "possible, but not proven");
+
+        let has_doubts = coverage.omissions().iter().any(|omission| omission.effect == OmissionEffect::Unknown);
+        if expectations.is_empty() && !has_doubts {
+            let nothing = "no two requests touched the same table, key or queue";
+            match examined.shared_objects {
+                0 if is_own_verb => coverage.note(nothing, OmissionEffect::Empty),
+                0 => {
+                    coverage.note(nothing, OmissionEffect::Accepted);
+                    warnings.push(nothing.to_owned());
+                }
+                _ => expectations.push(Expectation::without_race(PLACE, examined.sentence())),
             }
         }
 
         gate.expectations.extend(expectations);
-        gate.gaps.extend(gaps);
+        gate.cover(PLACE, coverage);
         gate.warnings.extend(warnings.into_iter().map(|message| Warning { place: PLACE.to_owned(), message }));
         self.races = Some(races);
-        self.race_coverage = Some(coverage);
+        self.race_coverage = Some(examined);
     }
 }

@@ -13,29 +13,7 @@ use super::{Attempt, Family};
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
 
-/// Why a span waits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[doc(hidden)]
-pub enum Gap {
-    Queue,
-    Pause,
-    MissingHop,
-    OtherTrace,
-}
-
-impl Gap {
-    /// The name of a gap or, without one, of its operation. The kind comes first, since tables cut off long names.
-    pub fn label(gap: Option<Self>, operation: &str) -> String {
-        let kind = match gap {
-            None => "",
-            Some(Self::Queue) => "[queue] ",
-            Some(Self::Pause) => "[retry pause] ",
-            Some(Self::MissingHop) => "[missing hop] ",
-            Some(Self::OtherTrace) => "[other trace] ",
-        };
-        format!("{kind}{operation}")
-    }
-}
+pub use crate::outcome::WaitKind as Gap;
 
 /// A part of a span's time: a gap, or else its own work.
 #[derive(Clone, Copy, Debug)]

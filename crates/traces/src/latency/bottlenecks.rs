@@ -52,6 +52,9 @@ pub fn bottlenecks(store: &SpanStore, family: &Family) -> Vec<Bottleneck> {
         Bottleneck {
             service: store.text(operation.service).to_owned(),
             operation: Gap::label(activity.gap, &operation.label(store)),
+            gap: activity.gap,
+            name: store.text(operation.name).to_owned(),
+            peer: Some(store.text(operation.peer).to_owned()).filter(|peer| !peer.is_empty()),
             critical_ns: time.ns,
             share: time.ns as f64 / total,
             slack_ns: slack(activity),

@@ -1,7 +1,7 @@
 //! Conceals the private values in a finished report. It visits the serialized report, so that it covers new fields too.
 
 use super::Privacy;
-use crate::outcome::FullReport;
+use crate::outcome::Report;
 use serde_json::Value;
 use std::mem::take;
 use std::ops::Range;
@@ -46,7 +46,7 @@ impl<'a> Quotation<'a> {
 
 impl Privacy {
     /// Replaces the private values in a report on spans that [`Privacy::learn`] has seen.
-    pub fn conceal(&self, report: &mut FullReport) {
+    pub fn conceal(&self, report: &mut Report) {
         if self.shows_values {
             return;
         }

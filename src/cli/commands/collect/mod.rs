@@ -6,20 +6,20 @@ use crate::cli::args::{Configuration, Global};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, notes, output};
 use crate::collect::{
-    Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Publish, Route, StoreOptions,
-    TlsOptions,
+    Addresses, Announce, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Route,
+    StoreOptions, TlsOptions,
 };
 use crate::detect::Settings;
 use crate::external::ModelProgram;
-use crate::outcome::InputError;
 use crate::pipeline::CheckOptions;
 use crate::pipeline::plan::Plan;
 use crate::registry::no_such;
-use crate::report::{news, news_as_json};
+use crate::report::{last_line, news, news_as_json};
 use crate::units::{duration, size};
 use causet_checkers::verdict::CauseKind;
 use causet_gate::config::Loaded;
 use causet_gate::rules;
+use causet_report::outcome::{Answer, InputError, Leniency, Ruling};
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -308,7 +308,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
 fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u8, String> {
     let collector = collector(args, global, loaded)?;
     let stream = if args.live.json { Stream::Ndjson } else { args.live.report };
-    let publish: Publish = Arc::new(move |report| {
+    let publish: Announce = Arc::new(move |report| {
         let _ = output::print(&if stream == Stream::Ndjson { news_as_json(report) } else { news(report) });
     });
     limits::serve(global, |context| {
@@ -334,17 +334,16 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         // A service that is stopped has not failed. The checks of a configuration are decided by the gate, if it gets a store.
         let is_test = context.stop().raised() == Some(CauseKind::Timeout)
             && (!args.live.check.is_empty() || args.store.is_none());
-        let mut counting = summaries
+        let counting = summaries
             .iter()
             .zip(&collector.options.checks)
             .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
-        Ok(if counting.clone().any(|(summary, _)| summary.violations > 0) {
-            1
-        } else if counting.any(|(summary, _)| summary.is_too_short()) {
-            crate::cli::exit::INCONCLUSIVE
-        } else {
-            0
-        })
+        let violations = counting.clone().filter(|(summary, _)| summary.violations > 0).map(|_| Answer::Violated);
+        let ruling = Ruling::new(violations, counting.map(|(summary, _)| summary.coverage()).collect());
+
+        // Standard output has only problems. A collector may end before anything was sent to it.
+        last_line(&ruling).iter().for_each(|line| notes::note_formatted(line));
+        Ok(ruling.exit_code(Leniency { empty: true, ..Leniency::default() }))
     })
 }
 

@@ -9,11 +9,11 @@ use super::analyze::quoted;
 use super::init;
 use crate::cli::args::Configuration;
 use crate::collect::Arrivals;
-use crate::outcome::{Answer, FullReport, Gap, Gate, InputError};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{Context, Inputs, kept};
 use crate::report::counted;
 use crate::units::duration;
+use causet_report::outcome::{Answer, Gap, Gate, InputError, Report};
 use folder::RunFolder;
 use recorder::Recorder;
 use std::net::SocketAddr;
@@ -43,7 +43,7 @@ pub(super) struct RunArguments {
 
 /// The result of a run.
 pub(super) struct GatedCommand {
-    pub report: FullReport,
+    pub report: Report,
     pub has_failed: bool,
 }
 
@@ -103,7 +103,7 @@ impl RunArguments {
         let mut report = plan.run(&inputs, context);
 
         // Only the program is named: its arguments may be private.
-        let gap = |answer, message| Gap { answer, place: program.clone(), message };
+        let gap = |answer, message| Gap::new(answer, program, message);
         let mut gaps = Vec::new();
         if let Some(status) = recording.failure {
             gaps.push(gap(Answer::Violated, format!("the command failed ({status})")));

@@ -10,9 +10,9 @@ use crate::harness::workloads::{self, KeyUse, StandardWorkload};
 use crate::harness::{ClusterUnderTest, Conducted, Disruption, TrialPlan};
 use crate::maelstrom::{LatencyDistribution, MaelstromCluster, NodeProgram, NodeWatch, Topology};
 use crate::node::Response;
-use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report};
 use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use causet_checkers::history::Value;
+use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
@@ -322,13 +322,7 @@ impl Arguments {
         warnings
     }
 
-    fn test(
-        &self,
-        program: &NodeProgram,
-        trial: &TrialPlan,
-        mut options: CheckOptions,
-        context: &Context,
-    ) -> FullReport {
+    fn test(&self, program: &NodeProgram, trial: &TrialPlan, mut options: CheckOptions, context: &Context) -> Report {
         let mut cluster = MaelstromCluster::new(program.clone());
         let shown = context.clone();
         cluster.watch = NodeWatch {

@@ -4,13 +4,13 @@ use super::arguments::ToolArguments;
 use super::spans;
 use crate::cli::{args, passwords};
 use crate::formats::input::{self, InputPlace};
-use crate::outcome::FullReport;
 use crate::pipeline::explorer::{Explorer, Scope};
 use crate::pipeline::{self, CheckRequest, DiffOptions, Inputs, RaceOptions};
 use crate::registry::no_such;
 use crate::report::{self, Look};
 use causet_gate::config::Loaded;
 use causet_gate::rules::rules;
+use causet_report::outcome::Report;
 use std::sync::Arc;
 
 const DEFAULT_ROWS: usize = 15;
@@ -70,18 +70,18 @@ impl<'a> Question<'a> {
     }
 
     /// The text of a report, after its verdict.
-    fn text(&self, report: &FullReport, verbosity: i8) -> Result<String, String> {
+    fn text(&self, report: &Report, verbosity: i8) -> Result<String, String> {
         if !report.errors.is_empty() {
             return Err(report.errors.iter().map(|error| format!("{error}\n")).collect());
         }
 
         let look = Look { limit: Some(self.limit), verbosity, ..Look::default() };
-        let text = report::by_id("text").ok_or("there is no text report")?.render_full(report, &look);
+        let text = report::by_id("text").ok_or("there is no text report")?.text(report, &look);
         let text = text.replace("(--limit 0 shows all)", "(a higher `limit` shows more)");
         Ok(format!("{}\n{text}", report::headline(report)))
     }
 
-    fn trace(&self) -> Result<FullReport, String> {
+    fn trace(&self) -> Result<Report, String> {
         let id = &self.arguments.trace_id;
         self.explorer.trace(id)?.ok_or_else(|| format!("no trace has the id {id}; search_traces lists ids"))
     }
@@ -158,7 +158,7 @@ pub(super) fn find_races(question: &Question<'_>) -> Result<String, String> {
     let mut options = RaceOptions::configured(question.configuration).unwrap_or_default();
     options.predict |= question.arguments.predict;
 
-    let report = pipeline::races(inputs, &options, context);
+    let report = pipeline::verbs::races(inputs, &options, context);
     question.text(&question.explorer.concealed(Ok(report), context)?, 0)
 }
 
@@ -192,7 +192,7 @@ pub(super) fn check_history(question: &Question<'_>) -> Result<String, String> {
     let takes_private_values = !rules.is_empty() && !context.privacy().shows_values();
     request.options.rules = Arc::new(rules);
 
-    let report = request.check_each(inputs, context, |_| {});
+    let report = request.judge_each(inputs, context, |_| {});
     if takes_private_values && report.errors.is_empty() && report.inputs.iter().any(|input| input.spans > 0) {
         let reason = "[extract] may take keys and values from private attributes, so the details need --show-values";
         return Ok(format!("{}\n{reason}\n", report::headline(&report)));

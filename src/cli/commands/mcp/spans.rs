@@ -1,8 +1,8 @@
 //! Traces and spans as text for an agent: with the ids that its next call needs, and without bars.
 
-use crate::outcome::{Exhibits, Finding, FullReport, Pairs, ShownSpan};
 use crate::report::{moment, tame};
 use crate::units::show_duration;
+use causet_report::outcome::{Exhibits, Finding, Pairs, Report, ShownSpan};
 
 /// So many steps of the critical path and failed spans precede the tree, which may not fit into one answer.
 const HIGHLIGHTS: usize = 5;
@@ -36,7 +36,7 @@ fn summary(span: &ShownSpan) -> String {
 }
 
 /// The selected trace of a report.
-pub(super) fn trace(report: &FullReport) -> String {
+pub(super) fn trace(report: &Report) -> String {
     let (Some(waterfall), Some(trace)) = (&report.analysis.trace, report.exhibits.traces.first()) else {
         return String::new();
     };
@@ -111,7 +111,7 @@ fn section(lines: &mut Vec<String>, title: &str, attributes: &Pairs) {
 }
 
 /// A span for the first cause, and one for each of the first kinds of findings.
-pub(super) fn examples(report: &FullReport) -> String {
+pub(super) fn examples(report: &Report) -> String {
     let cause = report.analysis.root_causes.first().and_then(|cause| Some(("the cause", cause.exemplars.first()?)));
     let mut rules = std::collections::BTreeSet::from([Finding::CAUSE]);
     let findings = report

@@ -2,11 +2,11 @@
 
 use crate::cli::args::Configuration;
 use crate::gate::baseline::KnownIssues;
-use crate::outcome::{FullReport, InputError};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{Context, OutputFile};
 use crate::units::counted;
 use causet_gate::config;
+use causet_report::outcome::{InputError, Report};
 
 /// The configuration. Without a file, the baseline is in the working folder.
 pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<InputError>> {
@@ -23,7 +23,7 @@ pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<In
 }
 
 /// Adds the races of a report to the baseline, and accepts them. Earlier entries stay, since this run may have tried other pairs.
-pub(super) fn update(plan: &mut Plan, report: &mut FullReport, context: &Context) -> Result<(), String> {
+pub(super) fn update(plan: &mut Plan, report: &mut Report, context: &Context) -> Result<(), String> {
     let mut entries = plan.baseline.take().unwrap_or_default().entries;
     let known = entries.len();
     entries.extend(report.issues());
@@ -34,6 +34,6 @@ pub(super) fn update(plan: &mut Plan, report: &mut FullReport, context: &Context
     let added = baseline.entries.len().saturating_sub(known) as u64;
     context.note(&format!("added {} to {}", counted(added, "race"), path.display()));
 
-    baseline.excuse(report);
+    baseline.excuse_in(report);
     Ok(())
 }

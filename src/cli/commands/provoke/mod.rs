@@ -6,10 +6,10 @@ mod traffic;
 use super::analyze::quoted;
 use crate::cli::args::{self, Global};
 use crate::cli::{job, limits, output};
-use crate::outcome::{Answer, FullReport, Gap, Gate, InputError, Report, Severity, Unknown, Warning};
 use crate::pipeline::{Context, Done};
 use crate::probe::DatabaseUrl;
 use causet_provoke::{Observer, Provocation, ProvokeError, ScratchDatabase, SearchOptions, SearchedPairs};
+use causet_report::outcome::{Answer, Gap, Gate, InputError, Report, Severity, Unknown, Warning};
 use std::net::SocketAddr;
 use traffic::Traffic;
 
@@ -104,7 +104,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let scratch = args.scratch(&url)?;
         let mut plan = match baseline::plan(&args.configuration) {
             Ok(plan) => plan,
-            Err(errors) => return Ok(Report { errors, ..Report::new(NAME) }.into()),
+            Err(errors) => return Ok(Report { errors, ..Report::new(NAME) }),
         };
 
         #[cfg(unix)]
@@ -114,7 +114,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         }
         let mut report = match limits::to_its_end(|| provoke(args, &scratch, global.show_values, context)) {
             Ok(report) => report,
-            Err(error) => return Ok(Report { errors: vec![own_error(error.to_string())], ..Report::new(NAME) }.into()),
+            Err(error) => return Ok(Report { errors: vec![own_error(error.to_string())], ..Report::new(NAME) }),
         };
 
         if let Some(plan) = &mut plan {
@@ -170,7 +170,7 @@ fn provoke(
     scratch: &ScratchDatabase<'_>,
     shows_values: bool,
     context: &Context,
-) -> Result<FullReport, ProvokeError> {
+) -> Result<Report, ProvokeError> {
     let observer = ContextObserver(context);
     let listen = args.listen.unwrap_or((std::net::Ipv4Addr::LOCALHOST, 0).into());
     let mut provocation = Provocation::prepare(args.app.as_deref().unwrap_or_default(), scratch, listen, &observer)?;
@@ -180,7 +180,7 @@ fn provoke(
         context.warn(&format!("changes to these can't be undone, and are not compared: {}", omissions.join(", ")));
     }
 
-    let mut report = FullReport::from(Report { gate: Some(Gate::default()), ..Report::new(NAME) });
+    let mut report = Report { gate: Some(Gate::default()), ..Report::new(NAME) };
     report.pairs = Some(Vec::new());
     match provocation.record(|base_url, is_stopped| traffic::send(&args.command, base_url, is_stopped)) {
         Err(error) => note_interruption(&mut report, &error),
@@ -217,7 +217,7 @@ fn provoke(
     Ok(report)
 }
 
-fn note_search(report: &mut FullReport, searched: SearchedPairs, args: &Arguments) {
+fn note_search(report: &mut Report, searched: SearchedPairs, args: &Arguments) {
     let SearchedPairs { pairs, routes, coverage, interruption } = searched;
     match interruption {
         Some(error) => note_interruption(report, &error),
@@ -245,7 +245,7 @@ fn why_no_pair(requests: u64, routes: &[String]) -> String {
     format!("none of {requests} wrote to this database; is it the one that the application uses?")
 }
 
-fn note_interruption(report: &mut FullReport, error: &ProvokeError) {
+fn note_interruption(report: &mut Report, error: &ProvokeError) {
     match error {
         // The context knows which limit it was.
         ProvokeError::Stopped => {}
@@ -258,12 +258,12 @@ fn own_error(message: String) -> InputError {
     InputError { path: NAME.to_owned(), position: None, message }
 }
 
-fn add_gap(report: &mut FullReport, answer: Answer, place: &str, message: String) {
-    report.gate.get_or_insert_default().gaps.push(Gap { answer, place: place.to_owned(), message });
+fn add_gap(report: &mut Report, answer: Answer, place: &str, message: String) {
+    report.gate.get_or_insert_default().gaps.push(Gap::new(answer, place, message));
 }
 
 /// The option that tries the first new race again. The rest of the command line may be private.
-fn next(report: &FullReport) -> Option<String> {
+fn next(report: &Report) -> Option<String> {
     let is_new = |fingerprint: &str| report.excuse(fingerprint).is_none();
     let pair = report.pairs.as_ref()?.iter().find(|pair| pair.race.is_some() && is_new(&pair.fingerprint))?;
 

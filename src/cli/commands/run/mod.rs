@@ -16,8 +16,8 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::harness::{ClusterUnderTest, Disruption, OperationSource, TrialPlan, workloads};
 use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
-use crate::outcome::{Answer, FullReport, InputError, RemarkKind, Report};
 use crate::pipeline::{ClusterTest, Context};
+use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -106,12 +106,12 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     })
 }
 
-fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<FullReport, String> {
+fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, String> {
     let Setup { test, mut cluster, source, caveat, warning } = setup;
     let run = match trial::record(&test, &mut *cluster, source, context) {
         Err(message) if cluster.failure().is_some() => {
             let errors = vec![InputError { path: cluster.name(), position: None, message }];
-            return Ok(Report { errors, ..Report::new("run") }.into());
+            return Ok(Report { errors, ..Report::new("run") });
         }
         recorded => recorded?,
     };

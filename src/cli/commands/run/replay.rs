@@ -6,9 +6,9 @@ use crate::cli::args::words;
 use crate::cli::commands::analyze::quoted;
 use crate::cli::{limits, passwords};
 use crate::harness::{Conducted, HISTORY_FILE, RunSchedule, TrialPlan};
-use crate::outcome::{Answer, FullReport, InputError, RemarkKind};
 use crate::pipeline::Context;
 use crate::pipeline::systems::shrink_run::{ViolatedRun, shrink_run};
+use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use clap::{Args, FromArgMatches};
 use std::path::Path;
 use std::time::Duration;
@@ -43,7 +43,7 @@ fn following(schedule: &RunSchedule, mut setup: Setup) -> Result<Setup, String> 
 }
 
 /// Runs the schedule of a file until it has a violation, or as often as the file says.
-pub(super) fn replay(path: &Path, given: &Arguments, context: &Context) -> Result<FullReport, String> {
+pub(super) fn replay(path: &Path, given: &Arguments, context: &Context) -> Result<Report, String> {
     let in_file = |error: String| format!("{}: {error}", path.display());
     let file = ScheduleFile::read(path).map_err(in_file)?;
     let is_replaced = given.system.is_some() || given.bin.is_some();
@@ -102,7 +102,7 @@ pub(super) fn shrink(
     args: &Arguments,
     budget: Duration,
     context: &Context,
-    report: &mut FullReport,
+    report: &mut Report,
 ) {
     let Some(result) = report.results.iter().find(|result| result.answer == Answer::Violated) else { return };
     let (scratch, path) = (trial.out.join(SCRATCH_FOLDER), trial.out.join(FILE_NAME));
@@ -113,7 +113,7 @@ pub(super) fn shrink(
         let mut run = test.record(&mut *cluster, source, context)?;
         // Only a property is shrunk, so the spans need no search for races.
         run.has_server_spans = false;
-        Ok(test.check(run, context))
+        Ok(test.judge(run, context))
     };
     let violated = ViolatedRun { schedule: run.schedule(), begin_ns: run.begin_ns(), result };
     let (schedule, mut shrunk, error) = limits::to_its_end(|| shrink_run(&violated, &try_out, budget, context));

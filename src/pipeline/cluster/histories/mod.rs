@@ -11,11 +11,11 @@ mod scatter;
 
 use super::splits::{self, Splits};
 use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, to_json, verify};
-use crate::outcome::{Answer, CheckResult, FullReport, Reason, Remark, Report, Unknown, fingerprint};
 use crate::pipeline::{CheckRequest, Context, Inputs};
 use causet_checkers::history::Value;
 use causet_checkers::models;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Answer, CheckResult, Reason, Remark, Report, Unknown, fingerprint};
 use partition::{Checked, Plan};
 use plan::Planned;
 use rows::SentValue;
@@ -46,7 +46,7 @@ pub(crate) fn check(
     inputs: &Inputs,
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<Report, String> {
     plan::refuse_options(&request.options)?;
     plan::refuse_program(request, context)?;
     let mut splits = Splits::default();
@@ -96,7 +96,7 @@ pub(crate) fn check(
         let explains_more = separate.filter(|other| other.counterexamples.len() < with_one.counterexamples.len());
         report.results.push(explains_more.unwrap_or(with_one));
     }
-    let Report { inputs, results, .. } = &mut report.report;
+    let Report { inputs, results, .. } = &mut report;
     let numbers: std::collections::BTreeMap<&String, usize> = inputs.iter().map(|input| &input.path).zip(0..).collect();
     results.order_by_number(|result| numbers.get(&result.input).copied());
     crate::pipeline::check::faults::note(&mut report, context);

@@ -3,7 +3,6 @@
 use super::rows::{self, Row, SentValue, Times};
 use super::scatter::{Block, PartId};
 use crate::causal::place;
-use crate::outcome::{CheckResult, FullReport, InputError, Remark, UnreadField, Violation};
 use crate::pipeline::check::request::Source;
 use crate::pipeline::check::suggest::renamed;
 use crate::pipeline::cluster::splits::Shift;
@@ -13,6 +12,7 @@ use crate::store::ReadPosition;
 use causet_checkers::history::{History, Value};
 use causet_checkers::order::Sort;
 use causet_checkers::{Query, prepare};
+use causet_report::outcome::{CheckResult, InputError, Remark, Report, UnreadField, Violation};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -140,7 +140,7 @@ impl Gathered {
             fields: Some(&plan.fields),
             ..Source::default()
         };
-        let mut report = FullReport::default();
+        let mut report = Report::default();
         options.each_property(&history, &source, context, &mut report);
         // The position of an error of the model is that of a row here.
         report.errors.iter_mut().for_each(|error| error.position = None);
@@ -148,7 +148,7 @@ impl Gathered {
         let may_start_otherwise =
             program.is_none() && !violated.is_empty() && !self.initial_values(plan, &options, &violated)?.is_empty();
         let mut results = Vec::new();
-        for mut result in report.report.results {
+        for mut result in report.results {
             let first = result.counterexamples.first().filter(|_| plan.guess.is_none() && program.is_none());
             let guesses = first.map(|first| self.initial_values(plan, &options, &[first])).transpose()?;
             result.counterexamples.iter_mut().for_each(|example| self.relocate(example, &history));
@@ -160,7 +160,7 @@ impl Gathered {
             may_start_otherwise,
             remarks: report.remarks,
             unread_fields: report.unread_fields,
-            errors: report.report.errors,
+            errors: report.errors,
         })
     }
 

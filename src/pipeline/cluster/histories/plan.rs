@@ -4,7 +4,6 @@ use super::partition::{Part, Plan};
 use super::rows::{self, Row};
 use super::scatter::{Outline, PartId, Scattered};
 use crate::formats::UNNAMED_PROCESS;
-use crate::outcome::{FullReport, InputAccount, InputState, RemarkKind};
 use crate::pipeline::check::histories::RUNS_BACKWARDS;
 use crate::pipeline::check::merge::SingleClients;
 use crate::pipeline::check::request::{Source, known_as};
@@ -16,6 +15,7 @@ use crate::units::show_count;
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::{Clocks, Query, prepare, properties};
+use causet_report::outcome::{InputAccount, InputState, RemarkKind, Report};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -89,7 +89,7 @@ pub(super) fn plan(
     survey: Survey<Scattered>,
     partitions: usize,
     context: &Context,
-) -> Result<(FullReport, Vec<Planned>), String> {
+) -> Result<(Report, Vec<Planned>), String> {
     let Survey { mut data, contents, shifts, .. } = survey;
     if contents.iter().any(|split| split.has_spans) {
         let path = data.inputs.iter().find(|input| input.spans > 0).map_or("an input", |input| input.path.as_str());
@@ -112,12 +112,12 @@ pub(super) fn plan(
         data.merge_histories();
         files = vec![&pieces[..]];
     }
-    let mut report = FullReport::from(data.report("check"));
+    let mut report = data.new_report("check");
     // A file without operations has a result too, which does not pass.
     let with_history: BTreeSet<usize> = data.histories.iter().map(|(input, _)| *input).collect();
     for (at, account) in data.inputs.iter().enumerate().filter(|_| data.merged.is_none()) {
         if (account.state == InputState::Read || !account.format.is_empty()) && !with_history.contains(&at) {
-            report.append(request.check(&Data { traces: vec![account.clone()], ..Data::default() }, context));
+            report.append(request.judge(&Data { traces: vec![account.clone()], ..Data::default() }, context));
         }
     }
     let (mut planned, mut clients) = (Vec::new(), SingleClients::default());
@@ -149,7 +149,7 @@ struct Whole<'a> {
     account: &'a InputAccount,
     pieces: &'a [Piece],
     unread: Option<String>,
-    fields: Vec<crate::outcome::UnreadField>,
+    fields: Vec<causet_report::outcome::UnreadField>,
     is_merged: bool,
 }
 
@@ -163,7 +163,7 @@ impl Whole<'_> {
         request: &CheckRequest,
         specimens: &History,
         context: &Context,
-        report: &mut FullReport,
+        report: &mut Report,
     ) -> Result<Option<Plan>, String> {
         let (input, mut options) = (&self.account.path, request.options.clone());
         if self.pieces.iter().any(|piece| piece.outline.is_of_run) || request.of_recorded_run(input, report).is_some() {

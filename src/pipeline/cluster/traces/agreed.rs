@@ -3,7 +3,6 @@
 use super::scatter::{Scattered, Ties};
 use crate::calls::Family;
 use crate::compare::{CallTotals, Calls};
-use crate::outcome::{Filtered, Repair};
 use crate::pipeline::cluster::splits::{Shift, Survey};
 use crate::pipeline::cluster::{Division, Task};
 use crate::pipeline::context::trace_conditions::SelectedTraces;
@@ -15,6 +14,7 @@ use crate::pipeline::traces::selection::SelectionContrast;
 use crate::pipeline::{AnalyzeOptions, Context, Filter, Inputs};
 use crate::store::repair::{Renaming, store_of_names};
 use crate::store::{SpanStore, Synopsis};
+use causet_report::outcome::{Filtered, Repair};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::sync::Arc;

@@ -25,14 +25,15 @@ use super::{
     Division, Engine, Output, Packed, Round, Source, Task, each_reply, from_json, replies, to_block, to_json, verify,
 };
 use crate::compare::changes;
-use crate::outcome::{FullReport, InputAccount, RemarkKind, Report};
 use crate::pipeline::traces::analyze::insert_causes;
 use crate::pipeline::traces::diff::Profiles;
 use crate::pipeline::traces::division::SeenValues;
 use crate::pipeline::{AnalyzeOptions, Context, Inputs};
-use crate::root_cause::Setting;
 use crate::units::show_count;
 use agreed::Agreed;
+use causet_analyses::root_cause::Setting;
+use causet_report::compat::Convert;
+use causet_report::outcome::{InputAccount, RemarkKind, Report};
 use questions::Side;
 use scatter::{Scattered, scatter};
 use serde::{Deserialize, Serialize};
@@ -91,7 +92,7 @@ pub(crate) fn analyze(
     (inputs, reference): (&Inputs, &[String]),
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
-) -> Result<FullReport, String> {
+) -> Result<Report, String> {
     if options.filter.trace.is_some() {
         return Err("one trace needs no cluster; use `causet analyze --trace-id`".to_owned());
     }
@@ -111,7 +112,7 @@ pub(super) fn analysis(
     job: &Job<'_>,
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
-) -> Result<(FullReport, ForDiff), String> {
+) -> Result<(Report, ForDiff), String> {
     let Job { options, inputs, reference, .. } = *job;
     let mut splits = Splits::default();
     splits.add(inputs, false, division, context)?;
@@ -122,7 +123,7 @@ pub(super) fn analysis(
     let mut survey: Survey<Scattered> =
         splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
     let mut agreed = Agreed::new(job, &survey, division, partitions, context)?;
-    let mut report = FullReport::from(Report { fail_on: options.fail_on, ..survey.data.report("analyze") });
+    let mut report = Report { fail_on: options.fail_on, ..survey.data.new_report("analyze") };
     let (mut totals, mut normal) = (Totals::default(), Reference::default());
     if survey.contents.iter().any(|split| split.spans > 0) {
         if let Some(by) = job.by {
@@ -151,9 +152,12 @@ pub(super) fn analysis(
             .try_for_each(|divider| divider.note(totals.preparation.mixed, &mut account, &mut report))?;
         report.filtered = Some(account);
     }
-    let mut findings = totals.tallies.judge(agreed.has_reference.then_some(&normal.tallies), &options.thresholds);
-    let causes = crate::root_cause::take_findings(&mut report.analysis);
-    findings.extend(report.analysis.findings.drain(..).filter(|finding| finding.rule == crate::root_cause::PASSING.id));
+    let mut findings: Vec<_> =
+        totals.tallies.judge(agreed.has_reference.then_some(&normal.tallies), &options.thresholds).convert();
+    let causes = causet_analyses::root_cause::take_findings(&mut report.analysis);
+    findings.extend(
+        report.analysis.findings.drain(..).filter(|finding| finding.rule == causet_analyses::root_cause::PASSING.id),
+    );
     insert_causes(&mut findings, causes);
     report.analysis.findings = findings;
     job.filter.hide_findings(&mut report);
@@ -169,7 +173,8 @@ pub(super) fn analysis(
     let profiles = Profiles { base: normal.profile, head: std::mem::take(&mut totals.profile) };
     totals.replace_in(&mut report);
     report.note_completeness();
-    report.cause = report.cause.take().or(undecided.map(|detail| crate::outcome::Unknown::new("missing-data", detail)));
+    report.cause =
+        report.cause.take().or(undecided.map(|detail| causet_report::outcome::Unknown::new("missing-data", detail)));
     Ok((report, ForDiff { base: survey.reference, profiles }))
 }
 
@@ -179,7 +184,7 @@ fn count(
     splits: &[Scattered],
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
-    report: &mut FullReport,
+    report: &mut Report,
 ) -> Result<(Totals, Reference), String> {
     let mut sent = [vec![0; agreed.partitions], vec![0; agreed.partitions]];
     for split in splits {
@@ -231,7 +236,7 @@ fn count(
 }
 
 /// Says what the last round will not do as the others do.
-fn remark(report: &mut FullReport, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
+fn remark(report: &mut Report, (agreed, sent): (&Agreed, [u64; 2]), division: Division, context: &Context) {
     let [sample, partitions] = if division.is_local { ["--max-memory"; 2] } else { ["--sample", "--partitions"] };
     let sampled = agreed.is_sampled().then(|| {
         let share = agreed.sample_hash as f64 / u64::MAX as f64 * 100.0;

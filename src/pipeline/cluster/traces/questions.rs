@@ -13,7 +13,7 @@ use crate::calls::Family;
 use crate::pipeline::cluster::{
     Engine, Output, Packed, Round, Source, Task, damaged, from_block, replies, to_block, to_json, verify,
 };
-use crate::root_cause::{Answer, Counts, Question, Setting};
+use causet_analyses::root_cause::{Answer, Counts, Question, Setting};
 use serde::{Deserialize, Serialize};
 
 /// The traces to explain, or the reference.

@@ -7,14 +7,14 @@ use super::totals::Totals;
 use crate::calls::Family;
 use crate::compare::CallTotals;
 use crate::detect::Tallies;
-use crate::outcome::{Analysis, Extent, FullReport};
 use crate::pipeline::AnalyzeOptions;
 use crate::pipeline::cluster::{Output, Packed, Task};
 use crate::pipeline::traces::analyze::{Part, look};
 use crate::pipeline::traces::diff::Profile;
 use crate::pipeline::traces::division::SeenValues;
-use crate::root_cause::{Counts, Setting};
 use crate::statistics::mixed;
+use causet_analyses::root_cause::{Counts, Setting};
+use causet_report::outcome::{Analysis, Extent, Report};
 use serde::{Deserialize, Serialize};
 
 /// The partitions of the second shuffle.
@@ -58,7 +58,7 @@ impl Reference {
 /// What a task of the last round says.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Concluded {
-    pub selection_values: Option<Vec<crate::outcome::SelectionValue>>,
+    pub selection_values: Option<Vec<causet_report::outcome::SelectionValue>>,
     pub received: u64,
     pub totals: Totals,
     pub analysis: Analysis,
@@ -156,11 +156,11 @@ pub(super) fn conclude(
             let normal = if agreed.shares_inputs { read.clone() } else { normal };
             options.compare_with(&agreed.prepared(normal, true, task)?.0, |_| true);
         }
-        let (mut report, (sample, _)) = (FullReport::default(), agreed.prepared(read, false, task)?);
+        let (mut report, (sample, _)) = (Report::default(), agreed.prepared(read, false, task)?);
         look(&sample, Part::default(), &options, task.context, &mut report);
         task.context.exhibit_traces(&sample, &report);
         concluded.has_overlapping_writes = report.has_overlapping_writes;
-        concluded.analysis = report.report.analysis;
+        concluded.analysis = report.analysis;
         if let Some(counts) = counts {
             counts.compare(sample, &mut concluded.analysis);
         }

@@ -7,17 +7,19 @@ use crate::causal::CausalOutline;
 use crate::compare::CallTotals;
 use crate::detect::{Tallies, View};
 use crate::extract;
-use crate::outcome::{CausalSummary, Dependency, FullReport, OperationStats, ProblemCount, SlowTrace, Summary, Tables};
-use crate::overview::{SECOND, SLOWEST, mergeable_overview};
 use crate::pipeline::cluster::Task;
 use crate::pipeline::inputs::repair::leaked_contexts;
 use crate::pipeline::inputs::undecided::Proviso;
 use crate::pipeline::traces::diff::Profile;
 use crate::pipeline::{AnalyzeOptions, Filter};
-use crate::root_cause::Setting;
 use crate::statistics::{Histogram, weighted_quantile};
 use crate::store::{SpanStore, StoredSpan};
+use causet_analyses::overview::{SECOND, SLOWEST, mergeable_overview};
+use causet_analyses::root_cause::Setting;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{
+    CausalSummary, Dependency, OperationStats, ProblemCount, Report, SlowTrace, Summary, Tables,
+};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -185,7 +187,7 @@ impl Totals {
     }
 
     /// Puts the totals into the report about a sample, whose other tables stay.
-    pub(in crate::pipeline) fn replace_in(self, report: &mut FullReport) {
+    pub(in crate::pipeline) fn replace_in(self, report: &mut Report) {
         let timed = self.summary.timed || self.summary.spans == 0;
         let summary = Summary { services: self.operations.len() as u64, timed, ..self.summary };
         let span_ns = summary.end_ns.saturating_sub(summary.start_ns);

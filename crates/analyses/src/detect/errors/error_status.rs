@@ -116,7 +116,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
             evidence(ORIGINS_NAME, origins as f64, "spans"),
         ];
         if counts.peaks[1].is_none() {
-            numbers.push(evidence(Finding::EXPIRED_STREAMS, errors as f64, "spans"));
+            numbers.push(evidence(crate::outcome::Finding::EXPIRED_STREAMS, errors as f64, "spans"));
         }
         Some((if origins == 0 { lower(whole) } else { whole }, title, numbers))
     })

@@ -6,7 +6,7 @@ use crate::store::SpanKind;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
-    entry: Entry::documented("orphan-spans", include_str!("../docs/orphan-spans.md")),
+    entry: Entry::documented(crate::outcome::Finding::ORPHANS, include_str!("../docs/orphan-spans.md")),
     thresholds: &[
         threshold("least-spans", 1.0, "spans", "Minimum number of orphans of an operation to report"),
         threshold("few", 5.0, "spans", "Fewer orphans than this are always `low`"),

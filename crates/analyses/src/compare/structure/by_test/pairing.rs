@@ -14,9 +14,13 @@ pub struct TestComparison {
     /// The numbers of tests and requests that were compared.
     pub tests: u64,
     pub requests: u64,
+    /// The statements and other calls of those requests.
+    pub calls: u64,
     /// The numbers of tests that only this run has, and only the earlier one.
     pub new_tests: u64,
     pub absent_tests: u64,
+    /// The number of tests with a trace that lacks a span.
+    pub incomplete_tests: u64,
     /// The tests that make further requests, so that their later requests may rightly differ.
     pub edited_tests: Vec<String>,
     /// The number of requests that belong to no test.
@@ -43,6 +47,7 @@ impl TestRuns {
                 continue;
             };
             if is_incomplete(before) || is_incomplete(now) {
+                comparison.incomplete_tests += 1;
                 continue;
             }
             let divergence = first_further_request(before, now);
@@ -58,6 +63,8 @@ impl TestRuns {
                 }
 
                 comparison.requests += visits.len() as u64;
+                let calls = visits.iter().flat_map(|visit| &visit.behavior.calls);
+                comparison.calls += calls.map(|call| call.times).sum::<u64>();
                 let is_get = handler.split(' ').any(|word| word == "GET");
                 for Changed { visit, candidates } in changed_visits(earlier, visits) {
                     let pairs = candidates.iter().map(|before| Pair {

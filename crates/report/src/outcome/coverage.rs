@@ -1,0 +1,229 @@
+//! What a judge was given, what it decided, and the rest by reason.
+//!
+//! A coverage is the only source of the verdict `holds`, and it fails safe. Of 15 pairs, say, a judge has decided 1:
+//!
+//! | it also says | verdict |
+//! |---|---|
+//! | nothing | unknown: 14 are unaccounted for |
+//! | that 14 were not repeatable, with the effect `unknown` | unknown |
+//! | the same with the effect `named` | holds, and the last line of the report names the 14 |
+//!
+//! A judge that has decided nothing never passes, unless the user has accepted that.
+
+use super::Answer;
+use crate::units::{counted, show_count};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A part of Causet that gives a verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Judge {
+    /// The checkers. It counts checks: one for each history and property.
+    Checks,
+    /// The live check of the collector. It counts operations.
+    Live,
+    /// A search in the simulator. It counts runs.
+    Runs,
+    /// It counts each `[[expect]]`.
+    Expectations,
+    /// The detectors. It counts traces.
+    Findings,
+    /// The comparison of two groups. It counts the traces of both.
+    Changes,
+    /// The comparison of structure by handler. It counts handlers.
+    Handlers,
+    /// The comparison of structure by test. It counts tests.
+    Tests,
+    /// The search for races in traces. It counts requests.
+    Races,
+    /// `provoke`. It counts pairs of requests.
+    Pairs,
+    /// What all other judges lack: unreadable parts, gaps and limits. It counts nothing, and gives no pass.
+    Inputs,
+}
+
+/// What an omission does to the verdict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum OmissionEffect {
+    /// The verdict is unknown.
+    Unknown,
+    /// Something that was asked for has no data.
+    Empty,
+    /// What was decided may pass, and the pass names the omission.
+    Named,
+    /// The user has accepted it, or has not asked for this judge. It passes even if nothing was decided.
+    Accepted,
+}
+
+impl OmissionEffect {
+    /// The effect of a part with this verdict.
+    pub fn of(answer: Answer) -> Self {
+        match answer {
+            Answer::Unknown => Self::Unknown,
+            Answer::Empty => Self::Empty,
+            // These fail the run by themselves.
+            Answer::Violated | Answer::Error => Self::Named,
+            Answer::Holds => Self::Accepted,
+        }
+    }
+
+    /// The verdict, if it withholds the pass.
+    pub(super) fn answer(self) -> Option<Answer> {
+        match self {
+            Self::Unknown => Some(Answer::Unknown),
+            Self::Empty => Some(Answer::Empty),
+            Self::Named | Self::Accepted => None,
+        }
+    }
+}
+
+/// Something that a judge has not decided, or could not see.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Omission {
+    /// How many of the given units it leaves undecided; 0 if it is about something else, such as sampling.
+    pub count: u64,
+    /// The omission in a few words, with its number.
+    pub reason: String,
+    /// What it does to the verdict.
+    pub effect: OmissionEffect,
+    /// The reason at length, and what to do about it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub detail: Option<String>,
+}
+
+/// The ground of a judge's verdict.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[must_use]
+pub struct Coverage {
+    /// The judge, which determines the unit of the numbers.
+    judge: Judge,
+    /// How many units it was given.
+    given: u64,
+    /// How many of them it has found right or wrong.
+    decided: u64,
+    /// What those consist of, such as `412 statements`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    extent: Option<String>,
+    /// The others by reason, and what else limits the verdict.
+    rest: Vec<Omission>,
+}
+
+impl Coverage {
+    /// A judge that has decided none of its units yet.
+    pub fn given(judge: Judge, given: u64) -> Self {
+        Self { judge, given, decided: 0, extent: None, rest: Vec::new() }
+    }
+
+    /// Says how many of them it has decided.
+    pub fn decided(self, decided: u64) -> Self {
+        Self { decided, ..self }
+    }
+
+    /// Says what the decided units consist of.
+    pub fn with_extent(self, extent: String) -> Self {
+        Self { extent: Some(extent), ..self }
+    }
+
+    /// Accounts for undecided units. `state` follows their number, as in `3 tests not run`.
+    pub fn omit(&mut self, count: u64, state: &str, effect: OmissionEffect) {
+        if count > 0 {
+            let reason = format!("{} {state}", counted(count, self.unit()));
+            self.rest.push(Omission { count, reason, effect, detail: None });
+        }
+    }
+
+    /// Adds a limit of the verdict that is no number of units.
+    pub fn note(&mut self, reason: impl Into<String>, effect: OmissionEffect) {
+        self.rest.push(Omission { count: 0, reason: reason.into(), effect, detail: None });
+    }
+
+    /// Names a number of other things than units, if there are any, as in `2 operations without a response`.
+    pub fn name(&mut self, count: u64, noun: &str, state: &str) {
+        if count > 0 {
+            self.note(format!("{} {state}", counted(count, noun)), OmissionEffect::Named);
+        }
+    }
+
+    /// Withholds the pass for a reason that needs more words than the last line of a report has room for.
+    pub fn doubt(&mut self, reason: impl Into<String>, detail: String) {
+        self.rest.push(Omission {
+            count: 0,
+            reason: reason.into(),
+            effect: OmissionEffect::Unknown,
+            detail: Some(detail),
+        });
+    }
+
+    /// Lets the judge pass whatever it has omitted. The omissions are still named.
+    pub fn accept_omissions(&mut self) {
+        self.rest = self.omissions();
+        self.rest.iter_mut().for_each(|omission| omission.effect = OmissionEffect::Accepted);
+    }
+
+    /// Whether the judge passes if it has found nothing wrong.
+    pub fn is_sufficient(&self) -> bool {
+        self.omissions().iter().all(|omission| omission.effect.answer().is_none())
+    }
+
+    /// The omissions that the judge has stated, and those that follow from its numbers.
+    pub fn omissions(&self) -> Vec<Omission> {
+        let mut whole = self.clone();
+        let accounted = self.decided + self.rest.iter().map(|omission| omission.count).sum::<u64>();
+        whole.omit(self.given.saturating_sub(accounted), "unaccounted for", OmissionEffect::Unknown);
+
+        let would_pass = whole.rest.iter().all(|omission| omission.effect == OmissionEffect::Named);
+        if self.decided == 0 && would_pass && self.judge != Judge::Inputs {
+            match self.given {
+                0 => whole.note(format!("there is no {}", self.unit()), OmissionEffect::Empty),
+                _ => whole.note(format!("no {} was decided", self.unit()), OmissionEffect::Unknown),
+            }
+        }
+        whole.rest
+    }
+
+    pub(super) fn judge(&self) -> Judge {
+        self.judge
+    }
+
+    /// The same with all omissions stated, for those who read its JSON.
+    pub(super) fn completed(self) -> Self {
+        Self { rest: self.omissions(), ..self }
+    }
+
+    pub(super) fn what_was_decided(&self) -> Option<String> {
+        let units = match self.given {
+            0 => return None,
+            given if given == self.decided => counted(given, self.unit()),
+            given => format!("{} of {}", show_count(self.decided), counted(given, self.unit())),
+        };
+        let verb = match self.judge {
+            Judge::Findings | Judge::Races => "examined",
+            Judge::Changes | Judge::Handlers | Judge::Tests => "compared",
+            Judge::Live | Judge::Runs => "checked",
+            Judge::Checks | Judge::Expectations | Judge::Pairs | Judge::Inputs => "decided",
+        };
+
+        Some(match self.extent.as_ref().filter(|_| self.decided > 0) {
+            Some(extent) if self.judge == Judge::Checks => format!("{units} {verb} on {extent}"),
+            Some(extent) => format!("{extent} in {units} {verb}"),
+            None => format!("{units} {verb}"),
+        })
+    }
+
+    fn unit(&self) -> &'static str {
+        match self.judge {
+            Judge::Checks => "check",
+            Judge::Live => "operation",
+            Judge::Runs => "run",
+            Judge::Expectations => "expectation",
+            Judge::Findings | Judge::Changes => "trace",
+            Judge::Handlers => "handler",
+            Judge::Tests => "test",
+            Judge::Races => "request",
+            Judge::Pairs => "pair",
+            Judge::Inputs => "input",
+        }
+    }
+}

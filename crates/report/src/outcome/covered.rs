@@ -1,0 +1,240 @@
+//! The coverage of the judges whose results count what they were given.
+//!
+//! It is derived from those results, so it stays right when reports are merged, excused or read back. The other judges hand
+//! theirs to [`Gate::cover`](super::Gate::cover).
+
+use super::OmissionEffect::{self, Accepted, Empty, Named};
+use super::{
+    Answer, ChangeKind, CheckResult, Completeness, Coverage, EMPTY_FOLDER, EMPTY_RUN, Expectation, ExpectationKind,
+    Finding, InputAccount, InputState, Judge, LabReport, RemarkKind, Report, Unknown,
+};
+use crate::units::counted;
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Report {
+    /// The coverage of each judge that has run, and last what all of them lack.
+    pub(super) fn coverage(&self) -> Vec<Coverage> {
+        let derived = [
+            self.of_runs().or_else(|| self.of_checks()),
+            self.of_expectations(),
+            self.of_findings(),
+            self.of_changes(),
+        ];
+        let handed = self.gate.iter().flat_map(|gate| gate.coverage.iter().cloned());
+        let (lacks, mut all): (Vec<Coverage>, Vec<Coverage>) =
+            handed.partition(|coverage| coverage.judge() == Judge::Inputs);
+        all.extend(derived.into_iter().flatten());
+
+        let mut inputs = self.of_inputs();
+        for omission in lacks.iter().flat_map(Coverage::omissions) {
+            inputs.note(omission.reason, omission.effect);
+        }
+        if all.is_empty() && inputs.is_sufficient() && !self.has_content() {
+            let verb = match &*self.command {
+                "why" => "explain",
+                "" | "races" | "mutants" => "check",
+                command => command,
+            };
+            inputs.note(format!("nothing to {verb}"), Empty);
+        }
+
+        all.extend((!inputs.omissions().is_empty()).then_some(inputs));
+        all
+    }
+
+    /// Whether the report says anything although no judge has run.
+    fn has_content(&self) -> bool {
+        let has_rows = match &self.lab {
+            Some(LabReport::Mutants(rows)) => !rows.is_empty(),
+            Some(LabReport::Sweep(sweep)) => !sweep.rows.is_empty(),
+            _ => self.queried_spans() > Some(0),
+        };
+        let has_failed = !self.errors.is_empty() || self.gate.as_ref().is_some_and(|gate| !gate.gaps.is_empty());
+        has_rows || has_failed || self.order.is_some() || self.diff.is_some() || self.analysis.spans() > 0
+    }
+
+    fn of_checks(&self) -> Option<Coverage> {
+        self.results.first()?;
+        let (decided, undecided): (Vec<&CheckResult>, Vec<&CheckResult>) =
+            self.results.iter().partition(|result| is_definite(result.answer));
+
+        // A history counts once, however many of its properties were checked.
+        let mut histories: BTreeMap<&str, &CheckResult> = BTreeMap::new();
+        for &result in &decided {
+            let largest = histories.entry(&result.input).or_insert(result);
+            *largest = std::cmp::max_by_key(*largest, result, |result| result.operations);
+        }
+        let mut coverage = Coverage::given(Judge::Checks, self.results.len() as u64).decided(decided.len() as u64);
+        if let operations @ 1.. = histories.values().map(|result| result.operations).sum() {
+            coverage = coverage.with_extent(counted(operations, "operation"));
+        }
+
+        let states = undecided.iter().map(|result| {
+            let state = match (result.answer, &result.cause) {
+                (Answer::Empty, _) => "without operations".to_owned(),
+                (Answer::Error, _) => "with an error".to_owned(),
+                (_, Some(cause)) => format!("unknown ({})", cause.kind),
+                (_, None) => "unknown".to_owned(),
+            };
+            (state, OmissionEffect::of(self.effect_of(result)))
+        });
+        omit_each(&mut coverage, states);
+
+        let levels = decided.iter().flat_map(|result| &result.levels).filter(|level| level.answer == Answer::Unknown);
+        coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
+        coverage.name(levels.count() as u64, "level", "undecided");
+        coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
+        if let Some(fields) = self.condition(decided) {
+            coverage.note(format!("only {fields}"), Named);
+        }
+        if self.simulation().is_some_and(|simulation| simulation.unjudged.is_some()) {
+            coverage.note("the history was not checked", Named);
+        }
+        Some(coverage)
+    }
+
+    /// A search has a single result, which says nothing of its size.
+    fn of_runs(&self) -> Option<Coverage> {
+        let mut coverage = match self.lab.as_ref()? {
+            LabReport::Search(search) => {
+                let unknown = search.unknown.len() as u64;
+                let mut coverage = Coverage::given(Judge::Runs, search.seeds)
+                    .decided(search.seeds.saturating_sub(unknown))
+                    .with_extent(counted(search.operations, "operation"));
+                coverage.omit(unknown, "undecided", OmissionEffect::Unknown);
+                let unjudged = search.unjudged.as_ref().map_or(0, |unjudged| unjudged.seeds);
+                coverage.name(unjudged, "run", "without a check of the history");
+                coverage
+            }
+            LabReport::Exhaustive(search) if search.found.is_none() => {
+                let mut coverage = all_decided(Judge::Runs, search.runs).with_extent(counted(search.states, "state"));
+                if !search.complete {
+                    coverage.note(format!("none longer than {}", counted(search.steps, "step")), Named);
+                }
+                coverage
+            }
+            // A sweep measures, and has a verdict only if a run fails.
+            LabReport::Sweep(sweep) if sweep.rows.iter().any(|row| row.failed > 0) => {
+                all_decided(Judge::Runs, sweep.rows.iter().map(|row| row.seeds).sum())
+            }
+            _ => return None,
+        };
+
+        for cause in self.results.iter().filter_map(|result| result.cause.as_ref()) {
+            coverage.note(&cause.detail, OmissionEffect::Unknown);
+        }
+        Some(coverage)
+    }
+
+    fn of_expectations(&self) -> Option<Coverage> {
+        // The other kinds have the coverage of their judges, except in a report of the released form.
+        let has_other_judges = !self.gate.as_ref()?.coverage.is_empty();
+        let is_own = |each: &&Expectation| each.kind == ExpectationKind::Configured || !has_other_judges;
+        let all: Vec<&Expectation> = self.expectations().iter().filter(is_own).collect();
+        all.first()?;
+
+        let undecided = all.iter().filter(|each| each.answer != Answer::Holds && !each.is_excusable());
+        let decided = all.len() - undecided.clone().count();
+        let mut coverage = Coverage::given(Judge::Expectations, all.len() as u64).decided(decided as u64);
+        let states = undecided.map(|each| {
+            let state = if each.answer == Answer::Empty { "without data" } else { "unknown" };
+            (state.to_owned(), OmissionEffect::of(each.answer))
+        });
+        omit_each(&mut coverage, states);
+
+        for condition in BTreeSet::from_iter(all.iter().filter_map(|each| each.condition.as_ref())) {
+            coverage.note(format!("only {condition}"), Named);
+        }
+        Some(coverage)
+    }
+
+    /// Traces alone have no verdict, but a gate always has one.
+    fn of_findings(&self) -> Option<Coverage> {
+        let summary = self.analysis.summary.filter(|summary| summary.spans > 0)?;
+        if self.fail_on.is_none() && self.gate.is_none() {
+            return None;
+        }
+        let mut coverage = all_decided(Judge::Findings, summary.traces).with_extent(counted(summary.spans, "span"));
+
+        let orphans = self.analysis.findings.iter().filter(|finding| finding.rule == Finding::ORPHANS);
+        coverage.name(orphans.map(|finding| finding.count).sum(), "span", "with a missing parent");
+        if self.fail_on.is_none() && self.results.is_empty() && self.expectations().is_empty() {
+            coverage.note("no finding can fail the gate", Accepted);
+        }
+        Some(coverage)
+    }
+
+    fn of_changes(&self) -> Option<Coverage> {
+        let diff = self.diff.as_ref().filter(|_| self.fail_on.is_some())?;
+        let mut coverage = all_decided(Judge::Changes, diff.base.traces + diff.head.traces);
+
+        for (kind, state) in [(ChangeKind::Vanished, "only in the base"), (ChangeKind::New, "only in the head")] {
+            let calls = diff.calls.iter().filter(|call| call.kind == kind && call.caller.is_none());
+            coverage.name(calls.count() as u64, "operation", state);
+        }
+        Some(coverage)
+    }
+
+    fn of_inputs(&self) -> Coverage {
+        let mut coverage = Coverage::given(Judge::Inputs, 0);
+        if self.analysis.summary.is_some_and(|summary| summary.spans == 0) {
+            coverage.note("nothing to analyze", Empty);
+        }
+
+        let (vacant, others): (Vec<&InputAccount>, Vec<&InputAccount>) =
+            self.inputs.iter().partition(|input| matches!(input.ignored_by.as_deref(), Some(EMPTY_FOLDER | EMPTY_RUN)));
+        if !vacant.is_empty() {
+            coverage.note(format!("{} without data", counted(vacant.len() as u64, "folder")), Empty);
+        }
+
+        // A judge that can't do without these parts has a gap, a cause or an unknown result for them.
+        let read = others.iter().filter(|input| input.state == InputState::Read);
+        coverage.name(read.clone().map(|input| input.skipped.total()).sum(), "piece", "of the input skipped");
+        coverage.name(read.filter(|input| input.is_barren()).count() as u64, "input", "without data");
+        coverage.name(others.iter().filter(|input| input.is_passed_over()).count() as u64, "file", "ignored");
+        if self.repairs.iter().any(|repair| repair.id == Completeness::SAMPLING) {
+            coverage.note("the traces are sampled", Named);
+        }
+        if let Some(filtered) = &self.filtered {
+            let unselected = filtered.read.spans.saturating_sub(filtered.matching.spans);
+            coverage.name(unselected, "span", "not selected");
+        }
+
+        let gaps = self.gate.iter().flat_map(|gate| &gate.gaps).filter(|gap| gap.judge.is_none());
+        for (answer, state) in
+            [(Answer::Violated, "failed command"), (Answer::Unknown, "gap"), (Answer::Empty, "missing input")]
+        {
+            if let count @ 1.. = gaps.clone().filter(|gap| gap.answer == answer).count() {
+                coverage.note(counted(count as u64, state), OmissionEffect::of(answer));
+            }
+        }
+
+        let warnings = self.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning).count();
+        if warnings > 0 {
+            coverage.note(counted(warnings as u64, "warning"), Named);
+        }
+        if let Some(Unknown { kind, detail }) = &self.cause {
+            coverage.note(format!("{kind}: {detail}"), OmissionEffect::Unknown);
+        }
+        coverage
+    }
+}
+
+fn is_definite(answer: Answer) -> bool {
+    matches!(answer, Answer::Holds | Answer::Violated)
+}
+
+fn all_decided(judge: Judge, units: u64) -> Coverage {
+    Coverage::given(judge, units).decided(units)
+}
+
+/// Omits one unit for each state, and counts equal ones together.
+fn omit_each(coverage: &mut Coverage, states: impl Iterator<Item = (String, OmissionEffect)>) {
+    let mut counts = BTreeMap::new();
+    for state in states {
+        *counts.entry(state).or_default() += 1;
+    }
+    for ((state, effect), count) in counts {
+        coverage.omit(count, &state, effect);
+    }
+}
