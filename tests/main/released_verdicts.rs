@@ -148,8 +148,9 @@ pub(crate) fn assert_kept(
 
     let expected = corrected();
     let commands = crate::sample::one_in(one_in, pinned(&file).into_keys());
-    let differences: String =
-        commands.par_iter().filter_map(|command| difference(command, &expected[command], &run(command))).collect();
+    let differences = commands.par_iter().filter_map(|command| difference(command, &expected[command], &run(command)));
+    // In the shared pool, commands that wait for a timeout or a database would hold up other tests.
+    let differences: String = rayon::ThreadPoolBuilder::new().build().unwrap().install(|| differences.collect());
     assert!(differences.is_empty(), "fix the code, or give the reason in corrections.toml:\n{differences}");
 }
 
