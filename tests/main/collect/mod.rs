@@ -33,15 +33,15 @@ const PROTOBUF: &str = "content-type: application/x-protobuf\r\n";
 const TRACES: &str = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
 
 /// A running collector.
-struct Collector {
-    process: Child,
+pub(crate) struct Collector {
+    pub(crate) process: Child,
     grpc: String,
     http: String,
     page: String,
     /// What it said before it was listening.
     said: String,
     /// Keeps the pipe open.
-    notes: BufReader<std::process::ChildStderr>,
+    pub(crate) notes: BufReader<std::process::ChildStderr>,
 }
 
 impl Collector {
@@ -67,7 +67,7 @@ impl Collector {
     }
 
     /// Runs a command that takes the arguments of a collector.
-    fn run(command: Command) -> Self {
+    pub(crate) fn run(command: Command) -> Self {
         Self::run_with(command, "http=127.0.0.1:0")
     }
 
@@ -94,7 +94,7 @@ impl Collector {
     }
 
     /// Sends a request over HTTP/1.1; returns the status, the head and the body of the response.
-    fn post(&self, path: &str, headers: &str, body: &[u8]) -> Option<(u16, String, Vec<u8>)> {
+    pub(crate) fn post(&self, path: &str, headers: &str, body: &[u8]) -> Option<(u16, String, Vec<u8>)> {
         post(&self.http, path, headers, body)
     }
 

@@ -1,6 +1,7 @@
 //! The laws that every verdict obeys, each as a seeded test across the verbs.
 
 mod before;
+mod hidden_evidence;
 mod monotonic;
 mod partial;
 #[cfg(target_os = "linux")]

@@ -27,7 +27,7 @@ impl Sql {
     }
 
     /// The first row as a number; 0 without one.
-    pub(super) fn number(&mut self, sql: &str) -> Result<i64, SqlFailure> {
+    pub(crate) fn number(&mut self, sql: &str) -> Result<i64, SqlFailure> {
         Ok(self.rows(sql)?.first().map_or(0, |number| number.parse().unwrap()))
     }
 
@@ -82,7 +82,7 @@ impl Sql {
 }
 
 #[derive(Clone)]
-pub(super) struct Incoming {
+pub(crate) struct Incoming {
     /// `POST /path`.
     pub line: String,
     /// In lowercase.
@@ -90,7 +90,7 @@ pub(super) struct Incoming {
     pub body: String,
 }
 
-pub(super) enum Reply {
+pub(crate) enum Reply {
     Status(u16),
     /// 200.
     Text(String),
@@ -98,13 +98,13 @@ pub(super) enum Reply {
     Sent,
 }
 
-pub(super) struct Application {
+pub(crate) struct Application {
     pub port: u16,
     seen: Arc<Mutex<Vec<Incoming>>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Workers {
+pub(crate) enum Workers {
     One,
     Many,
 }
@@ -121,7 +121,7 @@ struct Server {
 
 impl Application {
     /// A failed statement gives 500. The server ends with the process.
-    pub(super) fn start(
+    pub(crate) fn start(
         database: &Database,
         workers: Workers,
         handler: impl Fn(&mut Sql, &Incoming, &mut TcpStream) -> Result<Reply, SqlFailure> + Send + Sync + 'static,
@@ -148,7 +148,7 @@ impl Application {
         application
     }
 
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }
 

@@ -25,7 +25,7 @@ pub(crate) enum Dialect {
 pub(crate) struct Database {
     dialect: Dialect,
     /// For a user with all rights.
-    url: String,
+    pub(crate) url: String,
     name: &'static str,
     /// For a user with few.
     restricted_url: String,
@@ -83,7 +83,7 @@ fn folder(name: &str) -> PathBuf {
 }
 
 /// A run that records, and waits for Enter.
-struct Recorder {
+pub(crate) struct Recorder {
     child: Child,
     notes: BufReader<ChildStderr>,
     /// `127.0.0.1:PORT`.
@@ -91,14 +91,14 @@ struct Recorder {
 }
 
 /// How a run has ended.
-struct Ending {
-    code: Option<i32>,
-    out: String,
+pub(crate) struct Ending {
+    pub(crate) code: Option<i32>,
+    pub(crate) out: String,
     notes: String,
 }
 
 impl Recorder {
-    fn start(command: &mut Command) -> Self {
+    pub(crate) fn start(command: &mut Command) -> Self {
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         let mut notes = BufReader::new(child.stderr.take().unwrap());
 
@@ -115,7 +115,7 @@ impl Recorder {
     }
 
     /// Sends `POST /path` or the like, with a cookie, and returns the whole response.
-    fn send(&self, request: &str, body: &str) -> String {
+    pub(crate) fn send(&self, request: &str, body: &str) -> String {
         let mut stream = self.connect();
         let headers = format!("Host: {}\r\nCookie: session=not-for-reports\r\nConnection: close", self.address);
         write!(stream, "{request} HTTP/1.1\r\n{headers}\r\nContent-Length: {}\r\n\r\n{body}", body.len()).unwrap();
@@ -129,7 +129,7 @@ impl Recorder {
         drop(self.child.stdin.take());
     }
 
-    fn finish(mut self) -> Ending {
+    pub(crate) fn finish(mut self) -> Ending {
         self.press_enter();
         let output = self.child.wait_with_output().unwrap();
 
