@@ -267,7 +267,7 @@ fn the_recorder_counts_only_where_it_is_wanted_and_never_twice() {
     for verb in [&["analyze"][..], &["races"], &["baseline", "write"], &["baseline", "structure"]] {
         ends_with(0, causet(&folder).args(verb).spawn().unwrap());
     }
-    assert!(expect(0, &folder, &[], record).contains("compared 2 requests of 2 tests"));
+    assert!(expect(0, &folder, &[], record).contains("of 2 requests in 2 tests compared"));
     let lossy = format!(r#"{record}; echo no hook >"$CAUSET_RECORDER_DIR/1.lost""#);
     assert!(expect(3, &folder, &[], &lossy).contains("no hook"));
     assert!(ends_with(2, causet(&folder).args(["baseline", "structure"]).spawn().unwrap()).contains("no hook"));

@@ -59,7 +59,7 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let causes = analysis.root_causes.iter();
     let causes: Vec<_> =
         causes.filter_map(|cause| Some((cause, analysis.finding_of(cause)?, callers(cause, analysis)))).collect();
-    let wordings: Vec<String> = findings.iter().map(|finding| wording(&finding.title)).collect();
+    let wordings: Vec<String> = findings.iter().map(Finding::wording).collect();
     let key = |(at, finding): (usize, &Finding)| {
         let mut explaining =
             causes.iter().filter(|(cause, own, callers)| *own == at || explains(cause, callers, finding));
@@ -93,14 +93,6 @@ fn callers<'a>(cause: &'a RootCause, analysis: &'a Analysis) -> BTreeSet<&'a str
         next.extend(by_callee.remove(callee).into_iter().flatten().filter(|caller| callers.insert(caller)));
     }
     callers
-}
-
-/// A title without its numbers, their units, and the way of its example through services. A name may have digits, as `db1` does.
-fn wording(title: &str) -> String {
-    let title = title.rsplit_once(": ").filter(|(_, way)| way.contains('→')).map_or(title, |(rest, _)| rest);
-    let is_number = |word: &str| word.chars().find(|letter| letter.is_alphanumeric()).is_some_and(char::is_numeric);
-    let words = title.split([' ', '(', ')']).filter(|word| !is_number(word));
-    words.filter(|word| !["ns", "µs", "ms", "s", "min"].contains(&word.trim_end_matches(','))).collect()
 }
 
 /// Whether a finding is about the calls in which a cause shows, or about callers that only pass them on.

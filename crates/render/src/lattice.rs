@@ -46,8 +46,7 @@ pub(super) fn guarantees(report: &Report, result: &CheckResult) -> Option<String
 
     let examples =
         report.results.iter().filter(|other| is_limit(result, other)).flat_map(|other| &other.counterexamples);
-    let headlines = examples.filter_map(|example| example.because.first()).filter(|step| step.kind == "anomaly");
-    let anomalies: BTreeSet<&str> = headlines.filter_map(|step| Some(step.text.split_once(": ")?.0)).collect();
+    let anomalies: BTreeSet<&str> = examples.filter_map(|example| example.anomaly()).collect();
 
     let anomalies = Vec::from_iter(anomalies).join(" and ");
     (!anomalies.is_empty())

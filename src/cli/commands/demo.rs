@@ -53,7 +53,7 @@ fn cause(context: &Context) -> Result<Vec<String>, String> {
     if report.analysis.root_causes.is_empty() {
         return Err("the slow rides have no cause".to_owned());
     }
-    first_result(&report.into())
+    first_result(&report)
 }
 
 fn stale_read() -> Result<Vec<String>, String> {

@@ -104,12 +104,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let id = experiment.system.about().entry.id;
         let out = |name: &str| args.out.clone().unwrap_or_else(|| PathBuf::from("causet-simulate").join(name));
         if let Some(steps) = args.exhaustive {
-            return Ok(
-                pipeline::verbs::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context).into()
-            );
+            return Ok(pipeline::verbs::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context));
         }
         if let Some(text) = &args.sweep {
-            return sweep(&experiment, text, args, context).map(Report::from);
+            return sweep(&experiment, text, args, context);
         }
         let options = |out| SimulateOptions { shrink: args.shrink, out: Some(out) };
         let mut report = match &args.seeds {
@@ -121,7 +119,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
                     true => Experiment::hard(experiment.system, seed, experiment.mutant),
                     false => Experiment { seed, ..experiment.clone() },
                 };
-                pipeline::verbs::simulate_seeds(of, seeds.clone(), &options(out(id)), context).into()
+                pipeline::verbs::simulate_seeds(of, seeds.clone(), &options(out(id)), context)
             }
         };
         report.next = next(&experiment, &report);

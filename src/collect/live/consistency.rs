@@ -64,7 +64,9 @@ impl Consistency {
 
         let now = now - self.began;
         let extracted = extraction(spans, &self.options.rules, &json_value, Some(&mut self.stream));
-        Counters::add(&self.counters.malformed_operations, extracted.unusable().len() as u64);
+        let malformed = extracted.unusable().len() as u64;
+        Counters::add(&self.counters.malformed_operations, malformed);
+        self.summary.malformed += malformed;
         self.monitor.add(&extracted.history(), |span| spans.span(span as usize).id(), now);
         if extracted.is_sampled && !self.options.lenient {
             self.monitor.miss(now);
@@ -107,6 +109,7 @@ impl Consistency {
         // An export that is sent again must not look like operations that were checked.
         self.summary.operations = (self.summary.operations + counts.accepted).saturating_sub(counts.repeated);
         self.summary.early += counts.early;
+        self.summary.dropped += counts.unchecked;
         let report = |event| {
             let message = match event {
                 MonitorEvent::Report(report) => return Some(report),
@@ -134,11 +137,12 @@ impl Consistency {
         let mut summary = std::mem::take(&mut self.summary);
         summary.waiting = self.monitor.waiting(now - self.began);
         if self.counters.has_refused_spans() {
+            summary.undecided = Some(Undecided::MissedSpans);
             self.omit_final_check(Undecided::MissedSpans);
         }
 
         // A violation that stands has decided the run, and would be reported twice.
-        let is_needed = summary.early + summary.waiting > 0 && summary.violations == 0;
+        let is_needed = summary.unchecked() > 0 && summary.violations == 0;
         let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
 
         // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
@@ -146,7 +150,7 @@ impl Consistency {
         let may_be_cut_off = check.may_be_cut_off(now);
         match check.run(&self.options) {
             Ok(FinalVerdict::Holds) => summary.settle(),
-            Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.is_too_short() => {
+            Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {
                 summary.settle();
                 summary.add(&report);
                 summary.assumes_all_spans = may_be_cut_off;

@@ -76,7 +76,10 @@ impl FinalCheck {
         let spans = self.spans?.finish();
 
         // The collector's own context is already stopped.
-        let options = CheckOptions { timeout: options.timeout.or(Some(TIME_LIMIT)), ..options.clone() };
+        let options = CheckOptions {
+            timeout: Some(options.timeout.map_or(TIME_LIMIT, |own| own.min(TIME_LIMIT))),
+            ..options.clone()
+        };
         let Report { mut results, errors, .. } = options.received_spans(&spans, "live", &Context::default());
 
         if results.iter().any(|result| result.answer == Answer::Violated) {

@@ -103,7 +103,7 @@ impl Live {
             Task::Miss => traces.miss(now),
             Task::Judge | Task::End => {
                 let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
-                if let Some(mut news) = news.map(causet_report::outcome::Report::from) {
+                if let Some(mut news) = news {
                     privacy.learn(&snapshot.data.spans);
                     privacy.conceal(&mut news);
                     privacy.forget();

@@ -15,6 +15,10 @@ pub(crate) struct CheckSummary {
     pub(super) operations: u64,
     pub(super) early: u64,
     pub(super) waiting: u64,
+    /// Those that were dropped without a verdict, such as sampled ones. Some of them were never accepted.
+    pub(super) dropped: u64,
+    /// The spans whose operation could not be read.
+    pub(super) malformed: u64,
     /// Why the final check has not decided those either.
     pub(super) undecided: Option<Undecided>,
     /// Whether the final check has reported a violation in a run that may be cut off.
@@ -35,21 +39,33 @@ impl CheckSummary {
 
     /// Notes that the final check has decided the operations that were left.
     pub(super) fn settle(&mut self) {
+        self.operations = self.operations.max(self.dropped);
+        self.dropped = 0;
         self.early = 0;
         self.waiting = 0;
     }
 
-    /// Whether there were operations, but the run was too short to check any.
-    pub(super) fn is_too_short(&self) -> bool {
-        self.operations > 0 && self.early + self.waiting >= self.operations
+    /// Whether there were operations, but none of them was checked.
+    pub(super) fn has_no_verdict(&self) -> bool {
+        self.operations > 0 && self.unchecked() >= self.operations
     }
 
-    /// A run that was too short to check any operation is unknown.
+    /// The number of operations without a verdict.
+    pub(super) fn unchecked(&self) -> u64 {
+        self.early + self.waiting + self.dropped
+    }
+
+    /// A run in which no operation could be checked is unknown.
     pub(crate) fn coverage(&self) -> Coverage {
-        let checked = self.operations.saturating_sub(self.early + self.waiting);
-        let mut coverage = Coverage::given(Judge::Live, self.operations).decided(checked);
+        let checked = self.operations.saturating_sub(self.unchecked());
+        let mut coverage = Coverage::given(Judge::Live, self.operations.max(self.dropped)).decided(checked);
         coverage.omit(self.early, "too close to the start", OmissionEffect::Named);
         coverage.omit(self.waiting, "too close to the end", OmissionEffect::Named);
+        coverage.omit(self.dropped, "dropped by the live check", OmissionEffect::Named);
+        coverage.name(self.malformed, "span", "with a malformed operation");
+        if let Some(reason) = &self.undecided {
+            coverage.note(reason.to_string(), OmissionEffect::Named);
+        }
         coverage
     }
 

@@ -2,6 +2,7 @@
 
 use crate::calls::Family;
 use crate::compare::structure::{TestComparison, TestRuns};
+use crate::pipeline::inputs::blind_spots::BlindSpots;
 use crate::pipeline::{Context, Inputs, fold_traces};
 use crate::units::counted;
 use causet_report::outcome::{Answer, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
@@ -30,14 +31,18 @@ pub(crate) fn diff(
 }
 
 fn read(inputs: &Inputs, context: &Context, report: &mut Report) -> Result<TestRuns, String> {
-    let (runs, data) = fold_traces(inputs, context, TestRuns::default, |runs, spans| {
-        let store = spans.repaired().store;
-        runs.merge(TestRuns::new(&store, &Family::new(&store)));
-        Ok(())
-    })?;
+    let ((runs, unseen), data) =
+        fold_traces(inputs, context, <(TestRuns, BlindSpots)>::default, |(runs, unseen), spans| {
+            let repaired = spans.repaired();
+            let family = Family::new(&repaired.store);
+            unseen.add(&repaired, &family);
+            runs.merge(TestRuns::new(&repaired.store, &family));
+            Ok(())
+        })?;
 
     data.note_histories(context);
     report.append(data.new_report("diff"));
+    unseen.name_in(report);
     Ok(runs)
 }
 
@@ -108,7 +113,7 @@ fn coverage(comparison: &TestComparison, head: &TestRuns) -> Coverage {
     let mut coverage = Coverage::given(Judge::Tests, ran + absent_tests).decided(tests).with_extent(extent);
 
     coverage.omit(new_tests, "new", OmissionEffect::Named);
-    coverage.omit(absent_tests, "did not run", OmissionEffect::Named);
+    coverage.omit(absent_tests, "not in this run", OmissionEffect::Named);
     coverage.omit(incomplete_tests, "with a missing span", OmissionEffect::Named);
     coverage.omit(
         ran.saturating_sub(tests + new_tests + incomplete_tests),

@@ -2,7 +2,7 @@
 
 use super::fold_traces;
 use crate::calls::Family;
-use crate::pipeline::inputs::repair::repairs_of;
+use crate::pipeline::inputs::blind_spots::BlindSpots;
 use crate::pipeline::{Context, Inputs, RaceOptions};
 use causet_races::RecordedRequests;
 use causet_report::outcome::{InputError, Report};
@@ -11,17 +11,18 @@ use causet_report::outcome::{InputError, Report};
 /// possible. Spans that exceed the memory limit of the context go to temporary files.
 pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> Report {
     let recorded =
-        fold_traces(inputs, context, <(RecordedRequests, Vec<_>)>::default, |(recording, repairs), spans| {
+        fold_traces(inputs, context, <(RecordedRequests, BlindSpots)>::default, |(recording, unseen), spans| {
             let repaired = spans.repaired();
-            repairs.extend(repairs_of(&repaired));
-            recording.merge(options.record(&repaired.store, &Family::new(&repaired.store), context));
+            let family = Family::new(&repaired.store);
+            unseen.add(&repaired, &family);
+            recording.merge(options.record(&repaired.store, &family, context));
             Ok(())
         });
     let (recording, mut report, spans) = match recorded {
-        Ok(((recording, repairs), data)) => {
+        Ok(((recording, unseen), data)) => {
             data.note_histories(context);
             let mut report = data.new_report("races");
-            report.add_repairs(repairs);
+            unseen.name_in(&mut report);
             // A page shows the traces of the races.
             (recording, report, context.has_page().then_some(data.spans))
         }

@@ -51,7 +51,7 @@ impl Run<'_> {
                 match &mut totals {
                     Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
                     None if context.shows_tables() => {
-                        overview = Some(causet_analyses::overview::overview(store, graph))
+                        overview = Some(causet_analyses::overview::overview(store, graph));
                     }
                     None => overview = Some(causet_analyses::overview::totals(store)),
                 }

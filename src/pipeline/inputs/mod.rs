@@ -3,6 +3,7 @@
 //! `merged` follows a file that the collector has merged away. `pushdown` reads only the traces of a filter, by the index of a
 //! Parquet file.
 
+pub(super) mod blind_spots;
 pub(crate) mod kept;
 pub(super) mod logs;
 pub(super) mod merged;

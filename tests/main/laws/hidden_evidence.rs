@@ -216,7 +216,7 @@ impl Trial {
             Sampled => harmless.iter_mut().for_each(|span| span.state = HALF_SAMPLED),
             LostParents => evidence.retain(|span| span.parent != 0),
             LostStatements => {
-                evidence.iter_mut().for_each(|span| span.attributes.retain(|(key, _)| *key != "db.statement"))
+                evidence.iter_mut().for_each(|span| span.attributes.retain(|(key, _)| *key != "db.statement"));
             }
             _ => {}
         }

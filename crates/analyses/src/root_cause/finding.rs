@@ -67,7 +67,7 @@ fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
         severity: Severity::Low,
         title: format!("{place}{title}"),
         count,
-        fingerprint: Finding::fingerprint_of_cause(rule, &cause),
+        fingerprint: cause.fingerprint(rule),
         instance: cause.instance,
         fault: cause.fault,
         span: SpanRef { service: cause.service, operation: cause.operation.unwrap_or_default(), ..first },

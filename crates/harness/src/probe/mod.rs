@@ -5,8 +5,6 @@
 //! error is a certain failure only if the request that would take effect was never sent, or the server's documentation
 //! says so.
 
-#![expect(clippy::disallowed_methods, reason = "real servers need a real clock")]
-
 mod database;
 mod etcd;
 mod identity;

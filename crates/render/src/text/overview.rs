@@ -125,9 +125,7 @@ fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used, findings): 
             0 => 0,
             _ => title + each * rows + usize::from(rows < all),
         });
-        let verdict =
-            report.ruling().ground().map(|ground| ("? unknown  ".len() + ground.chars().count()).div_ceil(look.width));
-        lines.chain(verdict).sum()
+        lines.sum()
     };
     let mut rows = [1, 0, 3.min(parts[2].1), 0, 1.min(parts[4].1), 0, 0, 0];
     loop {
@@ -147,7 +145,7 @@ fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used, findings): 
 
 // ---- tables ----------------------------------------------------------------------------------------------------
 
-/// Number of lines of the suggested commands, which may be wider than the terminal.
+/// Number of lines of the suggested commands and the verdict, which may be wider than the terminal.
 pub(crate) fn next_lines(report: &Report, look: &Look) -> usize {
     let lines = report.next.iter().map(|command| ("next: ".len() + command.chars().count()).div_ceil(look.width));
     let verdict =

@@ -29,6 +29,7 @@ macro_rules! mirror {
 
 mod analysis;
 mod gate;
+mod labels;
 mod report;
 
 pub use analysis::{Analysis, Bottleneck, Finding, Tables};

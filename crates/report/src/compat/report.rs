@@ -79,7 +79,9 @@ impl Report {
     pub fn answers(&self) -> impl Iterator<Item = Answer> + '_ {
         let inner = self.inner();
         let gaps = inner.gate.iter().flat_map(|gate| &gate.gaps).map(|gap| gap.answer);
-        let listed: Vec<Answer> = inner.judged().chain(gaps).collect();
+        let has_threshold = inner.fail_on.is_some() && (inner.analysis.summary.is_some() || inner.diff.is_some());
+        let findings = has_threshold.then(|| if inner.reaches_threshold() { Answer::Violated } else { Answer::Holds });
+        let listed: Vec<Answer> = inner.judged().chain(gaps).chain(findings).collect();
 
         let others: Vec<Answer> = inner.ruling().answers().filter(|answer| !listed.contains(answer)).collect();
         listed.into_iter().chain(others)
@@ -202,6 +204,22 @@ impl PartialEq for Unreleased {
     }
 }
 
+/// Gives a coverage its gaps back. A program sees only those, so one that has removed them has accepted the omissions.
+fn restore(mut coverage: Coverage, gate: &mut outcome::Gate) {
+    let mut has_gap = false;
+    for own in coverage.gaps("") {
+        if let Some(gap) = gate.gaps.iter_mut().find(|gap| gap.message == own.message) {
+            gap.judge = own.judge;
+            has_gap = true;
+        }
+    }
+
+    if !has_gap && !coverage.is_sufficient() {
+        coverage.accept_omissions();
+    }
+    gate.coverage.push(coverage);
+}
+
 /// Converts between the inner report and [`FullReport`], which have these sections in common.
 macro_rules! mirror_sections {
     ($($section:ident),*) => {
@@ -219,12 +237,10 @@ macro_rules! mirror_sections {
 
         impl From<FullReport> for outcome::Report {
             fn from(full: FullReport) -> Self {
-                let Unreleased { mut coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
+                let Unreleased { coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
                 let mut inner = Self::from(full.report);
                 if let Some(gate) = &mut inner.gate {
-                    // The gaps that a program sees, and may remove, decide the verdict.
-                    coverage.iter_mut().for_each(Coverage::accept_omissions);
-                    gate.coverage = coverage;
+                    coverage.into_iter().for_each(|coverage| restore(coverage, gate));
                 }
                 Self { $($section: full.$section,)* exhibits, glance, has_overlapping_writes, ..inner }
             }

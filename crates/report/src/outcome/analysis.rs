@@ -43,7 +43,7 @@ impl Analysis {
 
     /// The position of the finding that reports a cause. An unlikely cause has none.
     pub fn finding_of(&self, cause: &RootCause) -> Option<usize> {
-        let wanted = Finding::fingerprint_of_cause(Finding::CAUSE, cause);
+        let wanted = cause.fingerprint(Finding::CAUSE);
         self.findings.iter().position(|finding| finding.fingerprint == wanted && cause.confidence > Confidence::Low)
     }
 }

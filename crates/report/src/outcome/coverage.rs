@@ -29,6 +29,8 @@ pub enum Judge {
     Expectations,
     /// The detectors. It counts traces.
     Findings,
+    /// A gate that no finding can fail. It counts the traces that it has read.
+    Traces,
     /// The comparison of two groups. It counts the traces of both.
     Changes,
     /// The comparison of structure by handler. It counts handlers.
@@ -173,8 +175,10 @@ impl Coverage {
         let accounted = self.decided + self.rest.iter().map(|omission| omission.count).sum::<u64>();
         whole.omit(self.given.saturating_sub(accounted), "unaccounted for", OmissionEffect::Unknown);
 
-        let would_pass = whole.rest.iter().all(|omission| omission.effect == OmissionEffect::Named);
-        if self.decided == 0 && would_pass && self.judge != Judge::Inputs {
+        let is_withheld = whole.rest.iter().any(|omission| omission.effect.answer().is_some());
+        let is_accepted = whole.rest.iter().any(|omission| omission.effect == OmissionEffect::Accepted)
+            && whole.rest.iter().all(|omission| omission.effect == OmissionEffect::Accepted || omission.count == 0);
+        if self.decided == 0 && !is_withheld && !is_accepted && self.judge != Judge::Inputs {
             match self.given {
                 0 => whole.note(format!("there is no {}", self.unit()), OmissionEffect::Empty),
                 _ => whole.note(format!("no {} was decided", self.unit()), OmissionEffect::Unknown),
@@ -200,6 +204,7 @@ impl Coverage {
         };
         let verb = match self.judge {
             Judge::Findings | Judge::Races => "examined",
+            Judge::Traces => "read",
             Judge::Changes | Judge::Handlers | Judge::Tests => "compared",
             Judge::Live | Judge::Runs => "checked",
             Judge::Checks | Judge::Expectations | Judge::Pairs | Judge::Inputs => "decided",
@@ -218,7 +223,7 @@ impl Coverage {
             Judge::Live => "operation",
             Judge::Runs => "run",
             Judge::Expectations => "expectation",
-            Judge::Findings | Judge::Changes => "trace",
+            Judge::Findings | Judge::Traces | Judge::Changes => "trace",
             Judge::Handlers => "handler",
             Judge::Tests => "test",
             Judge::Races => "request",

@@ -87,6 +87,12 @@ impl Report {
         if let Some(fields) = self.condition(decided) {
             coverage.note(format!("only {fields}"), Named);
         }
+        let servers =
+            self.run.iter().filter(|run| run.coverage.unattributed == 0).flat_map(|run| &run.coverage.servers);
+        let silent: Vec<&str> = servers.filter(|server| server.ok == 0).map(|server| &*server.name).collect();
+        if !silent.is_empty() {
+            coverage.note(format!("no operation succeeded at {}", silent.join(", ")), Named);
+        }
         if self.simulation().is_some_and(|simulation| simulation.unjudged.is_some()) {
             coverage.note("the history was not checked", Named);
         }
@@ -123,6 +129,9 @@ impl Report {
         for cause in self.results.iter().filter_map(|result| result.cause.as_ref()) {
             coverage.note(&cause.detail, OmissionEffect::Unknown);
         }
+        if self.results.iter().any(|result| !result.counts) {
+            coverage.accept_omissions();
+        }
         Some(coverage)
     }
 
@@ -154,7 +163,8 @@ impl Report {
         if self.fail_on.is_none() && self.gate.is_none() {
             return None;
         }
-        let mut coverage = all_decided(Judge::Findings, summary.traces).with_extent(counted(summary.spans, "span"));
+        let judge = if self.fail_on.is_some() { Judge::Findings } else { Judge::Traces };
+        let mut coverage = all_decided(judge, summary.traces).with_extent(counted(summary.spans, "span"));
 
         let orphans = self.analysis.findings.iter().filter(|finding| finding.rule == Finding::ORPHANS);
         coverage.name(orphans.map(|finding| finding.count).sum(), "span", "with a missing parent");
@@ -177,7 +187,7 @@ impl Report {
 
     fn of_inputs(&self) -> Coverage {
         let mut coverage = Coverage::given(Judge::Inputs, 0);
-        if self.analysis.summary.is_some_and(|summary| summary.spans == 0) {
+        if self.errors.is_empty() && self.analysis.summary.is_some_and(|summary| summary.spans == 0) {
             coverage.note("nothing to analyze", Empty);
         }
 
@@ -190,7 +200,13 @@ impl Report {
         // A judge that can't do without these parts has a gap, a cause or an unknown result for them.
         let read = others.iter().filter(|input| input.state == InputState::Read);
         coverage.name(read.clone().map(|input| input.skipped.total()).sum(), "piece", "of the input skipped");
-        coverage.name(read.filter(|input| input.is_barren()).count() as u64, "input", "without data");
+        if self.cause.is_none() {
+            coverage.name(read.clone().filter(|input| input.is_barren()).count() as u64, "input", "without data");
+        }
+        if read.count() > 0 {
+            let unreadable = others.iter().filter(|input| input.state == InputState::Unreadable);
+            coverage.name(unreadable.count() as u64, "input", "unreadable");
+        }
         coverage.name(others.iter().filter(|input| input.is_passed_over()).count() as u64, "file", "ignored");
         if self.repairs.iter().any(|repair| repair.id == Completeness::SAMPLING) {
             coverage.note("the traces are sampled", Named);
@@ -201,17 +217,18 @@ impl Report {
         }
 
         let gaps = self.gate.iter().flat_map(|gate| &gate.gaps).filter(|gap| gap.judge.is_none());
-        for (answer, state) in
-            [(Answer::Violated, "failed command"), (Answer::Unknown, "gap"), (Answer::Empty, "missing input")]
-        {
-            if let count @ 1.. = gaps.clone().filter(|gap| gap.answer == answer).count() {
-                coverage.note(counted(count as u64, state), OmissionEffect::of(answer));
-            }
+        for (answer, state) in [(Answer::Unknown, "missing data in"), (Answer::Empty, "no data from")] {
+            let places = BTreeSet::from_iter(gaps.clone().filter(|gap| gap.answer == answer).map(|gap| &gap.place));
+            let Some(first) = places.first() else { continue };
+            let more = if places.len() > 1 { format!(" and {} more", places.len() - 1) } else { String::new() };
+            coverage.note(format!("{state} {first}{more}"), OmissionEffect::of(answer));
         }
+        coverage.name(gaps.filter(|gap| gap.answer == Answer::Violated).count() as u64, "command", "failed");
 
+        // Warnings say what a verdict does not, such as that no read returned.
         let warnings = self.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning).count();
         if warnings > 0 {
-            coverage.note(counted(warnings as u64, "warning"), Named);
+            coverage.note(format!("see {}", counted(warnings as u64, "warning")), Named);
         }
         if let Some(Unknown { kind, detail }) = &self.cause {
             coverage.note(format!("{kind}: {detail}"), OmissionEffect::Unknown);

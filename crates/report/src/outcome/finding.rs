@@ -1,6 +1,6 @@
 //! Findings of detectors and the root causes that rankers suspect.
 
-use super::{RootCause, SpanRef, fingerprint};
+use super::SpanRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -74,11 +74,6 @@ impl Finding {
     pub const STRUCTURE: &str = "structure-change";
     /// The rule for spans whose parent is missing.
     pub const ORPHANS: &str = "orphan-spans";
-
-    /// The fingerprint of the finding that reports a cause under a rule.
-    pub fn fingerprint_of_cause(rule: &str, cause: &RootCause) -> String {
-        fingerprint(&[rule, &cause.service, cause.instance.as_deref().unwrap_or_default()])
-    }
 }
 
 /// A number that supports a finding or a root cause.

@@ -38,11 +38,7 @@ impl Gate {
 
     /// Adds what a judge has covered. Whatever withholds its pass is also a gap at `place`, for the formats that list gaps.
     pub fn cover(&mut self, place: &str, coverage: Coverage) {
-        for omission in coverage.omissions() {
-            let Some(answer) = omission.effect.answer() else { continue };
-            let message = omission.detail.unwrap_or(omission.reason);
-            self.gaps.push(Gap { judge: Some(coverage.judge()), ..Gap::new(answer, place, message) });
-        }
+        self.gaps.extend(coverage.gaps(place));
         self.coverage.push(coverage);
     }
 }
@@ -139,6 +135,17 @@ pub struct Gap {
     /// The judge whose coverage has this gap; absent for a gap of the inputs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub judge: Option<Judge>,
+}
+
+impl Coverage {
+    /// The omissions that withhold the pass.
+    pub(crate) fn gaps(&self, place: &str) -> Vec<Gap> {
+        let gaps = self.omissions().into_iter().filter_map(|omission| {
+            let gap = Gap::new(omission.effect.answer()?, place, omission.detail.unwrap_or(omission.reason));
+            Some(Gap { judge: Some(self.judge()), ..gap })
+        });
+        gaps.collect()
+    }
 }
 
 impl Gap {

@@ -4,6 +4,7 @@
 //! be saved, read back, merged and compared. The JSON report and its schema are derived from these types.
 
 mod analysis;
+mod annotate;
 mod change;
 mod check;
 mod completeness;

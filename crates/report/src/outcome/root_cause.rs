@@ -138,3 +138,11 @@ impl TimeWindow {
         }
     }
 }
+
+impl RootCause {
+    /// The fingerprint of the finding that reports it under a rule.
+    #[doc(hidden)]
+    pub fn fingerprint(&self, rule: &str) -> String {
+        super::fingerprint(&[rule, &self.service, self.instance.as_deref().unwrap_or_default()])
+    }
+}

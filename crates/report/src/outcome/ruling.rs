@@ -31,7 +31,9 @@ impl Ruling {
         if answers.is_empty() && coverage.iter().any(|coverage| coverage.judge() != Judge::Inputs) {
             answers.insert(Answer::Holds);
         }
-        Self { answers, coverage: coverage.into_iter().map(Coverage::completed).collect() }
+        // Without a verdict, there is nothing to limit.
+        let coverage = coverage.into_iter().filter(|_| !answers.is_empty()).map(Coverage::completed).collect();
+        Self { answers, coverage }
     }
 
     /// The verdict; `None` if nothing was judged, such as traces without a severity threshold.
@@ -63,7 +65,6 @@ impl Ruling {
 
     /// What was decided, and then what was not; `None` without a verdict, or if an error came before any judge.
     pub fn ground(&self) -> Option<String> {
-        self.answer()?;
         let decided = self.coverage.iter().filter_map(Coverage::what_was_decided);
         let omitted = self.coverage.iter().flat_map(Coverage::omissions).map(|omission| omission.reason);
 

@@ -345,7 +345,7 @@ impl Arguments {
             Err(message) => {
                 let mut report = Report::new(VERB);
                 report.errors.push(InputError { path: cluster.name(), position: None, message });
-                return report.into();
+                return report;
             }
         };
         let mut remarks = Vec::new();

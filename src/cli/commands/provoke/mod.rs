@@ -9,7 +9,9 @@ use crate::cli::{job, limits, output};
 use crate::pipeline::{Context, Done};
 use crate::probe::DatabaseUrl;
 use causet_provoke::{Observer, Provocation, ProvokeError, ScratchDatabase, SearchOptions, SearchedPairs};
-use causet_report::outcome::{Answer, Gap, Gate, InputError, Report, Severity, Unknown, Warning};
+use causet_report::outcome::{
+    Answer, Coverage, Gap, Gate, InputError, Judge, OmissionEffect, Report, Severity, Unknown, Warning,
+};
 use std::net::SocketAddr;
 use traffic::Traffic;
 
@@ -226,6 +228,12 @@ fn note_search(report: &mut Report, searched: SearchedPairs, args: &Arguments) {
             add_gap(report, Answer::Empty, NAME, why_no_pair(coverage.recorded_requests, &routes));
         }
         None => {}
+    }
+
+    if !args.pair.is_empty() {
+        let mut others = Coverage::given(Judge::Inputs, 0);
+        others.note("the other pairs were not selected", OmissionEffect::Accepted);
+        report.gate.get_or_insert_default().cover(NAME, others);
     }
 
     causet_provoke::add_pairs(report, pairs, args.fail_on);
