@@ -67,6 +67,7 @@ impl Consistency {
         let malformed = extracted.unusable().len() as u64;
         Counters::add(&self.counters.malformed_operations, malformed);
         self.summary.malformed += malformed;
+        self.summary.is_sampled |= extracted.is_sampled;
         self.monitor.add(&extracted.history(), |span| spans.span(span as usize).id(), now);
         if extracted.is_sampled && !self.options.lenient {
             self.monitor.miss(now);

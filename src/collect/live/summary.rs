@@ -19,6 +19,7 @@ pub(crate) struct CheckSummary {
     pub(super) dropped: u64,
     /// The spans whose operation could not be read.
     pub(super) malformed: u64,
+    pub(super) is_sampled: bool,
     /// Why the final check has not decided those either.
     pub(super) undecided: Option<Undecided>,
     /// Whether the final check has reported a violation in a run that may be cut off.
@@ -63,6 +64,9 @@ impl CheckSummary {
         coverage.omit(self.waiting, "too close to the end", OmissionEffect::Named);
         coverage.omit(self.dropped, "dropped by the live check", OmissionEffect::Named);
         coverage.name(self.malformed, "span", "with a malformed operation");
+        if self.is_sampled {
+            coverage.note("the traces are sampled", OmissionEffect::Named);
+        }
         if let Some(reason) = &self.undecided {
             coverage.note(reason.to_string(), OmissionEffect::Named);
         }
