@@ -2,11 +2,11 @@
 
 use super::topics::{self, Topic};
 use crate::compare::structure::STRUCTURE_CHANGE;
-use crate::detect::{self, Detector, Threshold};
 use crate::node::{Mutant, SystemInfo};
 use crate::registry::Entry;
 use crate::sim::faults::{self, Fault};
 use crate::{algorithms, extract, formats, report, root_cause};
+use causet_analyses::detect::{self, Detector, Threshold};
 use causet_checkers::models::ModelEntry;
 use std::fmt::Write;
 
@@ -46,7 +46,7 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
         pages: || {
             root_cause::RANKERS
                 .iter()
-                .chain([&root_cause::FINDING, &root_cause::PASSING, &STRUCTURE_CHANGE])
+                .chain([&root_cause::FINDING, &root_cause::PASSING, &detect::FAULTY_SERVER, &STRUCTURE_CHANGE])
                 .map(|entry| page(entry, ""))
                 .collect()
         },
@@ -60,7 +60,7 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
 pub(in crate::cli) fn rules() -> Vec<Entry> {
     properties()
         .chain(detect::ALL.iter().map(|detector| detector.entry))
-        .chain([root_cause::FINDING, root_cause::PASSING, STRUCTURE_CHANGE])
+        .chain([root_cause::FINDING, root_cause::PASSING, detect::FAULTY_SERVER, STRUCTURE_CHANGE])
         .collect()
 }
 

@@ -20,6 +20,7 @@ mod docs;
 mod etcd;
 mod explore;
 mod false_passes;
+mod faulty_servers;
 mod field;
 mod front_door;
 mod fuzzing;

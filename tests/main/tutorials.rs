@@ -220,6 +220,14 @@ fn from_a_cluster_file_to_a_stale_read() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn from_servers_to_their_fault_and_a_gate() {
+    if !crate::lacks(&["redis-cli"]) {
+        follow("servers", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    }
+}
+
+#[test]
 fn each_tutorial_has_a_test_and_is_short() {
     let source = fs::read_to_string(file!()).unwrap();
     for path in fs::read_dir("docs/tutorials").unwrap().map(|entry| entry.unwrap().path()) {

@@ -1,15 +1,16 @@
-//! Measures how often the root-cause analysis names the node that a simulated fault affects.
+//! Measures how often `causet analyze` names the server that a simulated fault affects.
 //!
-//! Each trial runs a system twice with the same seed, without faults and with one, and compares the traces.
+//! Each trial runs a system with one fault, and analyzes its traces without a reference.
 
 use super::{Experiment, FaultChoice};
 use crate::calls::Family;
+use crate::diagnosis::sealed_traces;
 use crate::formats::json_text;
 use crate::node::{NodeId, System};
-use crate::outcome::RootCause;
-use crate::root_cause::{Traffic, suspects};
+use crate::outcome::{Analysis, Confidence, RootCause};
 use crate::sim::{Recording, SECOND, Schedule, When, Window, faults, simulate};
-use crate::store::StoreBuilder;
+use crate::store::{SpanStore, StoreBuilder};
+use causet_analyses::{detect, root_cause};
 
 /// The faults of a node, each with the id of the simulated fault and its strength.
 pub static FAULTS: &[(&str, &str, f64)] = &[
@@ -19,19 +20,23 @@ pub static FAULTS: &[(&str, &str, f64)] = &[
     ("slow disk", "slow-disk", 30.0),
     ("pause", "pause", 1.0),
     ("crash", "crash", 1.0),
+    ("partition", "partition", 1.0),
+    ("one-way", "one-way", 1.0),
 ];
 
-/// The number of operations of a run: clients sometimes try a random server, so that each server gets dozens of requests.
-const OPERATIONS: u64 = 4_000;
-/// The time in which the clients call them, and the part of it with the fault: a leader is elected before.
-const ACTIVE: u64 = 60 * SECOND;
+/// The number of operations of a run, and the time in which the clients call them.
+const OPERATIONS: u64 = 500;
+const ACTIVE: u64 = 10 * SECOND;
+/// When the fault is active: a leader is elected before.
+#[doc(hidden)]
+pub const FAULTY: std::ops::Range<u64> = 4 * SECOND..7 * SECOND;
 
 /// The result of a trial.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Trial {
     /// The affected node.
     pub node: String,
-    /// Whether it is the first suspect.
+    /// Whether it is the first likely cause, or, without one, the first faulty server.
     pub is_first: bool,
     /// The reported suspects, the most likely first.
     pub suspects: Vec<RootCause>,
@@ -40,39 +45,56 @@ pub struct Trial {
 /// Injects a fault into one server, which the seed chooses; nothing if the system does not tolerate this fault, or if it
 /// never acts, such as a slow disk of a server that does not write.
 pub fn locate(system: &'static dyn System, (fault, amount): (&str, f64), seed: u64) -> Option<Trial> {
+    faulty_run(system, (fault, amount), seed).map(|run| analyzed(run, true))
+}
+
+/// Analyzes a run without anything that gives its fault away.
+#[doc(hidden)]
+pub fn analyzed(FaultyRun { node, spans }: FaultyRun, with_events: bool) -> Trial {
+    let spans = sealed_traces(&spans, with_events);
+    let family = Family::new(&spans);
+    let mut analysis = Analysis::default();
+    root_cause::compare_with_findings(&spans, &family, None, &mut analysis);
+    analysis.servers = detect::server_account(&spans, &family, &detect::Settings::default());
+    detect::blame_servers(&mut analysis);
+
+    let likely = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
+    let mut named =
+        likely.map(|cause| &cause.instance).chain(analysis.server_faults().iter().map(|fault| &fault.instance));
+    let is_first = named.next().is_some_and(|first| first.as_ref() == Some(&node));
+    Trial { node, is_first, suspects: analysis.root_causes }
+}
+
+/// The traces of a run, and its faulty server.
+#[doc(hidden)]
+pub struct FaultyRun {
+    pub node: String,
+    pub spans: SpanStore,
+}
+
+/// The run of a trial.
+#[doc(hidden)]
+pub fn faulty_run(system: &'static dyn System, (fault, amount): (&str, f64), seed: u64) -> Option<FaultyRun> {
     let fault = faults::by_id(fault).filter(|fault| system.about().tolerates.contains(&fault.entry.id))?;
-    let experiment = |windows: Vec<Window>| Experiment {
-        operations: OPERATIONS,
-        active_ns: ACTIVE,
-        faults: FaultChoice::Windows(Schedule { windows }, false),
-        ..Experiment::new(system, seed)
-    };
     let node = NodeId((seed % u64::from(system.about().servers)) as u16);
     let window = Window {
         fault: fault.entry.id,
         nodes: vec![node],
         role: None,
-        when: When::At(SECOND),
-        duration_ns: ACTIVE - SECOND,
+        when: When::At(FAULTY.start),
+        duration_ns: FAULTY.end - FAULTY.start,
         amount,
     };
-    let [(normal, _), (now, acted)] = [Vec::new(), vec![window]].map(|windows| traffic(&experiment(windows)));
-    if acted == 0 {
-        return None;
-    }
-    let node = experiment(Vec::new()).cluster().name(node).to_string();
-    let suspects = suspects(&normal, &now);
-    let is_first = suspects.first().is_some_and(|first| first.instance.as_ref() == Some(&node));
-    Some(Trial { node, is_first, suspects })
-}
+    let experiment = Experiment {
+        operations: OPERATIONS,
+        active_ns: ACTIVE,
+        faults: FaultChoice::Windows(Schedule { windows: vec![window] }, false),
+        ..Experiment::new(system, seed)
+    };
 
-/// The traffic of a run, and how often faults acted.
-fn traffic(experiment: &Experiment) -> (Traffic, u64) {
-    let run = simulate(experiment.system, &experiment.config(Recording::Full));
-    let mut store = StoreBuilder::new();
-    if let Some(record) = &run.observed.record {
-        record.export(experiment.system.about().entry.id, json_text, &mut store);
-    }
-    let store = store.finish();
-    (Traffic::new(&store, &Family::new(&store)), run.faults.iter().map(|fault| fault.activations).sum())
+    let run = simulate(system, &experiment.config(Recording::Full));
+    let record = run.observed.record.as_ref().filter(|_| run.faults.iter().any(|fault| fault.activations > 0))?;
+    let mut spans = StoreBuilder::new();
+    record.export(system.about().entry.id, json_text, &mut spans);
+    Some(FaultyRun { node: experiment.cluster().name(node).to_string(), spans: spans.finish() })
 }

@@ -182,7 +182,7 @@ pub(super) fn cases(report: &Report) -> Vec<Case<'_>> {
     let findings = &report.analysis.findings;
     all.extend(findings.iter().map(|finding| of_finding(report, finding)));
     let limit = report.fail_on.filter(|_| report.diff.is_none());
-    if let Some(limit) = limit.filter(|limit| findings.iter().all(|each| each.severity < *limit)) {
+    if let Some(limit) = limit.filter(|limit| findings.iter().all(|each| !each.reaches(*limit))) {
         let name = format!("no finding of severity {limit} or above");
         all.push(plain("findings", "findings", name, Answer::Holds, String::new()));
     }
@@ -482,7 +482,7 @@ pub(super) fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
 
 fn of_pair<'a>(report: &'a Report, pair: &'a ProvokedPair) -> Case<'a> {
     let answer = match pair.outcome {
-        PairOutcome::WrongData | PairOutcome::Error => Answer::Violated,
+        _ if pair.race.is_some() => Answer::Violated,
         PairOutcome::Serializable => Answer::Holds,
         _ => Answer::Unknown,
     };
@@ -557,7 +557,7 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
     let SpanRef { service, operation, .. } = span;
     let group = if rule == Finding::STRUCTURE { "changes" } else { "findings" };
     let mut facts = String::new();
-    for evidence in &finding.evidence {
+    for evidence in finding.evidence.iter().filter(|number| number.name != Finding::INFORMATIONAL) {
         put!(
             facts,
             "{}: {}",
@@ -572,8 +572,8 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
     Case {
         weight: match report.excuse(&finding.fingerprint) {
             Some(excuse) => Weight::Excused(excuse),
-            None if report.fail_on.is_some_and(|limit| *severity >= limit) => Weight::Counts,
-            None if report.fail_on.is_none() && report.gate.is_none() => Weight::Found,
+            None if report.fail_on.is_some_and(|limit| finding.reaches(limit)) => Weight::Counts,
+            None if report.fail_on.is_none() && report.gate.is_none() && !finding.is_informational() => Weight::Found,
             None => Weight::Tolerated,
         },
         severity: *severity,

@@ -61,11 +61,20 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
         causes.filter_map(|cause| Some((cause, analysis.finding_of(cause)?, callers(cause, analysis)))).collect();
     let wordings: Vec<String> = findings.iter().map(Finding::wording).collect();
     let key = |(at, finding): (usize, &Finding)| {
-        let mut explaining =
-            causes.iter().filter(|(cause, own, callers)| *own == at || explains(cause, callers, finding));
+        let follows_fault = |cause: &RootCause| {
+            let is_client = analysis.servers.iter().any(|servers| servers.clients.contains(&finding.span.service));
+            let is_symptom =
+                OF_SYMPTOMS.contains(&&*finding.rule) && (is_client || finding.span.service == cause.service);
+            is_symptom && analysis.fault_of(cause).is_some()
+        };
+        let mut explaining = causes
+            .iter()
+            .filter(|(cause, own, callers)| *own == at || follows_fault(cause) || explains(cause, callers, finding));
         match explaining.next() {
             Some((_, cause, _)) => (Key::Cause(*cause), at),
-            None if merged => (Key::Equal(&findings[at].rule, finding.severity, &wordings[at]), at),
+            None if merged && finding.rule != Finding::FAULTY_SERVER => {
+                (Key::Equal(&findings[at].rule, finding.severity, &wordings[at]), at)
+            }
             None => (Key::Alone(at), at),
         }
     };

@@ -5,10 +5,8 @@ use super::values::contains;
 use crate::formats::json_value;
 use causet_checkers::history::Value;
 
-const SERVICES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
-
 pub(super) fn is_service(execution: &Execution<'_>, node: Party) -> bool {
-    SERVICES.contains(&execution.name(node))
+    execution.is_service(node)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,6 +10,7 @@
 //! 4. `ending`, `replicas` and `sums` find where the way of the value ended, which gives the mechanism and the node; `blame`
 //!    chooses the fault. These are judgments, with a confidence.
 //! 5. `story` and `wording` tell what the records show, and `excerpt` cuts it out for a diagram. These are observations.
+//! 6. `misstep` names the step at which the way ended, and the earlier one that it contradicts.
 //!
 //! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
 
@@ -19,26 +20,21 @@ extern crate causet_report;
 mod accesses;
 mod anomaly;
 mod blame;
-mod clocks;
 mod clues;
 mod content;
-mod disturbances;
-mod draft;
 mod ending;
 mod excerpt;
-mod execution;
 mod from_history;
 mod from_journal;
-mod from_spans;
 mod matching;
+mod misstep;
 mod place;
-mod places;
 mod probe;
 mod replicas;
 mod route;
 mod shared_state;
-mod silence;
 mod story;
+mod succession;
 mod sums;
 mod trail;
 mod unreadable;
@@ -53,9 +49,10 @@ use anomaly::Anomaly;
 use causet_checkers::Query;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
+use causet_execution::{disturbances, draft, execution, from_spans, go_on};
 use causet_formats as formats;
 use causet_report::{outcome, units};
-use causet_traces::{calls, store};
+use causet_traces::store;
 use clues::Clues;
 use disturbances::Disturbances;
 use execution::Execution;
@@ -89,7 +86,8 @@ impl<'a> Inquiry<'a> {
     pub fn new(history: &'a History, notes: &'a Sidenotes, records: RunRecords<'a>, stop: &Stop) -> Self {
         let execution = match records {
             RunRecords::Nothing => None,
-            RunRecords::Spans(spans, operations) => from_spans::execution(history, notes, spans, operations, stop),
+            RunRecords::Spans(spans, operations) => matching::spans_of(history, notes, spans, operations, stop)
+                .and_then(|(operations, shift)| from_spans::of_operations(spans, operations, shift, stop)),
             RunRecords::Journal(events) => from_journal::execution(history, events, stop),
         };
         let with_disturbances = |execution| {
@@ -119,11 +117,6 @@ impl<'a> Inquiry<'a> {
         let found = self.run.as_ref().and_then(|(execution, disturbances)| explain(execution, disturbances));
         found.or_else(|| explain(&alone()?, &Disturbances::default()))
     }
-}
-
-/// `None` once the work was stopped. Long loops end early then, and ask this before anything uses what they left.
-fn go_on(stop: &Stop) -> Option<()> {
-    stop.raised().is_none().then_some(())
 }
 
 /// How a history was checked, so that changed ones can be checked alike.

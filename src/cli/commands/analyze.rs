@@ -56,7 +56,7 @@ impl Arguments {
 
     pub(super) fn options(&self) -> Result<AnalyzeOptions, String> {
         let mut options = AnalyzeOptions { fail_on: self.fail_on, search: true, ..AnalyzeOptions::default() };
-        // Of the configuration, only [spans] and the names of a consensus system are used.
+        // Of the configuration, only [spans] and the settings for a consensus system are used.
         if let Some(loaded) = self.configuration.load().map_err(|error| error.to_string())? {
             pipeline::plan::consensus_names(&loaded, &mut options.thresholds);
         }

@@ -6,7 +6,7 @@ use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::{exit, limits};
 use crate::lab::incidents::{Accuracy, Incident, Label, Placing, searched};
-use crate::lab::locate::{FAULTS, locate};
+use crate::lab::locate::{FAULTS, analyzed, faulty_run};
 use crate::node::System;
 use crate::pipeline::{self, Context, Inputs};
 use crate::store::SpanStore;
@@ -33,6 +33,9 @@ pub(in crate::cli) enum What {
     /// Find the faulty node of simulated clusters
     #[command(after_help = "Example:\n  causet eval sim raft --seeds 10")]
     Sim {
+        /// Remove the exact events, so that only ordinary spans and links remain
+        #[arg(long)]
+        no_events: bool,
         /// Only these systems (see `causet list systems`) [default: all]
         #[arg(value_name = "SYSTEM", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
         systems: Vec<String>,
@@ -54,24 +57,29 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         let result = match what {
             What::Rca { folder, misses } => incidents(folder, *misses, context),
             What::Why(args) => super::eval_why::run(args, context),
-            What::Sim { systems, seeds, misses } => {
+            What::Sim { systems, seeds, misses, no_events } => {
                 let chosen =
                     |system: &&dyn System| systems.is_empty() || systems.iter().any(|id| id == system.about().entry.id);
                 let systems: Vec<_> = algorithms::ALL.iter().copied().filter(chosen).collect();
-                Ok(simulated(&systems, *seeds, *misses, context))
+                Ok(simulated(&systems, *seeds, *misses, !no_events, context))
             }
         };
         context.stopped().map_or(result, |cause| Ok(limits::stopped(&cause.kind, &cause.detail)))
     })
 }
 
-fn simulated(systems: &[&'static dyn System], seeds: u64, misses: bool, context: &Context) -> u8 {
+fn simulated(systems: &[&'static dyn System], seeds: u64, misses: bool, with_events: bool, context: &Context) -> u8 {
     context.begin("simulating");
     let rows = systems.iter().flat_map(|system| FAULTS.iter().map(move |fault| (*system, fault)));
     let trials = rows.flat_map(|row| (1..=seeds).map(move |seed| (row, seed)));
     let trials: Vec<_> = trials.collect();
     let trials = trials.into_par_iter().filter_map(|((system, (name, fault, amount)), seed)| {
-        Some((system.about().entry.id, *name, seed, locate(system, (*fault, *amount), seed)?))
+        Some((
+            system.about().entry.id,
+            *name,
+            seed,
+            analyzed(faulty_run(system, (*fault, *amount), seed)?, with_events),
+        ))
     });
     let trials: Vec<_> = trials.take_any_while(|_| context.stopped().is_none()).collect();
     if context.stopped().is_some() {

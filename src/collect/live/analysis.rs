@@ -45,6 +45,7 @@ fn fails(cause: &RootCause) -> bool {
 fn likely(report: &Report) -> impl Iterator<Item = &RootCause> {
     let is_minor = |cause: &RootCause| {
         !fails(cause)
+            && report.analysis.fault_of(cause).is_none()
             && root_cause::finding_of(&report.analysis, cause).is_some_and(|found| found.severity == Severity::Low)
     };
     report.analysis.root_causes.iter().filter(move |cause| cause.confidence > Confidence::Low && !is_minor(cause))
@@ -96,7 +97,9 @@ impl Analyst {
             self.findings.insert(finding.fingerprint.clone(), (finding.severity.max(known.unwrap_or_default()), now));
         }
         for cause in likely(report) {
-            if self.suspects.insert((cause.service.clone(), fails(cause)), now).is_none() {
+            // A server of a cluster keeps its name, and the fault of another one is news.
+            let server = report.analysis.fault_of(cause).and_then(|fault| fault.instance.as_ref());
+            if self.suspects.insert((server.unwrap_or(&cause.service).clone(), fails(cause)), now).is_none() {
                 news.analysis.root_causes.push(cause.clone());
             }
         }

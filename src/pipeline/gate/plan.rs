@@ -1,6 +1,5 @@
 //! A validated `causet.toml`: all ids and expressions are resolved before any input is read.
 
-use crate::detect::{self, Settings};
 use crate::extract::Rule;
 use crate::formats::input::{self, IgnoreRules};
 use crate::formats::{KeyMode, json_value};
@@ -9,6 +8,7 @@ use crate::gate::{self, Expression};
 use crate::pipeline::check::request::absolute;
 use crate::pipeline::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
 use crate::registry::no_such;
+use causet_analyses::detect::{self, Settings};
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink, models, properties};
 use causet_gate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
@@ -59,7 +59,7 @@ impl Plan {
         let expectations = expectations(&loaded, &mut errors);
         let thresholds = thresholds(&loaded, &mut errors);
         let checks = checks(&loaded, &Arc::new(rules), &mut errors);
-        let names: Vec<&str> = (detect::ALL.iter().map(|detector| detector.entry.id))
+        let names: Vec<&str> = (detect::rules().map(|rule| -> &str { rule }))
             .chain(properties::all().iter().map(|property| property.id))
             .chain(RaceKind::ALL.map(RaceKind::id))
             .chain(PairOutcome::RACES.map(PairOutcome::id))
@@ -278,17 +278,22 @@ fn value_of(value: &toml::Value) -> Value {
     json_value(&text).unwrap_or_else(|| Value::str(&text))
 }
 
-/// Passes the names of the project's consensus system to the detectors.
+/// Passes the names of the project's consensus system to the detectors, and the severities of informational findings about it.
 pub fn consensus_names(loaded: &Loaded, settings: &mut Settings) {
     for (term, name) in loaded.config.extract.consensus.names() {
         settings.set_consensus_name(&term, &name).expect("the configuration and the detectors have the same terms");
+    }
+    for (rule, detector) in loaded.config.analyze.iter().flat_map(|analyze| &analyze.detectors) {
+        if let Some(severity) = detector.severity.filter(|_| detector.enabled) {
+            settings.set_severity(rule.as_ref(), severity);
+        }
     }
 }
 
 fn thresholds(loaded: &Loaded, errors: &mut Vec<InputError>) -> Settings {
     let mut settings = Settings::default();
     consensus_names(loaded, &mut settings);
-    let known = || detect::ALL.iter().map(|detector| detector.entry.id);
+    let known = detect::rules;
     for (id, detector) in loaded.config.analyze.iter().flat_map(|analyze| &analyze.detectors) {
         if known().all(|known| known != id.as_ref()) {
             errors.push(loaded.error(&id.span(), no_such("detector", id.as_ref(), known())));

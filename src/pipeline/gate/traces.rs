@@ -7,7 +7,6 @@ use crate::calls::Family;
 use crate::calls::undecided::is_outcome_key;
 use crate::causal::CausalOutline;
 use crate::config::Incomplete;
-use crate::detect::{self, Tallies};
 use crate::extract;
 use crate::formats::json_value;
 use crate::gate::judge::Evaluation;
@@ -19,6 +18,7 @@ use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
 use crate::pipeline::traces::races::RaceOptions;
 use crate::pipeline::{Data, kept};
 use crate::store::SpanStore;
+use causet_analyses::detect::{self, Tallies};
 use causet_races::RecordedRequests;
 use causet_report::compat::{self, Convert};
 use causet_report::outcome::{
@@ -98,6 +98,7 @@ impl Run<'_> {
             return;
         }
         self.report.analysis.findings = self.findings(&survey.tallies, &survey);
+        self.report.analysis.servers = survey.tallies.servers().cloned();
         self.unseen_findings(&survey);
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
@@ -211,7 +212,12 @@ impl Run<'_> {
             }
         }
         detect::rank(&mut findings);
-        findings.convert()
+
+        let mut findings = findings.convert();
+        let servers =
+            tallies.servers().filter(|_| setting(Finding::FAULTY_SERVER).is_none_or(|setting| setting.enabled));
+        detect::add_server_findings(servers, &self.plan.thresholds, &mut findings);
+        findings
     }
 
     /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about

@@ -5,7 +5,6 @@ use super::selection::SelectionContrast;
 use crate::calls::Family;
 use crate::causal::CausalOutline;
 use crate::compare::{Calls, changes, distinctions};
-use crate::detect::{self, Settings, Tallies, View};
 use crate::extract;
 use crate::pipeline::context::filter::Selection;
 use crate::pipeline::inputs::repair::leaked_contexts;
@@ -15,6 +14,7 @@ use crate::pipeline::traces::races::exhibit_races;
 use crate::pipeline::{Context, Data, Filter};
 use crate::store::repair::Renaming;
 use crate::store::{SpanStore, StoredSpan};
+use causet_analyses::detect::{self, Settings, Tallies, View};
 use causet_analyses::overview::{
     LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
 };
@@ -223,17 +223,24 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
     let compares = options.normal.is_some() || options.searches();
     let mut analysis = Analysis::default();
     // The search for causes begins first: it takes longest, and most of it runs on one thread.
-    let ((), mut findings) = rayon::join(
+    let ((), (tallies, mut findings)) = rayon::join(
         || {
             if compares {
                 root_cause::compare_with_findings(store, graph.family(), options.normal.as_ref(), &mut analysis);
             }
         },
         || {
-            let view = View::new(store, graph, &options.thresholds);
-            detect::detect(&view, options.reference.as_ref(), &options.thresholds).convert()
+            let view = View::new(store, graph, &options.thresholds).of_all_traces(true);
+            let tallies = Tallies::new(&view, &options.thresholds);
+            let findings: Vec<Finding> = tallies.judge(options.reference.as_ref(), &options.thresholds).convert();
+            (tallies, findings)
         },
     );
+    analysis.servers = tallies.servers().filter(|_| options.filter.trace.is_none()).cloned();
+    if compares {
+        detect::blame_servers(&mut analysis);
+    }
+    detect::add_server_findings(analysis.servers.as_ref(), &options.thresholds, &mut findings);
     let causes = root_cause::take_findings(&mut analysis);
     findings.append(&mut analysis.findings);
     insert_causes(&mut findings, causes);

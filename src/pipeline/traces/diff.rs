@@ -12,6 +12,7 @@ use crate::pipeline::inputs::undecided::Proviso;
 use crate::pipeline::{Context, Data, Filter};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
+use causet_analyses::detect;
 use causet_analyses::overview::timeline;
 use causet_analyses::root_cause::{self, Traffic};
 use causet_report::outcome::{Changes, Extent, RemarkKind, Report, Severity, Unknown};
@@ -193,6 +194,8 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
         },
         || root_cause::compare_with_findings(head, family, Some(&normal), &mut report.analysis),
     );
+    report.analysis.servers = detect::server_account(head, family, &detect::Settings::default());
+    detect::blame_servers(&mut report.analysis);
     let profiles = Profiles { base: base_profile, head: head_profile };
     add_changes(changes, &profiles, filter, report);
     report.note_completeness();

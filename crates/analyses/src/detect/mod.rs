@@ -15,16 +15,19 @@ mod group;
 mod instrumentation;
 mod latency;
 mod pairs;
+mod servers;
 mod settings;
 mod tally;
 
 pub use consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
+#[doc(hidden)]
+pub use servers::{FAULTY_SERVER, add_server_findings, blame_servers};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 
 use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
 use crate::causal::CausalOutline;
-use crate::outcome::{Severity, SpanRef};
+use crate::outcome::{ServerAccount, Severity, SpanRef};
 // Programs can define and call a `Detector`, so detectors give the released form.
 use crate::registry::Entry;
 use crate::store::{SpanStore, StoredSpan};
@@ -35,6 +38,7 @@ use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use settings::threshold;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use tally::Period;
 
 /// What detectors need.
@@ -88,6 +92,8 @@ pub struct View<'a> {
     /// By class of the table: the position of its operation among those.
     operation_of: Vec<u32>,
     clusters: Vec<Cluster>,
+    /// The run, if the traces are those of a cluster.
+    run: Option<Arc<servers::Run<'a>>>,
     /// Whether the tallies are judged without being merged. Then they omit the operations that can't have a finding.
     is_final: bool,
 }
@@ -118,6 +124,7 @@ impl<'a> View<'a> {
             spans.period.add(span);
         }
 
+        let clusters = consensus::clusters(store, settings);
         Self {
             store,
             graph,
@@ -125,7 +132,8 @@ impl<'a> View<'a> {
             table,
             operations,
             operation_of: operation_of.into_values(),
-            clusters: consensus::clusters(store, settings),
+            run: servers::Run::of(store, graph.family(), !clusters.is_empty()).map(Arc::new),
+            clusters,
             is_final: false,
         }
     }
@@ -144,6 +152,11 @@ impl<'a> View<'a> {
     /// Whether the operation of a span may have so many spans, here or together with other traces.
     fn may_have(&self, span: StoredSpan<'_>, spans: f64) -> bool {
         !self.is_final || self.operations[self.operation(span)].count as f64 >= spans
+    }
+
+    /// A time in a span, on a clock that agrees with the causal order if the traces are those of a cluster.
+    fn aligned(&self, span: u32, time: u64) -> u64 {
+        self.run.as_ref().map_or(time, |run| run.aligned(span as usize, time))
     }
 
     fn account(&self) -> &'a Account {
@@ -177,6 +190,19 @@ pub fn consensus_services(store: &SpanStore, settings: &Settings) -> Vec<String>
     consensus::clusters(store, settings).iter().map(|cluster| store.text(cluster.service).to_owned()).collect()
 }
 
+/// What happened to the servers, if a store has all traces of a cluster. [`Tallies`] have this too.
+#[doc(hidden)]
+pub fn server_account(store: &SpanStore, family: &Family, settings: &Settings) -> Option<ServerAccount> {
+    let clusters = consensus::clusters(store, settings);
+    servers::account(&servers::Run::of(store, family, !clusters.is_empty())?, &clusters)
+}
+
+/// The rules that causet.toml can configure.
+#[doc(hidden)]
+pub fn rules() -> impl Iterator<Item = &'static str> + Clone {
+    ALL.iter().map(|detector| detector.entry.id).chain([FAULTY_SERVER.id])
+}
+
 /// Finds one kind of problem.
 pub struct Detector {
     /// Its registry entry.
@@ -201,32 +227,50 @@ pub fn by_id(id: &str) -> Option<&'static Detector> {
 
 /// The tallies of all detectors for a group of complete traces. Only the same version reads their serialized form.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tallies(Vec<Tally>);
+pub struct Tallies {
+    by_detector: Vec<Tally>,
+    /// The traces of a cluster are in one group, so at most one of the merged tallies has this.
+    servers: Option<ServerAccount>,
+}
 
 impl Tallies {
     /// Makes the tallies of all detectors.
     pub fn new(view: &View<'_>, settings: &Settings) -> Self {
-        Self(ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect())
+        let run = view.run.as_ref().filter(|run| view.is_final || run.stays_together);
+        Self {
+            by_detector: ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
+            servers: run.and_then(|run| servers::account(run, &view.clusters)),
+        }
+    }
+
+    /// What happened to the servers, if the traces are those of a cluster.
+    #[doc(hidden)]
+    pub fn servers(&self) -> Option<&ServerAccount> {
+        self.servers.as_ref()
     }
 
     /// Makes tallies of traces in normal operation, for use as a reference; `counts` selects spans by position. Any
     /// tallies can be used as a reference, but these are faster to make, because they do not need the causal order.
     pub fn reference(store: &SpanStore, family: &Family, counts: impl Fn(usize) -> bool) -> Self {
         let reference = |detector: &Detector| detector.reference.map(|reference| reference(store, family, &counts));
-        Self(ALL.iter().map(|detector| reference(detector).unwrap_or_default()).collect())
+        Self {
+            by_detector: ALL.iter().map(|detector| reference(detector).unwrap_or_default()).collect(),
+            servers: None,
+        }
     }
 
     /// Merges the tallies of other traces, which must have been made with the same settings.
     pub fn merge(&mut self, other: Self) {
-        self.0.resize(ALL.len(), Tally::default());
-        self.0.iter_mut().zip(other.0).for_each(|(ours, theirs)| ours.merge(theirs));
+        self.servers = self.servers.take().or(other.servers);
+        self.by_detector.resize(ALL.len(), Tally::default());
+        self.by_detector.iter_mut().zip(other.by_detector).for_each(|(ours, theirs)| ours.merge(theirs));
     }
 
     /// The findings of all detectors, compared with a reference if there is one; sorted by [`rank`].
     pub fn judge(&self, reference: Option<&Self>, settings: &Settings) -> Vec<Finding> {
         let nothing = Tally::default();
-        let judged = ALL.iter().zip(&self.0).enumerate().flat_map(|(at, (detector, tally))| {
-            let reference = reference.and_then(|reference| reference.0.get(at)).unwrap_or(&nothing);
+        let judged = ALL.iter().zip(&self.by_detector).enumerate().flat_map(|(at, (detector, tally))| {
+            let reference = reference.and_then(|reference| reference.by_detector.get(at)).unwrap_or(&nothing);
             (detector.judge)(tally, reference, &settings.of(detector))
         });
         let mut findings: Vec<Finding> = judged.collect();

@@ -2,6 +2,7 @@
 
 use super::{CONSENSUS_TERMS, Detector, by_id};
 use crate::registry::{no_such, suggest};
+use causet_report::outcome::Severity;
 use std::collections::BTreeMap;
 
 /// A threshold of a detector.
@@ -33,6 +34,8 @@ pub struct Settings {
     values: BTreeMap<(&'static str, &'static str), f64>,
     /// The project's own names by term of [`CONSENSUS_TERMS`].
     names: BTreeMap<&'static str, String>,
+    /// By rule: the severity with which its informational findings count.
+    severities: BTreeMap<String, Severity>,
 }
 
 impl Settings {
@@ -76,6 +79,16 @@ impl Settings {
             .ok_or_else(|| no_such("term", term, CONSENSUS_TERMS.iter().map(|term| term.id)))?;
         self.names.insert(known.id, name.to_owned());
         Ok(())
+    }
+
+    /// Lets the informational findings of a rule count.
+    #[doc(hidden)]
+    pub fn set_severity(&mut self, rule: &str, severity: Severity) {
+        self.severities.insert(rule.to_owned(), severity);
+    }
+
+    pub(super) fn severity(&self, rule: &str) -> Option<Severity> {
+        self.severities.get(rule).copied()
     }
 
     /// The project's own name for a term of consensus systems.

@@ -30,7 +30,14 @@ pub fn finding_of<'a>(analysis: &'a Analysis, cause: &RootCause) -> Option<&'a F
 /// Removes the findings of causes from an analysis, and returns those of the causes that it still has, by rank.
 #[doc(hidden)]
 pub fn take_findings(analysis: &mut Analysis) -> Vec<Finding> {
-    let taken = analysis.root_causes.iter().filter_map(|cause| finding_of(analysis, cause)).cloned().collect();
+    let mut taken: Vec<Finding> = Vec::new();
+    for cause in &analysis.root_causes {
+        // The faults of one server share a finding.
+        let is_new = |finding: &&Finding| {
+            analysis.fault_of(cause).is_none() || finding.rule == FINDING.id && !taken.contains(finding)
+        };
+        taken.extend(finding_of(analysis, cause).filter(is_new).cloned());
+    }
     analysis.findings.retain(|finding| finding.rule != FINDING.id);
     taken
 }

@@ -15,7 +15,18 @@ pub(crate) struct Series<'a> {
 /// Series above each other, on one horizontal axis whose `ticks` are evenly spaced from its start to its end. `mark` is a
 /// bar before which a line is drawn.
 pub(crate) fn chart(title: &str, all: &[Series<'_>], ticks: &[String], mark: Option<usize>) -> String {
-    let mut out = format!("<div class=\"chart\" role=\"img\" aria-label=\"{}\">", escape(title));
+    chart_below("", title, all, ticks, mark)
+}
+
+/// The same below other rows on that axis. Each is a label and a drawing, as markup.
+pub(super) fn chart_below(
+    rows: &str,
+    title: &str,
+    all: &[Series<'_>],
+    ticks: &[String],
+    mark: Option<usize>,
+) -> String {
+    let mut out = format!("<div class=\"chart\" role=\"img\" aria-label=\"{}\">{rows}", escape(title));
     for Series { name, values, top: (top, label), class } in all {
         let bar = |(x, value): (usize, &Option<f64>)| {
             let height = value.filter(|value| *value > 0.0)? / top * 100.0;

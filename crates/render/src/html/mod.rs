@@ -15,6 +15,7 @@ mod diff;
 mod exceptions;
 mod form;
 mod frame;
+mod lanes;
 mod levels;
 #[doc(hidden)]
 pub mod live;
@@ -117,6 +118,9 @@ fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &S
     }
     let is_headline = cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
+    if let Some(account) = &report.analysis.servers {
+        page.part("cluster", "Servers", Fold::Never, |out| lanes::section(out, account, most.rows));
+    }
     if is_investigation {
         durations(&mut page);
         page.part("selection", distinctions::OF_SELECTION, Fold::Never, |out| selection::values(out, report));
@@ -216,6 +220,9 @@ fn summary(report: &Report) -> String {
 
 fn cause(report: &Report) -> Option<String> {
     let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low)?;
+    if let Some(fault) = report.analysis.fault_of(cause) {
+        return Some(fault.title.clone());
+    }
     Some(format!("{} {}", root_causes::name(cause), root_causes::verdict(report, cause)))
 }
 

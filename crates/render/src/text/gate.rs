@@ -58,12 +58,18 @@ fn findings(out: &mut String, report: &Report, look: &Look) {
     let shown: Vec<_> = shown.collect();
     for (at, finding) in shown.iter().take(limit) {
         let known = report.excuse(&finding.fingerprint).is_some();
-        let counts = !known && report.fail_on.is_some_and(|limit| finding.severity >= limit);
+        let counts = !known && report.fail_on.is_some_and(|limit| finding.reaches(limit));
         let (style, sign) = if counts { (BAD, '✗') } else { (DIM, '·') };
         let known = if known { format!("  {DIM}baseline: known problem{DIM:#}") } else { String::new() };
         let (severity, rule, span) = (finding.severity, &finding.rule, &finding.span);
         let place = format!("{} {}", span.service, span.operation);
-        put!(out, "{style}{sign} F-{} {severity}{style:#} {rule}: {place}: {}{known}", at + 1, finding.title);
+        put!(
+            out,
+            "{style}{sign} F-{} {severity}{style:#} {rule}: {}: {}{known}",
+            at + 1,
+            place.trim_end(),
+            finding.title
+        );
         if counts && look.verbosity >= 0 {
             put!(out, "    {DIM}trace {} span {}{DIM:#}", span.trace_id, span.span_id);
         }

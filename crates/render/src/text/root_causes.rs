@@ -22,6 +22,14 @@ const HINT: &str = "use --reference to compare with normal operation";
 
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
+    let analysis = &report.analysis;
+    faulty_servers(out, report, look);
+    if !analysis.server_faults().is_empty()
+        && analysis.root_causes.first().is_none_or(|first| analysis.fault_of(first).is_some())
+    {
+        return below_faults(out, report, look);
+    }
+
     let Some(compared) = &report.analysis.compared else { return no_cause(out, report, look) };
     let causes = &report.analysis.root_causes;
     let changes = report.diff.as_ref().or(report.analysis.changes.as_ref());
@@ -79,6 +87,41 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         format!("{searched}compared {traces} ({}) with {others} normal ones ({})", period(now), period(normal));
     for line in wrapped(&sentence, width(look)) {
         put!(out, "{DIM}{line}{DIM:#}");
+    }
+    put!(out);
+}
+
+/// The worst fault of a server with its evidence, and a line for each other one.
+fn faulty_servers(out: &mut String, report: &Report, look: &Look) {
+    let faults = report.analysis.server_faults();
+    let most =
+        look.limit.unwrap_or(usize::MAX).min(look.height.map_or(usize::MAX, |height| usize::from(height) / 4)).max(1);
+    for (at, fault) in faults.iter().take(most).enumerate() {
+        let rest = format!(", since {} (confidence {})", clock(fault.start_ns), fault.confidence.id());
+        headline(out, (if fault.harmed > 0 { BAD } else { ODD }, &fault.title), &rest, look);
+
+        let details = [&fault.observation, &fault.consequence]
+            .into_iter()
+            .filter(|line| !line.is_empty() && (at == 0 || look.verbosity > 0));
+        for line in details.flat_map(|line| wrapped(line, width(look).saturating_sub(2))) {
+            put!(out, "  {line}");
+        }
+    }
+    super::more(out, faults.len().saturating_sub(most) as u64);
+}
+
+/// The suspects of the ranker, after the faults of servers.
+fn below_faults(out: &mut String, report: &Report, look: &Look) {
+    for cause in report.analysis.root_causes.iter().filter(|cause| report.analysis.fault_of(cause).is_none()) {
+        let kind = match cause.confidence {
+            Confidence::Low if look.verbosity < 0 => continue,
+            Confidence::Low => "probably a symptom",
+            Confidence::Medium | Confidence::High => "another possible cause",
+        };
+        put!(out, "{}", shorten(&format!("{kind}: {}: {}", name(cause), cause.reason), width(look)));
+    }
+    if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
+        put!(out, "{DIM}look closer:{DIM:#} {command}");
     }
     put!(out);
 }

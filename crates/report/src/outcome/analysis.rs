@@ -2,7 +2,7 @@
 
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
-use super::{Changes, Comparison, Confidence, Finding, RootCause, SpanRef, Waterfall};
+use super::{Changes, Comparison, Confidence, Finding, RootCause, ServerAccount, ServerFault, SpanRef, Waterfall};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -27,6 +27,9 @@ pub struct Analysis {
     /// What changed since the reference, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub changes: Option<Changes>,
+    /// What happened to the servers, if the traces are those of a cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub servers: Option<ServerAccount>,
     /// The tables of the overview.
     #[serde(flatten)]
     pub tables: Option<Tables>,
@@ -44,7 +47,27 @@ impl Analysis {
     /// The position of the finding that reports a cause. An unlikely cause has none.
     pub fn finding_of(&self, cause: &RootCause) -> Option<usize> {
         let wanted = cause.fingerprint(Finding::CAUSE);
-        self.findings.iter().position(|finding| finding.fingerprint == wanted && cause.confidence > Confidence::Low)
+        let is_of_fault = |finding: &Finding| {
+            finding.rule == Finding::FAULTY_SERVER
+                && finding.since_ns == cause.onset_ns
+                && finding.instance == cause.instance
+        };
+        let position = self.findings.iter().position(|finding| finding.fingerprint == wanted);
+        position.or_else(|| self.findings.iter().position(is_of_fault)).filter(|_| cause.confidence > Confidence::Low)
+    }
+
+    /// The faults of servers.
+    pub fn server_faults(&self) -> &[ServerFault] {
+        self.servers.as_ref().map_or(&[], |servers| &servers.faults)
+    }
+
+    /// The fault of a server that a cause reports.
+    pub fn fault_of(&self, cause: &RootCause) -> Option<&ServerFault> {
+        self.server_faults().iter().find(|fault| {
+            fault.instance == cause.instance
+                && Some(fault.start_ns) == cause.onset_ns
+                && Some(&fault.fault) == cause.fault.as_ref()
+        })
     }
 }
 

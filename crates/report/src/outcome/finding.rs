@@ -74,6 +74,20 @@ impl Finding {
     pub const STRUCTURE: &str = "structure-change";
     /// The rule for spans whose parent is missing.
     pub const ORPHANS: &str = "orphan-spans";
+    /// The rule for a fault of a server.
+    pub const FAULTY_SERVER: &str = "faulty-server";
+    /// The evidence of a finding about the environment, which tests disturb on purpose. The released form keeps this mark too.
+    pub const INFORMATIONAL: &str = "informational";
+
+    /// Whether it fails no job, whatever its severity.
+    pub fn is_informational(&self) -> bool {
+        self.evidence.iter().any(|number| number.name == Self::INFORMATIONAL)
+    }
+
+    /// Whether it fails a job with this threshold.
+    pub fn reaches(&self, limit: Severity) -> bool {
+        self.severity >= limit && !self.is_informational()
+    }
 }
 
 /// A number that supports a finding or a root cause.

@@ -38,6 +38,7 @@ impl Report {
         self.span_attributes.extend(other.span_attributes);
         self.traces = self.traces.take().or(other.traces);
         self.add_why(other.why);
+        self.why_invariants.extend(other.why_invariants);
         // A race can span both parts, so searches don't merge either.
         if self.races.is_none() {
             self.races = other.races;
@@ -61,6 +62,7 @@ impl Report {
         self.add_remarks(part.remarks);
         self.add_unread(part.unread_fields);
         self.add_why(part.why);
+        self.why_invariants.extend(part.why_invariants);
     }
 }
 
@@ -102,6 +104,7 @@ impl Analysis {
             },
             tables,
             steady,
+            servers: self.servers.take().or(other.servers),
             trace: self.trace.take().or(other.trace),
             compared: self.compared.take().or(other.compared),
             changes: self.changes.take().or(other.changes),

@@ -30,6 +30,7 @@ mod remarks;
 mod report;
 mod root_cause;
 mod ruling;
+mod servers;
 mod simulation;
 mod span;
 mod test_change;
@@ -82,6 +83,8 @@ pub use remarks::{Remark, RemarkKind, Repair, TimedEvent};
 pub use report::Report;
 pub use root_cause::{Comparison, Confidence, Impact, RootCause, TimeWindow};
 pub use ruling::{Leniency, Ruling};
+#[doc(hidden)]
+pub use servers::{ServerAccount, ServerFault, ServerLane, Tenure};
 pub use simulation::{
     ExhaustiveRun, FaultSummary, LabReport, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
     Simulation, StoryLine, Sweep, SweepRow, Unjudged,
@@ -92,7 +95,10 @@ pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
 pub use waterfall::PathStep;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};
-pub use why::{ExcerptEvent, ExcerptMessage, ExcerptNode, Mechanism, RunExcerpt, ValueHolder, Why, WhyBasis, WhyStep};
+pub use why::{
+    ExcerptEvent, ExcerptMessage, ExcerptNode, HandlerStep, Mechanism, Misstep, RunExcerpt, ValueHolder, Why, WhyBasis,
+    WhyStep,
+};
 
 /// The values of operations.
 pub use causet_checkers::history::Value;

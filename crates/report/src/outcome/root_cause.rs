@@ -25,7 +25,8 @@ pub struct RootCause {
     pub score: f64,
     /// How likely the service is the cause.
     pub confidence: Confidence,
-    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `more-work`, `sequential-calls`, `error`, `early-return` or `unavailable`.
+    /// The kind of fault: `cpu`, `network`, `dependency`, `load`, `more-calls`, `more-work`, `sequential-calls`, `error`, `early-return` or `unavailable`;
+    /// or that of a finding `faulty-server`.
     pub fault: Option<String>,
     /// What changed, as a sentence whose subject is the service.
     pub reason: String,

@@ -130,6 +130,7 @@ impl Report {
         };
         let findings = self.analysis.findings.iter().filter(|finding| self.excuse(&finding.fingerprint).is_none());
         let changes = self.diff.iter().flat_map(|diff| &diff.calls).filter_map(|call| call.severity);
-        findings.map(|finding| finding.severity).chain(changes).any(|severity| severity >= limit)
+        let severities = findings.filter(|finding| !finding.is_informational()).map(|finding| finding.severity);
+        severities.chain(changes).any(|severity| severity >= limit)
     }
 }

@@ -11,6 +11,7 @@ use super::export::Exporter;
 use super::index::Life;
 use super::secret::random_number;
 use super::span::{Event, SERVER_BITS, Span};
+use crate::algorithms::common::multi_key::{MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
 use crate::node::envelope::{self, MessageContext};
 use crate::node::host::{HostInput, NewWrite, Parcel, SpanUse};
 use crate::node::record::{EventDetail, RecordedKind, SpanRole};
@@ -212,6 +213,10 @@ impl Tracer {
         if !is_wanted && !self.is_complete() {
             return;
         }
+        // A history knows no limits for the size of a reply.
+        let function =
+            if operation.function == SMALL_MULTI_GET { MULTI_GET.into() } else { operation.function.clone() };
+        let operation = ClientOperation { function, ..operation.clone() };
         // A change of the members is no operation on the data.
         let recorded = (self.is_complete() && parent.is_none() && operation.function != "members").then(|| {
             let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
@@ -288,7 +293,8 @@ impl Tracer {
         let Some(token) = self.operations.remove(&client) else { return };
         self.event(RecordedKind::Complete, 0, EventDetail::Nothing);
         if let Some(recorded) = self.open.get_mut(&token).and_then(|span| span.operation.as_mut()) {
-            recorded.2 = outcome.clone();
+            let is_refused = recorded.0.function == MULTI_GET && *outcome == Response::Ok(TOO_LARGE);
+            recorded.2 = if is_refused { Response::Fail } else { outcome.clone() };
         }
         if *outcome == Response::Unknown {
             *self.unknown.entry(client).or_default() += 1;
@@ -306,6 +312,14 @@ impl Tracer {
         if !self.ended.is_empty() {
             self.exporter.push(&mut self.ended);
         }
+    }
+
+    /// Records that the server was asked to stop, so that its silence is not taken for a crash.
+    pub(super) fn shut_down(&mut self) {
+        self.resume_operation(self.me, wall_clock());
+        self.enter("shutdown".into(), SpanRole::Internal, None, 0);
+        self.note(&Note::new("shutdown", Vec::new()));
+        self.end();
     }
 
     /// Ends all spans, and waits until they are exported.

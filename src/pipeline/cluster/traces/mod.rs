@@ -154,6 +154,11 @@ pub(super) fn analysis(
     }
     let mut findings: Vec<_> =
         totals.tallies.judge(agreed.has_reference.then_some(&normal.tallies), &options.thresholds).convert();
+    report.analysis.servers = totals.tallies.servers().cloned();
+    if agreed.has_reference || options.searches() {
+        causet_analyses::detect::blame_servers(&mut report.analysis);
+    }
+    causet_analyses::detect::add_server_findings(report.analysis.servers.as_ref(), &options.thresholds, &mut findings);
     let causes = causet_analyses::root_cause::take_findings(&mut report.analysis);
     findings.extend(
         report.analysis.findings.drain(..).filter(|finding| finding.rule == causet_analyses::root_cause::PASSING.id),

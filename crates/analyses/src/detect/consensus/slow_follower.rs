@@ -26,17 +26,29 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
+/// Marks the counts of the longest series of late acknowledgments, which the median of the whole run hides.
+const SERIES: &str = "series";
+
 /// How much later than the first node each node acknowledged an entry, by the clock of the leader.
-fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
+fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
+    let count = |delays: &[(u32, u64)]| {
+        let mut durations = Histogram::default();
+        delays.iter().for_each(|(_, delay)| durations.add(*delay, 0));
+        let longest_first = |(span, delay): &(u32, u64)| (-(*delay as i64), *span);
+        let found = Examples::new(view.store, delays.iter().map(longest_first));
+        Counts { calls: found.count, found, durations, ..Counts::default() }
+    };
+
+    let least = (thresholds.get("least-delay") * 1e6) as u64;
     let mut tally = Tally::default();
     for cluster in &view.clusters {
         for (node, delays) in grouped(delays(cluster).into_iter()) {
-            let mut durations = Histogram::default();
-            delays.iter().for_each(|(_, delay)| durations.add(*delay, 0));
-            let longest_first = |(span, delay): &(u32, u64)| (-(*delay as i64), *span);
-            let found = Examples::new(view.store, delays.iter().map(longest_first));
-            let counts = Counts { calls: found.count, found, durations, ..Counts::default() };
-            tally.add(named(view.store, &[cluster.service, node]), counts);
+            let mut key = named(view.store, &[cluster.service, node]);
+            tally.add(key.clone(), count(&delays));
+
+            let series = delays.split(|(_, delay)| *delay < least).max_by_key(|series| series.len());
+            SERIES.clone_into(&mut key[2]);
+            tally.add(key, count(series.unwrap_or_default()));
         }
     }
     tally
@@ -44,25 +56,34 @@ fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
     let median = |counts: &Counts| counts.durations.quantile(0.5).unwrap_or(0) as f64 / 1e6;
-    let slow = |([service, node, ..], counts): (&[String; 4], &Counts)| {
-        let is_other = |other: &&[String; 4]| other[0] == *service && other[1] != *node;
+    let slow = |([service, node, part, _], counts): (&[String; 4], &Counts)| {
+        let is_other = |other: &&[String; 4]| other[0] == *service && other[1] != *node && other[2] != SERIES;
         let others = tally.0.iter().filter(|(key, _)| is_other(key)).map(|(_, counts)| median(counts));
         // Several nodes may be slow, but not the fastest ones.
         let (delay, others) = (median(counts), others.min_by(f64::total_cmp)?);
         let is_slow = counts.calls as f64 >= thresholds.get("least-entries")
             && delay >= thresholds.get("least-delay")
             && delay >= thresholds.get("factor") * others;
-        let title =
-            format!("{node} acknowledges entries {} after the first node (median)", duration((delay * 1e6) as u64),);
-        let severity = if delay >= thresholds.get("high-delay") { Severity::High } else { Severity::Medium };
-        let evidence = vec![
+        let lag = format!("{} after the first node (median)", duration((delay * 1e6) as u64));
+        let mut evidence = vec![
             Evidence { baseline: Some(others), ..evidence("delay-median", delay, "ms") },
             evidence("acknowledgments", counts.calls as f64, "entries"),
         ];
+        let (severity, title) = if part == SERIES {
+            evidence.push(informational());
+            (Severity::Low, format!("{node} sent {} in a row {lag}", counted(counts.calls, "acknowledgment")))
+        } else {
+            let severity = if delay >= thresholds.get("high-delay") { Severity::High } else { Severity::Medium };
+            (severity, format!("{node} acknowledges entries {lag}"))
+        };
         let found = of_service(&DETECTOR, service, counts, (severity, title, evidence));
         is_slow.then(|| Finding { fingerprint: fingerprint(&["slow-follower", service, node]), ..found })
     };
-    tally.0.iter().filter_map(slow).collect()
+
+    // The whole run of a node comes before its series.
+    let mut findings: Vec<Finding> = tally.0.iter().filter_map(slow).collect();
+    findings.dedup_by(|series, whole| series.fingerprint == whole.fingerprint);
+    findings
 }
 
 /// For each acknowledgment of a new entry: the node, the span, and the time since the first node had acknowledged the

@@ -1,21 +1,17 @@
 //! `stale-leader-reads`: reads that a node answered as the leader although another node had been elected.
 
-use super::{Cluster, Deed};
+use super::{Act, Cluster, Deed};
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::{Any, StoredSpan, Sym};
+use crate::store::{Any, SpanKind, StoredSpan, Sym};
+use causet_checkers::order::Sort;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
     entry: Entry::documented("stale-leader-reads", include_str!("../docs/stale-leader-reads.md")),
     thresholds: &[
         threshold("least-reads", 1.0, "reads", "Minimum number of such reads"),
-        threshold(
-            "least-time",
-            100.0,
-            "ms",
-            "Minimum time between the election of the other node and the read, by their clocks",
-        ),
+        threshold("least-time", 100.0, "ms", "Minimum time between the election of the other node and the read"),
     ],
     tally,
     reference: None,
@@ -27,13 +23,13 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let mut tally = Tally::default();
     let Some(function) = view.store.key("causet.op.f") else { return tally };
     for cluster in &view.clusters {
-        let stale = stale_leads(cluster, least);
+        let stale = stale_leads(view, cluster, least);
         if stale.is_empty() {
             continue;
         }
         let seen = |span: StoredSpan<'_>| {
             let answer = answer(view, span, function).filter(|answer| answer.service() == cluster.service)?;
-            let (node, time) = (answer.resource().instance, answer.start());
+            let (node, time) = (answer.resource().instance, view.aligned(answer.index() as u32, answer.start()));
             let lead = stale.iter().find(|lead| lead.node == node && (lead.from..lead.to).contains(&time))?;
             Some((node, (answer.index() as u32, time - lead.from + least)))
         };
@@ -70,12 +66,20 @@ struct StaleLead {
     to: u64,
 }
 
-fn stale_leads(cluster: &Cluster, least: u64) -> Vec<StaleLead> {
+fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead> {
+    // By the clocks of the nodes, a read may seem to follow an election that it happened before.
+    let changes = cluster.acts.iter().filter(|act| matches!(act.deed, Deed::Deposed | Deed::Elected));
+    let mut acts: Vec<Act> = changes.map(|act| Act { time: view.aligned(act.span, act.time), ..*act }).collect();
+    acts.order_by_number(|act| act.time);
+
     let mut stale = Vec::new();
-    for (at, act) in cluster.acts.iter().enumerate().filter(|(_, act)| act.deed == Deed::Elected) {
-        let later = &cluster.acts[at + 1..];
-        let end = later.iter().find(|end| end.node == act.node && matches!(end.deed, Deed::Deposed | Deed::Elected));
-        let successor = later.iter().find(|next| next.deed == Deed::Elected && next.node != act.node);
+    for (at, act) in acts.iter().enumerate().filter(|(_, act)| act.deed == Deed::Elected) {
+        let later = &acts[at + 1..];
+        let end = later.iter().find(|end| end.node == act.node);
+        // Votes that were delayed can elect a node for a term that is over.
+        let is_outdated = |next: &Act| next.term.zip(act.term).is_some_and(|(theirs, ours)| theirs < ours);
+        let successor =
+            later.iter().find(|next| next.deed == Deed::Elected && next.node != act.node && !is_outdated(next));
         let from = successor.map_or(u64::MAX, |next| next.time.saturating_add(least));
         let to = end.map_or(u64::MAX, |end| end.time);
         if from < to {
@@ -100,5 +104,14 @@ fn answer<'a>(view: &View<'a>, read: StoredSpan<'_>, function: Sym) -> Option<St
         let children = view.graph.family().children(at).iter();
         at = children.copied().max_by_key(|&child| (store.span(child as usize).start(), child))? as usize;
     }
-    Some(store.span(at))
+
+    // A server that is not the leader may have passed the read on. A request that arrived after it had replied gave no answer.
+    let passed_on = |span: &StoredSpan<'a>| {
+        let below = view.graph.family().children(span.index()).iter().map(|child| store.span(*child as usize));
+        let requests = below.filter(|child| child.kind() == SpanKind::Server && child.service() == span.service());
+        let arrival = |child: &StoredSpan<'_>| view.aligned(child.index() as u32, child.start());
+        let reply = view.aligned(span.index() as u32, span.end());
+        requests.filter(|child| arrival(child) <= reply).max_by_key(arrival)
+    };
+    std::iter::successors(Some(store.span(at)), passed_on).take(HIGHEST).last()
 }

@@ -35,6 +35,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = thresholds.get("least-calls").max(2.0) as usize;
     let (mut tally, databases) = (Tally::default(), Databases::new(store));
     let generation = store.key("gen_ai.operation.name");
+    let function = store.key("causet.op.f");
     let mut loops = Vec::new();
     for (parent, calls) in repeated_calls(view, least, |call| Some(view.identity(call))) {
         let first = store.span(calls[0] as usize);
@@ -49,7 +50,12 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         // Each turn of a conversation with a model needs the one before it.
         let operation = generation.and_then(|key| first.attribute(key));
         let is_conversation = matches!(operation, Some(Any::Str(name)) if store.text(name) != "embeddings");
-        if !enough || is_conversation || !is_sequential(store, &calls) {
+        // A client's operation is one request, so it repeats a call only until a server accepts it.
+        let caller = store.span(parent);
+        let is_operation =
+            caller.kind() == SpanKind::Client && function.is_some_and(|key| caller.attribute(key).is_some());
+        let are_retries = is_operation && !databases.is_named_by(first);
+        if !enough || is_conversation || are_retries || !is_sequential(store, &calls) {
             continue;
         }
         loops.push((LoopOwner { parent, names: [first.service(), first.name()] }, calls));

@@ -1,7 +1,6 @@
 //! A run as events and messages, on one clock and in an order in which no message arrives before it is sent.
 
 use super::go_on;
-use super::values::OperationId;
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
 use std::borrow::Cow;
@@ -9,26 +8,34 @@ use std::collections::BTreeMap;
 
 /// A node's clock jumped, or has drifted.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ClockChange {
+#[doc(hidden)]
+pub struct ClockChange {
     /// The first event after the change.
     pub event: EventId,
     /// How far the clock went forwards.
     pub by: i64,
 }
 
-pub(super) type EventId = usize;
-pub(super) type Party = usize;
-pub(super) type ActivityId = usize;
+#[doc(hidden)]
+pub type EventId = usize;
+#[doc(hidden)]
+pub type Party = usize;
+#[doc(hidden)]
+pub type ActivityId = usize;
+#[doc(hidden)]
+pub type OperationId = usize;
 
-pub(super) const MILLISECOND: i64 = 1_000_000;
+#[doc(hidden)]
+pub const MILLISECOND: i64 = 1_000_000;
 /// The maximum time from a receive to a send that it caused, where the records do not tell the cause.
 const PROMPT: i64 = 10 * MILLISECOND;
 /// Times are clamped to this, so that no sum or difference of a few of them overflows.
-pub(super) const MAX_TIME: i64 = i64::MAX / 4;
+pub const MAX_TIME: i64 = i64::MAX / 4;
 
 /// What an event is. Events of a node at the same time and without a recorded order are in this order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Act {
+#[doc(hidden)]
+pub enum Act {
     Call,
     Receive,
     #[default]
@@ -40,12 +47,15 @@ pub(super) enum Act {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Event<'a> {
+#[doc(hidden)]
+pub struct Event<'a> {
     pub node: Party,
     pub incarnation: u64,
     /// Its position in the incarnation; 0 if only the times tell.
     pub seq: u64,
     pub time: i64,
+    /// What the alignment of clocks has added to its recorded time.
+    pub correction: i64,
     /// How much later it may have happened: spans do not say when they sent a message.
     pub slack: i64,
     pub act: Act,
@@ -65,7 +75,8 @@ pub(super) struct Event<'a> {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Participant {
+#[doc(hidden)]
+pub struct Participant {
     pub name: String,
     pub is_client: bool,
     /// Whether only its clients recorded anything.
@@ -74,14 +85,18 @@ pub(super) struct Participant {
 
 /// A piece of work of one node: a span, or the handling of a message.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Activity {
+#[doc(hidden)]
+pub struct Activity {
     /// The activity of the same node that it is a part of.
     pub parent: Option<ActivityId>,
     /// The ids of its trace and its span.
     pub span: Option<(u128, u64)>,
+    /// Without exact events: whether a span that caused or answered it is missing from the records.
+    pub lacks_partner: bool,
 }
 
-pub(super) struct Execution<'a> {
+#[doc(hidden)]
+pub struct Execution<'a> {
     pub basis: WhyBasis,
     pub nodes: Vec<Participant>,
     pub events: Vec<Event<'a>>,
@@ -124,18 +139,18 @@ impl<'a> Execution<'a> {
     }
 
     /// The receives of a send.
-    pub(super) fn receipts(&self, send: EventId) -> impl Iterator<Item = EventId> + '_ {
+    pub fn receipts(&self, send: EventId) -> impl Iterator<Item = EventId> + '_ {
         paired_with(&self.receipts, send)
     }
 
     /// The events of an activity and its parts.
-    pub(super) fn within(&self, activity: ActivityId) -> impl Iterator<Item = EventId> + '_ {
+    pub fn within(&self, activity: ActivityId) -> impl Iterator<Item = EventId> + '_ {
         paired_with(&self.members, activity)
     }
 
     /// What a node did because of an event: the later events of its activity, and the sends that follow it at once and
     /// have no cause of their own.
-    pub(super) fn consequences(&self, cause: EventId) -> impl Iterator<Item = EventId> + '_ {
+    pub fn consequences(&self, cause: EventId) -> impl Iterator<Item = EventId> + '_ {
         let Event { node, activity, time, .. } = self.events[cause];
         let lane = &self.lanes[node];
         let is_prompt = move |id: &EventId| self.events[*id].act == Act::Send && self.time(*id) - time <= PROMPT;
@@ -145,19 +160,19 @@ impl<'a> Execution<'a> {
     }
 
     /// The first consequence of an event that is a write to disk or a message to another server.
-    pub(super) fn work_after(&self, cause: EventId) -> Option<EventId> {
+    pub fn work_after(&self, cause: EventId) -> Option<EventId> {
         self.consequences(cause).find(|id| self.events[*id].act == Act::Persist || self.is_between_servers(*id))
     }
 
     /// The values of an event; for a receive without any, those of its send.
-    pub(super) fn content(&self, id: EventId) -> &str {
+    pub fn content(&self, id: EventId) -> &str {
         let event = &self.events[id];
         let send = event.peer.filter(|_| event.act == Act::Receive && event.values.is_empty());
         &self.events[send.unwrap_or(id)].values
     }
 
     /// By server: its last event since another one from which a chain of messages leads to the target.
-    pub(super) fn heard_by(&self, target: EventId, since: EventId) -> BTreeMap<Party, EventId> {
+    pub fn heard_by(&self, target: EventId, since: EventId) -> BTreeMap<Party, EventId> {
         let mut last = BTreeMap::from([(self.events[target].node, target)]);
         for id in (since..=target).rev() {
             let event = &self.events[id];
@@ -171,37 +186,56 @@ impl<'a> Execution<'a> {
     }
 
     /// The node that sent what an event received.
-    pub(super) fn sender(&self, receive: EventId) -> Option<Party> {
+    pub fn sender(&self, receive: EventId) -> Option<Party> {
         let event = &self.events[receive];
         event.peer.filter(|_| event.act == Act::Receive).map(|send| self.events[send].node)
     }
 
-    pub(super) fn is_server(&self, node: Party) -> bool {
+    #[doc(hidden)]
+    pub fn is_server(&self, node: Party) -> bool {
         !self.nodes[node].is_client
     }
 
     /// Whether an event sends a message from one server to another.
-    pub(super) fn is_between_servers(&self, send: EventId) -> bool {
+    pub fn is_between_servers(&self, send: EventId) -> bool {
         let Event { act, node, to, .. } = self.events[send];
         act == Act::Send && self.is_server(node) && to.is_some_and(|to| to != node && self.is_server(to))
     }
 
+    /// Whether a node is one of the stores that Maelstrom provides.
+    pub fn is_service(&self, node: Party) -> bool {
+        ["lin-kv", "seq-kv", "lww-kv", "lin-tso"].contains(&self.name(node))
+    }
+
+    /// The events of a node before and after a time.
+    pub(crate) fn around(&self, node: Party, time: i64) -> (Option<EventId>, Option<EventId>) {
+        let lane = &self.lanes[node];
+        let at = lane.partition_point(|event| self.time(*event) <= time);
+        (at.checked_sub(1).map(|at| lane[at]), lane.get(at).copied())
+    }
+
+    pub(crate) fn lacks_partner(&self, event: EventId) -> bool {
+        self.activities[self.events[event].activity].lacks_partner
+    }
+
     /// The events from one time to another, both included.
-    pub(super) fn during(&self, from: i64, until: i64) -> std::ops::Range<EventId> {
+    pub fn during(&self, from: i64, until: i64) -> std::ops::Range<EventId> {
         let start = self.events.partition_point(|event| event.time < from);
         start..self.events.partition_point(|event| event.time <= until).max(start)
     }
 
-    pub(super) fn time(&self, event: EventId) -> i64 {
+    #[doc(hidden)]
+    pub fn time(&self, event: EventId) -> i64 {
         self.events[event].time
     }
 
-    pub(super) fn name(&self, node: Party) -> &str {
+    #[doc(hidden)]
+    pub fn name(&self, node: Party) -> &str {
         &self.nodes[node].name
     }
 
     /// The ids of the trace and the span of an event.
-    pub(super) fn span(&self, event: EventId) -> Option<(String, String)> {
+    pub fn span(&self, event: EventId) -> Option<(String, String)> {
         let (trace, span) = self.activities[self.events[event].activity].span?;
         Some((format!("{trace:032x}"), format!("{span:016x}")))
     }

@@ -1,7 +1,8 @@
 //! Builds an execution from events in any order.
 
-use super::execution::{Act, Activity, ActivityId, Event, EventId, Execution, MAX_TIME, Participant, Party};
-use super::values::OperationId;
+use super::execution::{
+    Act, Activity, ActivityId, Event, EventId, Execution, MAX_TIME, OperationId, Participant, Party,
+};
 use super::{clocks, go_on};
 use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
@@ -11,7 +12,8 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 /// A run, while its events are collected.
 #[derive(Default)]
-pub(super) struct Draft<'a> {
+#[doc(hidden)]
+pub struct Draft<'a> {
     pub nodes: Vec<Participant>,
     pub events: Vec<Event<'a>>,
     pub activities: Vec<Activity>,
@@ -22,12 +24,13 @@ pub(super) struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    pub(super) fn new(stop: &Stop) -> Self {
+    #[doc(hidden)]
+    pub fn new(stop: &Stop) -> Self {
         Self { stop: stop.clone(), ..Self::default() }
     }
 
     /// The node with this name; a new one is a server.
-    pub(super) fn node(&mut self, name: &str) -> Party {
+    pub fn node(&mut self, name: &str) -> Party {
         if let Some(node) = self.find(name) {
             return node;
         }
@@ -36,23 +39,26 @@ impl<'a> Draft<'a> {
         self.nodes.len() - 1
     }
 
-    pub(super) fn find(&self, name: &str) -> Option<Party> {
+    #[doc(hidden)]
+    pub fn find(&self, name: &str) -> Option<Party> {
         self.names.get(name).copied()
     }
 
-    pub(super) fn activity(&mut self, activity: Activity) -> ActivityId {
+    #[doc(hidden)]
+    pub fn activity(&mut self, activity: Activity) -> ActivityId {
         self.activities.push(activity);
         self.activities.len() - 1
     }
 
-    pub(super) fn push(&mut self, mut event: Event<'a>) -> EventId {
+    #[doc(hidden)]
+    pub fn push(&mut self, mut event: Event<'a>) -> EventId {
         (event.time, event.slack) = (event.time.clamp(-MAX_TIME, MAX_TIME), event.slack.clamp(0, MAX_TIME / 4));
         self.events.push(event);
         self.events.len() - 1
     }
 
     /// Adds a request to a server that recorded nothing, and its reply if there was one. `client` is the send.
-    pub(super) fn opaque_exchange(&mut self, client: &Event<'a>, server: &str, answered: Option<i64>) {
+    pub fn opaque_exchange(&mut self, client: &Event<'a>, server: &str, answered: Option<i64>) {
         let is_new = self.find(server).is_none();
         let node = self.node(server);
         self.nodes[node].is_opaque |= is_new;
@@ -69,7 +75,7 @@ impl<'a> Draft<'a> {
 
     /// Aligns the clocks with those of the clients, adds `shift` to all times, and orders the events. `None` if the
     /// work was stopped.
-    pub(super) fn finish(mut self, basis: WhyBasis, shift: i64) -> Option<Execution<'a>> {
+    pub fn finish(mut self, basis: WhyBasis, shift: i64) -> Option<Execution<'a>> {
         let has_own_clocks = matches!(basis, WhyBasis::Spans | WhyBasis::ExactEvents);
         let mut clock_changes = Vec::new();
         if has_own_clocks {

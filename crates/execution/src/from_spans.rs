@@ -5,16 +5,13 @@
 //! visits and calls first, and `calls` says whom a call was for and whether it failed.
 
 use super::draft::Draft;
-use super::execution::{Act, Activity, Event, EventId, Execution, MILLISECOND, Party};
-use super::matching::{self, SpansOfOperations};
+use super::execution::{Act, Activity, Event, EventId, Execution, MILLISECOND, OperationId, Party};
 use super::places::{Place, places};
 use super::{go_on, silence};
 use crate::calls::{Addresses, Family, linked_spans};
-use crate::formats::sidenotes::Sidenotes;
 use crate::outcome::WhyBasis;
 use crate::store::{Any, Lists, Rows, SpanKind, SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
-use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use causet_traces::carried;
 use std::borrow::Cow;
@@ -23,14 +20,40 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A client that waits this much longer than its server works, and then asks again, did not get the reply.
 const GIVEN_UP: i64 = 50 * MILLISECOND;
 
-pub(super) fn execution<'a>(
-    history: &History,
-    notes: &Sidenotes,
+/// By operation: the span of its client.
+type SpansOfOperations = BTreeMap<OperationId, usize>;
+
+/// The run with the way of each operation. `shift` is added to all times.
+pub fn of_operations<'a>(
     spans: &'a SpanStore,
-    carried: &History,
+    operations: SpansOfOperations,
+    shift: i64,
     stop: &Stop,
 ) -> Option<Execution<'a>> {
-    let (mut operations, shift) = matching::spans_of(history, notes, spans, carried, stop)?;
+    read(spans, operations, Focus::Operations, shift, stop)
+}
+
+/// The run of the processes. Its operations are the spans with `causet.op.f`.
+pub fn of_processes<'a>(spans: &'a SpanStore, stop: &Stop) -> Option<Execution<'a>> {
+    let function = spans.key("causet.op.f");
+    let operations = spans.iter().filter(|span| function.is_some_and(|key| span.attribute(key).is_some()));
+    read(spans, operations.map(StoredSpan::index).enumerate().collect(), Focus::Processes, 0, stop)
+}
+
+/// A client inside a server is a node of its own on the way of an operation, but shares the faults of its process.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Focus {
+    Operations,
+    Processes,
+}
+
+fn read<'a>(
+    spans: &'a SpanStore,
+    mut operations: SpansOfOperations,
+    focus: Focus,
+    shift: i64,
+    stop: &Stop,
+) -> Option<Execution<'a>> {
     go_on(stop)?;
     let (linked, mut draft) = (linked_spans(spans), Draft::new(stop));
     let family = reduced(spans, &linked, &operations);
@@ -46,14 +69,20 @@ pub(super) fn execution<'a>(
         guests: BTreeMap::new(),
         draft,
     };
-    reader.find_guests(operations.values().copied())?;
     let callers: Vec<usize> = operations.values().copied().collect();
-    operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
+    if focus == Focus::Operations {
+        reader.find_guests(operations.values().copied())?;
+        operations.values_mut().for_each(|span| *span = reader.delegate(*span).unwrap_or(*span));
+    }
     reader.mark_clients(callers.into_iter().chain(operations.values().copied()));
     reader.activities(&operations.values().copied().collect())?;
     let is_exact =
         |span: &usize| spans.span(*span).events().any(|event| reader.find(event.attributes, "causet.seq").is_some());
-    let basis = if operations.values().any(is_exact) {
+    let has_exact_events = match focus {
+        Focus::Operations => operations.values().any(is_exact),
+        Focus::Processes => spans.key("causet.seq").is_some() && (0..spans.len()).any(|span| is_exact(&span)),
+    };
+    let basis = if has_exact_events {
         reader.exact_events()?;
         WhyBasis::ExactEvents
     } else {
@@ -187,7 +216,7 @@ impl<'a> Reader<'a, '_> {
                 self.place(above).node == self.place(span).node && has_cause
             };
             let parent = self.family.parent(span.index()).filter(is_enclosing);
-            self.draft.activity(Activity { parent, span: Some((span.trace_id(), span.id())) });
+            self.draft.activity(Activity { parent, span: Some((span.trace_id(), span.id())), lacks_partner: false });
         }
         Some(())
     }
@@ -348,6 +377,9 @@ impl<'a> Reader<'a, '_> {
             let caller = self.family.parent(span.index()).filter(|parent| self.place(spans.span(*parent)).node != node);
             let sources: BTreeSet<usize> =
                 caller.into_iter().chain(linked.of(span.index() as u32).iter().map(|at| *at as usize)).collect();
+            self.draft.activities[span.index()].lacks_partner =
+                span.parent() != 0 && family.parent(span.index()).is_none() && span.kind() != SpanKind::Internal
+                    || linked.of(span.index() as u32).len() < span.links().len();
             for source in sources.iter().map(|source| spans.span(*source)) {
                 // Only the span of a call is about a single message.
                 let is_caller = matches!(source.kind(), SpanKind::Client | SpanKind::Producer);
@@ -429,6 +461,7 @@ impl<'a> Reader<'a, '_> {
         let has_failed = caller.into_iter().chain([call]).any(|span| self.family.has_failed(span));
         if let Some(address) = &served.is_empty().then(|| self.addressee(call)).flatten() {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
+            self.draft.activities[call.index()].lacks_partner |= is_traced && !has_failed && !is_retried;
             let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
         } else if served.is_empty() && !self.draft.nodes[client].is_client {

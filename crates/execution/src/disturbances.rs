@@ -1,11 +1,15 @@
 //! Finds what disturbed a run: crashes, pauses, slow disks, changed clocks, and lost, late and duplicated messages.
 //!
+//! Crashes and slow disks are those of `outages` and `disks`, and `faults` says which server is behind a lasting trouble. This
+//! module adds what is too slight for a fault.
+//!
 //! Messages with the same fate form one disturbance if they are close in time, and if no message on any of their links
 //! had another fate meanwhile.
 
-use super::accesses::is_service;
+use super::disks::{Write, Writes};
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
-use super::go_on;
+use super::fault::{Ailment, InferredFault};
+use super::{faults, go_on, outages};
 use crate::outcome::{FaultWindow, WhyBasis};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
@@ -17,7 +21,8 @@ const CLOSE: i64 = 250 * MILLISECOND;
 const MIN_PRESUMED: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Trouble {
+#[doc(hidden)]
+pub enum Trouble {
     Crash,
     Pause,
     Loss,
@@ -28,7 +33,8 @@ pub(super) enum Trouble {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Disturbance {
+#[doc(hidden)]
+pub struct Disturbance {
     pub trouble: Trouble,
     /// As few nodes as take part in all its messages between servers.
     pub nodes: Vec<Party>,
@@ -44,18 +50,20 @@ pub(super) struct Disturbance {
 }
 
 impl Disturbance {
-    pub(super) fn overlaps(&self, from: i64, until: i64) -> bool {
+    #[doc(hidden)]
+    pub fn overlaps(&self, from: i64, until: i64) -> bool {
         self.start <= until && self.end.is_none_or(|end| end >= from)
     }
 
     /// Whether it is of a node, or affected one of its messages.
-    pub(super) fn involves(&self, execution: &Execution<'_>, node: Party) -> bool {
+    pub fn involves(&self, execution: &Execution<'_>, node: Party) -> bool {
         let has = |send: &EventId| execution.events[*send].node == node || execution.events[*send].to == Some(node);
         let is_of_messages = matches!(self.trouble, Trouble::Loss | Trouble::Delay | Trouble::Duplicate);
         self.nodes.contains(&node) || is_of_messages && self.messages.iter().any(has)
     }
 
-    pub(super) fn window(&self, execution: &Execution<'_>) -> FaultWindow {
+    #[doc(hidden)]
+    pub fn window(&self, execution: &Execution<'_>) -> FaultWindow {
         let kind = match self.trouble {
             Trouble::Crash => "crash",
             Trouble::Pause => "pause",
@@ -73,7 +81,8 @@ impl Disturbance {
 
 /// All disturbances of a run, by their start.
 #[derive(Default)]
-pub(super) struct Disturbances(pub Vec<Disturbance>);
+#[doc(hidden)]
+pub struct Disturbances(pub Vec<Disturbance>);
 
 /// Consecutive messages of a link with the same trouble.
 struct Streak {
@@ -86,8 +95,13 @@ struct Streak {
 }
 
 impl Disturbances {
-    pub(super) fn of(execution: &Execution<'_>, stop: &Stop) -> Option<Self> {
-        let finder = Finder { execution, patience: 5 * execution.latency + 3 * MILLISECOND };
+    #[doc(hidden)]
+    pub fn of(execution: &Execution<'_>, stop: &Stop) -> Option<Self> {
+        let finder = Finder {
+            execution,
+            faults: faults::faults(execution, stop)?,
+            patience: 5 * execution.latency + 3 * MILLISECOND,
+        };
         let mut all = finder.crashes();
         let streaks = finder.streaks(&mut all, stop)?;
         let is_guess = |send: &EventId| execution.events[*send].is_presumed && execution.is_between_servers(*send);
@@ -106,6 +120,7 @@ impl Disturbances {
 
 struct Finder<'e, 'a> {
     execution: &'e Execution<'a>,
+    faults: Vec<InferredFault>,
     /// A message that takes longer is late.
     patience: i64,
 }
@@ -116,29 +131,19 @@ impl Finder<'_, '_> {
         Disturbance { trouble, nodes, start, end, messages: Vec::new(), event, amount: 0 }
     }
 
-    /// From the last event of an incarnation to the first one of the next.
     fn crashes(&self) -> Vec<Disturbance> {
-        let events = &self.execution.events;
-        let pairs = self.execution.lanes.iter().flat_map(|lane| lane.windows(2));
-        let is_restart = |pair: &&[EventId]| events[pair[0]].incarnation != events[pair[1]].incarnation;
-        let restarts = pairs.filter(is_restart).filter(|pair| self.execution.is_server(events[pair[0]].node));
-        restarts
-            .map(|pair| self.of_node(Trouble::Crash, pair[1], events[pair[0]].time, Some(events[pair[1]].time)))
-            .collect()
-    }
-
-    /// The events of a node before and after a time.
-    fn around(&self, node: Party, time: i64) -> (Option<EventId>, Option<EventId>) {
-        let lane = &self.execution.lanes[node];
-        let at = lane.partition_point(|event| self.execution.time(*event) <= time);
-        (at.checked_sub(1).map(|at| lane[at]), lane.get(at).copied())
+        let downtimes = outages::downtimes(self.execution).into_iter();
+        downtimes.map(|down| self.of_node(Trouble::Crash, down.event, down.start, down.end)).collect()
     }
 
     /// The streaks of all links. A message to a node that is down goes to its crash instead.
-    fn streaks(&self, crashes: &mut Vec<Disturbance>, stop: &Stop) -> Option<Vec<Streak>> {
+    fn streaks(&self, crashes: &mut [Disturbance], stop: &Stop) -> Option<Vec<Streak>> {
         let execution = self.execution;
-        let mut crash_before: BTreeMap<Result<EventId, Party>, usize> =
-            crashes.iter().enumerate().map(|(at, crash)| (Ok(crash.event), at)).collect();
+        let crash_before: BTreeMap<Result<EventId, Party>, usize> = crashes
+            .iter()
+            .enumerate()
+            .map(|(at, crash)| (crash.end.map(|_| crash.event).ok_or(crash.nodes[0]), at))
+            .collect();
         let mut streaks: Vec<Streak> = Vec::new();
         // By link: when its last message was sent, and the streak that it is in.
         let mut links: BTreeMap<(Party, Party), (i64, Option<usize>)> = BTreeMap::new();
@@ -148,9 +153,9 @@ impl Finder<'_, '_> {
             go_on(stop)?;
             let trouble = self.trouble(id);
             if trouble == Some(Trouble::Loss) {
-                let (before, after) = self.around(to, time + self.patience);
+                let (before, after) = execution.around(to, time + self.patience);
                 // The records of the receiver may be incomplete, or end before the message arrived.
-                let next = self.around(to, time).1;
+                let next = execution.around(to, time).1;
                 let is_unclear = [next, after].into_iter().flatten().any(|event| execution.events[event].follows_gap);
                 let restart =
                     [next, after].into_iter().flatten().find_map(|event| crash_before.get(&Ok(event)).copied());
@@ -161,12 +166,10 @@ impl Finder<'_, '_> {
                 if execution.nodes[to].is_opaque || is_unclear || time + self.patience > end {
                     continue;
                 }
-                if let Some(last) = before.filter(|last| after.is_none() && self.has_stopped(*last, end)) {
-                    let at = *crash_before.entry(Err(to)).or_insert(crashes.len());
-                    crashes.extend(
-                        (at == crashes.len()).then(|| self.of_node(Trouble::Crash, last, execution.time(last), None)),
-                    );
-                    crashes[at].messages.push(id);
+                if before.is_some_and(|last| after.is_none() && self.has_stopped(last, end)) {
+                    if let Some(at) = crash_before.get(&Err(to)) {
+                        crashes[*at].messages.push(id);
+                    }
                     continue;
                 }
             }
@@ -232,11 +235,20 @@ impl Finder<'_, '_> {
             execution.events[event].to.filter(|to| messages.iter().all(|send| execution.events[*send].to == Some(*to)));
         let woke = to
             .filter(|to| execution.is_server(*to))
-            .and_then(|to| self.around(to, start).1)
+            .and_then(|to| execution.around(to, start).1)
             .map(|event| execution.time(event));
         let is_pause = trouble == Trouble::Delay && messages.len() > 2 && woke.is_some_and(|woke| woke >= last);
-        let (trouble, nodes) =
-            if is_pause { (Trouble::Pause, Vec::from_iter(to)) } else { (trouble, self.cover(&messages)) };
+        let explains = |fault: &&InferredFault| {
+            !fault.is_ambiguous && messages.iter().all(|send| fault.affected.binary_search(send).is_ok())
+        };
+        let (trouble, nodes) = match self.faults.iter().find(explains) {
+            Some(fault) if fault.ailment == Ailment::Paused && trouble == Trouble::Delay => {
+                (Trouble::Pause, vec![fault.server])
+            }
+            Some(fault) if !execution.is_service(fault.server) => (trouble, vec![fault.server]),
+            _ if is_pause => (Trouble::Pause, Vec::from_iter(to)),
+            _ => (trouble, self.cover(&messages)),
+        };
         Disturbance { trouble, nodes, start, end: Some(end), messages, event, amount }
     }
 
@@ -258,44 +270,26 @@ impl Finder<'_, '_> {
         while !links.is_empty() {
             let mut counts: BTreeMap<Party, usize> = BTreeMap::new();
             links.iter().flatten().for_each(|node| *counts.entry(*node).or_default() += 1);
-            let busiest = counts.into_iter().filter(|(node, _)| !is_service(self.execution, *node));
+            let busiest = counts.into_iter().filter(|(node, _)| !self.execution.is_service(*node));
             let busiest = busiest.max_by_key(|(node, count)| (*count, self.execution.is_server(*node)));
             let Some((node, _)) = busiest else { break };
             links.retain(|link| !link.contains(&node));
             nodes.push(node);
         }
-        nodes.retain(|node| !is_service(self.execution, *node));
+        nodes.retain(|node| !self.execution.is_service(*node));
         nodes.order_by_key(|node| (!self.execution.is_server(*node), self.execution.name(*node)));
         nodes.dedup();
         nodes
     }
 
-    /// Periods in which the writes of a node took many times as long as usual.
+    /// A single write can disturb a run, so it must stand out more than those of a fault.
     fn slow_disks(&self) -> Vec<Disturbance> {
-        let events = &self.execution.events;
-        let written =
-            events.iter().filter(|event| event.act == Act::Durable).filter_map(|event| Some((event.peer?, event.time)));
-        let written: Vec<(EventId, i64)> = written.collect();
-        let mut durations: Vec<i64> = written.iter().map(|(persist, done)| done - events[*persist].time).collect();
-        durations.sort_unstable();
-        let patience = 10 * durations.get(durations.len() / 2).copied().unwrap_or(0) + MILLISECOND;
-        let mut slow: Vec<Disturbance> = Vec::new();
-        for (persist, done) in written.into_iter().filter(|(persist, done)| done - events[*persist].time > patience) {
-            let Event { node, time, .. } = events[persist];
-            match slow
-                .iter_mut()
-                .rev()
-                .take(16)
-                .find(|known| known.nodes == [node] && known.overlaps(time - CLOSE, done))
-            {
-                Some(known) => (known.end, known.amount) = (Some(done), known.amount.max(done - time)),
-                None => slow.push(Disturbance {
-                    amount: done - time,
-                    ..self.of_node(Trouble::SlowDisk, persist, time, Some(done))
-                }),
-            }
-        }
-        slow
+        let disturbance = |series: Vec<Write>| {
+            let (first, end) = (series.first()?, series.iter().map(|write| write.end).max());
+            let amount = series.iter().map(Write::duration).max()?;
+            Some(Disturbance { amount, ..self.of_node(Trouble::SlowDisk, first.persist, first.start, end) })
+        };
+        Writes::of(self.execution).slow_series(10).into_iter().filter_map(disturbance).collect()
     }
 }
 

@@ -65,6 +65,9 @@ pub(super) fn align(
     let going = || servers.iter().take_while(|_| go_on(stop).is_some());
     let changes = going().flat_map(|node| alignment.correct(&lanes[*node])).collect();
     going().for_each(|node| alignment.limit(&lanes[*node]));
+    for (event, local) in alignment.events.iter_mut().zip(&alignment.local) {
+        event.correction = event.time - local;
+    }
     go_on(stop).map(|()| changes)
 }
 

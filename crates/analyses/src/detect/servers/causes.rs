@@ -1,0 +1,117 @@
+//! Ranks the faults of servers above the suspects of the ranker.
+//!
+//! The ranker compares requests. In a cluster it sees who waits for a faulty server, and which server has the work of a leader.
+//! Neither is a cause.
+
+use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault};
+
+/// The maximum number of faults that are causes. All of them are findings.
+const MAX_CAUSES: usize = 5;
+/// A change that begins within so many nanoseconds of a fault may follow from it.
+const NEAR: u64 = 5_000_000_000;
+
+/// Makes the faults that harmed clients the first causes. The analysis has the ranker's causes with their findings.
+#[doc(hidden)]
+pub fn blame_servers(analysis: &mut Analysis) {
+    let Some(account) = analysis.servers.take() else { return };
+
+    // A symptom that has failed a job still does, in the name of its cause.
+    let mut severities = vec![None; account.faults.len()];
+    let mut suspects = Vec::new();
+    for suspect in std::mem::take(&mut analysis.root_causes) {
+        let fault = fault_behind(&account, &suspect.service, suspect.onset_ns);
+        if fault.is_none() && !is_role_or_clock(&account, &suspect) && !is_background(&account, &suspect) {
+            suspects.push(suspect);
+            continue;
+        }
+
+        let severity = analysis.finding_of(&suspect).map(|at| analysis.findings.remove(at).severity);
+        if let Some(fault) = fault {
+            severities[fault] = severity.max(severities[fault]);
+            suspects.push(RootCause { confidence: Confidence::Low, ..suspect });
+        }
+    }
+    analysis.findings.retain(|finding| {
+        finding.rule != Finding::PASSING || fault_behind(&account, &finding.span.service, None).is_none()
+    });
+
+    let score = suspects.iter().map(|suspect| suspect.score).fold(1.0, f64::max) * 2.0;
+    for (fault, severity) in account.faults.iter().zip(severities) {
+        let cause = cause(fault, score);
+        let fingerprint = cause.fingerprint(Finding::CAUSE);
+        match (severity, analysis.findings.iter_mut().find(|known| known.fingerprint == fingerprint)) {
+            (Some(severity), Some(known)) => known.severity = severity.max(known.severity),
+            (Some(severity), None) => {
+                analysis.findings.push(Finding {
+                    rule: Finding::CAUSE.to_owned(),
+                    severity,
+                    fingerprint,
+                    ..super::finding(fault)
+                });
+            }
+            (None, _) if fault.harmed == 0 || analysis.root_causes.len() >= MAX_CAUSES => continue,
+            (None, _) => {}
+        }
+        analysis.root_causes.push(cause);
+    }
+
+    analysis.steady &= analysis.root_causes.is_empty();
+    analysis.root_causes.extend(suspects);
+    (1..).zip(&mut analysis.root_causes).for_each(|(rank, cause)| cause.rank = rank);
+    analysis.servers = Some(account);
+}
+
+/// The position of the most harmful fault that can explain a change in a service.
+fn fault_behind(account: &ServerAccount, service: &str, onset: Option<u64>) -> Option<usize> {
+    let is_peer = |fault: &ServerFault| {
+        account.lanes.iter().any(|lane| lane.service == service && fault.peers.contains(&lane.instance))
+    };
+    // The ranker names a server that does not answer by its address.
+    let is_client_or_address = account.clients.iter().any(|client| client == service)
+        || account.lanes.iter().any(|lane| lane.instance == service);
+
+    account.faults.iter().position(|fault| {
+        let near = fault.start_ns.saturating_sub(NEAR)..=fault.end_ns.map_or(u64::MAX, |end| end.saturating_add(NEAR));
+        (fault.service == service || is_client_or_address || is_peer(fault))
+            && onset.is_none_or(|onset| near.contains(&onset))
+    })
+}
+
+/// Whether a server differs from its peers, or from itself in the reference, only by its clock or by its role. The role decides
+/// which messages it gets, and whether it waits for others before it replies. Errors are never a matter of roles.
+fn is_role_or_clock(account: &ServerAccount, suspect: &RootCause) -> bool {
+    let peers = || account.lanes.iter().filter(|lane| lane.service == suspect.service);
+    let Some(names) = suspect.instance.as_ref().filter(|_| peers().count() > 1) else { return false };
+    let mut accused = peers().filter(|lane| names.split([',', ' ']).any(|name| name == lane.instance));
+
+    // The ranker measures the time between two spans by two clocks.
+    if let Some(gap) = suspect.evidence.iter().find(|number| number.name == "call-gap-median") {
+        return accused.all(|lane| lane.transit_ns as f64 / 1e6 < gap.value / 2.0);
+    }
+    match suspect.fault.as_deref() {
+        Some("error") => false,
+        Some("cpu") => accused.any(|lane| !lane.leads.is_empty()),
+        _ => peers().any(|lane| !lane.leads.is_empty()),
+    }
+}
+
+/// Whether only work that no client waits for became slower, such as a heartbeat.
+fn is_background(account: &ServerAccount, suspect: &RootCause) -> bool {
+    let root = suspect.impact.as_ref().map(|impact| &impact.operation).or(suspect.operation.as_ref());
+    root.is_some_and(|root| account.background.contains(root)) && suspect.fault.as_deref() != Some("error")
+}
+
+fn cause(fault: &ServerFault, score: f64) -> RootCause {
+    RootCause {
+        service: fault.service.clone(),
+        instance: fault.instance.clone(),
+        score,
+        confidence: fault.confidence,
+        fault: Some(fault.fault.clone()),
+        reason: format!("{}: {}", fault.title, fault.observation),
+        onset_ns: Some(fault.start_ns),
+        exemplars: vec![fault.example.clone()],
+        evidence: fault.evidence.clone(),
+        ..RootCause::default()
+    }
+}

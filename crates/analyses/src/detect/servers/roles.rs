@@ -1,0 +1,76 @@
+//! Which server led when, by the events of consensus.
+
+use super::run::Run;
+use super::unsigned;
+use crate::detect::consensus::{Cluster, Deed};
+use causet_checkers::order::Sort;
+use causet_execution::execution::{MAX_TIME, Party};
+use causet_execution::fault::{Ailment, InferredFault};
+use causet_report::outcome::Tenure;
+use std::collections::BTreeMap;
+
+/// The role of a server when its fault began.
+#[derive(Clone, Copy)]
+pub(super) enum Role {
+    Follower,
+    Leader,
+    /// It led, and another server was elected during the fault.
+    Replaced {
+        by: Party,
+        after: i64,
+    },
+}
+
+struct Lead {
+    server: Party,
+    start: i64,
+    end: i64,
+}
+
+/// In the order of the elections.
+pub(super) struct Leaders(Vec<Lead>);
+
+impl Leaders {
+    pub(super) fn of(run: &Run<'_>, clusters: &[Cluster], faults: &[InferredFault], end: i64) -> Self {
+        let acts = clusters.iter().flat_map(|cluster| &cluster.acts);
+        let mut acts: Vec<_> =
+            acts.filter(|act| matches!(act.deed, Deed::Candidate | Deed::Elected | Deed::Deposed)).collect();
+        acts.order_by_number(|act| run.aligned(act.span as usize, act.time));
+
+        let mut leads: Vec<Lead> = Vec::new();
+        let mut leading: BTreeMap<Party, usize> = BTreeMap::new();
+        for act in acts {
+            let Some(server) = run.first_event(act.span as usize).map(|event| event.node) else { continue };
+            let time = run.aligned(act.span as usize, act.time).min(MAX_TIME as u64) as i64;
+            if let Some(at) = leading.remove(&server) {
+                leads[at].end = time.min(leads[at].end);
+            }
+            if act.deed == Deed::Elected {
+                let crash = faults
+                    .iter()
+                    .find(|fault| fault.server == server && fault.ailment == Ailment::Down && fault.start >= time);
+                leading.insert(server, leads.len());
+                leads.push(Lead { server, start: time, end: crash.map_or(end, |crash| crash.start) });
+            }
+        }
+        Self(leads)
+    }
+
+    pub(super) fn tenures(&self, server: Party) -> Vec<Tenure> {
+        let own = self.0.iter().filter(|lead| lead.server == server);
+        own.map(|lead| Tenure { start_ns: unsigned(lead.start), end_ns: unsigned(lead.end) }).collect()
+    }
+
+    /// `None` if no leader is known at that time.
+    pub(super) fn role(&self, fault: &InferredFault) -> Option<Role> {
+        let (earlier, later) = self.0.split_at(self.0.partition_point(|lead| lead.start <= fault.start));
+        let leader = earlier.iter().rfind(|lead| lead.end >= fault.start).filter(|_| !fault.is_ambiguous)?;
+        if leader.server != fault.server {
+            return Some(Role::Follower);
+        }
+
+        let successor =
+            later.first().filter(|next| next.server != fault.server && fault.overlaps(next.start, next.start));
+        Some(successor.map_or(Role::Leader, |next| Role::Replaced { by: next.server, after: next.start - fault.start }))
+    }
+}

@@ -1,0 +1,78 @@
+//! A lane for each server, with its role and its faults, above the latencies of the clients.
+
+use super::chart::{Series, chart_below};
+use crate::markup::escape;
+use crate::numbers::{clock, duration};
+use causet_report::outcome::{ServerAccount, ServerFault, ServerLane};
+
+const TICKS: u64 = 4;
+
+pub(super) fn section(out: &mut String, account: &ServerAccount, most: usize) {
+    let faults = &account.faults[..account.faults.len().min(most)];
+    let lanes: String = account.lanes.iter().take(most).map(|server| lane(account, server, faults, most)).collect();
+
+    let values: Vec<Option<f64>> = account.slowest_ns.iter().map(|time| Some(*time as f64)).collect();
+    let top = account.slowest_ns.iter().copied().max().unwrap_or(0);
+    let label = duration(top);
+    let latencies =
+        Series { name: "slowest operation of the clients", values: &values, top: (top as f64, &label), class: "waits" };
+
+    let length = account.end_ns.saturating_sub(account.start_ns);
+    let ticks: Vec<String> = (0..=TICKS).map(|tick| clock(account.start_ns + length / TICKS * tick)).collect();
+    out.push_str(&chart_below(
+        &lanes,
+        "Roles and faults of the servers",
+        (top > 0).then_some(latencies).as_slice(),
+        &ticks,
+        None,
+    ));
+    put!(
+        out,
+        "<p class=\"note\">A blue line marks the leader. A fault is red if it harmed clients, and yellow if not.</p>"
+    );
+
+    for fault in faults {
+        let details = [&*fault.observation, &*fault.consequence].join("; ");
+        put!(
+            out,
+            "<p><b>{}</b>, since {}: {}.</p>",
+            escape(&fault.title),
+            clock(fault.start_ns),
+            escape(details.trim_end_matches("; "))
+        );
+    }
+}
+
+fn lane(account: &ServerAccount, server: &ServerLane, faults: &[ServerFault], most: usize) -> String {
+    let length = account.end_ns.saturating_sub(account.start_ns).max(1) as f64;
+    let extent = |start: u64, end: u64| {
+        let [x, width] = [start.saturating_sub(account.start_ns), end.saturating_sub(start)]
+            .map(|time| time as f64 / length * 100.0);
+        format!("x=\"{:.1}%\" width=\"{:.1}%\"", x, width.max(0.2))
+    };
+
+    let mut marks = String::new();
+    for lead in server.leads.iter().take(most) {
+        put!(
+            marks,
+            "<rect class=\"leads\" {} y=\"80%\" height=\"20%\"><title>leader</title></rect>",
+            extent(lead.start_ns, lead.end_ns)
+        );
+    }
+
+    let is_own = |fault: &&ServerFault| {
+        fault.instance.as_ref().map_or(fault.peers.contains(&server.instance), |name| *name == server.instance)
+    };
+    for fault in faults.iter().filter(is_own) {
+        // A drawing of its own cuts off a label that is longer than the fault.
+        put!(
+            marks,
+            "<svg {} height=\"75%\"><title>{}</title><rect class=\"{}\" width=\"100%\" height=\"100%\"/><text x=\"4\" y=\"72%\">{}</text></svg>",
+            extent(fault.start_ns, fault.end_ns.unwrap_or(account.end_ns)),
+            escape(&fault.title),
+            if fault.harmed > 0 { "harmful" } else { "masked" },
+            escape(&fault.fault)
+        );
+    }
+    format!("<span>{}</span><svg class=\"server\">{marks}</svg>", escape(&server.instance))
+}

@@ -1,0 +1,113 @@
+//! The faults that traces show, compared with those that the simulator injected.
+
+use causet::algorithms;
+use causet::node::Random;
+use causet_analyses::detect::{Settings, add_server_findings, server_account};
+use causet_lab::diagnosis::sealed_traces;
+use causet_lab::locate::{FAULTY, FaultyRun, faulty_run};
+use causet_report::outcome::{Confidence, ServerAccount, Severity};
+use causet_traces::calls::Family;
+use causet_traces::store::{SpanStore, StoredSpan};
+
+const SECOND: u64 = 1_000_000_000;
+
+/// A fault of the simulator, its strength, and its name in a report.
+const FAULTS: [(&str, f64, &str); 9] = [
+    ("crash", 1.0, "down"),
+    ("pause", 1.0, "paused"),
+    ("partition", 1.0, "cut-off"),
+    ("one-way", 1.0, "cut-off"),
+    ("drop", 0.3, "lossy-link"),
+    ("slow", 10.0, "slow"),
+    ("delay", 50.0, "slow-link"),
+    ("clog", 1.0, "slow-link"),
+    ("slow-disk", 30.0, "slow-disk"),
+];
+
+fn run(system: &str, fault: (&str, f64), seed: u64) -> Option<FaultyRun> {
+    faulty_run(*algorithms::ALL.iter().find(|known| known.about().entry.id == system).unwrap(), fault, seed)
+}
+
+fn account(spans: &SpanStore) -> ServerAccount {
+    server_account(spans, &Family::new(spans), &Settings::default()).unwrap()
+}
+
+fn named(account: &ServerAccount) -> Vec<(Option<&str>, &str)> {
+    account.faults.iter().map(|fault| (fault.instance.as_deref(), &*fault.fault)).collect()
+}
+
+#[test]
+fn a_fault_is_found_with_its_server_its_kind_and_its_interval() {
+    let systems = ["raft", "zab", "multi-paxos", "cache"].into_iter().cycle();
+    for (seed, ((fault, amount, kind), system)) in (1..).zip(FAULTS.into_iter().zip(systems)) {
+        let FaultyRun { node, spans } = run(system, (fault, amount), seed).unwrap();
+        let account = account(&sealed_traces(&spans, true));
+        assert_eq!(named(&account), [(Some(&*node), kind)], "{system}, {fault}");
+
+        let found = &account.faults[0];
+        for (seen, injected) in [(found.start_ns, FAULTY.start), (found.end_ns.unwrap(), FAULTY.end)] {
+            assert!((seen - account.start_ns).abs_diff(injected) < SECOND, "{system}, {fault}: {found:?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn no_system_gets_a_healthy_server_accused() {
+    for (seed, system) in (0..).zip(algorithms::ALL) {
+        for (fault, amount, _) in FAULTS.into_iter().skip(seed as usize % 5).step_by(5) {
+            let Some(FaultyRun { node, spans }) = faulty_run(*system, (fault, amount), seed) else { continue };
+            for has_events in [true, false] {
+                let account = account(&sealed_traces(&spans, has_events));
+                let mut accused = account.faults.iter().filter_map(|fault| fault.instance.as_ref());
+                assert!(
+                    accused.all(|name| *name == node),
+                    "{}, {fault} of {node}, {has_events}: {:?}",
+                    system.about().entry.id,
+                    named(&account)
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn neither_missing_records_nor_a_wrong_clock_are_a_fault() {
+    let FaultyRun { spans, .. } = run("raft", ("clock-offset", 500.0), 3).unwrap();
+    let mut random = Random::new(1);
+    for has_events in [true, false] {
+        let spans = sealed_traces(&spans, has_events);
+        let assert_healthy = |case: &str, is_kept: &dyn Fn(StoredSpan<'_>) -> bool| {
+            let kept = spans.select(&spans.iter().map(is_kept).collect::<Vec<_>>());
+            assert_eq!(named(&account(&kept)), [], "{case}, with events: {has_events}");
+        };
+
+        let sampled: Vec<bool> = spans.traces().iter().map(|_| random.chance(0.5)).collect();
+        assert_healthy("sampled", &|span| sampled[span.trace()]);
+
+        let start = spans.iter().map(StoredSpan::start).min().unwrap();
+        for (server, seconds) in [("n1", 0..3), ("n2", 2..5), ("n3", 6..u64::MAX)] {
+            assert_healthy(server, &|span| {
+                spans.text(span.process().1) != server || !seconds.contains(&((span.start() - start) / SECOND))
+            });
+        }
+    }
+}
+
+#[test]
+fn ordinary_spans_show_a_fault_which_fails_a_job_only_on_request() {
+    let FaultyRun { node, spans } = run("raft", ("pause", 1.0), 7).unwrap();
+    let account = account(&sealed_traces(&spans, false));
+    assert_eq!(named(&account), [(Some(&*node), "paused")]);
+    assert_eq!(account.faults[0].confidence, Confidence::Medium);
+
+    let fails = |settings: &Settings| {
+        let mut findings = Vec::new();
+        add_server_findings(Some(&account), settings, &mut findings);
+        findings[0].reaches(Severity::Low)
+    };
+    let mut settings = Settings::default();
+    assert!(!fails(&settings));
+    settings.set_severity("faulty-server", Severity::Low);
+    assert!(fails(&settings));
+}
