@@ -2,6 +2,7 @@
 
 use super::experiment::{Experiment, FaultChoice, FaultStyle, RARE, swarm};
 use super::witness;
+use crate::algorithms::common::is_optional;
 use crate::node::{Allowed, Mutant, Random, System};
 use crate::sim::SECOND;
 use crate::sim::faults::{self, Fault};
@@ -54,7 +55,8 @@ impl Experiment {
         }
         let burst = *random.pick(&[1, 1, 10, 40]).unwrap_or(&1);
         let faults = if style == 0 { FaultStyle::Plain } else { FaultStyle::Ambushes };
-        let experiment = Self {
+        let workloads: Vec<_> = about.workloads.iter().filter(|workload| !is_optional(workload)).collect();
+        let mut experiment = Self {
             mutant,
             servers: *random.pick(&[3, 3, 4, about.servers]).unwrap_or(&3),
             clients: random.between(2, if burst > 1 { 5 } else { 8 }) as u16,
@@ -62,12 +64,15 @@ impl Experiment {
             operations: random.between(100, 500) / if burst > 1 { 3 } else { 1 },
             burst,
             keys: random.between(1, 3),
-            workload: random.pick(about.workloads).unwrap_or(&about.workloads[0]),
+            workload: random.pick(&workloads).copied().unwrap_or(&about.workloads[0]),
             active_ns: random.between(2, 10) * SECOND / 2,
             faults: FaultChoice::Drawn(kinds, faults),
             options,
             ..Self::new(system, seed)
         };
+        if let Some(needed) = mutant.and_then(witness::workload).filter(|workload| is_optional(workload)) {
+            experiment.workload = needed;
+        }
         let mut random = Random::stream(seed, "dense style");
         if random.chance(0.3) { experiment.dense(&mut random) } else { experiment }
     }

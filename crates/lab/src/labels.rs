@@ -39,7 +39,7 @@ const LABELS: [(Mechanism, &str); 8] = [
         Mechanism::BrokenTransaction,
         "version-ignored prepared-ignored below-prepare unlock-at-prepare no-read-locks wounds-prepared vote-before-commit \
          abort-not-logged commit-without-acks decide-at-once unlock-at-vote abort-on-timeout presume-too-early \
-         refusal-forgotten forget-after-first timeout-is-yes",
+         refusal-forgotten forget-after-first timeout-is-yes torn-multi-get",
     ),
     (
         Mechanism::WrongLocalState,

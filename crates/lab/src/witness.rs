@@ -38,6 +38,11 @@ pub(super) fn options(mutant: &'static Mutant) -> Vec<(String, String)> {
     options.unwrap_or_default()
 }
 
+/// The workload of a known bug's witness, unless that is a script.
+pub(super) fn workload(mutant: &'static Mutant) -> Option<&'static crate::node::Workload> {
+    files::read_run_file(mutant.witness, algorithms::by_id).ok().map(|experiment| experiment.workload)
+}
+
 fn same(found: Option<&'static Mutant>, wanted: &'static Mutant) -> Result<(), String> {
     if found.is_some_and(|found| std::ptr::eq(found, wanted)) {
         Ok(())

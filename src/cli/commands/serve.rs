@@ -46,6 +46,9 @@ pub(in crate::cli) struct Arguments {
     /// Where this server listens for clients
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:6379")]
     listen: String,
+    /// Serve /metrics for Prometheus here: term, role, commit index and applied index
+    #[arg(long, value_name = "HOST:PORT")]
+    metrics: Option<String>,
     /// File with the secret that servers and clients must know
     #[arg(long, value_name = "PATH")]
     secret_file: Option<PathBuf>,
@@ -87,7 +90,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             // A server goes on even if nobody reads this.
             let _ = output::print(&format!("{name} serves {id}: clients at {clients}, servers at {servers}\n"));
         }
-        ServerNews::Milestone(_) if quiet => {}
+        ServerNews::Milestone(_) | ServerNews::Metrics(_) if quiet => {}
+        ServerNews::Metrics(address) => notes::note(&format!("{name} serves metrics at http://{address}/metrics")),
         ServerNews::Milestone(text) => notes::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
         ServerNews::Warning(text) => notes::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
         other => notes::note(&format!("{:.3} {name} {other:?}", jiff::Timestamp::now())),
@@ -137,6 +141,7 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
         options.index = index.ok_or_else(|| format!("--id {id}: it is not in --cluster"))?;
     }
     options.initial_members = args.initial_members;
+    options.metrics = args.metrics.clone();
     options.rebuild = args.rebuild;
     options.correct_layout = args.correct_layout;
     options.options = system_options(system.about(), &args.option)?;

@@ -17,11 +17,13 @@ mod three_phase;
 mod two_phase;
 mod zab;
 
+pub use kv::resolver::ResolvingKv;
+
 use crate::node::System;
 
 /// All systems.
 pub static ALL: &[&dyn System] = &[
-    &raft::SYSTEM,
+    &raft::MULTI_KEY_SYSTEM,
     &paxos::SYSTEM,
     &multi_paxos::SYSTEM,
     &zab::SYSTEM,

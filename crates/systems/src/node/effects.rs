@@ -1,9 +1,11 @@
 //! Inputs and effects: everything that a process and its environment exchange.
 
-use super::{ClientOperation, NodeId, Random, Response};
+use super::{ClientOperation, LogCheckpoint, LogStatus, NodeId, Random, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::{self, Debug, Write};
+use std::sync::atomic::AtomicUsize;
+use std::sync::{Arc, Mutex};
 
 /// A node's state machine. It must be deterministic: it uses clocks, random numbers and I/O only through [`Effects`],
 /// and never iterates in an order that differs between runs.
@@ -45,6 +47,12 @@ pub trait Process: Send + 'static {
 
     /// The server that this one takes for the leader, if the system has one leader. It may be this one.
     fn known_leader(&self) -> Option<NodeId> {
+        None
+    }
+
+    /// The state of the replicated log, if the server has exactly one.
+    #[doc(hidden)]
+    fn log_status(&self) -> Option<LogStatus> {
         None
     }
 }
@@ -249,12 +257,13 @@ pub struct Hand<'a> {
 pub struct Effects<'a, M, R> {
     hand: Hand<'a>,
     list: Vec<Effect<M, R>>,
+    pub(super) checkpoints: Vec<LogCheckpoint<R>>,
 }
 
 impl<'a, M, R> Effects<'a, M, R> {
     /// Creates the effects of one step; only interpreters call this.
     pub fn new(hand: Hand<'a>) -> Self {
-        Self { hand, list: Vec::new() }
+        Self { hand, list: Vec::new(), checkpoints: Vec::new() }
     }
 
     /// The requested effects.
@@ -314,6 +323,23 @@ impl<'a, M, R> Effects<'a, M, R> {
     /// Atomically replaces the whole log with these records. The logs of nested protocols stay.
     pub fn rewrite(&mut self, records: Vec<R>) -> Barrier {
         self.write(records, true)
+    }
+
+    /// Lets a real server replace all that the log has so far by these records, in the background.
+    pub(crate) fn checkpoint(
+        &mut self,
+        records: Vec<R>,
+        encoded_bytes: Arc<AtomicUsize>,
+        garbage: impl Send + 'static,
+    ) {
+        let after = self.last_barrier();
+        self.checkpoints.push(LogCheckpoint {
+            log: Part::OWN,
+            after,
+            records,
+            encoded_bytes,
+            garbage: Mutex::new(Box::new(garbage)),
+        });
     }
 
     fn write(&mut self, records: Vec<R>, replace: bool) -> Barrier {
@@ -394,6 +420,11 @@ impl<'a, M, R> Effects<'a, M, R> {
         let (random, next_barrier) = (&mut *self.hand.random, &mut *self.hand.next_barrier);
         let mut inner = Effects::new(Hand { random, next_barrier, ..self.hand });
         let result = step(&mut inner);
+        while !inner.checkpoints.is_empty() {
+            let mut checkpoint = inner.checkpoints.remove(0);
+            checkpoint.log = checkpoint.log.within(part);
+            self.checkpoints.push(checkpoint.map(|record| R::carry(part, record)));
+        }
         let list = inner.into_list().into_iter().map(|effect| {
             let effect = effect.map(|message| M::carry(part, message), |record| R::carry(part, record));
             effect.within(part)

@@ -4,7 +4,7 @@
 use super::algorithm::{Algorithm, Broken, Setup, SystemInfo, Watch};
 use super::codec::{self, Bytes};
 use super::host_input::HostInput;
-use super::{Effect, Effects, Hand, NodeId, NodeInput, Note, Process, Recovered, Values};
+use super::{Effect, Effects, Hand, LogCheckpoint, LogStatus, NodeId, NodeInput, Note, Process, Recovered, Values};
 use serde::de::DeserializeOwned;
 use std::any::Any;
 use std::fmt::{self, Write};
@@ -16,6 +16,18 @@ pub trait AnyNode: Send {
     /// whose disk has failed or has lost data halts.
     fn step(&mut self, input: &HostInput, hand: Hand<'_>, out: &mut Vec<Effect<Bytes, Bytes>>) -> bool;
 
+    /// Processes one input, and also collects the checkpoints that the process offers.
+    #[doc(hidden)]
+    fn step_with_checkpoints(
+        &mut self,
+        input: &HostInput,
+        hand: Hand<'_>,
+        out: &mut Vec<Effect<Bytes, Bytes>>,
+        _checkpoints: &mut Vec<LogCheckpoint>,
+    ) -> bool {
+        self.step(input, hand, out)
+    }
+
     /// The process itself, for [`AnyWatch`].
     fn process(&self) -> &dyn Any;
 
@@ -24,6 +36,12 @@ pub trait AnyNode: Send {
 
     /// See [`Process::known_leader`].
     fn known_leader(&self) -> Option<NodeId> {
+        None
+    }
+
+    /// See [`Process::log_status`].
+    #[doc(hidden)]
+    fn log_status(&self) -> Option<LogStatus> {
         None
     }
 
@@ -46,6 +64,10 @@ pub trait AnyNode: Send {
 pub trait AnyWatch: Send {
     /// See [`Watch::noted`] and [`Watch::after`].
     fn after(&mut self, node: NodeId, server: &dyn AnyNode, notes: &[&Note]) -> Result<(), Broken>;
+
+    /// See [`Watch::precedents`].
+    #[doc(hidden)]
+    fn precedents(&mut self, _visit: &mut dyn FnMut(&mut super::Precedents)) {}
 
     /// See [`Watch::unsettled`].
     fn unsettled(&self, live: &[(NodeId, &dyn AnyNode)]) -> Option<String>;
@@ -99,6 +121,16 @@ impl<S: Process, C: Process<Message = S::Message>, W: Watch<S>> System for Algor
 
 impl<P: Process> AnyNode for P {
     fn step(&mut self, input: &HostInput, hand: Hand<'_>, out: &mut Vec<Effect<Bytes, Bytes>>) -> bool {
+        self.step_with_checkpoints(input, hand, out, &mut Vec::new())
+    }
+
+    fn step_with_checkpoints(
+        &mut self,
+        input: &HostInput,
+        hand: Hand<'_>,
+        out: &mut Vec<Effect<Bytes, Bytes>>,
+        checkpoints: &mut Vec<LogCheckpoint>,
+    ) -> bool {
         let mut halt = |why| {
             out.push(Effect::Halt(why));
             false
@@ -120,6 +152,9 @@ impl<P: Process> AnyNode for P {
         };
         let mut effects = Effects::new(hand);
         Process::step(self, input, &mut effects);
+        if !effects.checkpoints.is_empty() {
+            checkpoints.extend(effects.checkpoints.drain(..).map(LogCheckpoint::erased));
+        }
         let encoded = effects.into_list().into_iter();
         out.extend(encoded.map(|of| of.map(|m| codec::encode(&m).into(), |r| codec::encode(&r).into())));
         true
@@ -135,6 +170,10 @@ impl<P: Process> AnyNode for P {
 
     fn known_leader(&self) -> Option<NodeId> {
         Process::known_leader(self)
+    }
+
+    fn log_status(&self) -> Option<LogStatus> {
+        Process::log_status(self)
     }
 
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result> {
@@ -188,6 +227,10 @@ impl<W: Watch<S>, S: 'static> AnyWatch for Watching<W, fn() -> S> {
             self.watch.noted(node, note)?;
         }
         self.watch.after(node, own(server))
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut super::Precedents)) {
+        self.watch.precedents(visit);
     }
 
     fn unsettled(&self, live: &[(NodeId, &dyn AnyNode)]) -> Option<String> {

@@ -6,10 +6,10 @@
 //! script player and the exhaustive search provide ones that they move by hand.
 
 pub use super::host_input::{DiskContents, HostInput, Parcel, PersistId};
-use super::record::{EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
+use super::record::{Breach, EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
 use super::{
-    AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, NodeId, Note, Operations, PANIC, Part,
-    Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values, guarded,
+    AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, LogCheckpoint, NodeId, Note, Operations,
+    PANIC, Part, Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values, guarded,
 };
 use std::collections::VecDeque;
 use std::fmt::{self, Write};
@@ -29,6 +29,8 @@ pub trait Environment {
     fn set_timer(&mut self, node: NodeId, timer: Timer, number: u64, after: u64);
     /// Writes to the disk. [`HostInput::Durable`] or [`HostInput::DiskFailed`] follows.
     fn write(&mut self, by: Incarnation, write: NewWrite);
+    /// Offers a shorter form of a log, after the writes of the same step.
+    fn checkpoint(&mut self, _checkpoint: LogCheckpoint) {}
     /// Reads a blob. [`HostInput::Blob`] follows.
     fn load_blob(&mut self, by: Incarnation, name: String);
     /// A node made a note.
@@ -130,6 +132,8 @@ struct Hosted {
     held: VecDeque<Held>,
     /// The unfinished persists, with the events that began them.
     persists: VecDeque<(Barrier, RecordedId)>,
+    /// What its last step violated, if the run is recorded.
+    last_broken: Option<Broken>,
 }
 
 /// What has been observed of a system while it ran: all that the checks need.
@@ -181,6 +185,7 @@ impl<'a> Host<'a> {
             timers: Vec::new(),
             held: VecDeque::new(),
             persists: VecDeque::new(),
+            last_broken: None,
         };
         let full = recording == Recording::Full;
         Self {
@@ -373,8 +378,12 @@ impl<'a> Host<'a> {
         let mut effects = std::mem::take(&mut self.scratch);
         let server = self.setup.cluster.role(node) == Role::Server;
         let is_bug_off = self.bug_off.contains(&first_event);
+        if let Some(watch) = self.watch.as_mut().filter(|_| self.recorder.is_some()) {
+            watch.precedents(&mut |precedents| precedents.begin_step(first_event as RecordedId));
+        }
+        let mut checkpoints = Vec::new();
         let work = || {
-            let is_seen = process.step(input, hand, &mut effects) && server;
+            let is_seen = process.step_with_checkpoints(input, hand, &mut effects, &mut checkpoints) && server;
             let Some(watch) = self.watch.as_mut().filter(|_| is_seen) else { return Ok(()) };
             let notes = effects.iter().filter_map(|effect| match effect {
                 Effect::Note(note) => Some(note),
@@ -391,17 +400,37 @@ impl<'a> Host<'a> {
         });
         if let Some(causes) = self.recorder.as_mut().map(Recorder::causes_mut) {
             causes.bug_steps.extend(bug_acted.then_some(first_event as RecordedId));
-            causes.breaches.extend(done.as_ref().err().map(|broken| (first_event as RecordedId, broken.invariant)));
         }
+        self.record_breach(node, first_event as RecordedId, done.as_ref().err());
         if let Err(broken) = done
             && self.broken.iter().all(|(known, ..)| known.invariant != broken.invariant)
         {
             self.broken.push((broken, self.now, node));
         }
         let halted = self.apply(env, node, &*process, span, &mut effects) || panicked;
+        if !halted && !checkpoints.is_empty() {
+            checkpoints.into_iter().for_each(|checkpoint| env.checkpoint(checkpoint));
+        }
         self.scratch = effects;
         self.nodes[node.index()].process = Some(process);
         if halted { Stepped::Halted } else { Stepped::Done }
+    }
+
+    /// Records what a step violated, if anything, with the earlier step that the check cites.
+    fn record_breach(&mut self, node: NodeId, event: RecordedId, broken: Option<&Broken>) {
+        let Some(causes) = self.recorder.as_mut().map(Recorder::causes_mut) else { return };
+        let previous = std::mem::replace(&mut self.nodes[node.index()].last_broken, broken.cloned());
+        let Some(broken) = broken else { return };
+        causes.breaches.push((event, broken.invariant));
+        if previous.as_ref() == Some(broken) {
+            return;
+        }
+
+        let mut against = None;
+        if let Some(watch) = &mut self.watch {
+            watch.precedents(&mut |precedents| against = precedents.take_cited().or(against.take()));
+        }
+        causes.new_breaches.push(Breach { event, broken: broken.clone(), against });
     }
 }
 

@@ -25,6 +25,7 @@
 
 mod algorithm;
 mod bug_switch;
+mod checkpoint;
 mod clocks;
 pub mod codec;
 mod effects;
@@ -37,8 +38,10 @@ pub mod host;
 #[doc(hidden)]
 mod host_input;
 mod ids;
+mod log_status;
 mod nested;
 mod operation;
+mod precedents;
 mod quorum;
 mod random;
 pub mod record;
@@ -48,6 +51,7 @@ pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
     Workload, broken,
 };
+pub(crate) use checkpoint::LogCheckpoint;
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use codec::Bytes;
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
@@ -56,8 +60,11 @@ pub use erased::{AnyNode, AnyWatch, System};
 pub use guard::{guarded, is_guarded};
 pub use history::{Attempt, Operations, Performed, never_successful};
 pub use ids::{Cluster, NodeId, NodeName, Role};
+pub(crate) use log_status::{LogRole, LogStatus};
 pub(crate) use nested::carries;
 pub use operation::{ClientOperation, Response};
+#[doc(hidden)]
+pub use precedents::{Precedent, Precedents};
 pub use quorum::{Quorum, majority};
 pub use random::Random;
 #[doc(hidden)]

@@ -8,6 +8,8 @@ use super::replies::{Outbox, ReplyBudget};
 use super::resp::{self, Frame};
 use super::secret::Secret;
 use crate::algorithms::cache::{interface::GET_MANY, is_cache};
+use crate::algorithms::common::multi_key::SMALL_MULTI_GET;
+use crate::algorithms::raft;
 use crate::node::{ClientOperation, Response, SystemInfo};
 use crate::trace_context::TraceParent;
 use std::path::PathBuf;
@@ -43,13 +45,15 @@ pub(super) struct Gateway {
     pub(super) files: Option<PathBuf>,
     /// Whether one operation may read several keys. A complete recording is a history, which needs one for each.
     pub(super) joins_reads: bool,
+    /// Whether the system reads and writes several keys atomically.
+    pub(super) is_multi_key: bool,
     /// A key of no meaning, and its signature of the secret: so the comparison takes constant time.
     password: Option<(Secret, Vec<u8>)>,
     /// The slots without a connection. The last one is used first, so that servers see few different clients.
     free: Mutex<Vec<u16>>,
     large: Semaphore,
     reads: Semaphore,
-    /// For the connections that collect a large reply from several reads.
+    /// For the connections that collect a large reply to `MGET`.
     pub(super) collecting: Semaphore,
     replies: ReplyBudget,
     /// By the hash of a key: lets the commands that read and then write it take turns.
@@ -71,6 +75,7 @@ impl Gateway {
             largest: if about.entry.id == "filestore" { LARGEST_FILE } else { LARGEST_VALUE },
             files: options.files.clone(),
             joins_reads: is_cache(about) && (options.spans.is_empty() || options.sample < 1.0),
+            is_multi_key: is_cache(about) || std::ptr::eq(about, raft::MULTI_KEY_SYSTEM.about),
             password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),
             free: Mutex::new((0..layout.each).rev().collect()),
             large: Semaphore::new(MOST_LARGE),
@@ -99,8 +104,7 @@ impl Gateway {
     }
 }
 
-pub(super) async fn accept(listener: TcpListener, gateway: Gateway) {
-    let gateway = Arc::new(gateway);
+pub(super) async fn accept(listener: TcpListener, gateway: Arc<Gateway>) {
     loop {
         let Ok((mut stream, _)) = listener.accept().await else {
             sleep(Duration::from_millis(20)).await;
@@ -256,7 +260,7 @@ impl Session {
     /// Has the system's client perform an operation; `None` if it has no such operation.
     pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
         operation.level = self.level.map(Into::into);
-        let is_read = matches!(&*operation.function, "get" | "read" | GET_MANY);
+        let is_read = matches!(&*operation.function, "get" | "read" | GET_MANY | SMALL_MULTI_GET);
         let _permit = if is_read { self.gateway.reads.acquire().await.ok() } else { None };
         let (reply, response) = oneshot::channel();
         let call =

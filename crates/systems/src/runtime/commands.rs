@@ -3,7 +3,9 @@
 use super::clients::Session;
 use super::pipelined::{Get, LONGEST_KEY, MOST_KEYS};
 use super::resp::Frame;
+use crate::algorithms::ResolvingKv;
 use crate::algorithms::cache::{interface::GET_MANY, is_cache};
+use crate::algorithms::common::multi_key::{MAX_READ_BYTES, MULTI_GET, MULTI_PUT, SMALL_MULTI_GET, TOO_LARGE};
 use crate::algorithms::common::{bytes_of, text_of};
 use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Response};
@@ -18,8 +20,7 @@ const FAILED: &str = "FAILED the operation did not take effect";
 const UNKNOWN: &str = "UNKNOWN the operation may or may not take effect";
 const NO_TRANSACTIONS: &str = "ERR there are no transactions: all commands from MULTI to EXEC or DISCARD are refused";
 const NO_INTEGER: &str = "ERR value is not an integer or out of range";
-/// The most bytes in the values that one `MGET` returns, and how many of them it may collect without waiting for its turn.
-const MAX_COLLECTED_BYTES: usize = 16 << 20;
+/// How many bytes an `MGET` may collect key by key without waiting for its turn.
 const FEW_BYTES: usize = 16 << 10;
 /// How often a command that reads and then writes begins again because another was faster.
 const MOST_CONFLICTS: usize = 1000;
@@ -33,6 +34,7 @@ const USAGE: &[&str] = &[
     "GET key",
     "MGET key…",
     "SET key value [NX | IFEQ old]",
+    "MSET key value [key value]…",
     "SETNX key value",
     "DEL key…",
     "EXISTS key…",
@@ -79,6 +81,10 @@ fn misused(name: &str) -> String {
     }
 }
 
+fn too_large() -> String {
+    format!("ERR the values have more than {MAX_READ_BYTES} bytes; ask for fewer keys")
+}
+
 fn output(response: Response) -> Result<Value, String> {
     match response {
         Response::Ok(output) => Ok(output),
@@ -122,8 +128,8 @@ impl Session {
             ("MAPREDUCE", [input, output]) => self.map_reduce(input, output).await,
             ("INFO", _) => Ok(self.info().await),
             (
-                "GET" | "MGET" | "SET" | "SETNX" | "DEL" | "EXISTS" | "STRLEN" | "APPEND" | "CAS" | "INCR" | "DECR"
-                | "INCRBY" | "DECRBY",
+                "GET" | "MGET" | "MSET" | "SET" | "SETNX" | "DEL" | "EXISTS" | "STRLEN" | "APPEND" | "CAS" | "INCR"
+                | "DECR" | "INCRBY" | "DECRBY",
                 _,
             ) => self.of_keys(&name, &arguments).await,
             _ => self.of_connection(&name, &arguments),
@@ -177,6 +183,7 @@ impl Session {
         if let Some(standing) = self.gateway.standing().await {
             text += &format!("\r\n# Replication\r\nroles:{}\r\n", standing.roles.join(","));
             text.extend(standing.leader.map(|leader| format!("leader:n{leader}\r\n")));
+            text.extend(standing.log.map(super::metrics::info_fields));
         }
         Frame::text(&text)
     }
@@ -226,6 +233,12 @@ impl Session {
         if operation.function == GET_MANY && is_cache(self.gateway.about) {
             return Err("ERR CALL can't read several keys; MGET can".to_owned());
         }
+        if self.gateway.is_multi_key
+            && operation.key.is_none()
+            && matches!(&*operation.function, MULTI_GET | SMALL_MULTI_GET)
+        {
+            return Ok(Frame::text(&json_text(&self.multi_get(operation.input).await?)));
+        }
         if operation.input.as_str().is_some_and(|text| text.starts_with('\0')) && operation.function == "count" {
             return Err("ERR the text begins with a zero byte".to_owned());
         }
@@ -234,7 +247,8 @@ impl Session {
 
     async fn on(&mut self, function: &'static str, key: &[u8], input: Value) -> Result<Value, String> {
         // A client of `kv` remembers every key that it has seen, which linearizable operations do not need.
-        self.is_new |= self.level.is_none() && self.gateway.about.entry.id == "kv";
+        let about = self.gateway.about;
+        self.is_new |= self.level.is_none() && about.entry.id == "kv" && !ResolvingKv::is_described_by(about);
         self.perform(ClientOperation::new(function, value(key), input)).await
     }
 
@@ -325,6 +339,28 @@ impl Session {
         }
     }
 
+    /// Reads a list of keys atomically. If their values turn out to be large, it waits for its turn and reads them again.
+    async fn multi_get(&mut self, keys: Value) -> Result<Value, String> {
+        let values = self.perform(ClientOperation::new(SMALL_MULTI_GET, None, keys.clone())).await?;
+        if values != TOO_LARGE {
+            return Ok(values);
+        }
+
+        let gateway = self.gateway.clone();
+        let _turn = gateway.collecting.acquire().await;
+        let values = self.perform(ClientOperation::new(MULTI_GET, None, keys)).await?;
+        if values == TOO_LARGE { Err(too_large()) } else { Ok(values) }
+    }
+
+    /// Writes keys and values, which alternate, atomically.
+    async fn multi_put(&mut self, words: &[&[u8]]) -> Replied {
+        if !self.gateway.is_multi_key {
+            return Err(format!("ERR {} can't write several keys atomically: use SET", self.gateway.about.entry.id));
+        }
+        let pairs = words.chunks(2).map(|pair| Value::list(pair.iter().map(|word| value(word))));
+        self.perform(ClientOperation::new(MULTI_PUT, None, Value::list(pairs))).await.map(|_| OK)
+    }
+
     /// Reads one key after the other.
     async fn get_all(&mut self, keys: &[&[u8]]) -> Replied {
         let gateway = self.gateway.clone();
@@ -343,8 +379,8 @@ impl Session {
             }
 
             collected += size;
-            if collected > MAX_COLLECTED_BYTES {
-                return Err(format!("ERR the values have more than {MAX_COLLECTED_BYTES} bytes; ask for fewer keys"));
+            if collected > MAX_READ_BYTES {
+                return Err(too_large());
             }
             values.extend(found.into_iter().map(|found| found.map_or(Frame::Nil, Frame::Bytes)));
         }
@@ -356,8 +392,9 @@ impl Session {
         if about.promises.first().is_none_or(|promise| promise.model != "kv") {
             return Err(format!("ERR {} is no key-value store: use CALL", about.entry.id));
         }
-        let keys = if matches!(name, "MGET" | "DEL" | "EXISTS") { arguments.len() } else { 1 };
-        if arguments.iter().take(keys).any(|key| key.len() > LONGEST_KEY)
+        let keys = if matches!(name, "MGET" | "MSET" | "DEL" | "EXISTS") { arguments.len() } else { 1 };
+        let stride = if name == "MSET" { 2 } else { 1 };
+        if arguments.iter().take(keys).step_by(stride).any(|key| key.len() > LONGEST_KEY)
             || arguments.iter().any(|word| word.len() > largest)
         {
             return Err(format!("ERR a key has at most {LONGEST_KEY} bytes, and a value {largest}"));
@@ -365,6 +402,12 @@ impl Session {
         let done = |is_set: bool| if is_set { OK } else { Frame::Nil };
         Ok(match (name, arguments) {
             ("GET", [key]) => bytes(&self.on("get", key, Value::Nil).await?).map_or(Frame::Nil, Frame::Bytes),
+            ("MSET", [_, ..]) if arguments.len().is_multiple_of(2) => self.multi_put(arguments).await?,
+            ("MGET", [_, ..]) if self.gateway.is_multi_key => {
+                let values = self.multi_get(Value::list(arguments.iter().map(|key| value(key)))).await?;
+                let values = values.as_list().ok_or(FAILED)?;
+                Frame::List(values.iter().map(|found| bytes(found).map_or(Frame::Nil, Frame::Bytes)).collect())
+            }
             ("MGET", [_, ..]) => self.get_all(arguments).await?,
             ("INCR", [key]) => self.increment(key, 1).await?,
             ("DECR", [key]) => self.increment(key, -1).await?,

@@ -10,6 +10,7 @@ use super::surroundings::Surroundings;
 use super::tasks::Workshop;
 use super::tracer::{Tracer, wall_clock};
 use super::{ServeOptions, Tell, secret};
+use crate::algorithms::common::{Kv, StateMachine, multi_key::MultiKv};
 use crate::algorithms::raft;
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
 use crate::node::record::Recording;
@@ -99,7 +100,10 @@ impl<'a> Engine<'a> {
         let (jobs, writer) = self.disk;
         drop(jobs);
         let _ = writer.join();
-        if let Some(tracer) = self.env.tracer {
+        if let Some(mut tracer) = self.env.tracer {
+            if result.is_ok() {
+                tracer.shut_down();
+            }
             tracer.finish();
         }
         result
@@ -122,7 +126,7 @@ impl<'a> Engine<'a> {
                 if stop() {
                     return Ok(());
                 }
-                self.handshake.show(self.raft().and_then(raft::Server::member_view));
+                self.handshake.show(self.member_view());
                 asks = now + NAP;
             }
             let next = self.next_alarm().min(asks);
@@ -142,9 +146,13 @@ impl<'a> Engine<'a> {
                     Input::Call(call) => self.call(call)?,
                     Input::Standing(reply) => {
                         if let Some(server) = self.host.process(self.env.layout.me) {
-                            let members = self.raft().map(raft::Server::members);
-                            let _ =
-                                reply.send(Standing { roles: server.roles(), leader: server.known_leader(), members });
+                            let members = self.members();
+                            let _ = reply.send(Standing {
+                                roles: server.roles(),
+                                leader: server.known_leader(),
+                                log: server.log_status(),
+                                members,
+                            });
                         }
                     }
                 }
@@ -152,8 +160,16 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// The server, if the system is Raft.
-    fn raft(&self) -> Option<&raft::Server> {
+    fn members(&self) -> Option<Vec<NodeId>> {
+        self.raft::<MultiKv>().map(raft::Server::members).or_else(|| self.raft::<Kv>().map(raft::Server::members))
+    }
+
+    fn member_view(&self) -> Option<raft::MemberView> {
+        self.raft::<MultiKv>().map_or_else(|| self.raft::<Kv>()?.member_view(), raft::Server::member_view)
+    }
+
+    /// The server, if the system is Raft with this state machine.
+    fn raft<S: StateMachine>(&self) -> Option<&raft::Server<S>> {
         self.host.process(self.env.layout.me)?.process().downcast_ref()
     }
 

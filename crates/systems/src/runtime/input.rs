@@ -1,7 +1,7 @@
 //! What the threads of a server send to its engine.
 
 use crate::node::host::Parcel;
-use crate::node::{ClientOperation, NodeId, Response};
+use crate::node::{ClientOperation, LogStatus, NodeId, Response};
 use crate::trace_context::TraceParent;
 use tokio::sync::oneshot;
 
@@ -16,6 +16,7 @@ pub(super) enum Input {
 pub(super) struct Standing {
     pub(super) roles: Vec<String>,
     pub(super) leader: Option<NodeId>,
+    pub(super) log: Option<LogStatus>,
     /// The voters in its latest configuration, if the system is Raft.
     pub(super) members: Option<Vec<NodeId>>,
 }

@@ -2,7 +2,7 @@
 //!
 //! A process has one server of the system, and one client of the system for each connection that it accepts; so any
 //! process takes any request, and the system's own client finds the leader and retries. One thread steps all these nodes
-//! (`engine`, with `surroundings` as their environment) and serves the sockets (`peers`, `clients`). One thread owns the
+//! (`engine`, with `surroundings` as their environment) and serves the sockets (`peers`, `clients`, `metrics`). One thread owns the
 //! disk (`disk`, `index`, `wal`), and one exports spans (`tracer`, `export`). `startup`, `handshake` and `roster` keep a
 //! server out of the cluster whose folder is the wrong one or has lost data.
 
@@ -20,6 +20,7 @@ mod index;
 mod input;
 mod jobs;
 mod members;
+mod metrics;
 mod options;
 mod peers;
 mod pipelined;
@@ -60,6 +61,8 @@ pub enum ServerNews {
     Milestone(String),
     /// Something is wrong, but the server goes on.
     Warning(String),
+    /// It serves its metrics at this address.
+    Metrics(SocketAddr),
 }
 
 /// Receives the news of a server, from any of its threads.
@@ -88,6 +91,10 @@ pub fn serve(
     let result = threads.block_on(async {
         let (for_servers, servers) = listen(&options.cluster[layout.me.index()], options).await?;
         let (for_clients, clients) = listen(&options.listen, options).await?;
+        let for_metrics = match &options.metrics {
+            Some(address) => Some(listen(address, options).await?),
+            None => None,
+        };
         let (about, tried, (inbox, inputs)) = (system.about(), Arc::new(Semaphore::new(0)), mpsc::channel(INBOX));
         let handshake = Arc::new(handshake::Handshake::new(about, options, layout));
         let links = peers::connect(for_servers, options, layout, &handshake, &tried, &inbox, &tell);
@@ -98,8 +105,13 @@ pub fn serve(
         // A server with the wrong folder should find that out before it serves a client.
         let _ = tokio::time::timeout(FIRST_HANDSHAKES, tried.acquire_many(u32::from(layout.servers) - 1)).await;
         if handshake.expulsion().is_none() {
-            tokio::spawn(clients::accept(for_clients, clients::Gateway::new(system.about(), options, layout, inbox)));
+            let gateway = Arc::new(clients::Gateway::new(about, options, layout, inbox));
+            tokio::spawn(clients::accept(for_clients, gateway.clone()));
             tell(ServerNews::Ready { clients, servers });
+            if let Some((listener, address)) = for_metrics {
+                tokio::spawn(metrics::accept(listener, gateway));
+                tell(ServerNews::Metrics(address));
+            }
         }
         engine.run(found, inputs, &|| stop() || handshake.expulsion().is_some()).await?;
         handshake.expulsion().map_or(Ok(()), |why| Err(format!("{}: {why}", options.data.display())))

@@ -69,6 +69,8 @@ pub struct ServeOptions {
     pub data: PathBuf,
     /// Where it listens for clients.
     pub listen: String,
+    /// Where it serves `/metrics` for Prometheus, as `HOST:PORT`.
+    pub metrics: Option<String>,
     /// Options of the system; the same on all servers.
     pub options: Vec<(String, String)>,
     /// A known bug to enable.
@@ -98,6 +100,7 @@ impl ServeOptions {
             correct_layout: false,
             data,
             listen: "127.0.0.1:6379".to_owned(),
+            metrics: None,
             options: Vec::new(),
             mutant: None,
             secret: None,
@@ -119,7 +122,9 @@ impl ServeOptions {
         }
         let has_port =
             |address: &&String| address.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-        if let Some(address) = self.cluster.iter().chain([&self.listen]).find(|address| !has_port(address)) {
+        if let Some(address) =
+            self.cluster.iter().chain([&self.listen]).chain(&self.metrics).find(|address| !has_port(address))
+        {
             return Err(format!("address `{address}`: expected HOST:PORT"));
         }
         if self.secret.as_ref().is_some_and(|secret| secret.len() < SHORTEST_SECRET) {

@@ -11,7 +11,7 @@ use crate::algorithms::common::rebuild::REBUILT;
 use crate::algorithms::mapreduce::external::Order;
 use crate::node::host::{ClockReading, Environment, HALT, NewWrite, Parcel, SpanUse};
 use crate::node::record::{Incarnation, note_text};
-use crate::node::{Field, NodeId, Note, Response, SpanToken, Timer};
+use crate::node::{Field, LogCheckpoint, NodeId, Note, Response, SpanToken, Timer};
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 use std::time::Instant;
@@ -78,6 +78,13 @@ impl Environment for Surroundings {
         self.unwritten += weight(&write.data);
         let traced = self.tracer.as_mut().and_then(|tracer| tracer.persist(&write));
         self.jobs.push(Job::Write(write, traced));
+    }
+
+    fn checkpoint(&mut self, checkpoint: LogCheckpoint) {
+        // The step may have written more since it made the checkpoint.
+        let later =
+            self.jobs.iter().position(|job| matches!(job, Job::Write(write, _) if write.barrier > checkpoint.after));
+        self.jobs.insert(later.unwrap_or(self.jobs.len()), Job::Checkpoint(checkpoint));
     }
 
     fn load_blob(&mut self, _: Incarnation, name: String) {

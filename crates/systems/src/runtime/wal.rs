@@ -148,14 +148,18 @@ impl Wal {
     }
 
     pub(super) fn read(&mut self, at: u64, length: u64) -> io::Result<Vec<u8>> {
-        let mut bytes = vec![0; length as usize];
-        self.file.seek(SeekFrom::Start(at))?;
-        self.file.read_exact(&mut bytes)?;
-        Ok(bytes)
+        read_at(&mut self.file, at, length)
     }
 
     /// The bytes of all batches.
     pub(super) fn len(&self) -> u64 {
         self.end
     }
+}
+
+pub(super) fn read_at(file: &mut File, at: u64, length: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = vec![0; length as usize];
+    file.seek(SeekFrom::Start(at))?;
+    file.read_exact(&mut bytes)?;
+    Ok(bytes)
 }

@@ -2,7 +2,7 @@
 
 use super::mutants;
 use crate::algorithms::common::{
-    APPEND, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, READS, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS,
+    APPEND, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -37,7 +37,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         PIECE,
         MOST_UNCOMMITTED,
     ],
-    workloads: &[READS, MIXED, APPEND],
+    workloads: &[READS, MIXED, APPEND, MULTI_KEY],
     invariants: INVARIANTS,
     mutants: mutants::ALL,
     roles: &[LEADER],

@@ -1,6 +1,7 @@
 //! The cache as its clients see it: a key-value store that also reads several keys in one request.
 
-use crate::algorithms::common::{Datum, Kv, Request, StateMachine, Write};
+use crate::algorithms::common::multi_key::{Answer, MultiGet, MultiKv, Query, Update};
+use crate::algorithms::common::{Datum, Request, StateMachine};
 use crate::node::ClientOperation;
 use causet_checkers::history::Value;
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,9 @@ pub(crate) const GET_MANY: &str = "get-many";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Keys {
     One(String),
+    /// Each is read at its own moment.
     Many(Vec<String>),
+    Atomic(MultiGet),
 }
 
 impl Keys {
@@ -21,50 +24,47 @@ impl Keys {
         match self {
             Self::One(key) => std::slice::from_ref(key),
             Self::Many(keys) => keys,
+            Self::Atomic(read) => &read.keys,
         }
     }
 
     /// The answer that has these values of the first keys.
     pub(super) fn answer(&self, mut values: Vec<Datum>) -> Answer {
         match self {
-            Self::One(_) => Answer::One(values.pop().unwrap_or_default()),
-            Self::Many(_) => Answer::Many(values),
+            Self::One(_) => values.pop().unwrap_or_default().into(),
+            Self::Many(_) | Self::Atomic(_) => Answer::Values(values),
         }
     }
 }
 
-/// The result of a request.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Answer {
-    One(Datum),
-    Many(Vec<Datum>),
-}
-
-impl Default for Answer {
-    fn default() -> Self {
-        Self::One(Datum::Nil)
+impl From<Query> for Keys {
+    fn from(query: Query) -> Self {
+        match query {
+            Query::Get(key) => Self::One(key),
+            Query::MultiGet(read) => Self::Atomic(read),
+        }
     }
 }
 
 /// The machine that all servers together appear to be. What they replicate is a [`Table`](super::Table).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Interface(Kv);
+pub struct Interface(MultiKv);
 
 impl StateMachine for Interface {
-    type Command = (String, Write);
+    type Command = (String, Update);
     type Query = Keys;
     type Answer = Answer;
 
     fn apply(&mut self, command: &Self::Command) -> Answer {
-        Answer::One(self.0.apply(command))
+        self.0.apply(command)
     }
 
     fn query(&self, keys: &Keys) -> Answer {
-        keys.answer(keys.as_slice().iter().map(|key| self.0.query(key)).collect())
+        keys.answer(keys.as_slice().iter().map(|key| self.0.0.get(key)).collect())
     }
 
     fn size(command: &Self::Command) -> usize {
-        Kv::size(command)
+        MultiKv::size(command)
     }
 
     fn request(operation: &ClientOperation) -> Option<Request<Self>> {
@@ -73,17 +73,14 @@ impl StateMachine for Interface {
             return Some(Request::Read(Keys::Many(keys.collect::<Option<_>>()?)));
         }
 
-        match Kv::request(operation)? {
-            Request::Read(key) => Some(Request::Read(Keys::One(key))),
+        match MultiKv::request(operation)? {
+            Request::Read(query) => Some(Request::Read(query.into())),
             Request::Write(change) => Some(Request::Write(change)),
             Request::Members(_) | Request::Transfer(_) => None,
         }
     }
 
     fn output(answer: &Answer) -> Value {
-        match answer {
-            Answer::One(value) => value.to_value(),
-            Answer::Many(values) => Value::list(values.iter().map(Datum::to_value)),
-        }
+        MultiKv::output(answer)
     }
 }

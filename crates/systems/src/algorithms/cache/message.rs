@@ -1,7 +1,8 @@
 //! The messages between the nodes of the cache, and the records of its servers.
 
 use super::Table;
-use super::interface::{Answer, Interface, Keys};
+use super::interface::{Interface, Keys};
+use crate::algorithms::common::multi_key::{Answer, MultiKv, Query};
 use crate::algorithms::common::{Ask, ClientMessage, Datum, Reply, Request, Result};
 use crate::algorithms::raft;
 use crate::node::carries;
@@ -13,8 +14,8 @@ use strum::IntoStaticStr;
 #[strum(serialize_all = "kebab-case")]
 pub enum Message {
     /// A client's request: reads go to any server, writes to the leader.
-    Ask(Ask),
-    Reply(Reply),
+    Ask(Ask<MultiKv>),
+    Reply(Reply<MultiKv>),
     /// A message of the replicated log.
     Raft(raft::Message<Table>),
     /// A client's read of several keys.
@@ -40,7 +41,8 @@ impl ClientMessage for Message {
     fn ask(Ask { sequence, request }: Ask<Interface>, _: u64) -> Self {
         let request = match request {
             Request::Read(Keys::Many(keys)) => return Self::ReadMany { sequence, keys },
-            Request::Read(Keys::One(key)) => Request::Read(key),
+            Request::Read(Keys::One(key)) => Request::Read(Query::Get(key)),
+            Request::Read(Keys::Atomic(read)) => Request::Read(Query::MultiGet(read)),
             Request::Write(change) => Request::Write(change),
             Request::Members(voters) => Request::Members(voters),
             Request::Transfer(leader) => Request::Transfer(leader),
@@ -50,8 +52,8 @@ impl ClientMessage for Message {
 
     fn reply(Reply { sequence, result }: Reply<Interface>) -> Self {
         let result = match result {
-            Result::Done(Answer::Many(values)) => return Self::Values { sequence, values },
-            Result::Done(Answer::One(value)) => Result::Done(value),
+            Result::Done(Answer::Values(values)) => return Self::Values { sequence, values },
+            Result::Done(value) => Result::Done(value),
             Result::Redirect(leader) => Result::Redirect(leader),
             Result::Busy => Result::Busy,
             Result::Refused => Result::Refused,
@@ -61,10 +63,10 @@ impl ClientMessage for Message {
 
     fn into_reply(self) -> Option<(Reply<Interface>, u64)> {
         let reply = match self {
-            Self::Values { sequence, values } => Reply { sequence, result: Result::Done(Answer::Many(values)) },
+            Self::Values { sequence, values } => Reply { sequence, result: Result::Done(Answer::Values(values)) },
             Self::Reply(Reply { sequence, result }) => {
                 let result = match result {
-                    Result::Done(value) => Result::Done(Answer::One(value)),
+                    Result::Done(value) => Result::Done(value),
                     Result::Redirect(leader) => Result::Redirect(leader),
                     Result::Busy => Result::Busy,
                     Result::Refused => Result::Refused,

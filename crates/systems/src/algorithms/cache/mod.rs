@@ -19,15 +19,15 @@ mod mutants;
 mod reads;
 mod table;
 
+use super::common::multi_key::{Answer, MultiKv, written_keys};
 use super::common::{
-    Applied, Ask, ClientMessage, Command, Datum, Executed, Index, Request, Result, SessionClient, Waiting, answer,
-    redirect,
+    Applied, Ask, ClientMessage, Datum, Executed, Index, Request, Result, SessionClient, Waiting, answer, redirect,
 };
 use super::raft;
-use crate::node::{Algorithm, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Setup, Timer, codec};
+use crate::node::{Algorithm, Effects, LogStatus, MILLISECOND, NodeId, NodeInput, Part, Process, Setup, Timer, codec};
 use about::ABOUT;
 use hot::Hot;
-use interface::{Answer, Keys};
+use interface::Keys;
 use message::{Message, Record};
 use reads::{Load, Read};
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +39,7 @@ const LOG: u8 = 1;
 const BATCH: u64 = MILLISECOND;
 const TIMER: Timer = Timer::new("batch");
 
+type Command = super::common::Command<MultiKv>;
 type Out<'a> = Effects<'a, Message, Record>;
 
 /// A server.
@@ -77,10 +78,10 @@ fn row(key: &str) -> String {
 }
 
 impl Server {
-    fn ask(&mut self, client: NodeId, ask: Ask, out: &mut Out<'_>) {
+    fn ask(&mut self, client: NodeId, ask: Ask<MultiKv>, out: &mut Out<'_>) {
         let sequence = ask.sequence;
         match ask.request {
-            Request::Read(key) => self.read(client, sequence, Keys::One(key), out),
+            Request::Read(query) => self.read(client, sequence, query.into(), out),
             Request::Write(change) => self.write(Command { client: client.0, sequence, change }, out),
             Request::Members(_) | Request::Transfer(_) => {
                 answer(Waiting::new(client, sequence, out), Result::Refused, out);
@@ -101,7 +102,7 @@ impl Server {
         }
         let waiting = Waiting::new(client, sequence, out);
         if let Some(Applied::Before(result)) = known {
-            return answer(waiting, Result::Done(Answer::One(result)), out);
+            return answer(waiting, Result::Done(result), out);
         }
         if self.waiting.insert((command.client, sequence), waiting).is_some() {
             // The client tries again, but the first attempt is still under way.
@@ -147,7 +148,7 @@ impl Server {
     /// Brings a row on disk up to date with the state machine.
     fn write_row(&mut self, key: &str, out: &mut Out<'_>) {
         let index = self.raft.applied_index();
-        match self.raft.state().get(&key.to_owned()) {
+        match self.raft.state().get(key) {
             Datum::Nil if self.rows.remove(key).is_none() => {}
             Datum::Nil => {
                 out.remove_blob(row(key));
@@ -181,23 +182,24 @@ impl Server {
         }
     }
 
-    /// A write was applied: its key leaves the cache.
-    fn applied(&mut self, index: Index, command: &Command, result: Applied<Datum>, out: &mut Out<'_>) {
-        let key = &command.change.0;
+    /// A write was applied: its keys leave the cache.
+    fn applied(&mut self, index: Index, command: &Command, result: Applied<Answer>, out: &mut Out<'_>) {
         if let Applied::Now(_) = result {
             self.step.executed.push((index, command.client, command.sequence));
-            self.write_row(key, out);
-            if !self.setup.has(&mutants::NOT_INVALIDATED) && self.hot.remove(key) {
-                out.note("invalidate", [("index", index.into())]);
-            }
-            if let Some(load) = self.loads.get_mut(key) {
-                load.replaced = true;
+            for key in written_keys(&command.change) {
+                self.write_row(key, out);
+                if !self.setup.has(&mutants::NOT_INVALIDATED) && self.hot.remove(key) {
+                    out.note("invalidate", [("index", index.into())]);
+                }
+                if let Some(load) = self.loads.get_mut(key) {
+                    load.replaced = true;
+                }
             }
         }
         if let Some(waiting) = self.waiting.remove(&(command.client, command.sequence))
             && let Applied::Now(result) | Applied::Before(result) = result
         {
-            answer(waiting, Result::Done(Answer::One(result)), out);
+            answer(waiting, Result::Done(result), out);
         }
     }
 
@@ -253,6 +255,10 @@ impl Process for Server {
 
     fn known_leader(&self) -> Option<NodeId> {
         self.raft.leader()
+    }
+
+    fn log_status(&self) -> Option<LogStatus> {
+        self.raft.log_status()
     }
 
     fn roles(&self) -> Vec<String> {

@@ -33,4 +33,10 @@ known_bugs! { "cache"
         anomaly: "memory fills up while no majority responds",
         source: "etcd-io/raft MaxUncommittedEntriesSize",
     }
+    TORN_MULTI_GET = "torn-multi-get.toml" {
+        summary: "a read of several keys loads one row after the other, while writes are applied",
+        rule: "a read of several keys takes all its values from one state",
+        anomaly: "fractured read: a multi-get sees only a part of a multi-put",
+        source: "a classic of caches that look up each key by itself",
+    }
 }

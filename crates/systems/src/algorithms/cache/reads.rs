@@ -3,6 +3,9 @@
 //! The keys of a read share one read index and one reply. They are looked up in their order, and each value is the one that
 //! the server has applied at that moment. So a later key never shows an older state than an earlier one, even if writes
 //! are applied while a row is loaded between them.
+//!
+//! An atomic read can't wait for a row, since writes would be applied meanwhile. It takes all its values in one step, and
+//! those that are not cached from the state machine.
 
 use super::interface::Keys;
 use super::{LOG, Out, Server, mutants, row};
@@ -29,7 +32,11 @@ pub(super) struct Read {
 impl Read {
     /// `None` if the reply is complete.
     fn next_key(&self) -> Option<&String> {
-        self.keys.as_slice().get(self.values.len()).filter(|_| self.bytes < FULL_REPLY)
+        self.keys.as_slice().get(self.values.len()).filter(|_| self.bytes < FULL_REPLY || self.is_atomic())
+    }
+
+    fn is_atomic(&self) -> bool {
+        matches!(self.keys, Keys::Atomic(_))
     }
 
     fn push(&mut self, value: Datum) {
@@ -57,7 +64,7 @@ impl Server {
         let waiting = Waiting::new(client, sequence, out);
         let values = Vec::with_capacity(keys.as_slice().len());
         let mut read = Read { waiting, arrived: out.elapsed(), keys, values, bytes: 0 };
-        if self.setup.has(&mutants::NO_READ_INDEX) {
+        if !read.is_atomic() && self.setup.has(&mutants::NO_READ_INDEX) {
             self.take_hits(&mut read);
             if !read.values.is_empty() {
                 return self.answer_read(read, out);
@@ -74,8 +81,14 @@ impl Server {
 
     /// The server has applied everything that a read must see.
     pub(super) fn readable(&mut self, id: u64, out: &mut Out<'_>) {
-        if let Some(read) = self.reads.remove(&id) {
-            self.continue_read(read, out);
+        let Some(read) = self.reads.remove(&id) else { return };
+        match &read.keys {
+            Keys::Atomic(keys) if !self.setup.has(&mutants::TORN_MULTI_GET) => {
+                let values = keys.answer(|key| self.hot.get(key).unwrap_or_else(|| self.raft.state().get(key)));
+                self.step.answered.push((read.waiting.client.0, read.waiting.sequence));
+                answer(read.waiting, Result::Done(values), out);
+            }
+            _ => self.continue_read(read, out),
         }
     }
 
@@ -89,7 +102,7 @@ impl Server {
     /// Answers a read, or lets it wait for the next row that it needs.
     fn continue_read(&mut self, mut read: Read, out: &mut Out<'_>) {
         self.take_hits(&mut read);
-        let may_load = read.values.is_empty() || out.elapsed() < read.arrived + LONGEST_LOADING;
+        let may_load = read.values.is_empty() || read.is_atomic() || out.elapsed() < read.arrived + LONGEST_LOADING;
         let Some(key) = read.next_key().filter(|_| may_load).cloned() else { return self.answer_read(read, out) };
 
         out.resume(read.waiting.span);
@@ -121,7 +134,7 @@ impl Server {
             _ => {
                 out.note("repair", []);
                 self.write_row(key, out);
-                self.raft.state().get(&key.to_owned())
+                self.raft.state().get(key)
             }
         };
 

@@ -1,35 +1,37 @@
 //! The replicated state machine: a key-value store whose commands are batches of writes.
 
-use crate::algorithms::common::{Applied, Command, Datum, Kv, StateMachine, Store};
+use super::Command;
+use crate::algorithms::common::multi_key::{Answer, MultiKv};
+use crate::algorithms::common::{Applied, Datum, StateMachine, Store};
 use serde::{Deserialize, Serialize};
 
 /// The rows and the sessions of the clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Table(Store<Kv>);
+pub struct Table(Store<MultiKv>);
 
 impl Table {
     /// The value of a key.
-    pub fn get(&self, key: &String) -> Datum {
-        self.0.read(key)
+    pub fn get(&self, key: &str) -> Datum {
+        self.0.data.0.get(key)
     }
 
     /// The result of a write that was performed before.
-    pub fn known(&self, client: u16, sequence: u64) -> Option<Applied<Datum>> {
+    pub fn known(&self, client: u16, sequence: u64) -> Option<Applied<Answer>> {
         self.0.known(client, sequence)
     }
 
     /// All rows, ordered by key.
     pub fn rows(&self) -> impl Iterator<Item = (&String, &Datum)> {
-        self.0.data.rows()
+        self.0.data.0.rows()
     }
 }
 
 impl StateMachine for Table {
     type Command = Vec<Command>;
     type Query = ();
-    type Answer = Vec<Applied<Datum>>;
+    type Answer = Vec<Applied<Answer>>;
 
-    fn apply(&mut self, batch: &Vec<Command>) -> Vec<Applied<Datum>> {
+    fn apply(&mut self, batch: &Vec<Command>) -> Vec<Applied<Answer>> {
         batch.iter().map(|command| self.0.apply(command)).collect()
     }
 

@@ -102,13 +102,19 @@ impl<P: Clone + Payload> Log<P> {
 
     /// Removes all entries up to an index. The term of the last of them stays known.
     pub fn forget(&mut self, to: Index) {
-        let Some(term) = self.term(to) else { return };
+        self.take_until(to);
+    }
+
+    /// Forgets all entries up to an index, and returns them: it takes long to free many.
+    pub(crate) fn take_until(&mut self, to: Index) -> VecDeque<LogEntry<P>> {
+        let Some(term) = self.term(to) else { return VecDeque::new() };
         assert!(to >= self.base.0, "a base never moves back");
-        self.entries.drain(..(to - self.base.0) as usize);
+        let kept = self.entries.split_off((to - self.base.0) as usize);
         self.base = (to, term);
         while self.configs.get(1).is_some_and(|(index, _)| *index <= to) {
             self.configs.pop_front();
         }
+        std::mem::replace(&mut self.entries, kept)
     }
 
     /// The configuration in force: the last one in the log, committed or not (§6).

@@ -37,8 +37,12 @@ pub(crate) use compaction::Compaction;
 pub use counting::{agreed, enough};
 pub use log::{Index, Log, LogEntry, Payload, Term};
 pub use machine::kv::{Datum, Kv, Write};
+pub(crate) use machine::multi_key;
 pub use machine::{Applied, Command, Request, StateMachine, Store, Wire};
 pub use proposals::Proposals;
 pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
 pub use transfer::{Incoming, Outgoing, Piece, Reassembled};
+pub(crate) use workloads::MULTI_KEY;
+#[doc(hidden)]
+pub use workloads::is_optional;
 pub use workloads::{APPEND, MIXED, READS};

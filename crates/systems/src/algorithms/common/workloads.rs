@@ -1,5 +1,6 @@
 //! Workloads for key-value stores.
 
+use super::multi_key::{MULTI_GET, MULTI_PUT};
 use crate::node::{ClientOperation, Draw, Workload};
 use causet_checkers::history::Value;
 
@@ -16,6 +17,39 @@ pub const APPEND: Workload = Workload {
 
 /// For reads that don't go through the log: leases, followers, caches.
 pub const READS: Workload = Workload { id: "reads", summary: "95 % gets, 5 % puts of distinct values", next: reads };
+
+/// Shows a read that sees only a part of a write.
+pub(crate) const MULTI_KEY: Workload = Workload {
+    id: "multi-key",
+    summary: "atomic reads and writes of several keys (MGET, MSET), among gets and puts",
+    next: multi_key,
+};
+
+/// Whether a workload runs only on request. If seeds could choose it, those of earlier releases would give other runs.
+pub fn is_optional(workload: &Workload) -> bool {
+    workload.id == MULTI_KEY.id && workload.summary == MULTI_KEY.summary
+}
+
+fn multi_key(draw: &mut Draw<'_>) -> ClientOperation {
+    let mut keys = Vec::new();
+    for _ in 0..draw.random.between(2, 4) {
+        let key = Value::str(&draw.key());
+        if !keys.contains(&key) {
+            keys.push(key);
+        }
+    }
+
+    let unique = Value::Int(draw.unique as i64);
+    match draw.random.below(10) {
+        0 => ClientOperation::new("put", keys.pop(), unique),
+        1..3 => ClientOperation::new("get", keys.pop(), Value::Nil),
+        3..7 => ClientOperation::new(MULTI_GET, None, Value::list(keys)),
+        _ => {
+            let pairs = keys.into_iter().map(|key| Value::list([key, unique.clone()]));
+            ClientOperation::new(MULTI_PUT, None, Value::list(pairs))
+        }
+    }
+}
 
 fn reads(draw: &mut Draw<'_>) -> ClientOperation {
     let key = Some(Value::str(&draw.key()));

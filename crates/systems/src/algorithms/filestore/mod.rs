@@ -19,7 +19,9 @@ mod names;
 
 use super::common::{Reply, Request, Result};
 use super::raft;
-use crate::node::{Algorithm, Barrier, Effects, NodeId, NodeInput, Part, Process, Role, Setup, Timer, carries};
+use crate::node::{
+    Algorithm, Barrier, Effects, LogStatus, NodeId, NodeInput, Part, Process, Role, Setup, Timer, carries,
+};
 use about::ABOUT;
 use chunks::Chunks;
 use client::Client;
@@ -200,6 +202,10 @@ impl Process for Server {
 
     fn known_leader(&self) -> Option<NodeId> {
         self.names.leader()
+    }
+
+    fn log_status(&self) -> Option<LogStatus> {
+        self.names.log_status()
     }
 
     fn roles(&self) -> Vec<String> {

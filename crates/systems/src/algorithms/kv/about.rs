@@ -89,6 +89,17 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     ..SystemInfo::EMPTY
 };
 
+/// A resolver may return a value that nobody wrote, so no model describes the history.
+pub(super) static RESOLVING_ABOUT: SystemInfo = SystemInfo {
+    promises_with: |_| Some(&[]),
+    workloads: &[Workload {
+        id: "siblings",
+        summary: "gets, puts and deletes at levels session and eventual",
+        next: |draw| register(draw, "", &["session", "eventual"], 0.1),
+    }],
+    ..ABOUT
+};
+
 /// An operation on a register.
 fn register(draw: &mut Draw<'_>, prefix: &str, levels: &[&'static str], deletes: f64) -> ClientOperation {
     let key = Some(Value::str(&format!("{prefix}{}", draw.key())));

@@ -5,6 +5,7 @@
 //! them. Every request can be repeated at another server.
 
 use super::level::{Keyspace, Level};
+use super::resolver::Contexts;
 use super::version::{Content, Past, Seen, Stamp, Vector, Version, Versions};
 use super::{Message, Mode, Need, Out, Record, Server, mutants};
 use crate::algorithms::common::Datum;
@@ -36,6 +37,8 @@ pub struct Client {
     /// The last version that the client made of each cart, whatever became of it. The next one includes it, since a
     /// vector clock can't say that a client's later write leaves out an earlier one.
     carts: BTreeMap<String, Version>,
+    /// Only with a resolver of the user.
+    contexts: Option<Contexts>,
     task: Option<Task>,
     since: u64,
     call: Option<(u64, Call)>,
@@ -70,6 +73,15 @@ impl Client {
         Self { setup: setup.clone(), writer, request: setup.last_number(), ..Self::default() }
     }
 
+    pub(super) fn resolving(setup: &Setup, contexts: Contexts) -> Self {
+        Self { contexts: Some(contexts), ..Self::new(setup) }
+    }
+
+    /// `None` unless the user's resolver applies to the key.
+    fn contexts_for(&mut self, key: &str) -> Option<&mut Contexts> {
+        self.contexts.as_mut().filter(|_| Keyspace::of(key) == Keyspace::Available)
+    }
+
     fn invoke(&mut self, operation: &ClientOperation, out: &mut Out<'_>) {
         if operation.function == "members" {
             let servers = operation.input.as_list().unwrap_or_default().iter().filter_map(Value::as_int);
@@ -89,8 +101,12 @@ impl Client {
         else {
             return out.complete(Response::Fail);
         };
-        // The siblings of a cart have no order that all clients agree on.
-        let level = if cart { level.max(Level::Session) } else { level };
+        // Siblings have no order that all clients agree on.
+        let is_resolved = self.contexts_for(&key).is_some();
+        if is_resolved && operation.level.is_some() && level < Level::Session {
+            return out.complete(Response::Fail);
+        }
+        let level = if cart || is_resolved { level.max(Level::Session) } else { level };
         let (function, input) = (operation.function.clone().into_owned(), operation.input.clone());
         self.task = Some(Task { function, key, level, input });
         self.since = out.elapsed();
@@ -113,9 +129,11 @@ impl Client {
             _ => Seen::default(),
         };
         let consistent = Keyspace::of(&key) == Keyspace::Consistent;
+        let lacks_context = self.contexts_for(&key).is_some_and(|contexts| !contexts.has(&key));
         match &*function {
             "get" if level.is_strict() => self.call(Call::Get { key, need: Need::Newest, seen }, out),
             "get" | "read" | "add" => self.call(Call::Get { key, need: Need::Any, seen }, out),
+            _ if lacks_context => self.call(Call::Get { key, need: Need::Any, seen }, out),
             _ if level.is_strict() || consistent => self.call(Call::Get { key, need: Need::Clock, seen }, out),
             _ => self.write(&Versions::default(), out),
         }
@@ -168,7 +186,10 @@ impl Client {
             _ if Keyspace::of(&key) == Keyspace::Consistent => Mode::Strict,
             _ => Mode::Sloppy,
         };
-        let version = Version { stamp, vector, after, content };
+        let mut version = Version { stamp, vector, after, content };
+        if let Some(contexts) = self.contexts_for(&key) {
+            contexts.supersede(&key, found, &mut version);
+        }
         if function == "add" {
             self.carts.insert(key.clone(), version.clone());
         }
@@ -179,7 +200,10 @@ impl Client {
         let Some(Task { function, key, level, .. }) = self.task.clone() else { return };
         self.clock = self.clock.max(versions.seen().stamp.clock);
         let value = match &*function {
-            "get" => versions.register().to_value(),
+            "get" => match self.contexts_for(&key) {
+                Some(contexts) => contexts.resolve(&key, versions).to_value(),
+                None => versions.register().to_value(),
+            },
             "read" => Value::list(versions.items().into_iter().map(Value::Int)),
             _ => return self.write(versions, out),
         };

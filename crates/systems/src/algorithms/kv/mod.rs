@@ -23,6 +23,7 @@ mod members;
 mod mutants;
 mod rebuild;
 mod replica;
+pub(super) mod resolver;
 mod ring;
 mod sync;
 mod version;

@@ -33,7 +33,7 @@ pub enum Content {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Version {
     pub stamp: Stamp,
-    /// For carts: all writes whose items it includes, its own among them. Empty for registers.
+    /// For keys with siblings: all writes that it includes, its own among them. Empty if the last write wins.
     pub vector: Vector,
     /// For registers: what it depends on.
     pub after: Past,

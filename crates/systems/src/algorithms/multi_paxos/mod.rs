@@ -44,7 +44,8 @@ use super::common::{
     SessionClient, StateMachine, Waiting, redirect,
 };
 use crate::node::{
-    Algorithm, Barrier, Effects, MILLISECOND, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer,
+    Algorithm, Barrier, Effects, LogRole, LogStatus, MILLISECOND, NodeId, NodeInput, Process, Quorum, Recovered, Setup,
+    Timer,
 };
 use about::ABOUT;
 use acceptor::Acceptor;
@@ -163,7 +164,7 @@ struct Step<S: StateMachine> {
     executed: Vec<Executed>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct Options {
     lease: Option<u64>,
     alpha: u64,
@@ -191,7 +192,6 @@ impl<S: StateMachine> Server<S> {
         let options = Options::new(setup);
         Self {
             setup: setup.clone(),
-            options,
             round: 0,
             acceptor: Acceptor::default(),
             learner: Learner::new(Snapshot::first(Quorum::new(setup.cluster.members()))),
@@ -203,6 +203,7 @@ impl<S: StateMachine> Server<S> {
             durable: Barrier(0),
             own: VecDeque::new(),
             rebuild: Rebuild::new(setup, setup.has_lost_disk(), options.piece),
+            options,
             step: Step::default(),
         }
     }
@@ -330,6 +331,17 @@ impl<S: StateMachine> Process for Server<S> {
 
     fn known_leader(&self) -> Option<NodeId> {
         self.leader
+    }
+
+    fn log_status(&self) -> Option<LogStatus> {
+        let role = match self.role {
+            Role::Follower => LogRole::Follower,
+            Role::Candidate(_) => LogRole::Candidate,
+            Role::Leader(_) => LogRole::Leader,
+        };
+        // A slot is applied in the step in which all slots up to it are known to be chosen.
+        let prefix = self.learner.prefix;
+        Some(LogStatus { term: self.acceptor.promised.round, role, commit_index: prefix, applied_index: prefix })
     }
 
     fn roles(&self) -> Vec<String> {

@@ -2,8 +2,8 @@
 
 use super::{invariants, mutants};
 use crate::algorithms::common::{
-    APPEND, CLOCK_RATIO, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, READS, SNAPSHOT_AFTER, TOLERATED_WITH_MEMBERSHIP,
-    reconfigure,
+    APPEND, CLOCK_RATIO, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
+    TOLERATED_WITH_MEMBERSHIP, reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -63,3 +63,5 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     reconfigure,
     ..SystemInfo::EMPTY
 };
+
+pub(super) static MULTI_KEY_ABOUT: SystemInfo = SystemInfo { workloads: &[MIXED, APPEND, READS, MULTI_KEY], ..ABOUT };

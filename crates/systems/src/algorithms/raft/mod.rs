@@ -32,7 +32,9 @@ use super::common::{
     self, Ask, ClientMessage, Command, Executed, Incoming, Index, Kv, Request, Result, SessionClient, StateMachine,
     Store, Term, Waiting, redirect,
 };
-use crate::node::{Algorithm, Barrier, Effects, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer};
+use crate::node::{
+    Algorithm, Barrier, Effects, LogRole, LogStatus, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer,
+};
 use about::ABOUT;
 pub use group::of_the_log;
 pub use invariants::Invariants;
@@ -156,7 +158,7 @@ enum Reads {
     Follower,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct Options {
     /// The interval between a leader's heartbeats.
     heartbeat: u64,
@@ -263,6 +265,7 @@ impl<S: StateMachine> Server<S> {
                     self.log = Log::new((snapshot.index, snapshot.term), snapshot.config.clone());
                     (self.commit, self.applied) = (snapshot.index, snapshot.index);
                     self.store = snapshot.store.clone();
+                    self.options.compaction.done(&snapshot);
                     self.snapshot = *snapshot;
                 }
                 Record::Entries(entries) => {
@@ -433,18 +436,32 @@ impl<S: StateMachine> Process for Server<S> {
         self.leader
     }
 
+    fn log_status(&self) -> Option<LogStatus> {
+        let role = match self.role {
+            Role::Follower => LogRole::Follower,
+            Role::PreCandidate(_) | Role::Candidate(_) => LogRole::Candidate,
+            Role::Leader(_) => LogRole::Leader,
+        };
+        Some(LogStatus { term: self.term, role, commit_index: self.commit, applied_index: self.applied })
+    }
+
     fn roles(&self) -> Vec<String> {
         matches!(self.role, Role::Leader(_)).then(|| common::LEADER.0.to_owned()).into_iter().collect()
     }
 }
 
-/// The system.
-pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, Invariants> = Algorithm {
-    about: &ABOUT,
-    server: Server::new,
-    client: |setup| {
-        let spread = setup.has(&mutants::FOLLOWER_READ) || Options::new(setup).reads == Reads::Follower;
-        SessionClient::new(setup, spread)
-    },
-    watch: Invariants::new,
-};
+type Raft<S> = Algorithm<Server<S>, SessionClient<Message<S>, Record<S>>, Invariants<S>>;
+
+fn client<S: StateMachine>(setup: &Setup) -> SessionClient<Message<S>, Record<S>> {
+    let spread = setup.has(&mutants::FOLLOWER_READ) || Options::new(setup).reads == Reads::Follower;
+    SessionClient::new(setup, spread)
+}
+
+/// Raft on a [`Kv`], whose operations have one key each. The system that [`by_id`](super::by_id) returns also has atomic
+/// operations on several keys, and this one can't read a log that contains them.
+pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, Invariants> =
+    Algorithm { about: &ABOUT, server: Server::new, client, watch: Invariants::new };
+
+/// The system `raft`.
+pub(crate) static MULTI_KEY_SYSTEM: Raft<common::multi_key::MultiKv> =
+    Algorithm { about: &about::MULTI_KEY_ABOUT, server: Server::new, client, watch: Invariants::new };

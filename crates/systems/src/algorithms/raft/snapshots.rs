@@ -32,12 +32,16 @@ impl<S: StateMachine> Server<S> {
         let term = self.log.term(index).unwrap_or(0);
         let snapshot = Snapshot { index, term, config: self.log.config_at(index).clone(), store };
         let before = std::mem::replace(&mut self.snapshot, snapshot);
-        self.log.forget(self.needed_from(index).max(self.log.base().0));
+        let forgotten = self.log.take_until(self.needed_from(index).max(self.log.base().0));
         out.note("snapshot", [("index", index.into())]);
         if self.setup.has(&mutants::INDEX_BEFORE_STATE) {
             let store = std::mem::replace(&mut self.snapshot.store, before.store);
             self.rewrite(out);
             self.snapshot.store = store;
+        } else if self.options.compaction.is_large() {
+            // Every entry and vote has a persist of its own, so nothing has to wait for this snapshot.
+            let encoded_bytes = self.options.compaction.begun();
+            return out.checkpoint(self.records(), encoded_bytes, (before, forgotten));
         }
         self.rewrite(out);
     }
@@ -65,12 +69,17 @@ impl<S: StateMachine> Server<S> {
     /// Replaces everything on disk by the snapshot, the vote and the entries after the snapshot.
     fn rewrite(&mut self, out: &mut Out<'_, S>) {
         self.options.compaction.done(&self.snapshot);
-        let barrier = out.rewrite(vec![
+        let barrier = out.rewrite(self.records());
+        self.log.written(barrier);
+    }
+
+    /// The fewest records from which the server recovers its present state.
+    fn records(&self) -> Vec<Record<S>> {
+        vec![
             Record::Snapshot(Box::new(self.snapshot.clone())),
             Record::Vote { term: self.term, voted_for: self.stored_vote() },
             Record::Entries(self.log.from(self.snapshot.index + 1, usize::MAX)),
-        ]);
-        self.log.written(barrier);
+        ]
     }
 
     /// Sends a follower the next pieces of the snapshot that it needs.

@@ -34,7 +34,8 @@ use super::common::{
     redirect,
 };
 use crate::node::{
-    Algorithm, Barrier, Effects, MILLISECOND, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer,
+    Algorithm, Barrier, Effects, LogRole, LogStatus, MILLISECOND, NodeId, NodeInput, Process, Quorum, Recovered, Setup,
+    Timer,
 };
 use about::ABOUT;
 use connections::{Following, Leading, Stage};
@@ -145,7 +146,7 @@ impl Step {
     }
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct Options {
     local_reads: bool,
     compaction: super::common::Compaction,
@@ -189,7 +190,6 @@ impl<S: StateMachine> Server<S> {
         let options = Options::new(setup);
         Self {
             setup: setup.clone(),
-            options,
             accepted: 0,
             current: 0,
             log: Log::new((0, 0), quorum.clone()),
@@ -205,6 +205,7 @@ impl<S: StateMachine> Server<S> {
             late: None,
             uncached: BTreeSet::new(),
             rebuild: Rebuild::new(setup, setup.has_lost_disk(), options.piece),
+            options,
             step: Step::default(),
         }
     }
@@ -346,6 +347,15 @@ impl<S: StateMachine> Process for Server<S> {
             Phase::Following(following) => Some(following.leader),
             Phase::Leading(_) => Some(self.setup.me),
         }
+    }
+
+    fn log_status(&self) -> Option<LogStatus> {
+        let role = match self.phase {
+            Phase::Following(_) => LogRole::Follower,
+            Phase::Looking(_) => LogRole::Candidate,
+            Phase::Leading(_) => LogRole::Leader,
+        };
+        Some(LogStatus { term: self.current, role, commit_index: self.commit, applied_index: self.applied })
     }
 
     fn roles(&self) -> Vec<String> {

@@ -1,20 +1,22 @@
 //! A server's folder: the logs of its protocols and its blobs, as changes in one [write-ahead log](super::wal).
 //!
 //! One thread owns it. All persists that arrive while it writes a batch go into the next one (group commit). When the
-//! file is mostly outdated, the rest is copied to a new one. Large blobs are files of their own in `blobs/`.
+//! file is mostly outdated, the rest is [copied](copy) to a new one. Large blobs are files of their own in `blobs/`.
 
+mod copy;
 mod open;
 #[cfg(test)]
 mod tests;
 
 pub(super) use open::Claim;
 
-use super::index::{BlobFile, Change, Index, Label, Place, put};
+use super::index::{BlobFile, Change, Index, Place, put};
 use super::roster::Roster;
 use super::wal::Wal;
 use crate::durable::{EndMark, sync_folder};
 use crate::node::host::{DiskWrite, NewWrite};
-use crate::node::{Barrier, Stamp};
+use crate::node::{Barrier, LogCheckpoint, Stamp};
+use copy::{BackgroundCopy, LogCopy, drop_in_background};
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -31,8 +33,6 @@ const BLOBS: &str = "blobs";
 const LARGE: usize = 16 << 10;
 /// The log may have this many outdated bytes, and as many as it needs.
 const SPARE: u64 = 2 << 20;
-/// A log is copied in batches of about this size, so that the copy needs no memory in proportion to it.
-const PIECE: usize = 64 << 10;
 /// After this time without a write, an empty batch shows that the last one was complete.
 const IDLE: Duration = Duration::from_millis(200);
 
@@ -41,6 +41,7 @@ pub(super) enum Job {
     /// A persist, with its event and clocks if spans are made.
     Write(NewWrite, Option<(u64, Stamp)>),
     Load(String),
+    Checkpoint(LogCheckpoint),
     /// Adds to the roster, and says when that is durable.
     Remember(Roster, oneshot::Sender<()>),
 }
@@ -71,6 +72,7 @@ pub(super) struct Folder {
     mark: Option<EndMark>,
     index: Index,
     last_file: u64,
+    copying: Option<BackgroundCopy>,
 }
 
 impl Folder {
@@ -120,6 +122,9 @@ impl Folder {
         // The loss of an empty batch is no reason to refuse a log.
         if !batch.is_empty() {
             self.set_mark()?;
+            if let Some(copying) = &self.copying {
+                copying.add_batch(batch);
+            }
         }
         for file in std::mem::take(&mut self.index.unused) {
             // What stays is removed or reported at the next start.
@@ -179,61 +184,68 @@ impl Folder {
         self.commit(&batch)
     }
 
-    /// Copies what still counts to a new log, if that is less than half.
+    /// Copies what still counts to a new log, if that is less than half. Installs a copy that has caught up.
     fn compact(&mut self) -> io::Result<()> {
-        if self.wal.len() <= 2 * self.index.live + SPARE { Ok(()) } else { self.rewrite() }
+        match &self.copying {
+            Some(copying) if copying.has_caught_up() => self.finish_copy(),
+            Some(_) => Ok(()),
+            None if self.wal.len() <= 2 * self.index.live + SPARE => Ok(()),
+            None if self.index.live <= SPARE => self.rewrite(),
+            None => self.start_copy(None),
+        }
     }
 
+    fn checkpoint(&mut self, checkpoint: LogCheckpoint) -> io::Result<()> {
+        if let Some(copying) = self.copying.as_mut().filter(|copying| !copying.has_caught_up()) {
+            copying.add_checkpoint(checkpoint);
+            return Ok(());
+        }
+        self.finish_copy()?;
+        self.start_copy(Some(checkpoint))
+    }
+
+    fn start_copy(&mut self, checkpoint: Option<LogCheckpoint>) -> io::Result<()> {
+        self.copying = Some(BackgroundCopy::start(&self.path, self.wal.len(), checkpoint)?);
+        Ok(())
+    }
+
+    fn finish_copy(&mut self) -> io::Result<()> {
+        let Some(copying) = self.copying.take() else { return Ok(()) };
+        let copy = copying.finish()?;
+
+        // The blocks of the old file are freed when its last handle is closed, which takes long.
+        let old_file = cfg!(unix).then(|| File::open(self.path.join(LOG)));
+        let old_index = std::mem::take(&mut self.index);
+        self.install(copy)?;
+        drop_in_background((old_file, old_index));
+        Ok(())
+    }
+
+    /// Copies the log while all jobs wait.
     fn rewrite(&mut self) -> io::Result<()> {
-        let new = self.path.join(NEW_LOG);
-        let mut old = std::mem::replace(&mut self.wal, Wal::create(&new)?);
-        let Index { life, label, roster, starts, logs, blobs, .. } = std::mem::take(&mut self.index);
-        let (label, mut batch) = (Label { generation: label.generation + 1, ..label }, Vec::new());
-        for change in [Change::Start(life), Change::Starts(starts), Change::Label(label), Change::Roster(roster)] {
-            put(&mut batch, &change, &[]);
-        }
-        for (log, extents) in logs {
-            let mut frames = Vec::new();
-            for (mut at, mut left) in extents {
-                while left > 0 {
-                    let length = left.min(PIECE as u64);
-                    frames.extend(old.read(at, length)?);
-                    (at, left) = (at + length, left - length);
-                    if frames.len() >= PIECE {
-                        self.copy_frames(&mut batch, log, &mut frames)?;
-                    }
-                }
-            }
-            self.copy_frames(&mut batch, log, &mut frames)?;
-        }
-        for (name, place) in &blobs {
-            match *place {
-                Place::Log((at, length)) => {
-                    self.copy(&mut batch, &Change::Blob { name, length }, &old.read(at, length)?)
-                }
-                Place::File(file) => self.copy(&mut batch, &file.change(name), &[]),
-            }?;
-        }
-        // Some systems don't replace a file that is open.
-        drop(old);
-        let at = self.wal.append(&batch)?;
-        self.index.add(at, &batch)?;
-        self.wal.install(&new, &self.path.join(LOG))?;
+        let copy = LogCopy::of(&self.path, std::mem::take(&mut self.index))?;
+        self.install(copy)
+    }
+
+    fn install(&mut self, copy: LogCopy) -> io::Result<()> {
+        // This closes the old file first: some systems don't replace a file that is open.
+        (self.wal, self.index) = copy.finish()?;
+        self.wal.install(&self.path.join(NEW_LOG), &self.path.join(LOG))?;
         self.set_mark()
     }
 
-    fn copy_frames(&mut self, batch: &mut Vec<u8>, log: u32, frames: &mut Vec<u8>) -> io::Result<()> {
-        self.copy(batch, &Change::Log { log, replace: false, length: frames.len() as u64 }, &std::mem::take(frames))
-    }
-
-    /// Adds a change to a log that is not installed yet, and writes the batch when it is full.
-    fn copy(&mut self, batch: &mut Vec<u8>, change: &Change<'_>, bytes: &[u8]) -> io::Result<()> {
-        put(batch, change, bytes);
-        if batch.len() >= PIECE {
-            let at = self.wal.append(batch)?;
-            self.index.add(at, batch)?;
-            batch.clear();
+    /// Makes the collected persists durable, and reports that.
+    fn flush(
+        &mut self,
+        writes: &mut Vec<NewWrite>,
+        traced: Option<(u64, Stamp)>,
+        done: &dyn Fn(Done),
+    ) -> io::Result<()> {
+        if let Some(last) = writes.last() {
+            self.write(writes, traced)?;
+            done(Done::Durable(last.barrier, writes.iter().map(|write| weight(&write.data)).sum()));
         }
+        writes.clear();
         Ok(())
     }
 
@@ -242,6 +254,8 @@ impl Folder {
         if let Err(error) = self.work_on(jobs, done) {
             done(Done::Failed(format!("can't write to {}: {error}", self.path.display())));
         }
+        // No thread may write to the folder once its lock is released.
+        drop(self.copying.take().map(BackgroundCopy::finish));
     }
 
     fn work_on(&mut self, jobs: &Receiver<Vec<Job>>, done: &dyn Fn(Done)) -> io::Result<()> {
@@ -249,8 +263,15 @@ impl Folder {
             let first = match jobs.recv_timeout(IDLE) {
                 Ok(first) => first,
                 Err(reason) => {
+                    match reason {
+                        RecvTimeoutError::Timeout => self.compact()?,
+                        RecvTimeoutError::Disconnected => self.finish_copy()?,
+                    }
                     self.commit(&[])?;
                     self.sync_mark()?;
+                    if self.copying.is_some() {
+                        continue;
+                    }
                     let Some(first) = jobs.recv().ok().filter(|_| reason == RecvTimeoutError::Timeout) else {
                         return Ok(());
                     };
@@ -265,16 +286,17 @@ impl Folder {
                         traced = clocks.or(traced);
                     }
                     Job::Load(name) => loads.push(name),
+                    Job::Checkpoint(checkpoint) => {
+                        self.flush(&mut writes, traced.take(), done)?;
+                        self.checkpoint(checkpoint)?;
+                    }
                     Job::Remember(roster, saved) => {
                         self.remember(&roster)?;
                         let _ = saved.send(());
                     }
                 }
             }
-            if let Some(last) = writes.last() {
-                self.write(&writes, traced)?;
-                done(Done::Durable(last.barrier, writes.iter().map(|write| weight(&write.data)).sum()));
-            }
+            self.flush(&mut writes, traced, done)?;
             for name in loads {
                 let bytes = self.load(&name);
                 done(Done::Blob(name, bytes));

@@ -132,7 +132,8 @@ impl Folder {
         let label = Label { layout: claim.layout.clone(), servers: claim.servers, ..index.label.clone() };
         let batch = introduction(claim.me, life, label, index.roster.clone());
         let wal = wal.map_or_else(|| Wal::create(&new), Ok)?;
-        let mut folder = Self { path: path.to_owned(), _lock: lock, wal, mark: None, index, last_file: 0 };
+        let mut folder =
+            Self { path: path.to_owned(), _lock: lock, wal, mark: None, index, last_file: 0, copying: None };
         if is_new {
             folder.commit(&batch)?;
             folder.wal.install(&new, &path.join(LOG))?;

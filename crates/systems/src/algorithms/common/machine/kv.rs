@@ -3,8 +3,9 @@
 use super::{Request, StateMachine};
 use crate::node::ClientOperation;
 use causet_checkers::history::Value;
+use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::fmt;
 
 /// A value or a result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -70,15 +71,56 @@ pub enum Write {
     Cas(Datum, Datum),
 }
 
-/// The store: values by key.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kv(BTreeMap<String, Datum>);
+/// The store: values by key. A clone takes constant time, and shares all that neither copy has changed since.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Kv(RedBlackTreeMapSync<String, Datum>);
+
+/// The exhaustive search compares states by this text, so it must not show the shape of the tree.
+impl fmt::Debug for Kv {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Kv").field(&fmt::from_fn(|f| f.debug_map().entries(self.rows()).finish())).finish()
+    }
+}
 
 impl Kv {
     /// All keys with their values, ordered by key.
     pub fn rows(&self) -> impl Iterator<Item = (&String, &Datum)> {
         self.0.iter()
     }
+
+    pub(crate) fn get(&self, key: &str) -> Datum {
+        self.0.get(key).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn put(&mut self, key: &str, value: &Datum) {
+        self.0.insert_mut(key.to_owned(), value.clone());
+    }
+
+    pub(super) fn append(&mut self, key: &str, text: &str) {
+        match self.0.get_mut(key) {
+            Some(Datum::Text(known)) => known.push_str(text),
+            _ => self.0.insert_mut(key.to_owned(), Datum::Text(text.to_owned())),
+        }
+    }
+
+    pub(super) fn delete(&mut self, key: &str) {
+        self.0.remove_mut(key);
+    }
+
+    pub(super) fn cas(&mut self, key: &str, old: &Datum, new: &Datum) -> bool {
+        let swaps = self.0.get(key).unwrap_or(&Datum::Nil) == old;
+        if swaps && *new == Datum::Nil {
+            self.delete(key);
+        } else if swaps {
+            self.put(key, new);
+        }
+        swaps
+    }
+}
+
+/// The key in the store for a key in a history.
+pub(super) fn key_of(key: &Value) -> String {
+    key.as_str().map_or_else(|| key.to_string(), str::to_owned)
 }
 
 impl StateMachine for Kv {
@@ -88,33 +130,16 @@ impl StateMachine for Kv {
 
     fn apply(&mut self, (key, write): &Self::Command) -> Datum {
         match write {
-            Write::Put(datum) => {
-                self.0.insert(key.clone(), datum.clone());
-            }
-            Write::Append(text) => match self.0.get_mut(key) {
-                Some(Datum::Text(known)) => known.push_str(text),
-                _ => {
-                    self.0.insert(key.clone(), Datum::Text(text.clone()));
-                }
-            },
-            Write::Delete => {
-                self.0.remove(key);
-            }
-            Write::Cas(old, new) => {
-                let swaps = self.query(key) == *old;
-                if swaps && *new == Datum::Nil {
-                    self.0.remove(key);
-                } else if swaps {
-                    self.0.insert(key.clone(), new.clone());
-                }
-                return Datum::Bool(swaps);
-            }
+            Write::Put(value) => self.put(key, value),
+            Write::Append(text) => self.append(key, text),
+            Write::Delete => self.delete(key),
+            Write::Cas(old, new) => return Datum::Bool(self.cas(key, old, new)),
         }
         Datum::Nil
     }
 
     fn query(&self, key: &String) -> Datum {
-        self.0.get(key).cloned().unwrap_or_default()
+        self.get(key)
     }
 
     fn size((key, write): &Self::Command) -> usize {
@@ -132,8 +157,7 @@ impl StateMachine for Kv {
     }
 
     fn request(operation: &ClientOperation) -> Option<Request<Self>> {
-        let key = operation.key.as_ref()?;
-        let key = key.as_str().map_or_else(|| key.to_string(), str::to_owned);
+        let key = key_of(operation.key.as_ref()?);
         let write = match &*operation.function {
             "get" => return Some(Request::Read(key)),
             "put" => Write::Put(Datum::exactly(&operation.input)?),

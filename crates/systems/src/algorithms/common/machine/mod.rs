@@ -5,6 +5,7 @@
 //! in a real system.
 
 pub(super) mod kv;
+pub(crate) mod multi_key;
 
 use crate::node::{ClientOperation, NodeId};
 use causet_checkers::history::Value;

@@ -1,0 +1,243 @@
+//! A [`Kv`] that also reads and writes several keys atomically: the state machine of `raft` and `cache`.
+//!
+//! The types of `Kv` are released and can't gain variants, so these stand beside them. Whatever `Kv` can express has the same
+//! bytes and the same `Debug` text here: stored logs contain the bytes, simulated runs depend on their number, and stored
+//! scripts quote the text.
+
+use super::kv::{Datum, Kv, Write, key_of};
+use super::{Request, StateMachine};
+use crate::node::ClientOperation;
+use causet_checkers::history::Value;
+use serde::de::{Error, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::fmt;
+
+/// The operations of the model `kv` on several keys.
+pub(crate) const MULTI_GET: &str = "multi-get";
+pub(crate) const MULTI_PUT: &str = "multi-put";
+/// A `multi-get` with the lower limit. A real server allows many of these at a time, but only a few with the higher one.
+pub(crate) const SMALL_MULTI_GET: &str = "small-multi-get";
+
+/// The limits for the values of one read.
+pub(crate) const MAX_READ_BYTES: usize = 16 << 20;
+const MAX_SMALL_READ_BYTES: usize = 1 << 20;
+/// The output of a read that exceeds its limit.
+pub(crate) const TOO_LARGE: Value = Value::Bool(false);
+
+/// A [`Write`] to the key of the command, or a write to several keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Update {
+    Put(Datum),
+    Append(String),
+    Delete,
+    Cas(Datum, Datum),
+    /// Sets these keys, in their order. The key of the command is empty and unused.
+    MultiPut(Vec<(String, Datum)>),
+}
+
+impl From<Write> for Update {
+    fn from(write: Write) -> Self {
+        match write {
+            Write::Put(value) => Self::Put(value),
+            Write::Append(text) => Self::Append(text),
+            Write::Delete => Self::Delete,
+            Write::Cas(old, new) => Self::Cas(old, new),
+        }
+    }
+}
+
+/// The keys that a command may change.
+pub(crate) fn written_keys((key, update): &(String, Update)) -> Vec<&str> {
+    match update {
+        Update::MultiPut(pairs) => pairs.iter().map(|(key, _)| key.as_str()).collect(),
+        _ => vec![key],
+    }
+}
+
+/// A read of several keys from one state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MultiGet {
+    pub(crate) keys: Vec<String>,
+    max_bytes: usize,
+}
+
+impl MultiGet {
+    /// Stops at the limit, because a short request can name a large value many times.
+    pub(crate) fn answer(&self, mut value_of: impl FnMut(&str) -> Datum) -> Answer {
+        let mut values = Vec::with_capacity(self.keys.len());
+        let mut bytes = 0;
+        for key in &self.keys {
+            let value = value_of(key);
+            if let Datum::Text(text) = &value {
+                // Each byte of a client is one character.
+                bytes += text.chars().count();
+            }
+            if bytes > self.max_bytes {
+                return Answer::TooLarge;
+            }
+            values.push(value);
+        }
+        Answer::Values(values)
+    }
+}
+
+/// A read. `Get` is encoded as its key alone; `MultiGet` begins with a string that no key can be.
+#[derive(Clone, PartialEq, Eq)]
+pub enum Query {
+    Get(String),
+    MultiGet(MultiGet),
+}
+
+const NOT_UTF8: u8 = 0xff;
+
+impl fmt::Debug for Query {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Get(key) => key.fmt(f),
+            Self::MultiGet(read) => read.fmt(f),
+        }
+    }
+}
+
+impl Serialize for Query {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Get(key) => key.serialize(serializer),
+            // In postcard, a string is its length and its bytes.
+            Self::MultiGet(read) => (1usize, NOT_UTF8, read).serialize(serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Query {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_tuple(2, QueryVisitor)
+    }
+}
+
+struct QueryVisitor;
+
+impl<'de> Visitor<'de> for QueryVisitor {
+    type Value = Query;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a key, or a marker and several keys")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut parts: A) -> Result<Query, A::Error> {
+        let query = match parts.next_element::<&[u8]>()? {
+            Some([NOT_UTF8]) => parts.next_element()?.map(Query::MultiGet),
+            Some(key) => str::from_utf8(key).ok().map(|key| Query::Get(key.to_owned())),
+            None => None,
+        };
+        query.ok_or_else(|| A::Error::custom("malformed query"))
+    }
+}
+
+/// A [`Datum`], or the result of a read of several keys.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Answer {
+    #[default]
+    Nil,
+    Bool(bool),
+    Int(i64),
+    Text(String),
+    Values(Vec<Datum>),
+    TooLarge,
+}
+
+impl From<Datum> for Answer {
+    fn from(datum: Datum) -> Self {
+        match datum {
+            Datum::Nil => Self::Nil,
+            Datum::Bool(truth) => Self::Bool(truth),
+            Datum::Int(number) => Self::Int(number),
+            Datum::Text(text) => Self::Text(text),
+        }
+    }
+}
+
+/// The state machine.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MultiKv(pub(crate) Kv);
+
+impl StateMachine for MultiKv {
+    type Command = (String, Update);
+    type Query = Query;
+    type Answer = Answer;
+
+    fn apply(&mut self, (key, update): &Self::Command) -> Answer {
+        match update {
+            Update::Put(value) => self.0.put(key, value),
+            Update::Append(text) => self.0.append(key, text),
+            Update::Delete => self.0.delete(key),
+            Update::Cas(old, new) => return Answer::Bool(self.0.cas(key, old, new)),
+            Update::MultiPut(pairs) => pairs.iter().for_each(|(key, value)| self.0.put(key, value)),
+        }
+        Answer::Nil
+    }
+
+    fn query(&self, query: &Query) -> Answer {
+        match query {
+            Query::Get(key) => self.0.get(key).into(),
+            Query::MultiGet(read) => read.answer(|key| self.0.get(key)),
+        }
+    }
+
+    fn size((key, update): &Self::Command) -> usize {
+        let content = match update {
+            Update::Put(value) => value.size(),
+            Update::Append(text) => text.len(),
+            Update::Delete => 0,
+            Update::Cas(old, new) => old.size() + new.size(),
+            // Even a pair of empty texts has two lengths and a tag.
+            Update::MultiPut(pairs) => pairs.iter().map(|(key, value)| 3 + key.len() + value.size()).sum(),
+        };
+        key.len() + content
+    }
+
+    fn query_size(query: &Query) -> usize {
+        match query {
+            Query::Get(key) => key.len(),
+            Query::MultiGet(read) => read.keys.iter().map(String::len).sum(),
+        }
+    }
+
+    fn request(operation: &ClientOperation) -> Option<Request<Self>> {
+        match (&*operation.function, &operation.key) {
+            (MULTI_GET, None) => multi_get(&operation.input, MAX_READ_BYTES),
+            (SMALL_MULTI_GET, None) => multi_get(&operation.input, MAX_SMALL_READ_BYTES),
+            (MULTI_PUT, None) => multi_put(&operation.input),
+            _ => match Kv::request(operation)? {
+                Request::Read(key) => Some(Request::Read(Query::Get(key))),
+                Request::Write((key, write)) => Some(Request::Write((key, write.into()))),
+                Request::Members(_) | Request::Transfer(_) => None,
+            },
+        }
+    }
+
+    fn output(answer: &Answer) -> Value {
+        match answer {
+            Answer::Nil => Value::Nil,
+            Answer::Bool(truth) => Value::Bool(*truth),
+            Answer::Int(number) => Value::Int(*number),
+            Answer::Text(text) => Value::str(text),
+            Answer::Values(values) => Value::list(values.iter().map(Datum::to_value)),
+            Answer::TooLarge => TOO_LARGE,
+        }
+    }
+}
+
+fn multi_get(keys: &Value, max_bytes: usize) -> Option<Request<MultiKv>> {
+    let keys = keys.as_list()?.iter().map(key_of).collect();
+    Some(Request::Read(Query::MultiGet(MultiGet { keys, max_bytes })))
+}
+
+fn multi_put(input: &Value) -> Option<Request<MultiKv>> {
+    let mut pairs = Vec::new();
+    for pair in input.as_list()? {
+        let (key, value) = pair.as_pair()?;
+        pairs.push((key_of(key), Datum::exactly(value)?));
+    }
+    Some(Request::Write((String::new(), Update::MultiPut(pairs))))
+}
