@@ -1,5 +1,6 @@
 //! What ends a run before its time.
 
+use crate::redis::RedisFailure;
 use causet_platform::database::connection::SqlFailure;
 use causet_report::units::show_size;
 use std::fmt;
@@ -27,10 +28,16 @@ pub enum ProvokeError {
     SchemaChanged(Vec<String>),
     /// What the last restore had to leave as it was.
     NotRestored(Vec<String>),
+    /// The log is that of other tables than the present ones.
+    ForeignLog,
+    /// The command has dropped the log.
+    LogLost,
     /// The command has changed more than this number of bytes.
     LogFull(u64),
     /// A statement of ours has failed.
     Database(SqlFailure),
+    /// Why Redis could not be copied or rewound.
+    Redis(RedisFailure),
     /// Why no connection to the application could be made.
     Unreachable(String),
     /// Why the proxy could not start.
@@ -42,6 +49,12 @@ pub enum ProvokeError {
 impl From<SqlFailure> for ProvokeError {
     fn from(failure: SqlFailure) -> Self {
         Self::Database(failure)
+    }
+}
+
+impl From<RedisFailure> for ProvokeError {
+    fn from(failure: RedisFailure) -> Self {
+        Self::Redis(failure)
     }
 }
 
@@ -75,9 +88,22 @@ impl fmt::Display for ProvokeError {
                  were disabled: {}; run migrations before `causet provoke`",
                 tables.join(", ")
             ),
-            Self::NotRestored(names) => {
-                write!(to, "the database is restored, except for changes to: {}", names.join(", "))
-            }
+            Self::NotRestored(names) => write!(
+                to,
+                "the database is not as it was; all is undone except for changes to: {}. The undo log is kept: \
+                 --clean tries again, and --clean --discard-log accepts the present state",
+                names.join(", ")
+            ),
+            Self::ForeignLog => write!(
+                to,
+                "nothing was changed, because the undo log of an earlier run does not belong to the present tables, \
+                 which were created again or loaded from a dump; --clean --discard-log removes only the log"
+            ),
+            Self::LogLost => write!(
+                to,
+                "the database can't be restored, because the undo log was dropped; \
+                 keep fixtures away from all that is named causet_provoke"
+            ),
             Self::LogFull(limit) => write!(
                 to,
                 "the command has changed more than {} of rows; load large fixtures before `causet provoke`",
@@ -85,6 +111,7 @@ impl fmt::Display for ProvokeError {
             ),
 
             Self::Database(failure) => write!(to, "the database: {failure}"),
+            Self::Redis(failure) => write!(to, "--redis: {failure}"),
             Self::Unreachable(reason) => write!(to, "the application does not answer: {reason}"),
             Self::Listen(error) => write!(to, "the proxy can't listen: {error}"),
             Self::Stopped => write!(to, "stopped"),

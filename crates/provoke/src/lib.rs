@@ -12,8 +12,11 @@
 //! 1. `recording` takes the requests of the user's test from the proxy in `http`, and their changes from the undo log in `database`.
 //! 2. `candidates` sends each writing request alone, `plan` chooses the pairs, and `search` goes through them.
 //! 3. A `trial` runs the serial orders of a pair, and then holds each request before and after each of its writes. The `stage`
-//!    restores the database before each of these runs, so cookies, CSRF tokens and ids are valid again.
+//!    restores the database before each of these runs, so cookies, CSRF tokens and ids are valid again. `redis` rewinds
+//!    the sessions and caches that are kept there.
 //! 4. `compare` judges a run, without what `background` has seen the application write by itself.
+//! 5. `ending` restores the first state, which checksums confirm.
+//! 5. `results` describes each pair, and `verdict` ranks them and counts the routes that were decided.
 //!
 //! No SQL of the application is read. Comparing serial with concurrent replays is also the idea of RaceDB, for PHP.
 //!
@@ -28,21 +31,27 @@ mod background;
 mod candidates;
 mod compare;
 mod database;
+mod ending;
 mod error;
 mod http;
+mod names;
 mod plan;
 mod recording;
+mod redis;
 mod results;
 mod rows;
 mod search;
 mod stage;
 mod trial;
+mod verdict;
 
+pub use ending::Restoration;
 pub use error::ProvokeError;
-pub use results::add_pairs;
+pub use verdict::{ReleasedForms, TriedPair, add_pairs};
 
+use crate::redis::Redis;
 use causet_platform::database::DatabaseUrl;
-use causet_report::outcome::{PairCoverage, ProvokedPair};
+use causet_report::outcome::PairCoverage;
 use compare::Knowledge;
 use database::Scratch;
 use error::Result;
@@ -75,7 +84,9 @@ pub struct ScratchDatabase<'a> {
     pub url: &'a DatabaseUrl,
     /// Its name, as the user has repeated it.
     pub name: &'a str,
-    /// Whether it, the application and the proxy may be outside of loopback.
+    /// The database of Redis that is rewound with it. Naming it is the consent.
+    pub redis: Option<&'a DatabaseUrl>,
+    /// Whether these, the application and the proxy may be outside of loopback.
     pub allows_remote: bool,
 }
 
@@ -92,7 +103,7 @@ pub struct SearchOptions {
 /// The result of a search.
 pub struct SearchedPairs {
     /// In the order in which they were tried.
-    pub pairs: Vec<ProvokedPair>,
+    pub pairs: Vec<TriedPair>,
     /// How much was done.
     pub coverage: PairCoverage,
     /// The routes of the requests that wrote.
@@ -115,18 +126,25 @@ impl ScratchDatabase<'_> {
         if !database.has_log()? {
             return Ok(false);
         }
-        restore_first_state(database.as_mut()).map(|()| true)
+        if database.is_log_foreign()? {
+            return Err(ProvokeError::ForeignLog);
+        }
+        ending::restore_first_state(database.as_mut()).map(|()| true)
     }
-}
 
-fn restore_first_state(database: &mut dyn Scratch) -> Result<()> {
-    let left = database.remove_log()?;
-    if left.is_empty() { Ok(()) } else { Err(ProvokeError::NotRestored(left)) }
+    /// Removes the log of an earlier run, and leaves the rows as they are. Returns the triggers of the application that could not be
+    /// put back, or `None` if there was no log.
+    pub fn discard_log(&self) -> Result<Option<Vec<String>>> {
+        let mut database = self.open()?;
+        database.has_log()?.then(|| database.discard_log()).transpose()
+    }
 }
 
 /// One run: [`record`](Self::record), then [`search`](Self::search), and in any case [`restore`](Self::restore).
 pub struct Provocation<'a> {
     database: Box<dyn Scratch>,
+    has_started_log: bool,
+    redis: Option<Redis>,
     application: Application,
     /// `None` after the recording.
     proxy: Option<Proxy>,
@@ -145,7 +163,7 @@ impl<'a> Provocation<'a> {
         observer: &'a dyn Observer,
     ) -> Result<Self> {
         let application = Application::parse(app)?;
-        for (option, is_local) in [("--app", application.is_local()), ("--listen", listen.ip().is_loopback())] {
+        for (option, is_local) in [("--app", application.is_local()), ("--listen", listen.ip().is_loopback()), ("--redis", scratch.redis.is_none_or(DatabaseUrl::is_local))] {
             if !is_local && !scratch.allows_remote {
                 return Err(ProvokeError::Remote(option));
             }
@@ -153,7 +171,7 @@ impl<'a> Provocation<'a> {
 
         let mut database = scratch.open()?;
         if database.has_log()? {
-            return Err(ProvokeError::Leftovers);
+            return Err(if database.is_log_foreign()? { ProvokeError::ForeignLog } else { ProvokeError::Leftovers });
         }
         let obstacles = database.obstacles()?;
         if !obstacles.is_empty() {
@@ -168,6 +186,8 @@ impl<'a> Provocation<'a> {
         let proxy = Some(Proxy::start(listen, &application, &runtime)?);
         Ok(Self {
             database,
+            has_started_log: false,
+            redis: scratch.redis.map(Redis::open).transpose()?,
             application,
             proxy,
             runtime,
@@ -186,17 +206,18 @@ impl<'a> Provocation<'a> {
     /// whether it should end early.
     pub fn record<T>(&mut self, test: impl FnOnce(&str, &dyn Fn() -> bool) -> T) -> Result<T> {
         self.knowledge.catalog = self.database.install_log()?;
+        self.has_started_log = true;
         self.watch_idle_application()?;
 
         let proxy = self.proxy.take().ok_or(ProvokeError::Stopped)?;
         let base_url = proxy.base_url.clone();
-        let Self { database, recording, observer, .. } = self;
+        let Self { database, redis, recording, observer, .. } = self;
         let is_over = AtomicBool::new(false);
 
         let result = std::thread::scope(|scope| {
             let recorder = scope.spawn(|| {
                 let proxy = proxy;
-                recording.record(&proxy, database.as_mut(), &|| is_over.load(Ordering::Relaxed))
+                recording.record(&proxy, database.as_mut(), redis.as_mut(), &|| is_over.load(Ordering::Relaxed))
             });
             let result = test(&base_url, &|| observer.is_stopped() || recorder.is_finished());
             is_over.store(true, Ordering::Relaxed);
@@ -233,6 +254,7 @@ impl<'a> Provocation<'a> {
     fn stage<'s>(&'s mut self, observer: &'s dyn Observer) -> Stage<'s> {
         Stage {
             database: self.database.as_mut(),
+            redis: self.redis.as_mut(),
             application: &self.application,
             runtime: self.runtime.handle(),
             moment: self.recording.timeline.len(),
@@ -259,29 +281,5 @@ impl<'a> Provocation<'a> {
         let writers = stage.recording.requests.iter().filter(|recorded| !recorded.delta.is_empty());
         let routes = writers.map(|recorded| recorded.route.clone()).collect();
         SearchedPairs { pairs, routes, coverage: stage.coverage, interruption }
-    }
-
-    /// Restores the first state of the database, and removes all that is ours.
-    pub fn restore(mut self) -> Result<()> {
-        if !self.database.has_log()? {
-            return Ok(());
-        }
-
-        // A job that ran after the restore would change the rows again. If the log can't be read, the restore comes all the same.
-        if self.recording.all_requests > 0 {
-            let _ = self.stage(&Unstoppable).calm_down();
-        }
-        restore_first_state(self.database.as_mut())
-    }
-}
-
-/// For the work that must follow an interrupt too.
-struct Unstoppable;
-
-impl Observer for Unstoppable {
-    fn progress(&self, _: &str, _: u64, _: u64) {}
-
-    fn is_stopped(&self) -> bool {
-        false
     }
 }

@@ -2,7 +2,9 @@
 
 use crate::database::Scratch;
 use crate::error::{ProvokeError, Result};
-use crate::http::{Proxy, ProxyEvent, Request, route_of};
+use crate::http::{Proxy, ProxyEvent, Request};
+use crate::names::route_of;
+use crate::redis::Redis;
 use crate::rows::{Delta, TableId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -11,6 +13,9 @@ use std::time::{Duration, Instant};
 const MAX_LOG_BYTES: u64 = 256 << 20;
 /// The bodies of all recorded requests together. Later requests are not sent again.
 pub(crate) const MAX_RECORDED_BYTES: usize = 256 << 20;
+/// How many requests in a row that only read are kept. One that takes longer than this is a long poll.
+const MAX_READERS: usize = 16;
+const MAX_READER_DURATION: Duration = Duration::from_secs(2);
 const LAST_REQUEST_WAIT: Duration = Duration::from_secs(10);
 
 /// A state of the database: the number of entries of [`Recording::timeline`] that lead to it.
@@ -28,11 +33,13 @@ pub(crate) struct Recording {
     body_bytes: usize,
 }
 
-/// A request with an unsafe method, such as POST, or one during which the database changed.
+/// A request with an unsafe method, such as POST, one during which the database changed, or a GET soon after either.
 pub(crate) struct Recorded {
     pub request: Request,
     /// Its position among all requests, from 1.
     pub number: u64,
+    /// `POST /orders/7`, with any secrets.
+    pub name: String,
     /// `POST /orders/{id}`.
     pub route: String,
     /// The state before it.
@@ -63,6 +70,7 @@ impl Recording {
         &mut self,
         proxy: &Proxy,
         database: &mut (dyn Scratch + 'static),
+        mut redis: Option<&mut Redis>,
         is_over: &dyn Fn() -> bool,
     ) -> Result<()> {
         let mut in_flight: BTreeMap<u64, InFlight> = BTreeMap::new();
@@ -85,6 +93,11 @@ impl Recording {
                 ProxyEvent::Begins { id, request } => {
                     self.all_requests += 1;
                     self.note_changes(database)?;
+                    if let Some(redis) = &mut redis {
+                        // Keys change and age while the rows stay, so each request has a moment of its own.
+                        self.timeline.push(Delta::default());
+                        redis.note(self.timeline.len())?;
+                    }
                     for other in in_flight.values_mut() {
                         other.has_unsafe_neighbor |= !request.method.is_safe();
                     }
@@ -128,15 +141,18 @@ impl Recording {
     fn note_request(&mut self, number: u64, ended: InFlight, status: u16) {
         let InFlight { mut request, moment, began, .. } = ended;
         let delta = Delta::sum(&self.timeline[moment..]);
-        if delta.is_empty() && request.method.is_safe() {
+        let is_reader = request.may_show_rows() && status < 300 && began.elapsed() < MAX_READER_DURATION;
+        let follows_writer = self.requests.iter().rev().take(MAX_READERS).any(|earlier| !earlier.delta.is_empty());
+        if delta.is_empty() && request.method.is_safe() && !(is_reader && follows_writer) {
             return;
         }
 
         request.body.take_if(|body| self.body_bytes + body.len() > MAX_RECORDED_BYTES);
         self.body_bytes += request.body.as_ref().map_or(0, |body| body.len());
 
-        let route = route_of(&request.name(false));
-        self.requests.push(Recorded { request, number, route, moment, delta, status, duration: began.elapsed() });
+        let name = request.name();
+        let route = route_of(&name);
+        self.requests.push(Recorded { request, number, name, route, moment, delta, status, duration: began.elapsed() });
     }
 
     /// What leads from one state to another.

@@ -1,14 +1,15 @@
 //! Runs: each restores a moment of the recording, sends one or two requests, and reads what they have changed.
 
-use crate::compare::{Knowledge, Order, Role, Run, Times};
+use crate::compare::{Knowledge, Order, Response, Role, Run, Times};
 use crate::database::{GateState, Heartbeats, Pending, Scratch, Step};
 use crate::error::{ProvokeError, Result};
-use crate::http::{Application, Flight, Request, Response};
+use crate::http::{Application, Flight, Request};
 use crate::recording::{Action, Moment, Recording};
-use crate::rows::{Delta, TableId};
+use crate::redis::Redis;
+use crate::rows::{Delta, TableId, Write};
 use crate::{Observer, POLL_PERIOD};
 use causet_report::outcome::PairCoverage;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
@@ -27,6 +28,11 @@ pub(crate) struct Actor<'a> {
     pub action: Action,
     pub recorded_duration: Duration,
     pub times: Times,
+    pub recorded_status: u16,
+    /// What its recording wrote, apart from times.
+    pub footprint: BTreeSet<Write>,
+    /// Whether it is a GET that wrote nothing, and so is never held.
+    pub is_reader: bool,
 }
 
 /// Two requests, and the state on which they run.
@@ -72,6 +78,8 @@ pub(crate) struct SerialRun {
 pub(crate) struct Schedule {
     pub held: Role,
     pub step: i64,
+    /// See [`Step::locked_table`].
+    pub locked_table: Option<TableId>,
     /// How long the other request may neither end nor wait for a lock of the database, before the held one is released.
     pub patience: Duration,
 }
@@ -85,6 +93,7 @@ pub(crate) enum Meanwhile {
     Nothing,
 }
 
+#[derive(Clone)]
 pub(crate) struct ConcurrentRun {
     pub run: Run,
     pub meanwhile: Meanwhile,
@@ -92,6 +101,7 @@ pub(crate) struct ConcurrentRun {
 
 pub(crate) struct Stage<'a> {
     pub database: &'a mut (dyn Scratch + 'static),
+    pub redis: Option<&'a mut Redis>,
     pub application: &'a Application,
     pub runtime: &'a Handle,
     pub recording: &'a Recording,
@@ -127,6 +137,7 @@ impl Stage<'_> {
             if !self.knowledge.compared(&prompt.minus(&serial.run.delta), &scene.times()).is_empty() {
                 serial.run.effective.insert(role);
             }
+            serial.run.steps = steps.len();
             if role == roles[0] {
                 serial.prompt = prompt.clone();
                 serial.steps = steps.into_iter().map(|(own, step)| (own - tick, step)).collect();
@@ -147,7 +158,7 @@ impl Stage<'_> {
     ) -> Result<Option<ConcurrentRun>> {
         self.restore(scene.moment)?;
         let tick = self.database.draw_tick()?;
-        self.database.close_gate(tick + schedule.step)?;
+        self.database.close_gate(tick + schedule.step, schedule.locked_table)?;
 
         let began = self.send(scene, schedule.held);
         let meanwhile = match self.await_hold(schedule.held, began)? {
@@ -160,10 +171,22 @@ impl Stage<'_> {
         let idle = if meanwhile == Some(Meanwhile::Nothing) { schedule.patience } else { Duration::ZERO };
         self.count_time(began.elapsed().saturating_sub(idle));
 
-        let prompt = self.database.pending()?.delta;
+        let Pending { delta: prompt, steps } = self.database.pending()?;
         let delta = self.settle(prompt, &[&scene.first.action, &scene.second.action], settling)?;
-        let run = Run { delta, responses: self.take_responses(), ..Run::default() };
+        let undisturbed = (meanwhile == Some(Meanwhile::Ended)).then_some(schedule.held.other());
+        let run = Run { delta, responses: self.take_responses(), undisturbed, steps: steps.len(), ..Run::default() };
         Ok(meanwhile.map(|meanwhile| ConcurrentRun { run, meanwhile }))
+    }
+
+    /// Sends a request on the rows that the last run has left, and returns whether it fails.
+    pub(crate) fn fails_afterwards(&mut self, scene: &Scene<'_>, role: Role) -> Result<bool> {
+        let began = self.send(scene, role);
+        self.await_responses(began)?;
+        self.count_time(began.elapsed());
+
+        let prompt = self.database.pending()?.delta;
+        self.settle(prompt, &[&scene.actor(role).action], Settling::AsKnown)?;
+        Ok(self.take_responses().values().any(Response::is_failure))
     }
 
     /// Gives steps to the tables that requests are known to write, and returns whether that has changed any. Other tables have
@@ -208,6 +231,9 @@ impl Stage<'_> {
         let began = Instant::now();
         self.database.restore(&self.recording.shift(self.moment, moment))?;
         self.moment = moment;
+        if let Some(redis) = &mut self.redis {
+            redis.rewind(moment)?;
+        }
 
         self.coverage.restores += 1;
         self.coverage.restores_ms += began.elapsed().as_secs_f64() * 1e3;

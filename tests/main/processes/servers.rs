@@ -161,7 +161,7 @@ impl Drop for Postgres {
     }
 }
 
-pub(super) struct Redis {
+pub(crate) struct Redis {
     pub server: Server,
     pub tls_port: u16,
 }
@@ -176,7 +176,7 @@ impl Redis {
     }
 
     /// A server with further options, which replace the usual ones.
-    pub(super) fn with(name: &str, further: &str) -> Option<Self> {
+    pub(crate) fn with(name: &str, further: &str) -> Option<Self> {
         let mut command = Command::new(program("redis", "redis-server")?);
         let (home, port, tls_port) = (folder(name), free_port(), free_port());
         // A Sentinel needs a file to write its state to.
@@ -196,11 +196,11 @@ impl Redis {
         format!("redis-cli -h 127.0.0.1 -p {} {words}", self.server.port)
     }
 
-    pub(super) fn ask(&self, words: &str) -> Option<String> {
+    pub(crate) fn ask(&self, words: &str) -> Option<String> {
         output(Command::new("sh").args(["-c", &self.cli(words)]))
     }
 
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         format!("redis://127.0.0.1:{}", self.server.port)
     }
 }
@@ -222,6 +222,8 @@ impl Mysql {
         let common = [
             "--no-defaults".to_owned(),
             format!("--datadir={}", home.join("data").display()),
+            // A server that starts deletes the temporary tables in this folder, also those of others.
+            format!("--tmpdir={}", home.display()),
             format!("--user={user}"),
         ];
         let initialized = match output(Command::new(&mysqld).arg("--version")).unwrap().contains("MariaDB") {

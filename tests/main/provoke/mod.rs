@@ -1,11 +1,14 @@
 //! `causet provoke` on real databases, with small applications that run in this process.
 
 pub(crate) mod application;
+mod clients;
 mod proxy;
+mod redis;
 mod released;
 mod safety;
 mod twins;
 mod undo;
+mod verified;
 
 use crate::processes::servers::{Mysql, Postgres};
 use application::{Application, Sql};
@@ -65,7 +68,7 @@ impl Database {
     /// `causet provoke` for an application of this database, in a folder without a configuration.
     fn provoke(&self, application: &Application) -> Command {
         let mut command = causet(&["--app", &application.url(), "--database", &self.url, "--scratch", self.name]);
-        command.current_dir(folder(&application.port.to_string()));
+        command.arg("--wait-for-jobs=1100ms").current_dir(folder(&application.port.to_string()));
         command
     }
 }

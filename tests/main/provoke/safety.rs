@@ -4,6 +4,7 @@ use super::application::{Application, Reply, Workers};
 use super::{Database, Dialect, Ending, Recorder, causet, twins};
 use crate::processes::until;
 use crate::signal;
+use causet::probe::DatabaseUrl;
 use std::io::Write;
 
 #[test]
@@ -23,6 +24,45 @@ fn what_is_not_meant_for_tests_is_refused_before_any_connection() {
     for other in ["sqlite:///shop.db", "mongodb://127.0.0.1/shop", "redis://127.0.0.1", "shop.db"] {
         refused(&[&local[..2], &["--scratch=shop", "--database", other]].concat(), "only PostgreSQL");
     }
+}
+
+#[test]
+fn pasted_urls_keep_their_server_their_login_and_their_protection() {
+    let parse = |text: &str| DatabaseUrl::parse_pasted(text, None, &|_| None);
+    for (text, server) in [
+        (
+            "postgresql://ann:pw@localhost:5/shop?schema=public&connection_limit=5&socket_timeout=3",
+            "postgres://localhost:5",
+        ),
+        ("postgis://ann:pw@localhost/shop?pool=5&encoding=unicode", "postgres://localhost:5432"),
+        ("postgresql+psycopg://ann:pw@/shop?host=/sockets&keepalives_idle=9", "postgres:///sockets:5432"),
+        ("jdbc:postgresql://localhost:5/shop?user=ann&password=pw&currentSchema=a&ssl=false", "postgres://localhost:5"),
+        ("jdbc:postgresql:shop?user=ann&password=pw", "postgres://localhost:5432"),
+        ("mysql2://ann:pw@localhost/shop?encoding=utf8mb4&reconnect=true", "mysql://localhost:3306"),
+        ("mysql+pymysql://ann:pw@/shop?charset=utf8mb4&unix_socket=%2Fmy.sock", "mysql:///my.sock:3306"),
+        ("mysql://ann:pw@localhost/shop?socket=(/my.sock)", "mysql:///my.sock:3306"),
+        ("jdbc:mariadb://localhost:5/shop?user=ann&password=pw&useSSL=false&serverTimezone=UTC", "mysql://localhost:5"),
+    ] {
+        let url = parse(text).unwrap().unwrap();
+        assert_eq!(format!("{url:?}"), server);
+        assert_eq!([url.user, url.password, url.database].map(Option::unwrap), ["ann", "pw", "shop"], "{text}");
+    }
+
+    for demand in ["useSSL=true", "sslMode=VERIFY_IDENTITY", "ssl-mode=REQUIRED", "sslaccept=strict"] {
+        assert!(parse(&format!("mysql://localhost/shop?{demand}")).unwrap().unwrap().tls.is_some(), "{demand}");
+    }
+    for rest in ["localhost/shop?sslidentity=a.p12", "localhost/shop?pgbouncer=true", "ann:12?secret@localhost/shop"] {
+        for scheme in ["postgres", "mysql"] {
+            assert!(!parse(&format!("{scheme}://{rest}")).unwrap_err().contains("secret"));
+        }
+    }
+}
+
+#[test]
+fn a_socket_is_reached_on_mysql() {
+    let Some(database) = Database::mysql() else { return };
+    let url = format!("mysql2://root@/test?socket={}", database.connect().run("SELECT @@socket")[0]);
+    Ending::of(&mut causet(&["--database", &url, "--scratch=test", "--clean"])).expect(0, "no run has left anything");
 }
 
 fn every_ending_restores_the_database(database: &Database) {

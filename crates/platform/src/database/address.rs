@@ -119,7 +119,7 @@ impl Certificates {
 pub struct DatabaseUrl {
     #[doc(hidden)]
     pub product: Product,
-    /// A name or an IP address; for PostgreSQL also the folder of a Unix-domain socket.
+    /// A name or an IP address; for PostgreSQL also the folder of a Unix-domain socket, and for MySQL its path.
     #[doc(hidden)]
     pub host: String,
     /// The address to connect to instead of that of `host`.
@@ -209,8 +209,10 @@ impl DatabaseUrl {
     /// The path of the server's Unix-domain socket, if it is reached by one.
     #[doc(hidden)]
     pub fn socket(&self) -> Option<String> {
-        (self.address.is_none() && is_socket_folder(&self.host))
-            .then(|| format!("{}/.s.PGSQL.{}", self.host, self.port))
+        (self.address.is_none() && is_socket_folder(&self.host)).then(|| match self.product {
+            Product::Mysql => self.host.clone(),
+            _ => format!("{}/.s.PGSQL.{}", self.host, self.port),
+        })
     }
 
     /// Whether another machine could pose as the server, although the URL does not turn TLS off.

@@ -86,9 +86,14 @@ impl SqlConnection {
 
     /// Runs a statement, and returns its rows. PostgreSQL also takes several, as one transaction.
     pub fn rows(&mut self, sql: &str, timeout: Duration) -> Result<Vec<TextRow>, SqlFailure> {
+        self.rows_of_bytes(sql.as_bytes(), timeout)
+    }
+
+    /// Runs a statement in the character set of the session, which for MySQL need not be UTF-8.
+    pub fn rows_of_bytes(&mut self, sql: &[u8], timeout: Duration) -> Result<Vec<TextRow>, SqlFailure> {
         let rows = self.driver.run(Deadline::after(timeout), async {
             match &mut self.client {
-                Client::Postgres(client) => postgres_rows(client, sql).await,
+                Client::Postgres(client) => postgres_rows(client, &String::from_utf8_lossy(sql)).await,
                 Client::Mysql(connection) => mysql_rows(connection, sql).await,
             }
         });
@@ -111,7 +116,7 @@ async fn postgres_rows(client: &tokio_postgres::Client, sql: &str) -> Result<Vec
     Ok(rows.collect())
 }
 
-async fn mysql_rows(connection: &mut mysql_async::Conn, sql: &str) -> Result<Vec<TextRow>, SqlFailure> {
+async fn mysql_rows(connection: &mut mysql_async::Conn, sql: &[u8]) -> Result<Vec<TextRow>, SqlFailure> {
     let rows = connection.query::<mysql_async::Row, _>(sql).await.map_err(|error| SqlFailure {
         code: match &error {
             mysql_async::Error::Server(server) => Some(server.code.to_string()),

@@ -71,6 +71,11 @@ const KEYWORDS: [(&str, &str, Support); 41] = [
 ];
 const TLS_VERSIONS: &str = "the client offers TLS 1.2 and 1.3";
 
+/// Whether this is a keyword whose values all take effect.
+pub(super) fn is_honored(name: &str) -> bool {
+    KEYWORDS.iter().any(|(keyword, _, support)| *keyword == name && matches!(support, Full))
+}
+
 /// The value of each keyword that has one.
 struct Settings(BTreeMap<&'static str, String>);
 

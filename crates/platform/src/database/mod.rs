@@ -7,6 +7,7 @@ mod conninfo;
 pub mod deadline;
 mod libpq;
 pub mod mysql;
+mod pasted;
 pub mod postgres;
 pub mod transport;
 

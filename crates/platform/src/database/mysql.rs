@@ -9,6 +9,7 @@ pub async fn log_in(url: &DatabaseUrl) -> Result<Conn, String> {
     let options = OptsBuilder::default()
         .ip_or_hostname(&url.host)
         .tcp_port(url.port)
+        .socket(url.socket())
         .user(url.user.as_ref())
         .pass(url.password.as_ref())
         .db_name(url.database.as_ref())

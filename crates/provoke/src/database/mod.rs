@@ -32,6 +32,13 @@ pub(crate) struct Step {
     pub is_after: bool,
 }
 
+impl Step {
+    /// The table in which the statement locks a row that exists, if this step comes before that write.
+    pub(crate) fn locked_table(&self) -> Option<TableId> {
+        (!self.is_after && self.verb != Verb::Insert).then_some(self.table)
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Verb {
     Insert,
@@ -72,6 +79,9 @@ pub(crate) trait Scratch: Send {
     /// Whether the log of an earlier run is there.
     fn has_log(&mut self) -> Result<bool>;
 
+    /// Whether the tables were created again since that log was started.
+    fn is_log_foreign(&mut self) -> Result<bool>;
+
     /// Names each missing right, and whatever else would keep a restore from working. It changes nothing.
     fn obstacles(&mut self) -> Result<Vec<String>>;
 
@@ -106,16 +116,19 @@ pub(crate) trait Scratch: Send {
 
     fn draw_tick(&mut self) -> Result<i64>;
 
-    /// Holds the session that draws this tick.
-    fn close_gate(&mut self, tick: i64) -> Result<()>;
+    /// Holds the session that draws this tick; if possible, before its statement locks a row of `locked_table`.
+    fn close_gate(&mut self, tick: i64, locked_table: Option<TableId>) -> Result<()>;
 
     fn gate_state(&mut self) -> Result<GateState>;
 
     /// Releases the session that is held, if there is one.
     fn open_gate(&mut self) -> Result<()>;
 
-    /// Restores the first state of rows and schema, and removes the log and the gate. Names what could not be restored.
-    fn remove_log(&mut self) -> Result<Vec<String>>;
+    /// Restores the first state of rows and schema, and names what still differs from it. If nothing does, it removes the log and the gate.
+    fn restore_first_state(&mut self) -> Result<Vec<String>>;
+
+    /// Removes the log and the gate, and changes no rows. Names the triggers of the application that could not be put back.
+    fn discard_log(&mut self) -> Result<Vec<String>>;
 }
 
 impl dyn Scratch {
@@ -144,7 +157,7 @@ pub(crate) fn open(url: &DatabaseUrl, scratch: &str) -> Result<Box<dyn Scratch>>
 
     Ok(match product {
         SqlProduct::Postgres => Box::new(postgres::Postgres::claim(session)?),
-        SqlProduct::Mysql => Box::new(mysql::Mysql::claim(session, &name)?),
+        SqlProduct::Mysql => Box::new(mysql::Mysql::claim(session, url, &name)?),
     })
 }
 
@@ -158,6 +171,10 @@ impl Session {
 
     fn execute(&mut self, sql: &str) -> Result<()> {
         self.rows(sql).map(drop)
+    }
+
+    fn execute_bytes(&mut self, sql: &[u8]) -> Result<()> {
+        Ok(self.0.rows_of_bytes(sql, STATEMENT_TIMEOUT).map(drop)?)
     }
 
     /// Rows of `N` values, in which NULL is the empty text.

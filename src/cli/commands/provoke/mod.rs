@@ -8,11 +8,14 @@ use crate::cli::args::{self, Global};
 use crate::cli::{job, limits, output};
 use crate::pipeline::{Context, Done};
 use crate::probe::DatabaseUrl;
-use causet_provoke::{Observer, Provocation, ProvokeError, ScratchDatabase, SearchOptions, SearchedPairs};
+use causet_provoke::{
+    Observer, Provocation, ProvokeError, ReleasedForms, Restoration, ScratchDatabase, SearchOptions, SearchedPairs,
+};
 use causet_report::outcome::{
     Answer, Coverage, Gap, Gate, InputError, Judge, OmissionEffect, Report, Severity, Unknown, Warning,
 };
 use std::net::SocketAddr;
+use std::time::Duration;
 use traffic::Traffic;
 
 const NAME: &str = "provoke";
@@ -21,7 +24,7 @@ const NAME: &str = "provoke";
 #[command(
     after_help = "This changes the database, and sends each writing request many times, with the mails and payments that
 it causes. Use a database and an application that are meant for tests only. In the end, the rows are
-as they were before the command; files, caches and other services are not restored.
+as they were before the command; so are the keys of --redis. Files and other services are not restored.
 
 The command gets the address of a recording proxy as BASE_URL. Without a command, click through the
 application at that address, and press Enter. `causet explain provoke` has the method and its limits.
@@ -35,33 +38,42 @@ pub(in crate::cli) struct Arguments {
     /// The application, which is running already
     #[arg(long, value_name = "URL", required_unless_present = "clean")]
     app: Option<String>,
-    /// Its database: postgres:// or mysql://. If the URL has no password, that of CAUSET_PASSWORD is used
+    /// Its database: postgres:// or mysql://, also as Prisma, Rails, SQLAlchemy or JDBC write it. If the URL has no password, that of CAUSET_PASSWORD is used
     #[arg(long, value_name = "URL")]
     database: String,
     /// The name of that database, to confirm that it may be changed; required
     #[arg(long, value_name = "NAME")]
     scratch: Option<String>,
+    /// Rewind this database of Redis with the rows, such as redis://localhost/1, with at most 100,000 keys and 256 MiB. After `kill -9`, its keys are not restored
+    #[arg(long, value_name = "URL")]
+    redis: Option<String>,
     /// Allow an application, a database or a proxy that is not on loopback
     #[arg(long)]
     allow_remote: bool,
     /// The port of the recording proxy [default: a free port of 127.0.0.1]
     #[arg(long, value_name = "[ADDRESS:]PORT", value_parser = job::listening_address)]
     listen: Option<SocketAddr>,
-    /// Pair each writing request with the next N requests, the next N that write, and the next N that write the same tables
+    /// Pair each writing request with the next N requests, the next N that write, the next N that write the same tables, and up to N GETs
     #[arg(long, value_name = "N", default_value_t = 3)]
     nearby: usize,
     /// Try only the requests of this route, such as 'POST /orders/7', or only those of two routes with each other; ids in paths may differ
     #[arg(long, value_name = "REQUEST", num_args = 1..=2, action = clap::ArgAction::Set, value_parser = request_name)]
     pair: Vec<String>,
-    /// With medium, an error of a request fails the run too; wrong data always does
+    /// With medium, an error or a wrong response fails the run too; wrong data always does
     #[arg(long, value_name = "SEVERITY", value_parser = args::severity, default_value = "high")]
     fail_on: Severity,
     /// Accept the races that are found, in causet-baseline.json
     #[arg(long, conflicts_with = "no_config")]
     update_baseline: bool,
+    /// Before the last restore, wait until background jobs have written nothing for this time, but at most five times as long
+    #[arg(long, value_name = "DURATION", value_parser = crate::units::duration, default_value = "6s")]
+    wait_for_jobs: Duration,
     /// Only restore the database after a run that was killed
     #[arg(long, conflicts_with = "update_baseline")]
     clean: bool,
+    /// With --clean: remove the undo log and its triggers, and leave the rows as they are
+    #[arg(long, requires = "clean")]
+    discard_log: bool,
     /// The test, which sends its requests to BASE_URL
     #[arg(last = true, value_name = "COMMAND")]
     command: Vec<String>,
@@ -103,7 +115,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
     limits::report(NAME, &args.reporting, global, |context, _| {
         let url = args.database_url()?;
-        let scratch = args.scratch(&url)?;
+        let redis = args.redis_url()?;
+        let scratch = ScratchDatabase { redis: redis.as_ref(), ..args.scratch(&url)? };
         let mut plan = match baseline::plan(&args.configuration) {
             Ok(plan) => plan,
             Err(errors) => return Ok(Report { errors, ..Report::new(NAME) }),
@@ -114,13 +127,17 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             limits::end_with_sigterm(context)?;
             limits::end_with_sighup(context)?;
         }
-        let mut report = match limits::to_its_end(|| provoke(args, &scratch, global.show_values, context)) {
-            Ok(report) => report,
+        let (mut report, released) = match limits::to_its_end(|| provoke(args, &scratch, global.show_values, context)) {
+            Ok(provoked) => provoked,
             Err(error) => return Ok(Report { errors: vec![own_error(error.to_string())], ..Report::new(NAME) }),
         };
 
         if let Some(plan) = &mut plan {
+            if args.update_baseline {
+                baseline::forget_released(plan, &released);
+            }
             plan.excuse(&mut report, context);
+            baseline::excuse_released(plan, &released, &mut report, context);
             if args.update_baseline {
                 baseline::update(plan, &mut report, context)?;
             }
@@ -132,21 +149,18 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 impl Arguments {
     fn database_url(&self) -> Result<DatabaseUrl, String> {
-        // SQLAlchemy names its driver in the scheme: `postgresql+psycopg://`.
-        let whole_scheme = self.database.split_once("://").map_or("", |(scheme, _)| scheme);
-        let scheme = whole_scheme.split('+').next().unwrap_or_default();
-        let url = self.database.replacen(whole_scheme, scheme, 1);
-
-        let is_keyword_list = self.database.contains('=') && !self.database.contains("://");
-        if !is_keyword_list && !["postgres", "postgresql", "mysql", "mariadb"].contains(&scheme) {
-            return Err(ProvokeError::UnsupportedDatabase.to_string());
-        }
-
         let variable = |name: &str| std::env::var(name).ok();
-        let servers = DatabaseUrl::parse_all(&url, variable("CAUSET_PASSWORD").as_deref(), &variable);
-        let servers = servers.map_err(|error| format!("--database: {error}"))?;
-        let [server] = servers.try_into().map_err(|_| "--database: expected one host")?;
-        Ok(server)
+        let server = DatabaseUrl::parse_pasted(&self.database, variable("CAUSET_PASSWORD").as_deref(), &variable);
+        server
+            .map_err(|error| format!("--database: {error}"))?
+            .ok_or_else(|| ProvokeError::UnsupportedDatabase.to_string())
+    }
+
+    fn redis_url(&self) -> Result<Option<DatabaseUrl>, String> {
+        // CAUSET_PASSWORD belongs to another server.
+        let password = std::env::var("REDISCLI_AUTH").ok();
+        let url = self.redis.as_ref().map(|url| DatabaseUrl::parse(url, password.as_deref()));
+        url.transpose().map_err(|error| format!("--redis: {error}"))
     }
 
     fn scratch<'a>(&'a self, url: &'a DatabaseUrl) -> Result<ScratchDatabase<'a>, String> {
@@ -154,15 +168,31 @@ impl Arguments {
             "this changes the database, and repeats requests with their mails and payments; \
              if both are meant for tests only, add --scratch with the name of the database",
         )?;
-        Ok(ScratchDatabase { url, name, allows_remote: self.allow_remote })
+        Ok(ScratchDatabase { url, name, redis: None, allows_remote: self.allow_remote })
     }
 }
 
 fn clean(args: &Arguments) -> Result<u8, String> {
     let url = args.database_url()?;
-    match args.scratch(&url)?.clean().map_err(|error| error.to_string())? {
-        false => Ok(output::print("no run has left anything in this database\n")),
-        true => Ok(output::print("restored the database, and removed the undo log\n")),
+    let scratch = args.scratch(&url)?;
+    let done = match args.discard_log {
+        false => {
+            scratch.clean().map(|had_log| had_log.then(|| "restored the database, and removed the undo log".to_owned()))
+        }
+        true => scratch.discard_log().map(|lost| lost.as_deref().map(describe_discarding)),
+    };
+
+    Ok(match done.map_err(|error| error.to_string())? {
+        None => output::print("no run has left anything in this database\n"),
+        Some(done) if args.redis.is_some() => output::print(&format!("{done}; the keys of Redis are not restored\n")),
+        Some(done) => output::print(&format!("{done}\n")),
+    })
+}
+
+fn describe_discarding(lost_triggers: &[String]) -> String {
+    match lost_triggers {
+        [] => "removed the undo log, and changed no rows".to_owned(),
+        lost => format!("removed the undo log, and changed no rows; could not put back {}", lost.join(", ")),
     }
 }
 
@@ -172,31 +202,32 @@ fn provoke(
     scratch: &ScratchDatabase<'_>,
     shows_values: bool,
     context: &Context,
-) -> Result<Report, ProvokeError> {
+) -> Result<(Report, ReleasedForms), ProvokeError> {
     let observer = ContextObserver(context);
     let listen = args.listen.unwrap_or((std::net::Ipv4Addr::LOCALHOST, 0).into());
     let mut provocation = Provocation::prepare(args.app.as_deref().unwrap_or_default(), scratch, listen, &observer)?;
 
     let omissions = provocation.omissions()?;
-    if !omissions.is_empty() {
-        context.warn(&format!("changes to these can't be undone, and are not compared: {}", omissions.join(", ")));
-    }
+    warn_of_omissions(&omissions, context);
 
     let mut report = Report { gate: Some(Gate::default()), ..Report::new(NAME) };
     report.pairs = Some(Vec::new());
+    let mut released = ReleasedForms::new();
     match provocation.record(|base_url, is_stopped| traffic::send(&args.command, base_url, is_stopped)) {
         Err(error) => note_interruption(&mut report, &error),
         Ok(Traffic::NotStarted(message)) => report.errors.push(own_error(message)),
         Ok(Traffic::Failed(status)) => {
             // Only the program is named: its arguments may be private.
-            let message = format!("the command failed ({status}), so no request was sent again");
+            let message = format!(
+                "the command failed ({status}), so no request was sent again; if it expects fixed ids, reset the sequences, which each run advances"
+            );
             add_gap(&mut report, Answer::Violated, &args.command[0], message);
         }
         Ok(Traffic::Sent) if context.stopped().is_some() => {}
         Ok(Traffic::Sent) => {
             let searched =
                 provocation.search(&SearchOptions { nearby: args.nearby, pair: args.pair.clone(), shows_values });
-            note_search(&mut report, searched, args);
+            released = note_search(&mut report, searched, args);
         }
     }
 
@@ -207,19 +238,43 @@ fn provoke(
     }
     report.cause = report.cause.take().or(context.stopped());
 
-    context.begin("restoring the database");
-    let restored = provocation.restore();
-    if restored.is_ok() && (report.cause.is_some() || !report.errors.is_empty()) {
-        context.note("restored the database");
-    }
-    report.errors.extend(restored.err().map(|error| match error {
-        ProvokeError::NotRestored(_) => own_error(error.to_string()),
-        _ => own_error(format!("the database is not restored; run again with --clean: {error}")),
-    }));
-    Ok(report)
+    context.begin("waiting for jobs, and restoring the database");
+    let mut restoration = provocation.restore(args.wait_for_jobs);
+    restoration.omissions.retain(|omission| !omissions.contains(omission));
+    note_restoration(&mut report, restoration, context);
+    Ok((report, released))
 }
 
-fn note_search(report: &mut Report, searched: SearchedPairs, args: &Arguments) {
+fn warn_of_omissions(omissions: &[String], context: &Context) {
+    if !omissions.is_empty() {
+        context.warn(&format!("changes to these can't be undone, and are not compared: {}", omissions.join(", ")));
+    }
+}
+
+fn note_restoration(report: &mut Report, restoration: Restoration, context: &Context) {
+    warn_of_omissions(&restoration.omissions, context);
+    if !restoration.busy_tables.is_empty() {
+        let tables = Vec::from_iter(restoration.busy_tables).join(", ");
+        let message = format!("jobs outlasted --wait-for-jobs, so these may change after the restore: {tables}");
+        report.gate.get_or_insert_default().warnings.push(Warning { place: NAME.to_owned(), message });
+    }
+
+    match restoration.database {
+        Ok(()) if report.cause.is_some() || !report.errors.is_empty() => context.note("restored the database"),
+        Ok(()) => {}
+        Err(error @ (ProvokeError::NotRestored(_) | ProvokeError::LogLost)) => {
+            report.errors.push(own_error(error.to_string()))
+        }
+        Err(error) => {
+            report.errors.push(own_error(format!("the database is not restored; run again with --clean: {error}")))
+        }
+    }
+    if let Err(error) = restoration.redis {
+        report.errors.push(own_error(format!("the keys of Redis are not restored: {error}")));
+    }
+}
+
+fn note_search(report: &mut Report, searched: SearchedPairs, args: &Arguments) -> ReleasedForms {
     let SearchedPairs { pairs, routes, coverage, interruption } = searched;
     match interruption {
         Some(error) => note_interruption(report, &error),
@@ -236,8 +291,8 @@ fn note_search(report: &mut Report, searched: SearchedPairs, args: &Arguments) {
         report.gate.get_or_insert_default().cover(NAME, others);
     }
 
-    causet_provoke::add_pairs(report, pairs, args.fail_on);
     report.pair_coverage = Some(coverage);
+    causet_provoke::add_pairs(report, pairs, args.fail_on)
 }
 
 /// `routes` are those that `--pair` could have named.

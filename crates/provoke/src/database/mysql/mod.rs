@@ -1,10 +1,13 @@
 //! MySQL and MariaDB with InnoDB. The log and the gate are in a database of their own, out of the reach of fixtures.
 //!
 //! Cascades and `TRUNCATE` fire no triggers here. So the log begins with a copy of all rows, and a table that may have changed
-//! unseen is *reconciled*: the log gets the difference between the table and the sum of its entries.
+//! unseen is *reconciled*: the log gets the difference between the table and the sum of its copy and its entries.
 //!
 //! There are only triggers for rows, so the steps of a request are before and after each row that it writes.
 
+mod copies;
+mod door;
+mod gate;
 mod objects;
 mod schema;
 mod triggers;
@@ -12,9 +15,13 @@ mod triggers;
 use super::{GateState, Heartbeats, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Delta, TableId};
+use causet_platform::database::DatabaseUrl;
 use causet_platform::database::connection::SqlFailure;
 use causet_report::outcome::fingerprint;
-use schema::{Schema, identifier, image, literal};
+use copies::IS_COMPLETE;
+use door::Door;
+use gate::ClosedGate;
+use schema::{LargeValues, Schema, identifier, image, literal};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
@@ -23,8 +30,8 @@ const OWN_PREFIX: &str = "causet_provoke_";
 /// The variable by which triggers recognize our session.
 const RESTORING: &str = "@causet_provoke_restoring";
 /// Not strict, so that whatever a table had can be inserted again.
-const OWN_SETTINGS: &str =
-    "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', collation_connection = 'utf8mb4_general_ci'";
+const OWN_SETTINGS: &str = "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', character_set_client = utf8mb4,
+    collation_connection = 'utf8mb4_general_ci'";
 
 /// ER_CHECKREAD, which also stands for a row that we did not find.
 const ROW_HAS_CHANGED: &str = "1020";
@@ -32,30 +39,40 @@ const ROW_HAS_CHANGED: &str = "1020";
 const CONFLICTS: [&str; 4] = [ROW_HAS_CHANGED, "1205", "1213", "1062"];
 /// ER_BAD_FIELD_ERROR.
 const UNKNOWN_COLUMN: &str = "1054";
+/// ER_CANT_UPDATE_USED_TABLE_IN_SF_OR_TRG, which MariaDB may give our triggers under `LOCK TABLES`.
+const TABLE_IS_IN_USE: &str = "1442";
+/// An image stays below this, and below `max_allowed_packet`.
+const MAX_IMAGE_BYTES: i64 = 16 << 20;
 
-/// The parts of the log.
+/// The parts of the log. Only that of 0.1.4 has the first.
 const FIRST_STATE: u8 = 0;
 const KEPT: u8 = 1;
 const PENDING: u8 = 2;
 
-/// The name of the entry in `tables` that says that all tables are copied and logged. No table can have it.
-const IS_COMPLETE: &str = "";
-
 pub(super) struct Mysql {
     session: Session,
+    url: DatabaseUrl,
     /// The name of our database, and the beginning of the names of our locks.
     own: String,
     schema: Schema,
-    /// How many `TRUNCATE` statements the server had run when we last looked.
-    truncates: i64,
+    /// When we last looked.
+    counters: Counters,
+    /// The last tick that we have drawn ourselves.
+    own_tick: i64,
     gate: Option<ClosedGate>,
+    door: Option<Door>,
 }
 
-#[derive(Clone, Copy)]
-struct ClosedGate {
-    tick: i64,
-    /// The waits for rows at that time. The server counts them for all its databases.
-    row_waits: i64,
+/// How often the server has run the statements whose effects our triggers may miss.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Counters {
+    truncates: i64,
+    /// `LOCK TABLES` and `UNLOCK TABLES`, without those of the door.
+    table_locks: i64,
+}
+
+fn is_conflict(failure: &SqlFailure) -> bool {
+    failure.code.as_deref().is_some_and(|code| CONFLICTS.contains(&code))
 }
 
 /// Pending entries, and their sum.
@@ -65,26 +82,48 @@ struct Entries {
 }
 
 impl Mysql {
-    pub(super) fn claim(mut session: Session, database: &str) -> Result<Self> {
+    pub(super) fn claim(mut session: Session, url: &DatabaseUrl, database: &str) -> Result<Self> {
         let own = format!("{OWN_PREFIX}{}", fingerprint(&[database]));
         session.execute("SET NAMES utf8mb4")?;
         session.execute(OWN_SETTINGS)?;
         session.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")?;
         session.execute(&format!(
             "SET {RESTORING} = 1, autocommit = 1, foreign_key_checks = 0, time_zone = '+00:00', sql_safe_updates = 0,
-            innodb_lock_wait_timeout = 1, lock_wait_timeout = 10, wait_timeout = 86400"
+            innodb_lock_wait_timeout = 1, lock_wait_timeout = 10, wait_timeout = 86400 /*M! , check_constraint_checks = 0 */"
         ))?;
 
         if session.value(&format!("SELECT GET_LOCK('{own}', 0)"))? != "1" {
             return Err(ProvokeError::Busy);
         }
         let schema = Schema::read(&mut session)?;
-        Ok(Self { session, own, schema, truncates: 0, gate: None })
+        Ok(Self {
+            session,
+            url: url.clone(),
+            own,
+            schema,
+            counters: Counters::default(),
+            own_tick: 0,
+            gate: None,
+            door: None,
+        })
     }
 
     fn status(&mut self, name: &str) -> Result<i64> {
         let [_, value] = self.session.records(&format!("SHOW GLOBAL STATUS LIKE '{name}'"))?.pop().unwrap_or_default();
         number(&value)
+    }
+
+    fn read_counters(&mut self) -> Result<Counters> {
+        let mut counters =
+            Counters { truncates: 0, table_locks: -self.door.as_ref().map_or(0, |door| door.table_locks) };
+        let sql = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_truncate', 'Com_lock_tables', 'Com_unlock_tables')";
+        for [name, count] in self.session.records(sql)? {
+            match name.as_str() {
+                "Com_truncate" => counters.truncates = number(&count)?,
+                _ => counters.table_locks += number(&count)?,
+            }
+        }
+        Ok(counters)
     }
 
     fn table_ids(&self) -> std::ops::Range<TableId> {
@@ -103,6 +142,18 @@ impl Mysql {
             }
             std::thread::sleep(crate::POLL_PERIOD);
         }
+    }
+
+    /// In this transaction, reading a table keeps all writes out of it.
+    fn insist_serializably(&mut self, work: impl Fn(&mut Self) -> Result<()>) -> Result<()> {
+        self.session.execute("SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE")?;
+        let result = self.insist(work);
+        self.session.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")?;
+        result
+    }
+
+    fn keep_large_values(&mut self, table: TableId) -> Result<()> {
+        self.schema.keep_large_values(table, None).iter().try_for_each(|statement| self.session.execute(statement))
     }
 
     /// Changes the tables by a delta. All deletes come first, so that no unique constraint is in the way.
@@ -146,15 +197,16 @@ impl Mysql {
         Ok(())
     }
 
-    /// How a table differs from the sum of its entries up to a part of the log. One statement sees both at the same moment.
-    fn difference(&mut self, table: TableId, last_part: u8) -> Result<Delta> {
+    /// How a table differs from the sum of its copy and its entries up to a part of the log. One statement sees all at the same moment.
+    fn difference(&mut self, table: TableId, copy: Option<&str>, last_part: u8) -> Result<Delta> {
+        let image = self.schema.image_of(table, "");
+        let copied = copy.map(|copy| format!("UNION ALL SELECT {image}, -1 FROM {copy}")).unwrap_or_default();
         let name = self.schema.name(table);
         let rows = self.session.records(&format!(
             "SELECT MIN(image), SUM(count) FROM (
-                SELECT {} AS image, 1 AS count FROM {}
+                SELECT {image} AS image, 1 AS count FROM {} {copied}
                 UNION ALL SELECT image, -count FROM {}.log WHERE name = {} AND part <= {last_part}
             ) AS both_sides GROUP BY SHA2(image, 256) HAVING SUM(count) <> 0",
-            self.schema.image_of(table, ""),
             identifier(name),
             self.own,
             literal(name)
@@ -163,21 +215,30 @@ impl Mysql {
     }
 
     fn reconcile(&mut self, table: TableId) -> Result<()> {
-        let unseen = self.difference(table, PENDING)?;
+        let unseen = self.difference(table, Some(&self.copy_name(table)), PENDING)?;
+        if unseen.added().next().is_some() {
+            self.keep_large_values(table)?;
+        }
         self.append_delta(PENDING, &unseen)
     }
 
-    fn reconcile_truncated_tables(&mut self) -> Result<()> {
-        let truncates = self.status("Com_truncate")?;
-        if std::mem::replace(&mut self.truncates, truncates) == truncates {
+    fn reconcile_unseen_statements(&mut self) -> Result<()> {
+        let counters = self.read_counters()?;
+        let earlier = std::mem::replace(&mut self.counters, counters);
+        if earlier.table_locks != counters.table_locks {
+            return self.table_ids().try_for_each(|table| self.reconcile(table));
+        }
+        if earlier.truncates == counters.truncates {
             return Ok(());
         }
 
         for table in self.table_ids() {
             let name = self.schema.name(table);
             let unseen_rows = self.session.number(&format!(
-                "SELECT (SELECT COUNT(*) FROM {}) - (SELECT COALESCE(SUM(count), 0) FROM {}.log WHERE name = {})",
+                "SELECT (SELECT COUNT(*) FROM {}) - (SELECT COUNT(*) FROM {})
+                    - (SELECT COALESCE(SUM(count), 0) FROM {}.log WHERE name = {})",
                 identifier(name),
+                self.copy_name(table),
                 self.own,
                 literal(name)
             ))?;
@@ -190,7 +251,7 @@ impl Mysql {
 
     /// The pending entries, with those of truncations and cascades.
     fn entries(&mut self) -> Result<Entries> {
-        self.reconcile_truncated_tables()?;
+        self.reconcile_unseen_statements()?;
 
         let mut reconciled = BTreeSet::new();
         loop {
@@ -226,13 +287,14 @@ impl Mysql {
             )
         };
 
-        match verb {
+        let entries = match verb {
             Verb::Insert => entry("NEW.", 1, "FALSE"),
             Verb::Update => {
                 entry("OLD.", -1, &self.schema.changes_referenced_column(table)) + &entry("NEW.", 1, "FALSE")
             }
             Verb::Delete => entry("OLD.", -1, "TRUE"),
-        }
+        };
+        self.schema.keep_large_values(table, Some(verb)).concat() + &entries
     }
 
     /// Deletes rows of ours by their ids. A scan would wait for the uncommitted rows of the application's transactions.
@@ -249,7 +311,10 @@ impl Mysql {
     fn create_trigger(&mut self, purpose: &str, table: TableId, event: &str, body: &str) -> Result<()> {
         self.session.execute(&format!(
             "CREATE TRIGGER {OWN_PREFIX}{purpose}_{table}_{} {event} ON {} FOR EACH ROW
-            BEGIN IF {RESTORING} IS NULL THEN {body} END IF; END",
+            BEGIN
+                DECLARE EXIT HANDLER FOR {TABLE_IS_IN_USE} BEGIN END;
+                IF {RESTORING} IS NULL THEN {body} END IF;
+            END",
             event.replace(' ', "_"),
             identifier(self.schema.name(table)),
         ))
@@ -262,18 +327,9 @@ impl Mysql {
         Ok((0..schema.catalog.tables.len()).map(shape).collect())
     }
 
-    /// The shapes that the tables had when they were copied.
-    fn copied_shapes(&mut self) -> Result<BTreeMap<String, String>> {
-        if !self.has_own_tables()? {
-            return Ok(BTreeMap::new());
-        }
-        let shapes = self.session.records(&format!("SELECT name, shape FROM {}.tables", self.own))?;
-        Ok(shapes.into_iter().map(|[name, shape]| (name, shape)).collect())
-    }
-
-    /// `triggers` is created last.
-    fn has_own_tables(&mut self) -> Result<bool> {
-        Ok(!self.session.values(&format!("SHOW TABLES FROM {} LIKE 'triggers'", self.own))?.is_empty())
+    fn drop_log(&mut self) -> Result<()> {
+        triggers::drop_beginning_with(&mut self.session, OWN_PREFIX)?;
+        self.session.execute(&format!("DROP DATABASE {}", self.own))
     }
 
     /// The other sessions of this database that meet a condition. Those of other users need the right PROCESS.
@@ -288,6 +344,10 @@ impl Scratch for Mysql {
     fn has_log(&mut self) -> Result<bool> {
         let sql = format!("SELECT COUNT(*) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '{}'", self.own);
         Ok(self.session.number(&sql)? > 0)
+    }
+
+    fn is_log_foreign(&mut self) -> Result<bool> {
+        self.are_all_tables_new()
     }
 
     fn obstacles(&mut self) -> Result<Vec<String>> {
@@ -322,7 +382,7 @@ impl Scratch for Mysql {
     }
 
     fn omissions(&mut self) -> Result<Vec<String>> {
-        Ok(Vec::new())
+        Ok(objects::neighbors(&mut self.session)?.iter().map(|name| format!("the database {name}")).collect())
     }
 
     fn install_log(&mut self) -> Result<Catalog> {
@@ -339,7 +399,13 @@ impl Scratch for Mysql {
                 "CREATE TABLE {own}.steps (id BIGINT AUTO_INCREMENT PRIMARY KEY, gated INT, verb CHAR(6), is_after BOOLEAN)
                 ENGINE = InnoDB"
             ),
-            format!("CREATE TABLE {own}.tables ({name} PRIMARY KEY, shape TEXT) ENGINE = InnoDB"),
+            // A unique key would make requests wait for each other.
+            format!(
+                "CREATE TABLE {own}.large_values (id BIGINT AUTO_INCREMENT PRIMARY KEY, digest CHAR(64), value LONGBLOB,
+                KEY (digest)) ENGINE = InnoDB"
+            ),
+            // 0.1.4 asks for a column `shape`. It must fail, because it would find no first rows in the log, and empty the tables.
+            format!("CREATE TABLE {own}.tables ({name} PRIMARY KEY, layout TEXT, copy TEXT, checksum TEXT) ENGINE = InnoDB"),
             format!(
                 "CREATE TABLE {own}.triggers (position INT PRIMARY KEY, {name}, mode TEXT, collation TEXT,
                 definition LONGTEXT)
@@ -350,28 +416,23 @@ impl Scratch for Mysql {
         }
         objects::save(&mut self.session, &own)?;
         triggers::guard(&mut self.session, &own)?;
-        self.truncates = self.status("Com_truncate")?;
+        self.counters = self.read_counters()?;
+
+        let max_image_bytes = self.session.number("SELECT @@max_allowed_packet")?.min(MAX_IMAGE_BYTES);
+        self.schema.large_values = Some(LargeValues { table: format!("{own}.large_values"), max_image_bytes });
+        if self.session.value("SELECT VERSION()")?.contains("MariaDB") {
+            self.door = Some(Door::create(&self.url, &own)?);
+        }
 
         for (name, shape) in self.shapes()? {
             let table = self.schema.table(&name).ok_or_else(damaged_log)?;
-            let name = literal(&name);
-            let append = self.append();
             for verb in Verb::ALL {
                 self.create_trigger("log", table, &format!("AFTER {}", verb.id()), &self.logging(table, verb))?;
             }
-
-            // What the triggers have logged by now is part of the copy. Only a table with a whole copy is listed in `tables`.
-            let (image, source) = (self.schema.image_of(table, ""), identifier(self.schema.name(table)));
-            self.insist(|this| {
-                this.session.execute(&format!("SELECT COUNT(*) FROM {source} LOCK IN SHARE MODE"))?;
-                this.session.execute(&format!("DELETE FROM {own}.log WHERE name = {name}"))?;
-                this.session
-                    .execute(&format!("{append} SELECT {FIRST_STATE}, {name}, {image}, 1, FALSE FROM {source}"))?;
-                this.session.execute(&format!("INSERT INTO {own}.tables VALUES ({name}, '{shape}')"))
-            })?;
+            self.copy_table(table, &shape)?;
         }
 
-        self.session.execute(&format!("INSERT INTO {own}.tables VALUES ('{IS_COMPLETE}', '')"))?;
+        self.session.execute(&format!("INSERT INTO {own}.tables (name) VALUES ('{IS_COMPLETE}')"))?;
         Ok(self.schema.catalog.clone())
     }
 
@@ -394,7 +455,7 @@ impl Scratch for Mysql {
 
     fn changed_tables(&mut self) -> Result<Vec<String>> {
         // A run that was killed before it had copied all tables has started no command.
-        let mut copied = self.copied_shapes()?;
+        let mut copied = self.copied_tables()?;
         if copied.remove(IS_COMPLETE).is_none() {
             return Ok(Vec::new());
         }
@@ -408,7 +469,7 @@ impl Scratch for Mysql {
         let names: BTreeSet<&String> = copied.keys().chain(present.keys()).collect();
         Ok(names
             .into_iter()
-            .filter(|name| copied.get(*name) != present.get(*name) || !logged.contains(name))
+            .filter(|name| copied.get(*name).map(|first| &first.shape) != present.get(*name) || !logged.contains(name))
             .cloned()
             .collect())
     }
@@ -431,6 +492,12 @@ impl Scratch for Mysql {
             this.append_delta(KEPT, shift)?;
             this.forget("log", &entries.ids)?;
 
+            let repeated = this.session.values(&format!(
+                "SELECT id FROM {0}.large_values WHERE id NOT IN (SELECT MIN(id) FROM {0}.large_values GROUP BY digest)",
+                this.own
+            ))?;
+            this.forget("large_values", &repeated)?;
+
             let ticks = this.session.values(&format!("SELECT id FROM {}.steps", this.own))?;
             this.forget("steps", &ticks)
         })
@@ -449,89 +516,48 @@ impl Scratch for Mysql {
     }
 
     fn install_gate(&mut self, table: TableId, heartbeats: &Heartbeats) -> Result<()> {
-        triggers::drop_beginning_with(&mut self.session, &format!("{OWN_PREFIX}gate_{table}_"))?;
-
-        let own = self.own.clone();
-        // The server gives LAST_INSERT_ID() its earlier value when a trigger ends.
-        let lock = format!("CONCAT('{own}_', LAST_INSERT_ID())");
-
-        for verb in Verb::ALL {
-            let is_heartbeat = self.schema.is_heartbeat(verb, heartbeats);
-            let verb = verb.id();
-            for (timing, is_after) in [("BEFORE", false), ("AFTER", true)] {
-                let body = format!(
-                    "INSERT INTO {own}.steps (gated, verb, is_after) VALUES ({table}, '{verb}', {is_after});
-                    IF IS_USED_LOCK({lock}) IS NOT NULL THEN
-                        DO GET_LOCK('{own}_held', 0);
-                        DO GET_LOCK({lock}, 3600);
-                        DO RELEASE_LOCK({lock}), RELEASE_LOCK('{own}_held');
-                    END IF;"
-                );
-                let body = format!("IF NOT ({is_heartbeat}) THEN {body} END IF;");
-                self.create_trigger("gate", table, &format!("{timing} {verb}"), &body)?;
-            }
-        }
-        Ok(())
+        self.create_gate_triggers(table, heartbeats)
     }
 
     fn draw_tick(&mut self) -> Result<i64> {
         self.session.execute(&format!("INSERT INTO {}.steps () VALUES ()", self.own))?;
-        self.session.number("SELECT LAST_INSERT_ID()")
+        self.own_tick = self.session.number("SELECT LAST_INSERT_ID()")?;
+        Ok(self.own_tick)
     }
 
-    fn close_gate(&mut self, tick: i64) -> Result<()> {
-        self.gate = Some(ClosedGate { tick, row_waits: self.status("Innodb_row_lock_current_waits")? });
-        self.session.execute(&format!("DO GET_LOCK('{}_{tick}', 1)", self.own))
+    fn close_gate(&mut self, tick: i64, locked_table: Option<TableId>) -> Result<()> {
+        self.hold_at(tick, locked_table)
     }
 
     fn gate_state(&mut self) -> Result<GateState> {
-        let is_holding = self.session.number(&format!("SELECT IS_USED_LOCK('{}_held') IS NOT NULL", self.own))? == 1;
-        let Some(gate) = self.gate.filter(|_| is_holding) else { return Ok(GateState::Empty) };
-
-        // One of the two sessions at work is the one that is held.
-        let is_blocking =
-            self.status("Innodb_row_lock_current_waits")? > gate.row_waits && self.sessions("COMMAND <> 'Sleep'")? > 1;
-        Ok(if is_blocking { GateState::Blocking } else { GateState::Holding })
+        self.watch_gate()
     }
 
     fn open_gate(&mut self) -> Result<()> {
-        let Some(gate) = self.gate.take() else { return Ok(()) };
-        self.session.execute(&format!("DO RELEASE_LOCK('{}_{}')", self.own, gate.tick))
+        self.release()
     }
 
-    fn remove_log(&mut self) -> Result<Vec<String>> {
+    fn restore_first_state(&mut self) -> Result<Vec<String>> {
+        // Its lock ends with its connection.
+        self.door = None;
+
         let mut left = Vec::new();
         if self.has_own_tables()? {
-            let copied = self.copied_shapes()?;
-            if copied.contains_key(IS_COMPLETE) {
-                // Those of the application are saved, and those of the command must not fire in the restore.
-                triggers::drop_beginning_with(&mut self.session, "")?;
-                left = objects::restore(&mut self.session, &self.own)?;
-            }
-
-            let mut restorable = self.shapes()?;
-            restorable.retain(|name, shape| copied.get(name) == Some(shape));
-            let is_lost = |name: &String| name != IS_COMPLETE && !restorable.contains_key(name);
-            if copied.contains_key(IS_COMPLETE) && copied.keys().any(is_lost) {
-                // The log stays, since it may have the only copy of these rows.
-                return Err(damaged_log());
-            }
-            self.schema = Schema::read(&mut self.session)?;
-
-            // The copy is the measure here, so even changes that no trigger has seen are undone.
-            self.insist(|this| {
-                let mut undoing = Delta::default();
-                for table in this.table_ids() {
-                    if restorable.contains_key(this.schema.name(table)) {
-                        undoing.add_all(&this.difference(table, FIRST_STATE)?, -1);
-                    }
-                }
-                this.apply(&undoing)
-            })?;
-            triggers::put_back(&mut self.session, &self.own)?;
+            left = self.restore_copies()?;
+            left.append(&mut triggers::put_back(&mut self.session, &self.own)?);
         }
-
-        self.session.execute(&format!("DROP DATABASE {}", self.own))?;
+        if left.is_empty() {
+            self.drop_log()?;
+        }
         Ok(left)
+    }
+
+    fn discard_log(&mut self) -> Result<Vec<String>> {
+        // New tables have come with their own triggers.
+        let mut left = Vec::new();
+        if self.has_own_tables()? && !self.is_log_foreign().unwrap_or(false) {
+            left = triggers::put_back(&mut self.session, &self.own)?;
+        }
+        self.drop_log().map(|()| left)
     }
 }

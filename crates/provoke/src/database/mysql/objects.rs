@@ -2,10 +2,12 @@
 //!
 //! MySQL can neither refuse nor roll back DDL. But the log has a copy of all rows, so even a table can be dropped and created again.
 
+use super::copies::CopiedTable;
 use super::schema::{identifier, literal};
 use crate::database::Session;
 use crate::error::Result;
 use regex::Regex;
+use std::collections::BTreeMap;
 
 struct Object {
     /// `TABLE`, `VIEW` and so on.
@@ -23,13 +25,54 @@ pub(super) struct Definition {
 
 impl Definition {
     pub(super) fn create(&self, session: &mut Session) -> Result<()> {
+        let mut statement = self.statement.clone().into_bytes();
         if !self.collation.is_empty() {
             let (sql_mode, collation) = (literal(&self.sql_mode), literal(&self.collation));
-            session.execute(&format!("SET sql_mode = {sql_mode}, collation_connection = {collation}"))?;
+            let mut settings = format!("SET sql_mode = {sql_mode}, collation_connection = {collation}");
+
+            // The server keeps the bytes that a client has sent, with their character set.
+            let character_set = identifier(self.collation.split('_').next().unwrap_or_default());
+            if let Some(bytes) = self.encoded(session, &character_set)? {
+                statement = bytes;
+                settings += &format!(", character_set_client = {character_set}");
+            }
+            session.execute(&settings)?;
         }
-        let created = session.execute(&self.statement);
+
+        let created = session.execute_bytes(&statement);
         session.execute(super::OWN_SETTINGS)?;
         created
+    }
+
+    /// The statement in a character set; `None` if that lacks one of its characters, or is none for clients.
+    fn encoded(&self, session: &mut Session, character_set: &str) -> Result<Option<Vec<u8>>> {
+        let text = literal(&self.statement);
+        let converted = format!("CONVERT({text} USING {character_set})");
+        let digits = session.value(&format!(
+            "SELECT IF(HEX(CONVERT({converted} USING utf8mb4)) = HEX({text}), HEX({converted}), '')"
+        ))?;
+        Ok(hex::decode(digits).ok().filter(|bytes| bytes.starts_with(b"CREATE")))
+    }
+
+    /// `SHOW CREATE TABLE` has `?` for an emoji, and raw bytes for a binary default. The copy has both right, but no foreign keys.
+    fn create_table(&self, session: &mut Session, name: &str, copy: Option<&str>) -> Result<()> {
+        let Some(copy) = copy.filter(|_| self.statement.contains(['?', char::REPLACEMENT_CHARACTER])) else {
+            return self.create(session);
+        };
+
+        let name = identifier(name);
+        session.execute(&format!("CREATE TABLE {name} LIKE {copy}"))?;
+
+        // A foreign key would rename an index that the server has once made for it, so the indexes are declared anew.
+        let mut changes = Vec::new();
+        for part in self.statement.lines().map(|line| line.trim_start().trim_end_matches(',')) {
+            if let Some((key, _)) = part.split_once("` (").filter(|_| part.starts_with("KEY `")) {
+                changes.push(format!("DROP {key}`, ADD {part}"));
+            } else if part.starts_with("CONSTRAINT `") && part.contains("` FOREIGN KEY (`") {
+                changes.push(format!("ADD {part}"));
+            }
+        }
+        session.execute(&format!("ALTER TABLE {name} {}", changes.join(", ")))
     }
 
     /// The statement is empty if we may not see it, or if a view has lost its table.
@@ -59,6 +102,31 @@ fn present(session: &mut Session) -> Result<Vec<Object>> {
     names.into_iter().map(object).collect()
 }
 
+/// The other databases that triggers, routines, events or views name, or to which foreign keys cascade.
+pub(super) fn neighbors(session: &mut Session) -> Result<Vec<String>> {
+    let texts = session.values(
+        "SELECT ACTION_STATEMENT FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = DATABASE()
+        UNION ALL SELECT ROUTINE_DEFINITION FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = DATABASE()
+        UNION ALL SELECT EVENT_DEFINITION FROM information_schema.EVENTS WHERE EVENT_SCHEMA = DATABASE()
+        UNION ALL SELECT VIEW_DEFINITION FROM information_schema.VIEWS WHERE TABLE_SCHEMA = DATABASE() AND IS_UPDATABLE = 'YES'",
+    )?;
+    let text = texts.join("\n").replace(['`', '"'], "");
+    let cascading = session.values(
+        "SELECT CONSTRAINT_SCHEMA FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE UNIQUE_CONSTRAINT_SCHEMA = DATABASE()
+            AND (UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL'))",
+    )?;
+
+    let mut names = session.values(
+        "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN (DATABASE(), 'information_schema')",
+    )?;
+    names.retain(|name| {
+        let qualifier = Regex::new(&format!(r"(^|[^\w.]){}\s*\.", regex::escape(name)));
+        !name.starts_with(super::OWN_PREFIX)
+            && (cascading.contains(name) || qualifier.is_ok_and(|pattern| pattern.is_match(&text)))
+    });
+    Ok(names)
+}
+
 /// Saves the definitions in our database `own`.
 pub(super) fn save(session: &mut Session, own: &str) -> Result<()> {
     session.execute(&format!(
@@ -74,8 +142,8 @@ pub(super) fn save(session: &mut Session, own: &str) -> Result<()> {
     Ok(())
 }
 
-/// Drops what is new or changed, and creates what is missing then. Names the views and routines that could not be restored.
-pub(super) fn restore(session: &mut Session, own: &str) -> Result<Vec<String>> {
+/// Drops what is new or changed, and creates what is missing then. Names what could not be restored.
+pub(super) fn restore(session: &mut Session, own: &str, copied: &BTreeMap<String, CopiedTable>) -> Result<Vec<String>> {
     let saved = session.records(&format!("SELECT kind, name, mode, collation, definition FROM {own}.objects"))?;
     let mut missing = Vec::new();
     for [kind, name, sql_mode, collation, statement] in saved {
@@ -98,9 +166,12 @@ pub(super) fn restore(session: &mut Session, own: &str) -> Result<Vec<String>> {
         }
     }
 
-    // A failure for a table is an error, which keeps the log with its rows. The others may depend on each other.
+    // Tables come first. The others may depend on each other.
     for table in missing.extract_if(.., |object| object.kind == "TABLE") {
-        table.definition.create(session)?;
+        let copy = copied.get(&table.name).and_then(|first| first.copy.as_deref());
+        if table.definition.create_table(session, &table.name, copy).is_err() {
+            left.push(table);
+        }
     }
     while let Some(created) = missing.iter().position(|object| object.definition.create(session).is_ok()) {
         missing.remove(created);

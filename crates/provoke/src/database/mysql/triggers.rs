@@ -51,23 +51,29 @@ pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
 }
 
 pub(super) fn drop_beginning_with(session: &mut Session, prefix: &str) -> Result<()> {
-    for name in names(session)?.iter().filter(|name| name.starts_with(prefix)) {
+    drop_if(session, |name| name.starts_with(prefix))
+}
+
+pub(super) fn drop_if(session: &mut Session, is_dropped: impl Fn(&str) -> bool) -> Result<()> {
+    for name in names(session)?.iter().filter(|name| is_dropped(name)) {
         session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
     }
     Ok(())
 }
 
-/// Drops our triggers, and creates those of the application again. One that fails does not keep the others from it.
-pub(super) fn put_back(session: &mut Session, own: &str) -> Result<()> {
-    drop_beginning_with(session, OWN_PREFIX)?;
+/// Replaces the copies by the triggers of the application, and names those that can't be created.
+pub(super) fn put_back(session: &mut Session, own: &str) -> Result<Vec<String>> {
+    drop_beginning_with(session, &format!("{OWN_PREFIX}copy_"))?;
     let present = names(session)?;
 
-    let mut result = Ok(());
+    let mut left = Vec::new();
     let saved = format!("SELECT name, mode, collation, definition FROM {own}.triggers ORDER BY position");
     for [name, sql_mode, collation, statement] in session.records(&saved)? {
-        if !present.contains(&name) {
-            result = result.and(Definition { sql_mode, collation, statement }.create(session));
+        if !present.contains(&name)
+            && let Err(error) = (Definition { sql_mode, collation, statement }).create(session)
+        {
+            left.push(format!("the trigger {name} ({error})"));
         }
     }
-    result
+    Ok(left)
 }

@@ -1,4 +1,4 @@
--- The undo log and the gate. It follows the view `causet_provoke.current_tables`.
+-- The undo log and the gate. It follows the view `causet_provoke.current_tables`, `objects.sql` and `restore.sql`.
 --
 -- Advisory locks have the key (1667331443, n): n = 0 belongs to the run, and the others are the ticks of the gate.
 -- Nothing that runs in a session of the application calls nextval(), which would change what lastval() returns.
@@ -13,7 +13,7 @@ CREATE TABLE causet_provoke.tables (
 CREATE TABLE causet_provoke.pending (root oid, image text COLLATE "C", count bigint, place tid);
 CREATE TABLE causet_provoke.kept (LIKE causet_provoke.pending);
 CREATE TABLE causet_provoke.steps (tick integer, root oid, verb text, is_after boolean);
-CREATE TABLE causet_provoke.sequences (sequence oid PRIMARY KEY, direction integer, furthest bigint);
+CREATE TABLE causet_provoke.sequences (sequence oid PRIMARY KEY, direction integer, furthest numeric);
 CREATE SEQUENCE causet_provoke.tick AS integer;
 
 -- A publication for all tables would refuse deletes from these.
@@ -40,12 +40,21 @@ DECLARE
     root_table oid := TG_ARGV[0];
     old_image text;
     new_image text;
+    log_all_rows text;
 BEGIN
     IF TG_OP = 'TRUNCATE' THEN
-        EXECUTE format(
+        log_all_rows := format(
             'INSERT INTO causet_provoke.pending (root, image, count) SELECT $1, (gone.*)::%s::text, -1 FROM ONLY %s AS gone',
             TG_ARGV[1]::oid::regtype, TG_RELID::regclass
-        ) USING root_table;
+        );
+        BEGIN
+            EXECUTE log_all_rows USING root_table;
+        EXCEPTION WHEN undefined_function OR undefined_object THEN
+            -- The planner reads the functions of indexes, which may rely on the application's path. This lasts until we return.
+            PERFORM set_config('search_path', string_agg(quote_ident(nspname), ', ' ORDER BY oid) || ', pg_temp', true)
+            FROM pg_namespace WHERE nspname !~ '^pg_';
+            EXECUTE log_all_rows USING root_table;
+        END;
         RETURN NULL;
     END IF;
 
@@ -118,93 +127,35 @@ BEGIN
     END LOOP;
 END $$;
 
+-- The value before the next one. After a restart or `setval(…, false)`, only the sequence itself knows it.
+CREATE FUNCTION causet_provoke.reached(sequence oid) RETURNS numeric LANGUAGE plpgsql AS $$
+DECLARE
+    increment bigint := (SELECT seqincrement FROM pg_sequence WHERE seqrelid = sequence);
+    reached numeric;
+BEGIN
+    IF increment IS NULL THEN
+        RETURN NULL;
+    END IF;
+
+    reached := pg_sequence_last_value(sequence);
+    IF reached IS NULL THEN
+        EXECUTE format('SELECT last_value::numeric - CASE WHEN is_called THEN 0 ELSE $1 END FROM %s', sequence::regclass)
+        INTO reached USING increment;
+    END IF;
+    RETURN reached;
+END $$;
+
 -- A fixture may restart a sequence. It must then get past the rows that a restore brings back.
 CREATE FUNCTION causet_provoke.note_sequences() RETURNS void LANGUAGE sql AS $$
-    UPDATE causet_provoke.sequences SET furthest = pg_sequence_last_value(sequence)
-    WHERE coalesce(direction * sign(pg_sequence_last_value(sequence)::numeric - furthest) > 0, furthest IS NULL)
-        AND pg_sequence_last_value(sequence) IS NOT NULL
-        AND sequence IN (SELECT seqrelid FROM pg_sequence)
+    UPDATE causet_provoke.sequences SET furthest = causet_provoke.reached(sequence)
+    WHERE direction * (causet_provoke.reached(sequence) - furthest) > 0
 $$;
 
 CREATE FUNCTION causet_provoke.catch_up_sequences() RETURNS bigint LANGUAGE sql AS $$
-    SELECT count(setval(sequence, furthest)) FROM causet_provoke.sequences JOIN pg_sequence ON seqrelid = sequence
-    WHERE coalesce(direction * sign(furthest::numeric - pg_sequence_last_value(seqrelid)) > 0, furthest IS NOT NULL)
+    SELECT count(setval(sequence, least(greatest(furthest, seqmin), seqmax)::bigint))
+    FROM causet_provoke.sequences JOIN pg_sequence ON seqrelid = sequence
+    WHERE direction * (furthest - causet_provoke.reached(sequence)) > 0
 $$;
-
--- Undoes the pending entries. All deletes come first, so that no unique constraint is in the way. As a replica, the session
--- fires neither foreign keys nor the application's triggers; ours log the undoing, which cancels the entries.
-CREATE FUNCTION causet_provoke.undo() RETURNS void LANGUAGE plpgsql
-SET IntervalStyle = postgres SET lc_monetary = 'C' SET xmloption = content
-AS $$
-DECLARE
-    change record;
-    leaf oid;
-    spot tid;
-    affected bigint;
-BEGIN
-    FOR change IN
-        SELECT name, image, net.count, net.place, find_at_place, find_anywhere, insert_row
-        FROM (
-            SELECT root, image, sum(count) AS count, (array_agg(place ORDER BY ctid DESC))[1] AS place
-            FROM causet_provoke.pending GROUP BY root, image
-        ) AS net
-        JOIN causet_provoke.tables ON relation = net.root, generate_series(1, abs(net.count))
-        ORDER BY net.count DESC
-    LOOP
-        IF change.count < 0 THEN
-            EXECUTE change.insert_row USING change.image;
-            CONTINUE;
-        END IF;
-
-        EXECUTE change.find_at_place INTO leaf, spot USING change.image, change.place;
-        IF leaf IS NULL THEN
-            EXECUTE change.find_anywhere INTO leaf, spot USING change.image;
-        END IF;
-
-        affected := 0;
-        IF leaf IS NOT NULL THEN
-            EXECUTE format('DELETE FROM ONLY %s WHERE ctid = $1', leaf::regclass) USING spot;
-            GET DIAGNOSTICS affected = ROW_COUNT;
-        END IF;
-        IF affected = 0 THEN
-            RAISE serialization_failure
-            USING MESSAGE = format('a row of %s has changed during the restore, or past the undo log', change.name);
-        END IF;
-    END LOOP;
-
-    DELETE FROM causet_provoke.pending
-    WHERE ctid = ANY (ARRAY(
-        SELECT unnest(array_agg(ctid)) FROM causet_provoke.pending GROUP BY root, image HAVING sum(count) = 0
-    ));
-    DELETE FROM causet_provoke.steps;
-END $$;
-
--- The last restore. It names what it had to leave.
-CREATE FUNCTION causet_provoke.restore_first_state() RETURNS SETOF text LANGUAGE plpgsql AS $$
-DECLARE
-    logged regclass;
-    has_lost_tables boolean;
-BEGIN
-    -- `undo` passes over what is not in `tables`.
-    RETURN QUERY DELETE FROM causet_provoke.tables
-    WHERE relation IN (SELECT relation FROM causet_provoke.changed_tables) RETURNING 'the rows of ' || name;
-    has_lost_tables := FOUND;
-
-    -- No write may come between this restore and the end of the log.
-    FOR logged IN SELECT relation FROM causet_provoke.tables LOOP
-        EXECUTE format('LOCK TABLE ONLY %s', logged);
-    END LOOP;
-    WITH moved AS (DELETE FROM causet_provoke.kept RETURNING *)
-    INSERT INTO causet_provoke.pending (root, image, count, place) SELECT root, image, count, place FROM moved;
-
-    -- A new constraint may refuse the old rows, and an old one the new rows. After half a migration, nothing is dropped: a new
-    -- table may have the only copy of a lost one.
-    PERFORM causet_provoke.restore_objects() WHERE NOT has_lost_tables;
-    PERFORM causet_provoke.undo(), causet_provoke.catch_up_sequences();
-    PERFORM causet_provoke.restore_objects() WHERE NOT has_lost_tables;
-
-    RETURN QUERY SELECT 'the ' || name FROM causet_provoke.changed_objects ORDER BY name;
-END $$;
 
 -- Fixtures that empty all tables of all schemas would leave no way back.
 CREATE FUNCTION causet_provoke.protect_log() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -268,10 +219,9 @@ format(
 ) AS find;
 
 INSERT INTO causet_provoke.sequences
-SELECT seqrelid, sign(seqincrement), NULL FROM pg_sequence JOIN pg_class ON oid = seqrelid
+SELECT seqrelid, sign(seqincrement), causet_provoke.reached(seqrelid) FROM pg_sequence JOIN pg_class ON oid = seqrelid
 WHERE NOT seqcycle AND relpersistence <> 't' AND pg_has_role(relowner, 'USAGE')
     AND relnamespace <> 'causet_provoke'::regnamespace;
-SELECT causet_provoke.note_sequences();
 
 DO $$
 DECLARE
@@ -290,7 +240,7 @@ BEGIN
         );
     END LOOP;
 
-    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences', 'objects'] LOOP
+    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences', 'objects', 'checksums'] LOOP
         EXECUTE format(
             'CREATE TRIGGER protect BEFORE DELETE OR TRUNCATE ON causet_provoke.%1$I '
             'EXECUTE FUNCTION causet_provoke.protect_log();'

@@ -1,5 +1,5 @@
 //! PostgreSQL 12 and later. The log and the gate are in the schema `causet_provoke`, which `install.sql` explains.
-//! `objects.sql` restores the schema.
+//! `restore.sql` restores the rows, and `objects.sql` the schema.
 //!
 //! Names of tables never pass through here into SQL: statements take oids, and the server quotes the names.
 
@@ -11,6 +11,8 @@ use crate::rows::{Catalog, Column, ColumnId, Delta, Row, Table, TableId, ValueKi
 use std::time::{Duration, Instant};
 
 const TABLES: &str = include_str!("tables.sql");
+const RESTORE: &str = include_str!("restore.sql");
+const ATTRIBUTES: &str = include_str!("attributes.sql");
 /// The first half of the key of our advisory locks, as in `install.sql`.
 const LOCK_CLASS: i32 = 1_667_331_443;
 /// lock_not_available, deadlock_detected, serialization_failure, unique_violation and exclusion_violation: the application has
@@ -20,8 +22,13 @@ const CONFLICTS: [&str; 5] = ["55P03", "40P01", "40001", "23505", "23P01"];
 const LOCK_TIMEOUT: &str = "250ms";
 /// After this time, a transaction that is idle with locks on the tables counts as abandoned.
 const ABANDONED_AFTER: Duration = Duration::from_secs(5);
-/// Switches off foreign keys and the application's triggers until the end of the transaction.
+/// Switches off foreign keys and the application's triggers, also those for DDL, until the end of the transaction.
 const AS_REPLICA: &str = "SET LOCAL session_replication_role = replica";
+/// The functions of indexes and checks may rely on the `search_path` of the application, which we don't know.
+const WITH_ALL_SCHEMAS: &str = "DO $$ BEGIN
+    PERFORM set_config('search_path', string_agg(quote_ident(nspname), ', ' ORDER BY array_position(current_schemas(false), nspname), oid), true)
+    FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema$|causet_provoke$)';
+END $$";
 
 pub(super) struct Postgres {
     session: Session,
@@ -29,6 +36,8 @@ pub(super) struct Postgres {
     roots: Vec<Root>,
     /// The tick that the gate holds.
     closed_at: Option<i64>,
+    /// The result of `attributes.sql` when the log was started.
+    first_attributes: Option<String>,
 }
 
 /// A table that is no partition.
@@ -90,7 +99,7 @@ impl Postgres {
         if session.value(&format!("SELECT pg_try_advisory_lock({LOCK_CLASS}, 0)"))? != "t" {
             return Err(ProvokeError::Busy);
         }
-        Ok(Self { session, roots: Vec::new(), closed_at: None })
+        Ok(Self { session, roots: Vec::new(), closed_at: None, first_attributes: None })
     }
 
     /// Runs statements as one transaction, and again while the application is in their way.
@@ -161,6 +170,16 @@ impl Scratch for Postgres {
         Ok(self.session.value("SELECT to_regnamespace('causet_provoke') IS NOT NULL")? == "t")
     }
 
+    fn is_log_foreign(&mut self) -> Result<bool> {
+        // The log knows tables by their oids. A dump brings our triggers to tables with new ones.
+        let is_foreign = self.session.value(
+            "WITH watched AS (SELECT tgrelid AS relation FROM pg_trigger WHERE tgname = 'causet_provoke_log')
+            SELECT EXISTS (TABLE watched EXCEPT SELECT relation FROM causet_provoke.tables)
+                OR EXISTS (SELECT FROM causet_provoke.tables WHERE has_rows) AND NOT EXISTS (TABLE watched)",
+        )?;
+        Ok(is_foreign == "t")
+    }
+
     fn obstacles(&mut self) -> Result<Vec<String>> {
         let mut obstacles =
             self.session.values(&format!("WITH tables AS ({TABLES})\n{}", include_str!("obstacles.sql")))?;
@@ -176,22 +195,33 @@ impl Scratch for Postgres {
     }
 
     fn omissions(&mut self) -> Result<Vec<String>> {
-        self.session.values(
+        let mut omissions = self.session.values(
             "SELECT format(CASE relkind WHEN 'm' THEN 'the materialized view %s' ELSE 'the foreign table %s' END, oid::regclass)
             FROM pg_class WHERE relkind IN ('m', 'f')
             UNION ALL SELECT format('the table %s of an extension', objid::regclass) FROM pg_depend JOIN pg_class ON oid = objid
             WHERE classid = 'pg_class'::regclass AND deptype = 'e' AND relkind = 'r'
             UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
-            UNION ALL SELECT 'the grants, owners, comments and defaults of the schema'
             UNION ALL SELECT 'tables that the command alters or drops, which only a superuser can prevent'
             WHERE current_setting('is_superuser') = 'off'",
-        )
+        )?;
+        if let Some(first) = &self.first_attributes
+            && *first != self.session.value(ATTRIBUTES)?
+        {
+            omissions.push("the grants, owners, comments and defaults of the schema".to_owned());
+        }
+        Ok(omissions)
     }
 
     fn install_log(&mut self) -> Result<Catalog> {
-        let install = concat!(include_str!("objects.sql"), include_str!("install.sql"));
+        self.first_attributes = Some(self.session.value(ATTRIBUTES)?);
+        let install = [include_str!("objects.sql"), RESTORE, include_str!("install.sql")].concat();
+
+        // The checksums come last, when the new triggers have locked the tables against writes.
         self.insist(&format!(
-            "CREATE SCHEMA causet_provoke; CREATE VIEW causet_provoke.current_tables AS\n{TABLES};\n{install}"
+            "{AS_REPLICA}; CREATE SCHEMA causet_provoke; CREATE VIEW causet_provoke.current_tables AS\n{TABLES};\n{install}
+            {WITH_ALL_SCHEMAS};
+            INSERT INTO causet_provoke.checksums SELECT root, measured.*
+            FROM unnest(ARRAY(SELECT DISTINCT root FROM causet_provoke.tables)) AS root, causet_provoke.measure(root) AS measured"
         ))?;
         self.read_catalog()
     }
@@ -246,7 +276,7 @@ impl Scratch for Postgres {
                 SELECT causet_provoke.catch_up_sequences();"
             ),
         };
-        self.insist(&format!("{AS_REPLICA}; {move_base} SELECT causet_provoke.undo()"))
+        self.insist(&format!("{AS_REPLICA}; {WITH_ALL_SCHEMAS}; {move_base} SELECT causet_provoke.undo()"))
     }
 
     fn has_open_transaction(&mut self, within: Duration) -> Result<bool> {
@@ -272,14 +302,14 @@ impl Scratch for Postgres {
         let heartbeats: Vec<String> =
             heartbeats.iter().map(|(key, positions)| root.heartbeat(key, positions.iter().copied())).collect();
         let arguments = format!("{}::oid, ARRAY[{}]::jsonb[]", root.oid, heartbeats.join(", "));
-        self.insist(&format!("SELECT causet_provoke.install_gate({arguments})"))
+        self.insist(&format!("{AS_REPLICA}; SELECT causet_provoke.install_gate({arguments})"))
     }
 
     fn draw_tick(&mut self) -> Result<i64> {
         self.session.number("SELECT nextval('causet_provoke.tick')")
     }
 
-    fn close_gate(&mut self, tick: i64) -> Result<()> {
+    fn close_gate(&mut self, tick: i64, _: Option<TableId>) -> Result<()> {
         self.closed_at = Some(tick);
         self.insist(&format!("SELECT pg_advisory_lock({LOCK_CLASS}, {tick})"))
     }
@@ -302,13 +332,22 @@ impl Scratch for Postgres {
         self.session.execute(&format!("SELECT pg_advisory_unlock({LOCK_CLASS}, {tick})"))
     }
 
-    fn remove_log(&mut self) -> Result<Vec<String>> {
+    fn restore_first_state(&mut self) -> Result<Vec<String>> {
         self.insist_on_values(&format!(
-            "{AS_REPLICA};
+            "{AS_REPLICA}; {WITH_ALL_SCHEMAS};
             SET LOCAL synchronous_commit = on;
             DROP EVENT TRIGGER IF EXISTS causet_provoke;
+            {RESTORE}
             SELECT causet_provoke.restore_first_state();
-            DROP SCHEMA causet_provoke CASCADE"
+            DO $$ BEGIN
+                IF current_setting('causet_provoke.is_restored')::boolean THEN DROP SCHEMA causet_provoke CASCADE; END IF;
+            END $$"
+        ))
+    }
+
+    fn discard_log(&mut self) -> Result<Vec<String>> {
+        self.insist_on_values(&format!(
+            "{AS_REPLICA}; DROP EVENT TRIGGER IF EXISTS causet_provoke; DROP SCHEMA causet_provoke CASCADE"
         ))
     }
 }

@@ -25,7 +25,13 @@ AS $$
             format('ALTER TABLE %s ADD CONSTRAINT %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid))
         FROM pg_constraint WHERE conrelid <> 0
         UNION ALL SELECT tableoid, oid, NULL, NULL FROM pg_type
-        UNION ALL SELECT tableoid, oid, NULL, NULL FROM pg_policy
+        UNION ALL SELECT tableoid, oid, NULL, format(
+            'CREATE POLICY %I ON %s AS %s FOR %s TO %s %s %s',
+            polname, polrelid::regclass, CASE WHEN polpermissive THEN 'PERMISSIVE' ELSE 'RESTRICTIVE' END,
+            CASE polcmd WHEN 'r' THEN 'SELECT' WHEN 'a' THEN 'INSERT' WHEN 'w' THEN 'UPDATE' WHEN 'd' THEN 'DELETE' ELSE 'ALL' END,
+            CASE WHEN polroles = '{0}' THEN 'PUBLIC' ELSE array_to_string(polroles::regrole[], ', ') END,
+            'USING (' || pg_get_expr(polqual, polrelid) || ')', 'WITH CHECK (' || pg_get_expr(polwithcheck, polrelid) || ')'
+        ) FROM pg_policy
         UNION ALL SELECT tableoid, oid, NULL, NULL FROM pg_rewrite
         UNION ALL SELECT tableoid, oid, NULL, NULL FROM pg_namespace
         UNION ALL SELECT tableoid, oid, NULL, NULL FROM pg_extension
@@ -35,6 +41,23 @@ AS $$
         AND NOT EXISTS (
             SELECT FROM pg_depend WHERE classid = catalog AND objid = object.id AND objsubid = 0 AND deptype IN ('i', 'e')
         )
+
+    -- A switch that is not in its usual position counts as an object, with the id 0.
+    UNION ALL SELECT
+        0, format('%s of %s', switch.name, relation::regclass),
+        format('ALTER TABLE ONLY %s %s', relation::regclass, usual), format('ALTER TABLE ONLY %s %s', relation::regclass, present)
+    FROM causet_provoke.current_tables JOIN pg_class ON pg_class.oid = relation, LATERAL (
+        SELECT 'row-level security', 'DISABLE ROW LEVEL SECURITY', 'ENABLE ROW LEVEL SECURITY' WHERE relrowsecurity
+        UNION ALL SELECT 'forced row-level security', 'NO FORCE ROW LEVEL SECURITY', 'FORCE ROW LEVEL SECURITY' WHERE relforcerowsecurity
+        UNION ALL SELECT
+            format('mode of the %s %I', kind, part), format('ENABLE %s %I', kind, part),
+            format('%s %s %I', CASE mode WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, kind, part)
+        FROM (
+            SELECT 'trigger', tgname, tgenabled FROM pg_trigger WHERE tgrelid = relation AND tgname !~ '^causet_provoke_'
+            UNION ALL SELECT 'rule', rulename, ev_enabled FROM pg_rewrite WHERE ev_class = relation
+        ) AS parts (kind, part, mode)
+        WHERE mode <> 'O'
+    ) AS switch (name, usual, present)
 $$;
 
 CREATE TABLE causet_provoke.objects AS SELECT * FROM causet_provoke.current_objects();
@@ -44,7 +67,7 @@ CREATE VIEW causet_provoke.changed_objects AS
 SELECT name, CASE
     WHEN present.id IS NULL OR first.definition LIKE 'CREATE OR REPLACE %' THEN first.definition
     WHEN first.id IS NOT NULL THEN present.removal || ';' || first.definition
-    WHEN present.id NOT IN (SELECT id FROM causet_provoke.objects) THEN present.removal
+    WHEN present.id = 0 OR present.id NOT IN (SELECT id FROM causet_provoke.objects) THEN present.removal
 END AS repair
 FROM causet_provoke.objects AS first FULL JOIN causet_provoke.current_objects() AS present USING (name)
 WHERE first.id IS NULL OR present.id IS NULL OR first.definition <> present.definition;

@@ -16,6 +16,10 @@ SELECT format('the trigger %I on %s is enabled ALWAYS or as REPLICA, so it would
 FROM tables JOIN pg_trigger ON tgrelid = relation
 WHERE tgenabled IN ('A', 'R')
 UNION ALL
+SELECT format('the event trigger %I is enabled ALWAYS or as REPLICA, so it would fire during a restore', evtname)
+FROM pg_event_trigger
+WHERE evtenabled IN ('A', 'R')
+UNION ALL
 SELECT format('the rule %I on %s is enabled ALWAYS or as REPLICA, so it would apply during a restore', rulename, name)
 FROM tables JOIN pg_rewrite ON ev_class = relation
 WHERE ev_enabled IN ('A', 'R')
