@@ -2,7 +2,8 @@
 //!
 //! - What changes while it is *idle*, such as a heartbeat, is neither held nor compared.
 //! - What changes *late*, after a response, is the work of a job. A table that only jobs write is not compared. If requests write
-//!   it too, each run waits for the job. A difference in what jobs write is never a race: they can't be held, so their order is chance.
+//!   it too, each run waits for the job. Jobs can't be held, so their order is chance: a difference in what they write is a race
+//!   only if the requests wrote more than in a serial order, and so may have started a job twice.
 
 use crate::database::Heartbeats;
 use crate::recording::Action;
@@ -38,6 +39,12 @@ impl Background {
 
     pub(crate) fn note_prompt(&mut self, delta: &Delta, catalog: &Catalog) {
         self.prompt_tables.append(&mut self.without_idle(delta, catalog).tables());
+
+        // Writes without a net effect can race too.
+        let is_quiet = |table: &&TableId| {
+            !self.idle_tables.contains(table) && !self.idle_cells.keys().any(|key| key.table == **table)
+        };
+        self.prompt_tables.extend(delta.canceled.iter().filter(is_quiet));
     }
 
     /// Takes a delta without what is idle.
@@ -70,6 +77,12 @@ impl Background {
         delays.filter(|(table, _)| self.prompt_tables.contains(table)).map(|(_, delay)| *delay).max()
     }
 
+    /// How long after its response the job of an action has written to a table that only jobs write.
+    pub(crate) fn delay_of_uncompared(&self, action: &Action) -> Option<Duration> {
+        let delays = self.delays.get(action)?.iter();
+        delays.filter(|(table, _)| self.is_only_late(**table)).map(|(_, delay)| *delay).max()
+    }
+
     /// Whether jobs write a column, or with `None` whole rows of the table.
     pub(crate) fn is_late(&self, table: TableId, column: Option<ColumnId>) -> bool {
         self.late_rows.contains(&table) || column.is_some_and(|column| self.late_columns.contains(&column))
@@ -81,9 +94,12 @@ impl Background {
         heartbeats
     }
 
+    pub(crate) fn is_written_by_jobs(&self, table: TableId) -> bool {
+        self.late_rows.contains(&table) || self.late_columns.iter().any(|column| column.table == table)
+    }
+
     pub(crate) fn is_only_late(&self, table: TableId) -> bool {
-        let is_late = self.late_rows.contains(&table) || self.late_columns.iter().any(|column| column.table == table);
-        is_late && !self.prompt_tables.contains(&table)
+        self.is_written_by_jobs(table) && !self.prompt_tables.contains(&table)
     }
 
     pub(crate) fn without_idle(&self, delta: &Delta, catalog: &Catalog) -> Delta {

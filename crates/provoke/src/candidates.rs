@@ -2,9 +2,11 @@
 
 use crate::compare::{Knowledge, Order, Role, Times};
 use crate::error::Result;
+use crate::http::Request;
+use crate::plan::Entry;
 use crate::recording::{Action, Recorded, Recording};
 use crate::stage::{Actor, Scene, SerialRun, Settling, Stage};
-use crate::trial::Undecided;
+use crate::trial::{Undecided, deviation};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -12,7 +14,8 @@ use std::time::Duration;
 const FIRST_WATCH: Duration = Duration::from_millis(300);
 
 /// A request that wrote, or one with an unsafe method that did not. That one may have been refused because of an earlier request,
-/// and whether the refusal holds when both come at once is just what is asked.
+/// and whether the refusal holds when both come at once is just what is asked. Or a reader, which may see half of the work of
+/// a request before it.
 pub(crate) struct Candidate<'a> {
     pub recorded: &'a Recorded,
     pub actor: Actor<'a>,
@@ -30,11 +33,14 @@ impl<'a> Candidate<'a> {
     pub(crate) fn all(recording: &'a Recording, knowledge: &Knowledge) -> Vec<Self> {
         let candidate = |recorded: &'a Recorded| {
             // Many applications note the time of each visit.
-            if recorded.request.method.is_safe() && knowledge.foreground(&recorded.delta).is_empty() {
+            let footprint = knowledge.foreground(&recorded.delta).footprint();
+            let is_reader = recorded.request.method.is_safe() && footprint.is_empty();
+            if is_reader && !recorded.request.may_show_rows() {
                 return None;
             }
 
-            let tables = knowledge.background.without_idle(&recorded.delta, &knowledge.catalog).tables();
+            let mut tables = knowledge.background.without_idle(&recorded.delta, &knowledge.catalog).tables();
+            tables.retain(|_| !is_reader);
             let action = Action { route: recorded.route.clone(), tables };
             Some(Self {
                 recorded,
@@ -43,6 +49,9 @@ impl<'a> Candidate<'a> {
                     action,
                     recorded_duration: recorded.duration,
                     times: Times::default(),
+                    recorded_status: recorded.status,
+                    footprint,
+                    is_reader,
                 },
             })
         };
@@ -55,6 +64,12 @@ impl<'a> Candidate<'a> {
 
     pub(crate) fn shares_table_with(&self, other: &Self) -> bool {
         !self.actor.action.tables.is_disjoint(&other.actor.action.tables)
+    }
+
+    /// What a plan needs to know of it.
+    pub(crate) fn entry(&self) -> Entry<'_, Request> {
+        let Actor { request, action, is_reader, .. } = &self.actor;
+        Entry { request, action, delta: &self.recorded.delta, is_reader: *is_reader }
     }
 
     /// Sends it alone, at its own moment.
@@ -97,7 +112,6 @@ pub(crate) fn screen<'a>(candidates: Vec<Candidate<'a>>, stage: &mut Stage<'_>) 
             continue;
         };
 
-        let status = replay.run.responses[&Role::First].status;
         candidate.actor.times = Times::of_replay(&recorded.delta, &replay.prompt);
         let has_effect = |delta| !stage.knowledge.compared(delta, &candidate.actor.times).is_empty();
 
@@ -105,20 +119,17 @@ pub(crate) fn screen<'a>(candidates: Vec<Candidate<'a>>, stage: &mut Stage<'_>) 
             // A job may have written while this request was recorded.
             (_, false) if recorded.request.method.is_safe() => {}
             (false, false) => {
-                let Knowledge { background, catalog } = &*stage.knowledge;
+                let Knowledge { background, catalog, .. } = &*stage.knowledge;
                 if recorded.status < 400 && !background.without_idle(&replay.prompt, catalog).is_empty() {
                     screening.rejected.push((recorded, Undecided::OnlyMaskedWrites));
                 }
                 candidate.actor.action.tables.clear();
                 screening.usable.push(candidate);
             }
-            _ if status != Some(recorded.status) => {
-                screening
-                    .rejected
-                    .push((recorded, Undecided::OtherStatus { recorded: recorded.status, replayed: status }));
-            }
-            (_, false) => screening.rejected.push((recorded, Undecided::NoEffect)),
-            (_, true) => screening.usable.push(candidate),
+            (_, has_effect) => match deviation(&candidate.actor, &replay.run, has_effect, stage.knowledge) {
+                Some(deviation) => screening.rejected.push((recorded, Undecided::NotTheRecorded(deviation))),
+                None => screening.usable.push(candidate),
+            },
         }
     }
     Ok(screening)

@@ -1,66 +1,84 @@
-//! Trials as the pairs of a report, and their effect on its verdict.
+//! Trials as the pairs of a report.
 
-use crate::compare::{DifferenceKind, Disagreement, Harm, Knowledge, Order, Role, Specification};
+use crate::compare::{
+    DifferenceKind, Disagreement, Gravity, Harm, Knowledge, Oddity, Order, Role, Specification, WrongResponse,
+};
+use crate::database::Verb;
 use crate::http::MAX_BODY_BYTES;
-use crate::recording::{MAX_RECORDED_BYTES, Recorded, Recording};
+use crate::names::{released_name, released_route_of, route_of, without_secrets};
+use crate::recording::MAX_RECORDED_BYTES;
 use crate::rows::TableId;
 use crate::stage::Meanwhile;
-use crate::trial::{REPLAYS, Race, Trial, TrialResult, Undecided};
+use crate::trial::{Deviation, REPLAYS, Race, Trial, TrialResult, Undecided};
+use crate::verdict::{TriedPair, expectation};
 use causet_checkers::order::Sort;
-use causet_report::outcome::{
-    Answer, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, PairOutcome, ProvokedPair, ProvokedRace,
-    ProvokedRequest, Report, Severity, SpanRef, fingerprint,
-};
-use causet_report::units::{counted, show_size};
+use causet_report::outcome::{Expectation, PairOutcome, ProvokedPair, ProvokedRace, ProvokedRequest, fingerprint};
+use causet_report::units::show_size;
 use std::collections::BTreeSet;
+
+/// How much of a response a report shows with `--show-values`.
+const MAX_VALUE_CHARS: usize = 200;
+
+/// One request of a pair. Its names may have secrets.
+pub(crate) struct Party {
+    pub name: String,
+    /// The name without an operation, by which 0.1.4 knew it.
+    pub line: String,
+    pub position: u64,
+    pub has_written: bool,
+    pub is_reader: bool,
+}
 
 /// Describes one pair.
 pub(crate) struct Describer<'a> {
-    pub first: &'a Recorded,
-    pub second: &'a Recorded,
-    pub recording: &'a Recording,
+    pub first: Party,
+    pub second: Party,
     pub knowledge: &'a Knowledge,
     pub shows_values: bool,
 }
 
 impl Describer<'_> {
-    pub(crate) fn tried(&self, trial: &Trial<'_>, result: TrialResult) -> ProvokedPair {
-        let mut pair = match result {
+    pub(crate) fn tried(&self, trial: &Trial<'_>, result: TrialResult) -> TriedPair {
+        let specification = Specification::learn(&trial.serial, self.knowledge).ok();
+        let noise: Vec<String> = specification.iter().flat_map(Specification::noisy_names).collect();
+
+        let mut tried = match result {
             TrialResult::Race(race) => self.race(trial, &race),
-            TrialResult::Serializable => {
-                filled!(ProvokedPair { reason: reservation(trial), ..self.pair(PairOutcome::Serializable, "") })
-            }
+            TrialResult::Serializable => self.with_routes(filled!(ProvokedPair {
+                reason: self.reservation(trial, &noise),
+                ..self.pair(PairOutcome::Serializable, "")
+            })),
             TrialResult::Undecided(why) => self.undecided(&why),
         };
 
-        pair.schedules = trial.schedules;
-        if let Ok(specification) = Specification::learn(&trial.serial, self.knowledge) {
-            pair.masks = specification.describe_masks();
-        }
-        pair
+        tried.pair.schedules = trial.schedules;
+        tried.pair.masks = specification.map(|specification| specification.describe_masks()).unwrap_or_default();
+        tried.noise = noise;
+        tried
     }
 
-    pub(crate) fn undecided(&self, why: &Undecided) -> ProvokedPair {
+    pub(crate) fn undecided(&self, why: &Undecided) -> TriedPair {
         use Undecided::*;
         let outcome = match why {
-            OtherStatus { .. } | NoEffect | SecondHasNoEffect => PairOutcome::NotRepeatable,
-            OnlyMaskedWrites | BodyTooLarge | NeverHeld | SearchEnded => PairOutcome::NotTried,
+            NotTheRecorded(_) | ControlFailed(_) | SecondHasNoEffect => PairOutcome::NotRepeatable,
+            NothingToRead | OnlyMaskedWrites | BodyTooLarge | NeverHeld | SearchEnded => PairOutcome::NotTried,
             OneWorker => PairOutcome::NotOverlapping,
             ApplicationGone | SerialRunsDisagree(_) | NotRepeated | OnlyInJobs => PairOutcome::Unstable,
         };
-        filled!(ProvokedPair { reason: Some(self.reason(why)), ..self.pair(outcome, "") })
+        self.with_routes(filled!(ProvokedPair { reason: Some(self.reason(why)), ..self.pair(outcome, "") }))
     }
 
     fn reason(&self, why: &Undecided) -> String {
-        const OUTSIDE: &str = "it may depend on files, a cache or the memory of the application";
         let catalog = &self.knowledge.catalog;
 
         match why {
-            Undecided::OtherStatus { recorded, replayed } => {
-                let replayed = replayed.map_or("no response".to_owned(), |status| status.to_string());
-                format!("the recording got {recorded}, and the replay {replayed}; {OUTSIDE}")
+            Undecided::NotTheRecorded(deviation) => format!("the replay {}", self.deviation(deviation)),
+            Undecided::ControlFailed(deviation) => {
+                format!("it worked at first, but a later serial replay {}", self.deviation(deviation))
             }
-            Undecided::NoEffect => format!("the replay wrote nothing; {OUTSIDE}"),
+            Undecided::NothingToRead => {
+                "the first request has only one write, or the second one is always refused".to_owned()
+            }
             Undecided::SecondHasNoEffect => "the second request writes nothing at the moment of the first".to_owned(),
             Undecided::BodyTooLarge => format!(
                 "its body was not kept; the limits are {} for one body and {} for all",
@@ -94,28 +112,104 @@ impl Describer<'_> {
         }
     }
 
-    /// `harmed` names the tables with wrong data.
-    fn pair(&self, outcome: PairOutcome, harmed: &str) -> ProvokedPair {
-        let is_twice = std::ptr::eq(self.first, self.second);
-        let routes = (&self.first.route, &self.second.route);
-        let partner = if is_twice { "" } else { routes.0.max(routes.1) };
+    fn deviation(&self, deviation: &Deviation) -> String {
+        let mut got = deviation.status.map_or("no response".to_owned(), |status| status.to_string());
+        if deviation.status != Some(deviation.expected_status) {
+            got += &format!(" instead of {}", deviation.expected_status);
+        }
+        if let Some(path) = deviation.redirect.as_deref().and_then(path_of) {
+            got += &format!(" with a redirect to {}", self.shown(&path));
+        }
 
+        let wrote = match deviation.has_effect {
+            false => ", and wrote nothing".to_owned(),
+            true if deviation.missed.is_empty() => String::new(),
+            true => format!(", and did not write {} as the recording did", self.table_names(&deviation.missed)),
+        };
+        let cause = match deviation.status {
+            Some(429) => "switch off the rate limit, or rewind it with --redis",
+            Some(300..=399 | 401 | 403) if !deviation.has_effect => {
+                "its session may have ended; do not log out, or rewind sessions with --redis"
+            }
+            _ => "it may depend on files, the memory of the application, or a cache that --redis can rewind",
+        };
+        format!("got {got}{wrote}; {cause}")
+    }
+
+    fn party(&self, role: Role) -> &Party {
+        if role == Role::First { &self.first } else { &self.second }
+    }
+
+    fn shown(&self, name: &str) -> String {
+        if self.shows_values { name.to_owned() } else { without_secrets(name) }
+    }
+
+    fn name(&self, role: Role) -> String {
+        self.shown(&self.party(role).name)
+    }
+
+    fn is_twice(&self) -> bool {
+        self.first.position == self.second.position
+    }
+
+    /// `star, user`.
+    fn table_names(&self, tables: &BTreeSet<TableId>) -> String {
+        let names: BTreeSet<&str> = tables.iter().map(|table| &*self.knowledge.catalog.tables[*table].name).collect();
+        Vec::from_iter(names).join(", ")
+    }
+
+    /// `harmed` names the tables with wrong data.
+    fn fingerprint(&self, outcome: PairOutcome, mut routes: [String; 2], harmed: &str) -> String {
+        routes.sort();
+        fingerprint(&["pair", outcome.id(), &routes[0], if self.is_twice() { "" } else { &routes[1] }, harmed])
+    }
+
+    fn pair(&self, outcome: PairOutcome, harmed: &str) -> ProvokedPair {
         filled!(ProvokedPair {
-            requests: [self.first, self.second].map(|recorded| recorded.request.name(self.shows_values)),
-            positions: [self.first.number, self.second.number],
-            is_twice,
+            requests: Role::BOTH.map(|role| self.name(role)),
+            positions: [self.first.position, self.second.position],
+            is_twice: self.is_twice(),
             outcome,
-            fingerprint: fingerprint(&["pair", outcome.id(), routes.0.min(routes.1), partner, harmed]),
+            fingerprint: self.fingerprint(outcome, Role::BOTH.map(|role| route_of(&self.party(role).name)), harmed),
         })
     }
 
-    fn race(&self, trial: &Trial<'_>, race: &Race) -> ProvokedPair {
+    fn with_routes(&self, pair: ProvokedPair) -> TriedPair {
+        let writers = [&self.first, &self.second].into_iter().filter(|party| party.has_written);
+        let routes = writers.map(|party| route_of(&party.name)).collect();
+        TriedPair { pair, routes, noise: Vec::new(), released_forms: Vec::new() }
+    }
+
+    /// The race as 0.1.4 may have reported it: without operations, and with the harm of an earlier schedule.
+    fn released_forms(&self, trial: &Trial<'_>, pair: &ProvokedPair) -> Vec<Expectation> {
+        let harms = match pair.outcome {
+            PairOutcome::WrongData => trial.harmed.iter().map(|tables| self.table_names(tables)).collect(),
+            PairOutcome::Error => vec![String::new()],
+            _ => Vec::new(),
+        };
+
+        let lines = [&*self.first.line, &*self.second.line];
+        let forms = harms.into_iter().map(|harmed| {
+            let mut released = pair.clone();
+            released.requests = lines.map(if self.shows_values { str::to_owned } else { released_name });
+            released.fingerprint = self.fingerprint(pair.outcome, lines.map(released_route_of), &harmed);
+            expectation(&released, harmed)
+        });
+        forms.collect()
+    }
+
+    fn race(&self, trial: &Trial<'_>, race: &Race) -> TriedPair {
         let catalog = &self.knowledge.catalog;
         let held = race.schedule.held;
 
-        // Entries in logs come after the harm that they record.
+        // A request writes its main table first. Entries in logs come after the harm that they record.
         let mut differences: Vec<_> = race.harm.differences().iter().collect();
-        differences.order_by_key(|difference| (self.is_log(difference.kind.table()), difference.kind));
+        differences.order_by_key(|difference| {
+            let table = difference.kind.table();
+            let first_write = trial.steps[&held].values().position(|step| step.table == table);
+            let is_repeat = matches!(difference.kind, DifferenceKind::ExtraRow(_));
+            (self.is_log(table) && is_repeat, first_write.unwrap_or(usize::MAX), difference.kind)
+        });
         let differences =
             differences.iter().map(|difference| difference.reported(catalog, self.shows_values)).collect();
 
@@ -129,22 +223,85 @@ impl Describer<'_> {
             repeated: race.repeated as u64,
             only_repeats_log: self.only_repeats_log(trial, race),
             differences,
+            wrong_response: self.wrong_response(&race.harm),
+            lasting_failure: race.lasting_failure.map(|role| self.name(role)),
+            remedy: Some(self.remedy(trial, race).to_owned()),
         });
 
-        let outcome = if race.harm == Harm::Error { PairOutcome::Error } else { PairOutcome::WrongData };
-        let pair = self.pair(outcome, &harmed_tables(&reported));
-        filled!(ProvokedPair { race: Some(reported), ..pair })
+        let outcome = match race.harm {
+            Harm::WrongData(_) => PairOutcome::WrongData,
+            Harm::Error => PairOutcome::Error,
+            Harm::WrongResponse(_) => PairOutcome::WrongResponse,
+        };
+        let pair = self.pair(outcome, &self.table_names(&race.harm.tables()));
+        let released_forms = self.released_forms(trial, &pair);
+        TriedPair { released_forms, ..self.with_routes(filled!(ProvokedPair { race: Some(reported), ..pair })) }
+    }
+
+    fn wrong_response(&self, harm: &Harm) -> Option<String> {
+        let Harm::WrongResponse(wrong) = harm else { return None };
+        Some(match wrong {
+            WrongResponse::DoubleSuccess => "both requests succeed; one after the other, one is refused".to_owned(),
+            WrongResponse::Origin { role, place } => {
+                format!("{} is not the one that is stored for this client", self.field(*role, place))
+            }
+            WrongResponse::Value { role, place, concurrent, serial } if self.shows_values => format!(
+                "{} is `{:.MAX_VALUE_CHARS$}`; one after the other it is `{:.MAX_VALUE_CHARS$}`",
+                self.field(*role, place),
+                concurrent.join(", ").replace(char::is_control, " "),
+                serial.join(", ").replace(char::is_control, " "),
+            ),
+            WrongResponse::Value { role, place, .. } => {
+                format!("{} is that of no serial order; --show-values shows both", self.field(*role, place))
+            }
+        })
+    }
+
+    /// The keys of a map may be private, so only a plain last one is named.
+    fn field(&self, role: Role, place: &str) -> String {
+        let key = place.rsplit('/').next().unwrap_or_default();
+        let is_plain = !key.is_empty() && key.chars().all(|letter| letter.is_ascii_alphabetic() || letter == '_');
+        let field = if is_plain { format!("`{key}`") } else { "a value".to_owned() };
+        format!("{field} in the response to {}", self.name(role))
+    }
+
+    fn remedy(&self, trial: &Trial<'_>, race: &Race) -> &'static str {
+        const CLAIM: &str = "put the check into the WHERE of the write, and go on only if it has changed a row";
+        let is_unchecked = trial.serial.is_exceeded_by(&race.concurrent.run);
+        let mut pending = trial.steps[&race.schedule.held].range(race.schedule.step..).map(|(_, step)| step);
+        let first_write = pending.find(|step| !self.is_log(step.table) || race.harm == Harm::Error);
+        let is_one_route = route_of(&self.first.name) == route_of(&self.second.name);
+        let inserts = first_write.is_none_or(|step| step.verb == Verb::Insert);
+
+        match &race.harm {
+            _ if self.second.is_reader => "make the writes in one transaction",
+            Harm::WrongResponse(WrongResponse::DoubleSuccess) => CLAIM,
+            Harm::WrongResponse(_) if is_unchecked => CLAIM,
+            Harm::WrongResponse(_) => "respond with what the write returns (RETURNING), or read it under the same lock",
+            Harm::Error if race.concurrent.meanwhile == Meanwhile::Blocked && !self.is_twice() => {
+                "take locks in one order, and retry a transaction that the database aborts"
+            }
+            Harm::Error if inserts => {
+                "handle the violated constraint: use an upsert, or catch the error and read again"
+            }
+            Harm::WrongData(_) if race.harm.gravity() == Gravity::RepeatedRows && inserts && is_one_route => {
+                "add a unique constraint and handle its violation, or lock the parent row before the check"
+            }
+            Harm::WrongData(_) if race.harm.gravity() == Gravity::Corruption && !is_unchecked => {
+                "compute the value in the UPDATE, or lock the rows that it depends on before reading them (FOR UPDATE)"
+            }
+            _ => "lock the rows that the check reads (SELECT … FOR UPDATE), in one transaction with the writes",
+        }
     }
 
     fn request(&self, trial: &Trial<'_>, race: &Race, role: Role) -> ProvokedRequest {
-        let recorded = if role == Role::First { self.first } else { self.second };
         let steps = trial.steps.get(&role).unwrap_or(&trial.steps[&Role::First]);
         let writes = steps.values().filter(|step| step.is_after);
         let serial = &trial.serial.by_order[&Order::BeginningWith(race.schedule.held)][0];
 
         filled!(ProvokedRequest {
-            request: recorded.request.name(self.shows_values),
-            position: recorded.number,
+            request: self.name(role),
+            position: self.party(role).position,
             writes: writes
                 .map(|step| format!("{} {}", step.verb.id(), self.knowledge.catalog.tables[step.table].name))
                 .collect(),
@@ -158,76 +315,48 @@ impl Describer<'_> {
         let written = self.knowledge.compared(&race.concurrent.run.delta, &trial.serial.times).tables();
         let is_entry = |kind| matches!(kind, DifferenceKind::ExtraRow(table) if self.is_log(table));
 
-        race.harm != Harm::Error
+        race.harm.is_in_rows()
             && race.harm.differences().iter().all(|difference| is_entry(difference.kind))
             && written.iter().any(|table| !self.is_log(*table))
     }
 
-    /// Whether several routes insert into a table, and none updates or deletes.
     fn is_log(&self, table: TableId) -> bool {
-        let writers = self.recording.requests.iter().filter(|writer| writer.delta.tables().contains(&table));
-        let routes: BTreeSet<&str> = writers.clone().map(|writer| writer.route.as_str()).collect();
-        routes.len() > 1 && !writers.flat_map(|writer| writer.delta.removed()).any(|row| row.table == table)
+        self.knowledge.logs.contains(&table)
+    }
+
+    /// What limits the verdict `serializable`.
+    fn reservation(&self, trial: &Trial<'_>, noise: &[String]) -> Option<String> {
+        let mut parts: Vec<String> = trial.oddities.iter().map(|oddity| self.oddity(*oddity)).collect();
+        parts.dedup();
+        if !noise.is_empty() {
+            parts.push(format!("not compared, because serial runs disagree: {}", noise.join(", ")));
+        }
+        if trial.schedules < trial.all_steps() {
+            parts.push(format!("held at {} of {} points", trial.schedules, trial.all_steps()));
+        }
+        (!parts.is_empty()).then(|| parts.join("; "))
+    }
+
+    fn oddity(&self, oddity: Oddity) -> String {
+        match oddity {
+            Oddity::SameSuccessTwice => {
+                "both requests succeeded at once, although one after the other one is refused; the rows are right"
+                    .to_owned()
+            }
+            Oddity::UnsteadyResponse => {
+                "a response matched no serial order, but replays did not repeat that".to_owned()
+            }
+            Oddity::RefusedOnlyAtOnce { role, status } => {
+                let request = if self.is_twice() { "one request".to_owned() } else { self.name(role) };
+                let how = if status < 400 { "is refused in a response with status" } else { "fails with" };
+                format!("{request} {how} {status}, which happens in no serial order; the rows are right")
+            }
+        }
     }
 }
 
-/// What limits the verdict `serializable`.
-fn reservation(trial: &Trial<'_>) -> Option<String> {
-    let double_success =
-        "both requests succeeded at once, although one after the other one is refused; the rows are right";
-    let partly_held = || format!("held at {} of {} points", trial.schedules, trial.all_steps());
-
-    let parts = [
-        trial.has_double_success.then(|| double_success.to_owned()),
-        (trial.schedules < trial.all_steps()).then(partly_held),
-    ];
-    parts.into_iter().flatten().reduce(|one, other| format!("{one}; {other}"))
-}
-
-/// `star, user`.
-fn harmed_tables(race: &ProvokedRace) -> String {
-    let tables: BTreeSet<&str> = race.differences.iter().map(|difference| difference.table.as_str()).collect();
-    Vec::from_iter(tables).join(", ")
-}
-
-/// Puts the pairs into a report, the worst first. Those of one outcome stay in the order of the search.
-///
-/// As with races in traces, each race that counts is also an expectation of the gate, so that the verdict, the baseline and
-/// suppressions know it. Errors count if `fail_on` is medium or less.
-pub fn add_pairs(report: &mut Report, mut pairs: Vec<ProvokedPair>, fail_on: Severity) {
-    const PLACE: &str = "provoke";
-    pairs.order_by_key(|pair| {
-        (pair.race.as_ref().is_none(), pair.race.as_ref().is_some_and(|race| race.only_repeats_log), pair.outcome)
-    });
-
-    let gate = report.gate.get_or_insert_default();
-    let counts = |pair: &&ProvokedPair| pair.outcome == PairOutcome::WrongData || fail_on <= Severity::Medium;
-    for (pair, race) in pairs.iter().filter(counts).filter_map(|pair| Some((pair, pair.race.as_ref()?))) {
-        let request = |name: &String| SpanRef { operation: name.clone(), ..SpanRef::default() };
-        gate.expectations.push(Expectation {
-            name: pair.outcome.id().to_owned(),
-            expression: harmed_tables(race),
-            exemplars: pair.requests.iter().map(request).collect(),
-            fingerprint: pair.fingerprint.clone(),
-            ..Expectation::explained(ExpectationKind::Provoked, Answer::Violated, vec![pair.title()])
-        });
-    }
-
-    let (decided, undecided): (Vec<_>, Vec<_>) =
-        pairs.iter().partition(|pair| pair.race.is_some() || pair.outcome == PairOutcome::Serializable);
-    let mut coverage = Coverage::given(Judge::Pairs, pairs.len() as u64).decided(decided.len() as u64);
-    for outcome in PairOutcome::ALL {
-        let count = undecided.iter().filter(|pair| pair.outcome == outcome).count();
-        coverage.omit(count as u64, &outcome.id().replace('-', " "), OmissionEffect::Named);
-    }
-
-    if coverage.is_sufficient() && gate.expectations.is_empty() {
-        let summary = format!("no wrong data in {}", counted(decided.len() as u64, "pair"));
-        gate.expectations.push(Expectation::without_race(PLACE, summary));
-    }
-    // Without a pair, the caller knows the reason.
-    if !pairs.is_empty() {
-        gate.cover(PLACE, coverage);
-    }
-    report.pairs = Some(pairs);
+/// The target of a redirect without its host and its query, which may be private.
+fn path_of(target: &str) -> Option<String> {
+    let url = url::Url::parse("http://localhost").ok()?.join(target).ok()?;
+    url.path().split(';').next().filter(|path| path.starts_with('/')).map(str::to_owned)
 }

@@ -86,8 +86,19 @@ impl Row {
 }
 
 /// How often each row came (positive) or went (negative). No count is zero.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Delta(BTreeMap<Row, i64>);
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Delta {
+    counts: BTreeMap<Row, i64>,
+    /// The tables in which entries have canceled each other, as when tags are replaced by the same ones.
+    pub canceled: BTreeSet<TableId>,
+}
+
+/// That rows came to a table, or that rows went.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Write {
+    pub table: TableId,
+    pub removes: bool,
+}
 
 /// What happened to one row.
 pub(crate) enum RowChange<'a> {
@@ -102,8 +113,10 @@ pub(crate) enum RowChange<'a> {
 
 impl Delta {
     pub(crate) fn add(&mut self, row: Row, count: i64) {
-        match self.0.entry(row) {
-            Entry::Occupied(entry) if *entry.get() == -count => drop(entry.remove()),
+        match self.counts.entry(row) {
+            Entry::Occupied(entry) if *entry.get() == -count => {
+                self.canceled.insert(entry.remove_entry().0.table);
+            }
             Entry::Occupied(mut entry) => *entry.get_mut() += count,
             Entry::Vacant(entry) if count != 0 => drop(entry.insert(count)),
             Entry::Vacant(_) => {}
@@ -130,11 +143,11 @@ impl Delta {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.counts.is_empty()
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&Row, i64)> {
-        self.0.iter().map(|(row, count)| (row, *count))
+        self.counts.iter().map(|(row, count)| (row, *count))
     }
 
     /// The rows that came, each as often as it did.
@@ -149,8 +162,13 @@ impl Delta {
 
     pub(crate) fn tables(&self) -> BTreeSet<TableId> {
         let mut tables = BTreeSet::new();
-        tables.extend(self.0.keys().map(|row| row.table));
+        tables.extend(self.counts.keys().map(|row| row.table));
         tables
+    }
+
+    /// What it writes, without the values. This still tells an update from an insert.
+    pub(crate) fn footprint(&self) -> BTreeSet<Write> {
+        self.iter().map(|(row, count)| Write { table: row.table, removes: count < 0 }).collect()
     }
 
     /// The delta with each row replaced or omitted. Rows that become equal cancel each other.

@@ -3,13 +3,14 @@
 use crate::SearchOptions;
 use crate::candidates::{self, Candidate, Screening};
 use crate::error::{ProvokeError, Result};
-use crate::http::{Request, route_of};
-use crate::plan::{self, Pair};
+use crate::http::Request;
+use crate::names::{released_route_of, route_of};
+use crate::plan::{Pair, Plan, Selection};
 use crate::recording::{Action, Recorded};
-use crate::results::Describer;
+use crate::results::{Describer, Party};
 use crate::stage::{Actor, QUIET_PERIOD, Scene, Settling, Stage};
 use crate::trial::{Bystanders, Trial, TrialResult, Undecided, Workers};
-use causet_report::outcome::ProvokedPair;
+use crate::verdict::TriedPair;
 use std::collections::BTreeSet;
 
 /// One unrelated request may share a mutex with the pair.
@@ -21,7 +22,7 @@ pub(crate) struct Search<'a, 's> {
     workers: Workers,
     /// The actions whose jobs were awaited for a whole quiet period.
     watched: BTreeSet<Action>,
-    pub pairs: Vec<ProvokedPair>,
+    pub pairs: Vec<TriedPair>,
 }
 
 impl<'a, 's> Search<'a, 's> {
@@ -35,8 +36,12 @@ impl<'a, 's> Search<'a, 's> {
         self.stage.coverage.writing_requests =
             candidates.iter().filter(|candidate| candidate.has_written()).count() as u64;
 
-        let named: Vec<String> = self.options.pair.iter().map(|name| route_of(name)).collect();
-        candidates.retain(|candidate| named.is_empty() || named.contains(&candidate.recorded.route));
+        let writers = candidates.iter().filter(|candidate| candidate.has_written());
+        let changes: Vec<_> = writers.map(|writer| (writer.recorded.route.as_str(), &writer.recorded.delta)).collect();
+        self.stage.knowledge.note_logs(&changes);
+
+        let named = &self.options.pair;
+        candidates.retain(|candidate| named.is_empty() || named.iter().any(|name| is_named(candidate.recorded, name)));
         if !candidates.iter().any(Candidate::has_written) {
             return Ok(());
         }
@@ -44,34 +49,47 @@ impl<'a, 's> Search<'a, 's> {
         self.stage.calm_down()?;
         let Screening { usable, rejected } = candidates::screen(candidates, self.stage)?;
         for (recorded, reason) in rejected {
-            self.pairs.push(self.describer(recorded, recorded).undecided(&reason));
+            self.pairs.push(self.describer(party(recorded, true), party(recorded, true)).undecided(&reason));
         }
 
-        let pairs = match &named[..] {
-            [] => plan::pairs(&usable, self.options.nearby),
-            [route, others @ ..] => {
-                plan::named_pairs(&usable, route, others.first().map(String::as_str), self.options.nearby)
-            }
+        let positions = |name: &str| (0..usable.len()).filter(|at| is_named(usable[*at].recorded, name)).collect();
+        let selection = match &named[..] {
+            [] => Selection::All,
+            [name] => Selection::Route(positions(name)),
+            [one, other, ..] => Selection::Between(positions(one), positions(other)),
         };
+        let entries = usable.iter().map(Candidate::entry).collect();
+        let mut plan = Plan::new(entries, selection, self.options.nearby, self.stage.knowledge.logs.clone());
+
         let mut result = self.stage.extend_gate().map(drop);
-        for (done, pair) in pairs.iter().enumerate() {
-            let mut reason = Undecided::SearchEnded;
-            if result.is_ok() {
-                self.stage.observer.progress("trying pairs", done as u64, pairs.len() as u64);
-                result = self.try_pair(*pair, &usable);
-                match result {
-                    Ok(()) => continue,
-                    Err(ProvokeError::Unreachable(_)) => reason = Undecided::ApplicationGone,
-                    Err(_) => {}
+        let mut done = 0;
+        while let Some(pair) = plan.pop() {
+            let describe = |search: &Self, reason| search.describer_of(pair, &usable).undecided(reason);
+            if result.is_err() {
+                self.pairs.push(describe(self, &Undecided::SearchEnded));
+                continue;
+            }
+
+            self.stage.observer.progress("trying pairs", done, done + 1 + plan.remaining() as u64);
+            done += 1;
+            match self.try_pair(pair, &usable) {
+                Ok(Some(tried)) => self.pairs.push(tried),
+                Ok(None) => plan.replace(pair),
+                Err(error) => {
+                    let is_gone = matches!(error, ProvokeError::Unreachable(_));
+                    self.pairs.push(describe(
+                        self,
+                        if is_gone { &Undecided::ApplicationGone } else { &Undecided::SearchEnded },
+                    ));
+                    result = Err(error);
                 }
             }
-            self.pairs
-                .push(self.describer(usable[pair.first].recorded, usable[pair.second].recorded).undecided(&reason));
         }
         result
     }
 
-    fn try_pair(&mut self, pair: Pair, candidates: &[Candidate<'a>]) -> Result<()> {
+    /// `None` if the pair is dropped.
+    fn try_pair(&mut self, pair: Pair, candidates: &[Candidate<'a>]) -> Result<Option<TriedPair>> {
         let (first, second) = (&candidates[pair.first], &candidates[pair.second]);
         let scene = Scene { moment: first.recorded.moment, first: &first.actor, second: &second.actor };
 
@@ -86,6 +104,7 @@ impl<'a, 's> Search<'a, 's> {
         let bystanders = Bystanders { actors: if use_database { actors } else { vec![&stranger] }, use_database };
 
         let mut trial = Trial::new(&scene, pair.first == pair.second);
+        trial.omits_noise = [first, second].iter().all(|each| self.watched.contains(&each.actor.action));
         let mut result = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
 
         // A job that we know nothing about may have written into a later run.
@@ -100,21 +119,50 @@ impl<'a, 's> Search<'a, 's> {
             result = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
         }
 
-        if !matches!(result, TrialResult::Undecided(Undecided::SecondHasNoEffect)) || !self.options.pair.is_empty() {
-            let described = self.describer(first.recorded, second.recorded).tried(&trial, result);
-            log::debug!("{}: {} after {} schedules", described.title(), described.outcome.id(), described.schedules);
-            self.pairs.push(described);
+        // Both requests may have got past a check, and each started a job. Only then is it worth waiting for jobs in each run.
+        let background = &self.stage.knowledge.background;
+        let delay = [first, second].iter().filter_map(|each| background.delay_of_uncompared(&each.actor.action)).max();
+        if let Some(delay) = delay.filter(|_| matches!(result, TrialResult::Serializable) && trial.has_extra_writes) {
+            self.stage.calm_down()?;
+            let mut patient = Trial::new(&scene, pair.first == pair.second).with_jobs(delay);
+            if let race @ TrialResult::Race(_) = patient.conduct(self.stage, &mut self.workers, &bystanders)? {
+                trial = patient;
+                result = race;
+            }
         }
-        Ok(())
+
+        if matches!(&result, TrialResult::Undecided(reason) if reason.is_mismatch()) && self.options.pair.is_empty() {
+            return Ok(None);
+        }
+        let tried = self.describer_of(pair, candidates).tried(&trial, result);
+        log::debug!("{}: {} after {} schedules", tried.pair.title(), tried.pair.outcome.id(), tried.pair.schedules);
+        Ok(Some(tried))
     }
 
-    fn describer(&self, first: &'a Recorded, second: &'a Recorded) -> Describer<'_> {
-        Describer {
-            first,
-            second,
-            recording: self.stage.recording,
-            knowledge: self.stage.knowledge,
-            shows_values: self.options.shows_values,
-        }
+    fn describer_of(&self, pair: Pair, candidates: &[Candidate<'a>]) -> Describer<'_> {
+        let [first, second] = [pair.first, pair.second].map(|at| Party {
+            is_reader: candidates[at].actor.is_reader,
+            ..party(candidates[at].recorded, candidates[at].has_written())
+        });
+        self.describer(first, second)
     }
+
+    fn describer(&self, first: Party, second: Party) -> Describer<'_> {
+        Describer { first, second, knowledge: self.stage.knowledge, shows_values: self.options.shows_values }
+    }
+}
+
+fn party(recorded: &Recorded, has_written: bool) -> Party {
+    Party {
+        name: recorded.name.clone(),
+        line: recorded.request.line(),
+        position: recorded.number,
+        has_written,
+        is_reader: false,
+    }
+}
+
+/// A name without an operation selects all operations of its path.
+fn is_named(recorded: &Recorded, name: &str) -> bool {
+    recorded.route == route_of(name) || released_route_of(&recorded.request.line()) == released_route_of(name)
 }

@@ -33,6 +33,7 @@ fn harm(pair: &ProvokedPair) -> Vec<String> {
         PairOutcome::WrongData => {
             race.differences.iter().map(|each| format!("{:?} {}", each.kind, place(each))).collect()
         }
+        PairOutcome::WrongResponse => vec![pair.fingerprint.clone()],
         _ => failures(race).map(|request| request.request.clone()).collect(),
     };
     harm.dedup();
@@ -69,12 +70,14 @@ pub(super) fn totals(report: &Report) -> Option<String> {
         let words = match outcome {
             PairOutcome::WrongData => "with wrong data".to_owned(),
             PairOutcome::Error => "with errors".to_owned(),
+            PairOutcome::WrongResponse => "with wrong responses".to_owned(),
             outcome => label(outcome),
         };
         (number > 0).then(|| format!("{number} {words}"))
     };
 
-    let counts: Vec<String> = PairOutcome::ALL.into_iter().filter_map(count).collect();
+    let others = PairOutcome::ALL.into_iter().filter(|outcome| !PairOutcome::RACES.contains(outcome));
+    let counts: Vec<String> = PairOutcome::RACES.into_iter().chain(others).filter_map(count).collect();
     let accepted = match pairs.iter().filter(|pair| report.excuse(&pair.fingerprint).is_some()).count() {
         0 => String::new(),
         number => format!("; {number} accepted"),
@@ -97,7 +100,10 @@ pub(super) fn consequences(race: &ProvokedRace) -> Vec<String> {
         let serial = [&race.held, &race.other].map(|request| status(request.serial_status));
         format!("{} {now}; one after the other, the statuses are {}", request.request, serial.join(" and "))
     }));
-    if race.only_repeats_log {
+    lines.extend(race.wrong_response.clone());
+    if let Some(request) = &race.lasting_failure {
+        lines.insert(0, format!("the harm lasts: after the race, {request} fails even when it is sent alone"));
+    } else if race.only_repeats_log {
         lines.push("this only repeats an entry in what looks like a log".to_owned());
     }
     lines
@@ -171,10 +177,11 @@ fn picture(pair: &ProvokedPair, race: &ProvokedRace) -> Vec<String> {
 /// All but the headline.
 pub(super) fn details(pair: &ProvokedPair) -> Vec<String> {
     let Some(race) = &pair.race else { return Vec::new() };
-    consequences(race).into_iter().map(|line| format!("  {line}")).chain(picture(pair, race)).collect()
+    let remedy = race.remedy.iter().map(|remedy| format!("  remedy: {remedy}"));
+    consequences(race).into_iter().map(|line| format!("  {line}")).chain(picture(pair, race)).chain(remedy).collect()
 }
 
-/// Whether the race of a pair fails the run, unless it is accepted. An error does so only on request.
+/// Whether the race of a pair fails the run, unless it is accepted. Only wrong data does so by default.
 pub(super) fn counts(report: &Report, pair: &ProvokedPair) -> bool {
     report.gate.iter().flat_map(|gate| &gate.expectations).any(|each| each.fingerprint == pair.fingerprint)
 }

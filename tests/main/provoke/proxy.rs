@@ -100,7 +100,7 @@ fn redirects_uploads_streams_and_websockets_pass() {
     assert!(read_until(&mut form, "\r\n\r\n").starts_with("HTTP/1.1 404"));
 
     assert!(recorder.send("POST /large", &"x".repeat(17 << 20)).starts_with("HTTP/1.1 303"));
-    let pairs = recorder.finish().expect(0, "").pairs();
+    let pairs = recorder.finish().expect(3, "1 of 2 routes decided").pairs();
     let outcomes: Vec<_> = pairs.iter().map(|pair| [&pair["requests"][0], &pair["outcome"]]).collect();
     assert_eq!(outcomes, [["POST /form", "serializable"], ["POST /large", "not-tried"]]);
 

@@ -1,5 +1,6 @@
 //! How the rows after a race differ from those after a serial order.
 
+use super::WrongResponse;
 use super::masks::FRESH;
 use super::shape::Shape;
 use super::times::{TIME, masked_days};
@@ -16,21 +17,50 @@ const MAX_VALUE_CHARS: usize = 200;
 pub(crate) enum Harm {
     /// The rows are right, but a request has failed.
     Error,
+    WrongResponse(WrongResponse),
     WrongData(Vec<Difference>),
+}
+
+/// The kinds of harm, the worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Gravity {
+    Corruption,
+    RepeatedRows,
+    Error,
+    WrongResponse,
 }
 
 impl Harm {
     pub(crate) fn differences(&self) -> &[Difference] {
         match self {
-            Self::Error => &[],
+            Self::Error | Self::WrongResponse(_) => &[],
             Self::WrongData(differences) => differences,
         }
     }
 
-    /// Whether a replay with the other harm repeats this one. Values may differ.
+    pub(crate) fn gravity(&self) -> Gravity {
+        match self {
+            Self::Error => Gravity::Error,
+            Self::WrongResponse(_) => Gravity::WrongResponse,
+            Self::WrongData(all) if all.iter().all(|each| matches!(each.kind, DifferenceKind::ExtraRow(_))) => {
+                Gravity::RepeatedRows
+            }
+            Self::WrongData(_) => Gravity::Corruption,
+        }
+    }
+
+    pub(crate) fn is_in_rows(&self) -> bool {
+        matches!(self, Self::WrongData(_))
+    }
+
+    pub(crate) fn tables(&self) -> BTreeSet<TableId> {
+        self.differences().iter().map(|difference| difference.kind.table()).collect()
+    }
+
+    /// Whether a replay with the other harm repeats this one. Values in rows may differ.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         let kinds = |harm: &Self| harm.differences().iter().map(|difference| difference.kind).collect::<BTreeSet<_>>();
-        (*self == Self::Error) == (*other == Self::Error) && kinds(self) == kinds(other)
+        if self.is_in_rows() && other.is_in_rows() { kinds(self) == kinds(other) } else { self == other }
     }
 }
 
@@ -38,9 +68,9 @@ impl Harm {
 pub(crate) struct Difference {
     pub kind: DifferenceKind,
     /// The row after the race; a missing one as it is after the serial order.
-    row: Row,
+    pub(super) row: Row,
     /// The serial value of the column, if that is what differs.
-    serial: Option<String>,
+    pub(super) serial: Option<String>,
 }
 
 /// A difference without its values. Replays of one race have the same ones.

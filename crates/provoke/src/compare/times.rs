@@ -3,9 +3,10 @@
 //! Two runs within one second can't show that a column follows the clock, so times are masked unless the opposite is shown: a
 //! replay has written the same times as the recording, which is more than a second older. Then a lost update of `paid_until` is found.
 //!
-//! A masked time in the future keeps its distance in days, so that 30 days from now still differ from 60.
+//! A masked time in the future keeps its distance in days, so that 30 days from now still differ from 60. Four hours differ from
+//! eight because the latest time of a column must also be near those of the serial runs.
 
-use crate::rows::{ColumnId, Delta};
+use crate::rows::{ColumnId, Delta, Row};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time};
 use jiff::tz::Offset;
@@ -85,6 +86,23 @@ impl Times {
     }
 }
 
+/// The latest time that a delta writes to a column.
+pub(super) struct Latest<'a> {
+    /// From now.
+    pub seconds: i64,
+    pub row: &'a Row,
+}
+
+pub(super) fn latest_times(delta: &Delta) -> BTreeMap<ColumnId, Latest<'_>> {
+    let latest = written_times(delta).into_iter().filter_map(|(column, times)| {
+        let distances = times.into_iter().filter_map(|time| Some((distance(&PATTERN.captures(time)?)?, time)));
+        let (seconds, time) = distances.max()?;
+        let row = delta.added().find(|row| row.cells().any(|(own, value)| own == column && value.contains(time)))?;
+        Some((column, Latest { seconds, row }))
+    });
+    latest.collect()
+}
+
 /// By column: the times in the rows that came, without those that were there before.
 fn written_times(delta: &Delta) -> BTreeMap<ColumnId, BTreeSet<&str>> {
     let mut earlier = BTreeSet::new();
@@ -99,7 +117,7 @@ fn written_times(delta: &Delta) -> BTreeMap<ColumnId, BTreeSet<&str>> {
     times
 }
 
-fn without_times(value: &str) -> Cow<'_, str> {
+pub(super) fn without_times(value: &str) -> Cow<'_, str> {
     if value.len() < "00:00:00".len() {
         return Cow::Borrowed(value);
     }

@@ -1,14 +1,14 @@
 //! The application under test: the only server that requests go to. A redirect is a response like any other.
 
 use super::Request;
+use crate::compare::{Envelope, Response};
 use crate::error::{ProvokeError, Result};
 use causet_platform::net::{self, tls};
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Body, Bytes};
 use hyper::client::conn::http1::{self, SendRequest};
-use hyper::header::{ACCEPT_ENCODING, LOCATION};
+use hyper::header::{ACCEPT_ENCODING, LOCATION, SET_COOKIE};
 use hyper_util::rt::TokioIo;
-use std::collections::BTreeSet;
 use std::io;
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
@@ -24,29 +24,6 @@ const MAX_RESPONSE_BYTES: usize = 256 << 10;
 pub(crate) struct Application {
     pub url: Url,
     tls: Option<TlsConnector>,
-}
-
-/// What the application said to a request that was sent again.
-#[derive(Clone, Default)]
-pub(crate) struct Response {
-    /// `None` if the request hung, or its connection was closed.
-    pub status: Option<u16>,
-    /// The target of a redirect, and the beginning of the body.
-    pub text: Vec<u8>,
-    pub duration: Duration,
-}
-
-impl Response {
-    pub(crate) fn is_failure(&self) -> bool {
-        self.status.is_none_or(|status| status >= 500)
-    }
-
-    /// Its words, without ids, times and amounts. 0 and 1 may be flags, as in `{"updated": 0}`.
-    pub(crate) fn words(&self) -> BTreeSet<&[u8]> {
-        let runs = self.text.split(|byte| byte.is_ascii() && !byte.is_ascii_alphanumeric());
-        runs.filter(|run| matches!(run, [b'0' | b'1']) || !run.is_empty() && !run.iter().any(u8::is_ascii_digit))
-            .collect()
-    }
 }
 
 /// A request whose response may not have arrived yet.
@@ -149,25 +126,41 @@ impl Application {
         timeout: Duration,
     ) -> io::Result<Response> {
         let mut sender = self.connect().await?;
-        let mut response = Response::default();
+        let mut status = None;
+        let mut envelope = Envelope::default();
+        let mut text = Vec::new();
 
         let reading = async {
             let (head, mut body) = sender.send_request(message).await.ok()?.into_parts();
-            response.status = Some(head.status.as_u16());
-            response.text.extend(head.headers.get(LOCATION).into_iter().flat_map(|target| target.as_bytes()));
-            response.text.push(b'\n');
+            status = Some(head.status.as_u16());
+            envelope = envelope_of(&head.headers);
 
             let is_endless = super::is_event_stream(&head.headers);
             while !is_endless && let Some(frame) = body.frame().await {
-                if response.text.len() < MAX_RESPONSE_BYTES {
-                    response.text.extend_from_slice(frame.ok()?.data_ref()?);
+                if text.len() < MAX_RESPONSE_BYTES {
+                    text.extend_from_slice(frame.ok()?.data_ref()?);
                 }
             }
             Some(())
         };
         let _ = tokio::time::timeout(timeout, reading).await;
 
-        response.duration = began.elapsed();
-        Ok(response)
+        Ok(Response::new(status, envelope, &text, began.elapsed()))
     }
+}
+
+fn envelope_of(headers: &hyper::HeaderMap) -> Envelope {
+    let mut envelope = Envelope::default();
+    for (name, value) in headers {
+        let value = String::from_utf8_lossy(value.as_bytes()).into_owned();
+        if name == LOCATION {
+            envelope.redirect = Some(value);
+        } else if name == SET_COOKIE {
+            let cookie = value.split(';').next().and_then(|cookie| cookie.split_once('='));
+            envelope.cookies.extend(cookie.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        } else if !value.ends_with(" GMT") {
+            envelope.other_values.push(value);
+        }
+    }
+    envelope
 }

@@ -1,12 +1,13 @@
 //! HTTP: the proxy that records requests, and the client that sends them again.
 
 mod application;
+mod operation;
 mod proxy;
 mod request;
 
-pub(crate) use application::{Application, Flight, Response};
+pub(crate) use application::{Application, Flight};
 pub(crate) use proxy::{Proxy, ProxyEvent};
-pub(crate) use request::{MAX_BODY_BYTES, Request, route_of};
+pub(crate) use request::{MAX_BODY_BYTES, Request};
 
 /// Whether the body of a response may never end.
 fn is_event_stream(headers: &hyper::HeaderMap) -> bool {

@@ -1,13 +1,11 @@
 //! A recorded request, and its name in reports. Its headers, its query and its body stay in memory.
 
-use causet_traces::store::repair::{ID_PLACEHOLDER, without_ids};
+use super::operation;
 use hyper::body::Bytes;
 use hyper::{HeaderMap, Method, Uri};
 
 /// A request with a larger body passes through, and is not sent again.
 pub(crate) const MAX_BODY_BYTES: usize = 16 << 20;
-/// Shorter random texts are too easy to guess to be secrets.
-const MIN_TOKEN_LENGTH: usize = 16;
 
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Request {
@@ -31,43 +29,21 @@ impl Request {
         }
     }
 
-    /// `POST /orders/7`. Unless `shows_values`, a token in the path is replaced.
-    pub(crate) fn name(&self, shows_values: bool) -> String {
-        let path = self.target.path();
-        format!("{} {}", self.method, if shows_values { path.to_owned() } else { without_tokens(path) })
-    }
-}
-
-/// The name of a request without what differs between the runs of a test: `POST /orders/{id}`.
-pub(crate) fn route_of(name: &str) -> String {
-    let name = without_tokens(name);
-    without_ids(&name).map_or(name, |(route, _)| route)
-}
-
-fn without_tokens(path: &str) -> String {
-    let shown = |segment: &str| match segment {
-        // It may be the key to a private page too.
-        _ if segment.split('-').map(str::len).eq([8, 4, 4, 4, 12]) => ID_PLACEHOLDER.to_owned(),
-        _ if is_token(segment) => "{token}".to_owned(),
-        _ => segment.to_owned(),
-    };
-    path.split('/').map(shown).collect::<Vec<_>>().join("/")
-}
-
-/// Whether a segment looks random: it has a long word with letters and digits, or changes often between lowercase letters, capitals
-/// and digits.
-fn is_token(segment: &str) -> bool {
-    let is_mixed =
-        |word: &str| word.contains(|letter: char| letter.is_ascii_digit()) && word.contains(char::is_alphabetic);
-    let mut words = segment.split(|letter: char| !letter.is_ascii_alphanumeric());
-    if words.any(|word| word.len() >= MIN_TOKEN_LENGTH && is_mixed(word)) {
-        return true;
+    /// `POST /orders/7`, as it is sent.
+    pub(crate) fn line(&self) -> String {
+        format!("{} {}", self.method, self.target.path())
     }
 
-    let is_change = |pair: &&[u8]| {
-        let is_inside_word = pair[0].is_ascii_alphabetic() && pair[1].is_ascii_lowercase();
-        let is_alike = pair.iter().all(u8::is_ascii_uppercase) || pair.iter().all(u8::is_ascii_digit);
-        pair.iter().all(u8::is_ascii_alphanumeric) && !is_inside_word && !is_alike
-    };
-    segment.len() >= MIN_TOKEN_LENGTH && segment.as_bytes().windows(2).filter(is_change).count() * 5 >= segment.len()
+    /// The line as the application understands it, such as `POST /graphql addItem`. It may have secrets.
+    pub(crate) fn name(&self) -> String {
+        let method = operation::overriding_method(self).unwrap_or_else(|| self.method.to_string());
+        let operation = operation::name(self).map(|name| format!(" {name}")).unwrap_or_default();
+        format!("{method} {}{operation}", self.target.path())
+    }
+
+    /// Whether it gets a page or data. A browser says when it wants a script, a style or an image.
+    pub(crate) fn may_show_rows(&self) -> bool {
+        let destination = self.headers.get("sec-fetch-dest").map(|value| value.as_bytes());
+        self.method == Method::GET && matches!(destination, None | Some(b"document" | b"iframe" | b"empty"))
+    }
 }

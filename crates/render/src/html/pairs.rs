@@ -37,6 +37,7 @@ pub(super) fn races(out: &mut String, report: &Report, most: usize) {
         out.push_str("</div>\n");
 
         let mut facts = vec![format!("{} of {} replays had this result", race.repeated, race.replays)];
+        facts.extend(race.remedy.iter().map(|remedy| format!("remedy: {remedy}")));
         facts.extend(report.excuse(&pair.fingerprint).map(|excuse| format!("{}: {}", excuse.kind.id(), excuse.reason)));
         facts.extend(group[1..].iter().map(|other| format!("the same: {}", other.title())));
         let facts: String = facts.iter().take(most).map(|fact| format!("<li>{}</li>", name(fact))).collect();

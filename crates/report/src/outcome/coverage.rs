@@ -1,6 +1,6 @@
 //! What a judge was given, what it decided, and the rest by reason.
 //!
-//! A coverage is the only source of the verdict `holds`, and it fails safe. Of 15 pairs, say, a judge has decided 1:
+//! A coverage is the only source of the verdict `holds`, and it fails safe. Of 15 routes, say, a judge has decided 1:
 //!
 //! | it also says | verdict |
 //! |---|---|
@@ -39,8 +39,8 @@ pub enum Judge {
     Tests,
     /// The search for races in traces. It counts requests.
     Races,
-    /// `provoke`. It counts pairs of requests.
-    Pairs,
+    /// `provoke`. It counts the routes that write.
+    Routes,
     /// What all other judges lack: unreadable parts, gaps and limits. It counts nothing, and gives no pass.
     Inputs,
 }
@@ -207,7 +207,7 @@ impl Coverage {
             Judge::Traces => "read",
             Judge::Changes | Judge::Handlers | Judge::Tests => "compared",
             Judge::Live | Judge::Runs => "checked",
-            Judge::Checks | Judge::Expectations | Judge::Pairs | Judge::Inputs => "decided",
+            Judge::Checks | Judge::Expectations | Judge::Routes | Judge::Inputs => "decided",
         };
 
         Some(match self.extent.as_ref().filter(|_| self.decided > 0) {
@@ -227,7 +227,7 @@ impl Coverage {
             Judge::Handlers => "handler",
             Judge::Tests => "test",
             Judge::Races => "request",
-            Judge::Pairs => "pair",
+            Judge::Routes => "route",
             Judge::Inputs => "input",
         }
     }

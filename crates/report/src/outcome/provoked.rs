@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct ProvokedPair {
-    /// The method and the path of each request, in the order of the recording.
+    /// The method, the path and the operation of each request, in the order of the recording.
     pub requests: [String; 2],
     /// The position of each among the recorded requests, from 1.
     pub positions: [u64; 2],
@@ -23,11 +23,11 @@ pub struct ProvokedPair {
     pub schedules: u64,
     /// What was not compared exactly, such as `orders.created_at: times`.
     pub masks: Vec<String>,
-    /// The schedule that gave wrong data or an error.
+    /// The schedule that gave wrong data, an error or a wrong response.
     pub race: Option<ProvokedRace>,
 }
 
-/// The verdict on a pair, the worst first.
+/// The verdict on a pair.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -47,15 +47,18 @@ pub enum PairOutcome {
     /// The search did not get to it, or could not hold it.
     #[default]
     NotTried,
+    /// The rows are right, but the responses are those of no serial order.
+    WrongResponse,
 }
 
 words!(PairOutcome: WrongData = "wrong-data", Error = "error", Serializable = "serializable", Unstable = "unstable",
-    NotRepeatable = "not-repeatable", NotOverlapping = "not-overlapping", NotTried = "not-tried");
+    NotRepeatable = "not-repeatable", NotOverlapping = "not-overlapping", NotTried = "not-tried",
+    WrongResponse = "wrong-response");
 
 impl PairOutcome {
     /// The outcomes that are races. Their ids are the rules in a baseline and in `[[suppress]]`.
     #[doc(hidden)]
-    pub const RACES: [Self; 2] = [Self::WrongData, Self::Error];
+    pub const RACES: [Self; 3] = [Self::WrongData, Self::Error, Self::WrongResponse];
 }
 
 /// A schedule that matches no serial order.
@@ -78,6 +81,15 @@ pub struct ProvokedRace {
     pub differences: Vec<RowDifference>,
     /// Whether the only harm is a second entry in a table that looks like a log.
     pub only_repeats_log: bool,
+    /// How the responses differ from those of each serial order, if that is the harm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wrong_response: Option<String>,
+    /// The request that fails when it is sent once more after the race, but not after a serial order.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lasting_failure: Option<String>,
+    /// What usually fixes a race of this kind.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<String>,
 }
 
 /// One request in a schedule.

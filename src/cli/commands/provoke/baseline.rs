@@ -6,7 +6,8 @@ use crate::pipeline::plan::Plan;
 use crate::pipeline::{Context, OutputFile};
 use crate::units::counted;
 use causet_gate::config;
-use causet_report::outcome::{InputError, Report};
+use causet_provoke::ReleasedForms;
+use causet_report::outcome::{Excuse, ExcuseKind, Gate, InputError, Report, Warning};
 
 /// The configuration. Without a file, the baseline is in the working folder.
 pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<InputError>> {
@@ -20,6 +21,39 @@ pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<In
     // A file with nothing but suppressions would be refused for having nothing to check.
     loaded.config.races.get_or_insert_default();
     Plan::new(loaded).map(Some)
+}
+
+/// Accepts the races that a suppression or the baseline knows in an earlier form, and asks for an update.
+pub(super) fn excuse_released(plan: &Plan, released: &ReleasedForms, report: &mut Report, context: &Context) {
+    for (fingerprint, forms) in released {
+        let gate = Gate { expectations: forms.clone(), ..Gate::default() };
+        let mut earlier = Report { gate: Some(gate), ..Report::new(super::NAME) };
+        plan.excuse(&mut earlier, context);
+
+        let accepted = forms.iter().find_map(|form| earlier.excuse(&form.fingerprint));
+        let Some(excuse) = accepted.filter(|_| report.excuse(fingerprint).is_none()) else { continue };
+        let gate = report.gate.get_or_insert_default();
+        let Some(race) = gate.expectations.iter().find(|race| race.fingerprint == *fingerprint) else { continue };
+
+        let (path, advice) = match excuse.kind {
+            ExcuseKind::Baseline => (plan.baseline_path(), "update it with --update-baseline"),
+            ExcuseKind::Suppressed => (plan.loaded.path.clone(), "update its `operation` and `object`"),
+        };
+        let tables = if race.expression.is_empty() { String::new() } else { format!(" ({})", race.expression) };
+        let message =
+            format!("an entry accepts {}{tables} by an earlier name or with other tables; {advice}", race.summary());
+        gate.warnings.push(Warning { place: path.display().to_string(), message });
+        gate.accept(Excuse { key: fingerprint.clone(), ..excuse.clone() });
+    }
+}
+
+/// Removes the earlier forms of this run's races from the baseline, since they would go on accepting other operations.
+pub(super) fn forget_released(plan: &mut Plan, released: &ReleasedForms) {
+    let Some(baseline) = &mut plan.baseline else { return };
+    baseline.entries.retain(|entry| {
+        released.contains_key(&entry.fingerprint)
+            || !released.values().flatten().any(|form| form.fingerprint == entry.fingerprint)
+    });
 }
 
 /// Adds the races of a report to the baseline, and accepts them. Earlier entries stay, since this run may have tried other pairs.

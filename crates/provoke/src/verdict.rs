@@ -1,0 +1,127 @@
+//! The rank of pairs in a report, and their effect on its verdict.
+
+use crate::names::without_secrets;
+use causet_checkers::order::Sort;
+use causet_report::outcome::{
+    Answer, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, PairOutcome, ProvokedPair, Report,
+    RowDifferenceKind, Severity, SpanRef, Warning,
+};
+use causet_report::units::counted;
+use std::collections::{BTreeMap, BTreeSet};
+
+const PLACE: &str = "provoke";
+
+/// A pair of a report, with what the verdict needs to know beside it.
+pub struct TriedPair {
+    pub(crate) pair: ProvokedPair,
+    /// The routes of those of its requests that wrote.
+    pub(crate) routes: BTreeSet<String>,
+    /// The tables and columns that were omitted.
+    pub(crate) noise: Vec<String>,
+    pub(crate) released_forms: Vec<Expectation>,
+}
+
+/// By the fingerprint of a race: the forms in which a baseline or a suppression of 0.1.4 may accept it. They may have secrets.
+pub type ReleasedForms = BTreeMap<String, Vec<Expectation>>;
+
+/// Puts the pairs into a report, the worst first. Those of one rank stay in the order of the search.
+///
+/// As with races in traces, each race that counts is also an expectation of the gate, so that the verdict, the baseline and
+/// suppressions know it. Errors and wrong responses count if `fail_on` is medium or less.
+pub fn add_pairs(report: &mut Report, mut pairs: Vec<TriedPair>, fail_on: Severity) -> ReleasedForms {
+    pairs.order_by_key(|TriedPair { pair, .. }| {
+        let race = pair.race.as_ref().map(|race| (race.lasting_failure.is_none(), race.only_repeats_log));
+        let mut differences = pair.race.iter().flat_map(|race| &race.differences);
+        let only_repeats_rows = differences.all(|difference| difference.kind == RowDifferenceKind::ExtraRow);
+        (race.is_none(), race, pair.outcome, only_repeats_rows)
+    });
+
+    let gate = report.gate.get_or_insert_default();
+    let mut released = ReleasedForms::new();
+    for TriedPair { pair, released_forms, .. } in &mut pairs {
+        let counts = pair.outcome == PairOutcome::WrongData || fail_on <= Severity::Medium;
+        let Some(race) = pair.race.as_ref().filter(|_| counts) else { continue };
+
+        let tables: BTreeSet<&str> = race.differences.iter().map(|difference| difference.table.as_str()).collect();
+        gate.expectations.push(expectation(pair, Vec::from_iter(tables).join(", ")));
+        released.entry(pair.fingerprint.clone()).or_default().append(released_forms);
+    }
+
+    let routes = outcomes_of_routes(&pairs);
+    let coverage = coverage(&routes, &pairs);
+    if coverage.is_sufficient() && gate.expectations.is_empty() {
+        let decided = pairs.iter().filter(|tried| is_decided(tried.pair.outcome)).count();
+        let summary = format!("no wrong data in {}", counted(decided as u64, "pair"));
+        gate.expectations.push(Expectation::without_race(PLACE, summary));
+    }
+
+    let undecided: Vec<&str> =
+        routes.iter().filter(|(_, outcome)| !is_decided(**outcome)).map(|(route, _)| *route).collect();
+    if coverage.is_sufficient() && !undecided.is_empty() {
+        let message = format!("these routes are undecided: {}", undecided.join(", "));
+        gate.warnings.push(Warning { place: PLACE.to_owned(), message });
+    }
+
+    // Without a pair, the caller knows the reason.
+    if !pairs.is_empty() {
+        gate.cover(PLACE, coverage);
+    }
+    report.pairs = Some(pairs.into_iter().map(|tried| tried.pair).collect());
+    released
+}
+
+/// `harmed` names the tables with wrong data.
+pub(crate) fn expectation(pair: &ProvokedPair, harmed: String) -> Expectation {
+    // The title goes into the baseline, also with `--show-values`.
+    let mut public = pair.clone();
+    public.requests = public.requests.map(|name| without_secrets(&name));
+
+    Expectation {
+        name: pair.outcome.id().to_owned(),
+        expression: harmed,
+        exemplars: pair.requests.iter().map(|name| SpanRef { operation: name.clone(), ..SpanRef::default() }).collect(),
+        fingerprint: pair.fingerprint.clone(),
+        ..Expectation::explained(ExpectationKind::Provoked, Answer::Violated, vec![public.title()])
+    }
+}
+
+fn is_decided(outcome: PairOutcome) -> bool {
+    outcome == PairOutcome::Serializable || PairOutcome::RACES.contains(&outcome)
+}
+
+/// A race decides a route. Otherwise its requests with themselves do, if they were planned: a pass beside an unrelated request says
+/// little.
+fn outcomes_of_routes(pairs: &[TriedPair]) -> BTreeMap<&str, PairOutcome> {
+    let mut ranked: Vec<&TriedPair> = pairs.iter().collect();
+    ranked.order_by_key(|TriedPair { pair, .. }| (pair.race.is_none(), !pair.is_twice, pair.outcome));
+
+    let mut outcomes = BTreeMap::new();
+    for tried in ranked {
+        for route in &tried.routes {
+            outcomes.entry(route.as_str()).or_insert(tried.pair.outcome);
+        }
+    }
+    outcomes
+}
+
+/// A pass needs more than half of the routes.
+fn coverage(routes: &BTreeMap<&str, PairOutcome>, pairs: &[TriedPair]) -> Coverage {
+    let decided = routes.values().filter(|outcome| is_decided(**outcome)).count();
+    let effect = if decided * 2 > routes.len() { OmissionEffect::Named } else { OmissionEffect::Unknown };
+
+    let mut coverage = Coverage::given(Judge::Routes, routes.len() as u64).decided(decided as u64);
+    for outcome in PairOutcome::ALL.into_iter().filter(|outcome| !is_decided(*outcome)) {
+        let count = routes.values().filter(|own| **own == outcome).count();
+        coverage.omit(count as u64, &outcome.id().replace('-', " "), effect);
+    }
+
+    let of_decided = pairs.iter().filter(|tried| tried.routes.iter().all(|route| is_decided(routes[route.as_str()])));
+    coverage.name(of_decided.filter(|tried| !is_decided(tried.pair.outcome)).count() as u64, "pair", "undecided");
+
+    let decided_pairs = pairs.iter().filter(|tried| is_decided(tried.pair.outcome));
+    let noise: BTreeSet<&str> = decided_pairs.flat_map(|tried| &tried.noise).map(String::as_str).collect();
+    if !noise.is_empty() {
+        coverage.note(format!("too noisy to compare: {}", Vec::from_iter(noise).join(", ")), OmissionEffect::Named);
+    }
+    coverage
+}

@@ -1,0 +1,112 @@
+//! Applications with readers, with state in memory, or with one URL for all operations.
+
+use super::application::{Application, Reply, Sql, Workers};
+use super::{Database, Ending, Recorder};
+use causet::probe::connection::SqlFailure;
+use std::sync::atomic::{AtomicU32, Ordering};
+
+fn handle(sql: &mut Sql, line: &str, calls: &AtomicU32) -> Result<Reply, SqlFailure> {
+    let statement = match line {
+        "GET /total" => return Ok(Reply::Text(format!("{{\"total\": {}}}", sql.number("SELECT sum(n) FROM item")?))),
+        "POST /transfer" => {
+            sql.rows("UPDATE item SET n = n - 5 WHERE id = 1")?;
+            "UPDATE item SET n = n + 5 WHERE id = 2"
+        }
+        // The limit is reached just when the serial orders are done.
+        "POST /limited" if calls.fetch_add(1, Ordering::Relaxed) > 9 => return Ok(Reply::Status(429)),
+        "POST /remove" => {
+            if sql.number("SELECT count(*) FROM page")? == 0 {
+                return Ok(Reply::Status(if sql.number("SELECT min(n) FROM item")? < 49 { 500 } else { 404 }));
+            }
+            sql.rows("INSERT INTO log VALUES ('removed')")?;
+            let pages = sql.number("SELECT count(*) FROM page")?;
+            sql.rows(&format!("UPDATE item SET n = n - {pages} WHERE id = 1"))?;
+            "DELETE FROM page"
+        }
+        _ => &format!("UPDATE item SET n = {} + 1 WHERE id = 1", sql.number("SELECT n FROM item WHERE id = 1")?),
+    };
+    sql.rows(statement).map(|_| Reply::Status(200))
+}
+
+struct Site {
+    database: Database,
+    application: Application,
+}
+
+impl Site {
+    fn open() -> Option<Self> {
+        let database = Database::postgres()?;
+        database.connect().run(
+            "CREATE TABLE item (id int PRIMARY KEY, n int); INSERT INTO item VALUES (1, 50), (2, 50);
+            CREATE TABLE page AS SELECT 1 AS id; CREATE TABLE log (action text)",
+        );
+
+        let calls = AtomicU32::new(0);
+        let application =
+            Application::start(&database, Workers::Many, move |sql, request, _| handle(sql, &request.line, &calls));
+        Some(Self { database, application })
+    }
+
+    fn provoke(&self, options: &[&str], requests: &[&str], body: &str) -> Ending {
+        let recorder = Recorder::start(self.database.provoke(&self.application).args(options));
+        for request in requests {
+            recorder.send(request, body);
+        }
+        recorder.finish()
+    }
+
+    fn file(&self, name: &str) -> std::path::PathBuf {
+        super::folder(&self.application.port.to_string()).join(name)
+    }
+}
+
+#[test]
+fn a_reader_sees_half_of_a_transfer() {
+    let Some(site) = Site::open() else { return };
+    let requests = ["POST /transfer", "GET /total"];
+    site.provoke(&[], &requests, "")
+        .expect(0, "wrong response: POST /transfer with GET /total")
+        .expect(0, "one transaction");
+    site.provoke(&["--fail-on=medium", "--show-values"], &requests, "")
+        .expect(1, "is `95`; one after the other it is `100`");
+}
+
+#[test]
+fn a_rate_limit_gives_no_pass() {
+    let Some(site) = Site::open() else { return };
+    site.provoke(&["--nearby=0"], &["POST /transfer", "POST /limited"], "")
+        .expect(3, "a later serial replay got 429 instead of 200")
+        .expect(3, "1 of 2 routes decided");
+}
+
+#[test]
+fn the_worst_harm_comes_first_and_its_earlier_form_stays_accepted() {
+    let Some(site) = Site::open() else { return };
+    let pairs = site.provoke(&["--nearby=0", "--json"], &["POST /count", "POST /transfer"], "").pairs();
+    assert!(pairs[0]["race"]["lasting_failure"].is_null(), "{pairs:#?}");
+    let pairs = site.provoke(&["--nearby=0", "--json"], &["POST /remove", "POST /count"], "").pairs();
+    assert_eq!(pairs[0]["race"]["lasting_failure"], "POST /remove", "{pairs:#?}");
+
+    std::fs::write(site.file("causet.toml"), "[[suppress]]\nrule = 'wrong-data'\nobject = 'log'\nreason = 'a log'\n")
+        .unwrap();
+    site.provoke(&[], &["POST /remove"], "")
+        .expect(0, "twice at once (item, log) by an earlier name or with other tables");
+}
+
+#[test]
+fn each_operation_is_accepted_by_itself() {
+    let Some(site) = Site::open() else { return };
+    let call = |options: &[&str], name: &str| {
+        site.provoke(options, &["POST /api"], &format!("{{\"operationName\": \"{name}\"}}"))
+    };
+
+    // Without an operation, the entry is that of 0.1.4.
+    call(&["--update-baseline"], "").expect(0, "added 1 race");
+    call(&[], "view").expect(0, "update it with --update-baseline");
+    call(&["--update-baseline", "--pair", "POST /api view"], "view").expect(0, "added 1 race");
+    call(&["--pair", "POST /api"], "deposit").expect(1, "wrong data: POST /api deposit, twice at once");
+
+    site.provoke(&["--update-baseline", "--show-values"], &["POST /ann@example.com"], "").expect(0, "added 1 race");
+    let baseline = std::fs::read_to_string(site.file("causet-baseline.json")).unwrap();
+    assert!(baseline.contains("POST /{address}") && !baseline.contains("example"), "{baseline}");
+}
