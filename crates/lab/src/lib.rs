@@ -8,6 +8,8 @@
 #[macro_use]
 extern crate causet_report;
 
+#[doc(hidden)]
+pub mod breaches;
 mod causes;
 pub mod diagnosis;
 mod experiment;

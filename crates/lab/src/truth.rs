@@ -61,6 +61,18 @@ pub fn parse(text: &str) -> Result<Truth, String> {
     Ok(truth)
 }
 
+/// Whether a `truth.json` can be read, and lists a step that violated an invariant.
+#[doc(hidden)]
+pub fn has_breaches(path: &Path) -> bool {
+    #[derive(Deserialize)]
+    struct Breaches {
+        breaches: Vec<serde::de::IgnoredAny>,
+    }
+
+    let file = std::fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<Breaches>(&bytes).ok());
+    file.is_some_and(|file| !file.breaches.is_empty())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

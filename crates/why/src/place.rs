@@ -42,6 +42,8 @@ pub(super) enum Place<'c> {
     ShownEarly,
     /// The node that answered was behind, and others had it.
     Behind,
+    /// This server went on in the place of the one that had ordered it, and without it.
+    Handover(Party),
     /// The node that answered had it.
     Held,
     /// Another node had it, did not pass it on, and itself answered this read without it.
@@ -65,6 +67,7 @@ impl Place<'_> {
             Self::Crash(..) => Mechanism::LostInRestart,
             Self::Undelivered(_) | Self::Shortfall(..) => Mechanism::NeverDelivered,
             Self::Held | Self::Dropped(_) => Mechanism::WrongLocalState,
+            Self::Handover(_) => Mechanism::LostInHandover,
             Self::Torn => Mechanism::BrokenTransaction,
             Self::Unseen => Mechanism::Unknown,
         }

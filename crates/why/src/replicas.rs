@@ -8,6 +8,7 @@ use super::disturbances::Disturbance;
 use super::execution::{EventId, Party};
 use super::place::{Ending, Place, at};
 use super::route::Route;
+use super::succession::Succession;
 use super::trail::{Holding, Trail};
 use super::values::shows;
 use crate::outcome::Confidence::{self, High, Low, Medium};
@@ -44,9 +45,12 @@ pub(super) fn ending<'c>(clues: &'c Clues<'c>) -> Option<Ending<'c>> {
         return way.on_the_network();
     }
     if anomaly.is_transactional {
-        return way.in_transaction();
+        return way.in_commit().or_else(|| way.in_transaction()).or_else(|| way.at_lagging_copy());
     }
-    way.at_acknowledgment().or_else(|| way.at_answer())
+    way.at_acknowledgment()
+        .or_else(|| way.at_answer())
+        .or_else(|| way.at_lagging_copy())
+        .or_else(|| way.between_quorums())
 }
 
 /// No single write is missing.
@@ -232,6 +236,87 @@ impl<'c> Way<'c> {
         };
         let reads = (0..history.len()).filter(|_| trail.written.accumulates).filter(lacks_it).take(MAX_READS);
         reads.filter_map(|id| Route::of(history, execution, id, true)).find(is_of_holder)
+    }
+
+    /// A transaction happened in part, and one of its servers crashed before its outcome can have reached all of them.
+    fn in_commit(&self) -> Option<Ending<'c>> {
+        let clues = self.clues;
+        let trail = clues.trail.as_ref().filter(|_| clues.anomaly.halved.is_some())?;
+        let crash = clues
+            .restarts(clues.execution.time(self.write.begin))
+            .find(|crash| trail.at(crash.nodes[0], crash.event).is_some() && clues.is_fresh(self.write, crash.start))?;
+        Some(self.at(Place::Crash(crash, None), None, Low))
+    }
+
+    /// One server answered a session or a transaction alone, from an older state. The client may have asked for that state, so no
+    /// node is named.
+    fn at_lagging_copy(&self) -> Option<Ending<'c>> {
+        let clues = self.clues;
+        let is_old =
+            clues.anomaly.is_read && clues.anomaly.obstacle.is_some() && clues.anomaly.is_lasting != Some(true);
+        (is_old && clues.wrong.is_local() && clues.servers() > 1).then(|| self.at(Place::Behind, None, Low))
+    }
+
+    /// No server acted alone. Replication rests on a server that takes part in both the write and the result, so this asks what
+    /// became of that overlap: there was none, it restarted, a successor passed it over, or it had the value and did not use it.
+    ///
+    /// The servers' decisions carry no value, so the answer has low confidence and names no node. It needs recorded writes to disk,
+    /// since a server may have rejected a value that it only received.
+    fn between_quorums(&self) -> Option<Ending<'c>> {
+        let clues = self.clues;
+        let trail =
+            clues.trail.as_ref().filter(|trail| trail.has_disks() && clues.shared.is_empty() && clues.servers() > 1)?;
+        let found = |place| Some(self.at(place, None, Low));
+        let replicas = clues.replicas();
+        let keepers = trail.keepers(clues.wrong.decision());
+        let overlap: Vec<Party> = clues.wrong.witnesses.iter().copied().filter(|node| keepers.contains(node)).collect();
+
+        if overlap.is_empty() && clues.anomaly.is_of_own_order {
+            return found(Place::Behind);
+        }
+        let confirmed = clues.confirmers(self.write).len();
+        if 2 * confirmed <= replicas && clues.is_earlier(self.write) && !clues.anomaly.is_of_own_order {
+            return found(Place::TooFew(confirmed, replicas));
+        }
+
+        // A server that decides against a value from before its restart has lost it, even if it hears of it again.
+        let own_restart =
+            self.restarts(self.answering).find(|crash| trail.keepers(crash.event).contains(&self.answering));
+        if let Some(crash) = own_restart.filter(|_| clues.is_rival()) {
+            return found(Place::Crash(crash, None));
+        }
+
+        let Succession { has_leader, successor } = Succession::of(clues, trail);
+        let has_survived = clues.anomaly.shown_again.is_some();
+        let intact: Vec<Party> = keepers.iter().copied().filter(|node| self.forgetting(*node).is_none()).collect();
+        let is_forgotten = if has_leader && !clues.is_rival() {
+            // A restart does not explain why a server with the value on its disk followed a leader without it.
+            let is_passed_over = !keepers.contains(&self.answering)
+                && trail.holdings.iter().any(|of| of.durable.is_some() && overlap.contains(&of.node));
+            !has_survived && !is_passed_over && overlap.iter().all(|node| !intact.contains(node))
+        } else {
+            2 * intact.len() <= replicas
+        };
+        if is_forgotten && let Some(crash) = overlap.iter().find_map(|node| self.forgetting(*node)) {
+            return found(Place::Crash(crash, None));
+        }
+
+        let has_kept = keepers.contains(&self.answering);
+        let never_got_it = trail.at(self.answering, EventId::MAX).is_none();
+        let is_other = self.write.server != Some(self.answering);
+        // A result with a hole in it is no earlier state.
+        let is_only_old = has_survived && clues.anomaly.obstacle.is_some();
+        match successor {
+            Some(next) if !has_survived => found(Place::Handover(next)),
+            _ if clues.is_rival() && is_other => found(Place::Handover(self.answering)),
+            _ if clues.is_rival() => None,
+            _ if has_leader && is_other && !has_kept && (never_got_it || !has_survived) => {
+                found(Place::Handover(self.answering))
+            }
+            _ if has_leader && is_only_old && (!has_kept || successor == Some(self.answering)) => found(Place::Behind),
+            _ if overlap.is_empty() => None,
+            _ => found(Place::Held),
+        }
     }
 
     /// A result that is only old may come from an early acknowledgment as well as from an old snapshot.

@@ -88,6 +88,7 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
         confidence: ending.confidence,
         basis: execution.basis,
         summary: teller.summary(ending),
+        misstep: teller.misstep(ending),
         steps: lines.into_iter().map(step).collect(),
         excerpt
     })

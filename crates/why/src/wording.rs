@@ -189,7 +189,7 @@ impl Teller<'_> {
         self.at(access.request, text)
     }
 
-    fn stored(&self, access: &Access) -> String {
+    pub(super) fn stored(&self, access: &Access) -> String {
         format!("key {} of {}", short(&access.key), self.execution.name(access.service))
     }
 
@@ -334,6 +334,7 @@ impl Teller<'_> {
                     "{writing} acknowledged {write} when it can have known of only {confirmed} of {replicas} copies"
                 )
             }
+            Place::Handover(next) => format!("{} took over, and went on without {value}", self.execution.name(next)),
             Place::Behind if clues.wrong.is_local() => {
                 format!("{answering} answered from its own copy, without {value}")
             }

@@ -67,8 +67,10 @@ fn stale_read() -> Result<Vec<String>, String> {
         example.because.retain(|step| step.kind == "refused");
         example.faults.clear();
     }
+    report.why_invariants.clear();
     for why in &mut report.why {
         why.written_at = None;
+        why.misstep = None;
         why.answered_by = None;
         why.fault_between = None;
         why.steps.iter_mut().for_each(|step| step.span_id = None);

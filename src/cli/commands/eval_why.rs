@@ -4,7 +4,7 @@ use crate::algorithms;
 use crate::cli::exit;
 use crate::cli::output::print;
 use crate::lab::diagnosis::{self, DiagnosedRun, Marks, TrueAnswers};
-use crate::lab::{Experiment, files};
+use crate::lab::{Experiment, breaches, files};
 use crate::node::{Mutant, System};
 use crate::pipeline::{self, Context, Done};
 use crate::report::{self, Look};
@@ -78,6 +78,8 @@ struct Scored {
     truth: TrueAnswers,
     whys: [Why; 2],
     marks: [Marks; 2],
+    /// The explanations after the violated invariants have been added, which traces do not have.
+    with_invariants: [Why; 2],
 }
 
 /// Something that holds for a run and one of its explanations.
@@ -159,7 +161,11 @@ fn score(experiment: &Experiment, bug: &'static Mutant, args: &Arguments) -> Res
     };
     let whys = pipeline::explain_sealed(&run, args.out.as_ref().map(|folder| folder.join(&file)).as_deref())?;
     let marks = [0, 1].map(|at| diagnosis::marks(&whys[at], mechanism, &truth));
-    Ok(Some(Scored { name, bug, mechanism, truth, whys, marks }))
+    let mut with_invariants = whys.clone();
+    if let Some(record) = &run.run.observed.record {
+        with_invariants.iter_mut().for_each(|why| breaches::add_breach(record, why));
+    }
+    Ok(Some(Scored { name, bug, mechanism, truth, whys, marks, with_invariants }))
 }
 
 /// The truth in a file, if it is about this violation; else it is computed and written there.
@@ -225,6 +231,13 @@ fn table(text: &mut String, title: &str, runs: &[&Scored]) {
     let is_among_many: Test<'_> = &|run, _| run.truth.chance_of_fault().is_some_and(|chance| chance <= MANY);
     row("fault, if at most 35 % of them are needed", is_among_many, fault, &[latest, any_fault]);
     row("no fault named, if none is needed", &|run, _| run.truth.chance_of_fault().is_none(), fault, &[]);
+    row("a step is named", &|_, _| true, &|run, at| run.whys[at].misstep.is_some(), &[]);
+    let has_step: Test<'_> = &|run, at| run.with_invariants[at].misstep.is_some();
+    let is_at_node: Test<'_> =
+        &|run, at| run.with_invariants[at].misstep.as_ref().map(|found| &found.step.node) == run.truth.node.as_ref();
+    row("with invariants: a step is named", &|_, _| true, has_step, &[]);
+    row("with invariants: node of the step", &|run, at| has_node(run) && has_step(run, at), is_at_node, &[answering]);
+    row("with invariants: mechanism", &|_, _| true, &|run, at| run.with_invariants[at].mechanism == run.mechanism, &[]);
     for kind in Mechanism::ALL.into_iter().filter(|kind| count(kind) > 0) {
         row(&format!("mechanism `{}`", kind.id()), &|run, _| run.mechanism == kind, mechanism, &[]);
     }

@@ -1,9 +1,10 @@
-//! Finds the faults that the violation of a simulated run needs, by replaying the run without the others.
+//! Replays a simulated run, to find the steps that violated its invariants and the faults that its violation needs.
 
 use crate::algorithms;
 use crate::lab::diagnosis::DiagnosedRun;
-use crate::lab::files;
+use crate::lab::{Experiment, breaches, files, truth};
 use crate::pipeline::Context;
+use crate::sim::{Recording, simulate};
 use causet_checkers::history::History;
 use causet_report::outcome::{FaultWindow, RunExcerpt, Why};
 use std::path::Path;
@@ -24,12 +25,11 @@ pub(crate) fn add_needed_faults(
     whys: &mut [Why],
     context: &Context,
 ) -> Result<(), String> {
-    let path = file.with_file_name("run.toml");
-    let is_run = file.file_name().is_some_and(|name| name == "history.jsonl") && path.is_file() && !whys.is_empty();
-    let text = is_run.then(|| std::fs::read_to_string(&path).ok()).flatten();
-    let Some(text) = text.filter(|text| files::is_run_file(text) && context.stopped().is_none()) else { return Ok(()) };
-    let located = |problem: &str| format!("{}: {problem}", path.display());
-    let experiment = files::read_run_file(&text, algorithms::by_id).map_err(|problem| located(&problem))?;
+    if whys.is_empty() {
+        return Ok(());
+    }
+    let Some(experiment) = experiment_beside(file, context)? else { return Ok(()) };
+    let located = |problem: &str| in_run_file(file, problem);
     context.begin("replaying");
     let has_result =
         |time: u64| (0..history.len()).any(|id| history.time_ns(id).is_some_and(|(_, ret)| ret as u64 == time));
@@ -59,4 +59,41 @@ pub(crate) fn add_needed_faults(
     why.undisturbed = needed.is_empty();
     why.needed_faults = Some(needed);
     Ok(())
+}
+
+/// Gives the explanations of a simulated history the steps that violated invariants, and returns the explanation of the first such
+/// step. The run is repeated unchanged, because its files do not have the states of the servers.
+pub(crate) fn add_breaches(file: &Path, history: &History, whys: &mut [Why], context: &Context) -> Option<Why> {
+    // `add_needed_faults` reports a file that is unreadable, or of another run.
+    let experiment = experiment_beside(file, context).ok()??;
+    if !truth::has_breaches(&file.with_file_name("truth.json")) {
+        return None;
+    }
+
+    context.begin("replaying");
+    let observed = simulate(experiment.system, &experiment.config(Recording::Full)).observed;
+    let is_same_run = (0..history.len()).all(|id| {
+        history
+            .time_ns(id)
+            .is_some_and(|(call, _)| observed.performed.binary_search_by_key(&call, |of| of.call_ns as i64).is_ok())
+    });
+    let record = observed.record.filter(|_| is_same_run)?;
+
+    whys.iter_mut().for_each(|why| breaches::add_breach(&record, why));
+    breaches::explain_first(&record)
+}
+
+/// The experiment that wrote a history, if its `run.toml` is beside it.
+fn experiment_beside(file: &Path, context: &Context) -> Result<Option<Experiment>, String> {
+    let path = file.with_file_name("run.toml");
+    let is_run = file.file_name().is_some_and(|name| name == "history.jsonl") && path.is_file();
+    let text = is_run.then(|| std::fs::read_to_string(&path).ok()).flatten();
+    let Some(text) = text.filter(|text| files::is_run_file(text) && context.stopped().is_none()) else {
+        return Ok(None);
+    };
+    files::read_run_file(&text, algorithms::by_id).map(Some).map_err(|problem| in_run_file(file, &problem))
+}
+
+fn in_run_file(history: &Path, problem: &str) -> String {
+    format!("{}: {problem}", history.with_file_name("run.toml").display())
 }

@@ -66,7 +66,9 @@ impl Surroundings<'_> {
 
     pub(crate) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut Report) {
         let examples = examples_of(&report.results[checked.first_result..]);
-        let Some(input) = examples.first().map(|(result, _)| result.input.clone()) else { return };
+        let Some(input) = examples.first().map(|(result, _)| result.input.clone()) else {
+            return self.explain_invariant(checked, context, report);
+        };
         if context.stopped().is_some() {
             return warn(&input, Vec::new(), self.is_always, context, report);
         }
@@ -104,11 +106,25 @@ impl Surroundings<'_> {
             }
             if let Some((path, _)) = self.file.filter(|_| self.is_always) {
                 problems.extend(super::replays::add_needed_faults(path, checked.history, &mut found, context).err());
+                super::replays::add_breaches(path, checked.history, &mut found, context);
             }
             report.add_why(found);
             spans.filter(|_| given.is_none()).into_iter().for_each(|spans| context.exhibit_traces(spans, report));
         }
         warn(&input, problems, is_wanted, context, report);
+    }
+
+    /// A simulated run may violate an invariant although no client saw a wrong result. The verdict stays that of the history.
+    fn explain_invariant(&self, checked: &Checked<'_>, context: &Context, report: &mut Report) {
+        if let Some((path, _)) = self.file.filter(|_| self.is_always)
+            && let Some(result) = report.results.get(checked.first_result)
+            && let Some(mut why) = super::replays::add_breaches(path, checked.history, &mut [], context)
+        {
+            why.input.clone_from(&result.input);
+            let text = "the run violated an invariant; this verdict is only about its history";
+            report.remark(&why.input, RemarkKind::Warning, [text.to_owned()]);
+            report.why_invariants.push(why);
+        }
     }
 
     /// The journal in the folder of the history. An archive is read again only if it is known to have a Maelstrom run.

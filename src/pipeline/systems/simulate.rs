@@ -34,7 +34,8 @@ pub struct SimulateOptions {
     pub out: Option<PathBuf>,
 }
 
-/// Runs and checks an experiment. The explanations of its violations come from the history, the traces and the list of faults.
+/// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
+/// and the invariants.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
     let mut report = Report::new("simulate");
     let (smaller, run, judgement) = perform(experiment, options.shrink, context);
@@ -57,13 +58,22 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
     report
 }
 
-/// Explains the counterexamples of a run.
+/// Explains the counterexamples of a run, and the first violation of an invariant.
 pub(crate) fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &mut Report) {
     if report.results.iter().any(|result| !result.counterexamples.is_empty()) {
         let mut notes = Sidenotes::default();
         (notes.faults, notes.has_all_faults) = (files::windows(experiment.cluster(), run), true);
         let records = (&traces(experiment, run), &notes);
         explain_promises(experiment.system, &run.observed, records, context.stop(), report);
+    }
+
+    let Some(record) = &run.observed.record else { return };
+    report.why.iter_mut().for_each(|why| lab::breaches::add_breach(record, why));
+    if let Some(result) = report.results.iter().find(|result| result.property == "invariants")
+        && let Some(mut why) = lab::breaches::explain_first(record)
+    {
+        why.input.clone_from(&result.input);
+        report.why_invariants.push(why);
     }
 }
 

@@ -4,6 +4,7 @@ mod claims;
 mod injected;
 mod innocents;
 mod journals;
+mod missteps;
 mod rewritten;
 mod scripted;
 mod simulated;
@@ -168,7 +169,8 @@ fn the_method_knows_no_system_and_no_bug() {
     names.extend(
         ["raft", "paxos", "zab", "spanner", "heartbeat", "append-entries", "ballot", "vote"].map(str::to_owned),
     );
-    for file in fs::read_dir("crates/why/src").unwrap().map(|entry| entry.unwrap().path()) {
+    let files = ["crates/why/src", "crates/execution/src"].into_iter().flat_map(|folder| fs::read_dir(folder).unwrap());
+    for file in files.map(|entry| entry.unwrap().path()) {
         let text = fs::read_to_string(&file).unwrap().to_lowercase();
         let words: Vec<&str> = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').collect();
         assert_eq!(names.iter().find(|name| words.contains(&name.as_str())), None, "{}", file.display());

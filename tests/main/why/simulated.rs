@@ -80,11 +80,11 @@ fn no_more_is_claimed_than_the_records_show() {
         // A read acknowledges nothing.
         ("paxos", "read-not-completed", 69, Mechanism::UncommittedRead, None),
         // A voter restarted with the value on its disk.
-        ("zab", "no-history-check", 79, Mechanism::Unknown, None),
+        ("zab", "no-history-check", 79, Mechanism::LostInHandover, None),
         // An earlier read needs two writes, of which the wrong one has the first.
-        ("raft", "no-up-to-date-check", 40, Mechanism::Unknown, None),
+        ("raft", "no-up-to-date-check", 40, Mechanism::LostInHandover, None),
         // All servers restarted right after the acknowledgment, but the value was on two disks. The lost decision has no value.
-        ("two-phase", "decision-not-logged", 17, Mechanism::BrokenTransaction, None),
+        ("two-phase", "decision-not-logged", 17, Mechanism::LostInRestart, None),
         // Two servers that had the value restarted.
         ("two-phase", "vote-before-fsync", 85, Mechanism::LostInRestart, None),
     ] {
@@ -102,14 +102,18 @@ fn steps_are_where_and_when_they_say() {
         ("multi-paxos", "ack-before-chosen", 1, Mechanism::EarlyAck),
         ("zab", "no-dedup", 3, Mechanism::AppliedTwice),
         ("chain", "dirty-read", 11, Mechanism::UncommittedRead),
-        ("chain", "no-sequence-check", 20, Mechanism::Unknown),
+        ("chain", "no-sequence-check", 20, Mechanism::WrongLocalState),
     ] {
         let run = diagnosed(system, bug, seed);
         let record = run.run.observed.record.as_ref().unwrap();
         let whys = explain_sealed(&run, None).unwrap();
         assert_eq!(whys.each_ref().map(|why| why.basis), [WhyBasis::ExactEvents, WhyBasis::Spans]);
-        // Only values show that the write had too few copies when it was shown.
-        let without_values = if mechanism == Mechanism::UncommittedRead { Mechanism::Unknown } else { mechanism };
+        // Only values show that the write had too few copies when it was shown, or that a server had it.
+        let without_values = if matches!(mechanism, Mechanism::UncommittedRead | Mechanism::WrongLocalState) {
+            Mechanism::Unknown
+        } else {
+            mechanism
+        };
         for (why, mechanism) in whys.iter().zip([mechanism, without_values]) {
             assert_well_formed(why);
             assert_eq!(why.mechanism, mechanism, "{bug}: {}", texts(why));

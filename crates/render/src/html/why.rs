@@ -6,6 +6,7 @@ use super::parts::{Links, name, omitted, prose};
 use crate::markup::escape;
 use crate::numbers::clock;
 use crate::outcome::{FaultWindow, Report, Why, WhyStep};
+use crate::text::why::handler_step;
 use causet_checkers::order::Sort;
 
 /// Maximum number of explanations.
@@ -15,13 +16,14 @@ const SHORT_ID: usize = 6;
 
 /// The explanations in the order of their cards, so that both lists begin with the same violation.
 pub(super) fn in_order<'r>(report: &'r Report, cards: &[Card<'_>]) -> Vec<&'r Why> {
-    let mut whys: Vec<&Why> = report.why.iter().collect();
+    let mut whys: Vec<&Why> = report.why.iter().chain(&report.why_invariants).collect();
     whys.order_by_number(|why| cards.iter().position(|card| card.is_explained_by(why)).unwrap_or(usize::MAX));
     whys
 }
 
 pub(super) fn explanations(out: &mut String, report: &Report, cards: &[Card<'_>], links: Links<'_>, most: Most) {
-    let shown = EXPLANATIONS.min(most.cases).min(report.why.len());
+    let count = report.why.len() + report.why_invariants.len();
+    let shown = EXPLANATIONS.min(most.cases).min(count);
     for (why, number) in in_order(report, cards)[..shown].iter().zip(1..) {
         let open = if number == 1 { " open" } else { "" };
         put!(
@@ -29,7 +31,14 @@ pub(super) fn explanations(out: &mut String, report: &Report, cards: &[Card<'_>]
             "<details class=\"card why error\" id=\"why-{number}\"{open}><summary><h3>{}</h3>",
             prose(&why.summary)
         );
-        put!(out, "<p class=\"tags\">{}</p></summary>\n<div class=\"story\">\n<ol>", tags(why));
+        put!(out, "<p class=\"tags\">{}</p></summary>", tags(why));
+        if let Some(misstep) = &why.misstep {
+            put!(out, "<p><b>Step:</b> {}</p>", prose(&handler_step(&misstep.step)));
+            if let Some(earlier) = &misstep.against {
+                put!(out, "<p><b>Against:</b> {}</p>", prose(&handler_step(earlier)));
+            }
+        }
+        put!(out, "<div class=\"story\">\n<ol>");
         for (step, at) in why.steps.iter().zip(1..) {
             put!(
                 out,
@@ -45,7 +54,7 @@ pub(super) fn explanations(out: &mut String, report: &Report, cards: &[Card<'_>]
         }
         put!(out, "<a href=\"#why-{number}\">Link to this</a></p>\n</details>");
     }
-    omitted(out, shown, report.why.len());
+    omitted(out, shown, count);
 }
 
 fn tags(why: &Why) -> String {

@@ -244,6 +244,7 @@ fn results(out: &mut String, report: &Report, look: &Look) {
                 "    no span carries an operation (`causet.op.f`); [extract] in causet.toml derives operations from other spans"
             );
         }
+        why::of_invariant(out, report, result, look);
         if look.verbosity < 0 || result.counterexamples.is_empty() {
             continue;
         }

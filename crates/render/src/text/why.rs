@@ -2,7 +2,7 @@
 
 use crate::Look;
 use crate::numbers::clock;
-use crate::outcome::{FaultWindow, LiveRun, Mechanism, Why, WhyBasis};
+use crate::outcome::{CheckResult, FaultWindow, HandlerStep, LiveRun, Mechanism, Report, Why, WhyBasis};
 use crate::style::{BAD, DIM, HEAD, ODD};
 
 /// Later times are dates, not times since the start of a run.
@@ -10,8 +10,7 @@ const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;
 
 /// An explanation, with each line indented. A step names its trace unless that is the one of the span before.
 pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Look) {
-    let style = if why.mechanism == Mechanism::Unknown { ODD } else { BAD };
-    put!(out, "    {HEAD}why:{HEAD:#} {style}{}{style:#}: {}", why.mechanism.id(), why.summary);
+    headline(out, why);
     let fault = match &why.fault {
         Some(fault) => format!("fault: {}", window(fault)),
         None if why.undisturbed => "fault: none was needed".to_owned(),
@@ -31,6 +30,7 @@ pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Lo
         (None, None) => "node: unknown".to_owned(),
     };
     put!(out, "    {node}; {fault} {DIM}(confidence {}, from {basis}){DIM:#}", why.confidence.id());
+    misstep(out, why);
     let recorded = [
         why.written_at.as_ref().map(|server| format!("the write went to {server}")),
         why.answered_by.as_ref().map(|server| format!("served by {server}")),
@@ -54,6 +54,42 @@ pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Lo
         let span = step.span_id.as_ref().map_or_else(String::new, |id| format!("  {DIM}span {id}{trace}{DIM:#}"));
         put!(out, "    {number}. {DIM}{time}{DIM:#}{}{span}", step.text);
     }
+}
+
+/// The explanation of a violated invariant: below the result for invariants, or else below the first result of its input.
+pub(crate) fn of_invariant(out: &mut String, report: &Report, result: &CheckResult, look: &Look) {
+    let why = report.why_invariants.iter().find(|why| why.input == result.input);
+    let Some(why) = why.filter(|_| look.verbosity >= 0) else { return };
+    let results = report.results.iter().filter(|other| other.input == result.input);
+    if !results.min_by_key(|other| other.property != "invariants").is_some_and(|other| std::ptr::eq(other, result)) {
+        return;
+    }
+
+    if look.verbosity > 0 {
+        text(out, why, None, look);
+    } else {
+        headline(out, why);
+        misstep(out, why);
+    }
+}
+
+fn headline(out: &mut String, why: &Why) {
+    let style = if why.mechanism == Mechanism::Unknown { ODD } else { BAD };
+    put!(out, "    {HEAD}why:{HEAD:#} {style}{}{style:#}: {}", why.mechanism.id(), why.summary);
+}
+
+fn misstep(out: &mut String, why: &Why) {
+    let Some(misstep) = &why.misstep else { return };
+    put!(out, "    step: {}", handler_step(&misstep.step));
+    if let Some(earlier) = &misstep.against {
+        put!(out, "    against: {}", handler_step(earlier));
+    }
+}
+
+/// A step as a sentence: when, which server, in which handler, and what it did.
+pub(crate) fn handler_step(step: &HandlerStep) -> String {
+    let handler = step.handler.as_ref().map_or_else(String::new, |name| format!(", handling `{name}`,"));
+    format!("at {}, {}{handler} {}", moment(step.time_ns), step.node, step.text)
 }
 
 fn window(fault: &FaultWindow) -> String {

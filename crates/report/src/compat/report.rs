@@ -184,6 +184,9 @@ pub struct FullReport {
     /// Why the violations happened.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub why: Vec<Why>,
+    /// Why invariants were violated. Unlike the entries of `why`, these have no counterexample.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub why_invariants: Vec<Why>,
     #[serde(skip)]
     unreleased: Unreleased,
 }
@@ -266,7 +269,8 @@ mirror_sections!(
     span_events,
     span_nodes,
     span_attributes,
-    why
+    why,
+    why_invariants
 );
 
 impl FullReport {

@@ -107,6 +107,9 @@ pub struct Report {
     /// Why the violations happened.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub why: Vec<Why>,
+    /// Why invariants were violated. Unlike the entries of `why`, these have no counterexample.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub why_invariants: Vec<Why>,
 }
 
 impl Report {

@@ -6,13 +6,13 @@ use super::{Confidence, FaultWindow};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The explanation of one counterexample.
+/// The explanation of one counterexample, or of a violated invariant.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Why {
     /// The input, as in the result.
     pub input: String,
-    /// The fingerprint of the counterexample.
+    /// The fingerprint of the counterexample; empty for an invariant.
     pub fingerprint: String,
     /// What kind of mistake the system made.
     pub mechanism: Mechanism,
@@ -55,6 +55,39 @@ pub struct Why {
     /// is recorded.
     #[serde(default)]
     pub fault_between: Option<FaultWindow>,
+    /// The step of a server at which the run went wrong; null if the records show none.
+    #[serde(default)]
+    pub misstep: Option<Misstep>,
+}
+
+/// The step of a server at which a run went wrong. The defect may be in an earlier step that misled this server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Misstep {
+    /// The invariant that it violated; null if the step is inferred from traces.
+    pub invariant: Option<String>,
+    /// The step itself.
+    pub step: HandlerStep,
+    /// The earlier step that it contradicts; null if there is none, as when a server did not wait for a quorum.
+    pub against: Option<HandlerStep>,
+}
+
+/// What a server did while it handled one input.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct HandlerStep {
+    /// The server.
+    pub node: String,
+    /// The name of the message, timer or other input; null if the records have none.
+    pub handler: Option<String>,
+    /// What the server did, in plain words.
+    pub text: String,
+    /// When it happened.
+    pub time_ns: i64,
+    /// The span that shows it; null if there is none.
+    pub span_id: Option<String>,
+    /// The trace of that span.
+    pub trace_id: Option<String>,
 }
 
 /// A node that had the value which an explanation follows.

@@ -345,6 +345,10 @@ pub trait Watch<S>: Send + 'static {
         Ok(())
     }
 
+    /// Visits the earlier steps that this check, and each one inside it, can cite in a violation.
+    #[doc(hidden)]
+    fn precedents(&mut self, _visit: &mut dyn FnMut(&mut super::Precedents)) {}
+
     /// What the running servers still have to do before they have settled, for example a server that has not caught up.
     /// Called when all faults have healed and no operation is pending. If it never returns `None`, the run violates
     /// liveness.

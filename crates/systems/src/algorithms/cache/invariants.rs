@@ -3,7 +3,7 @@
 use super::{ABOUT, Server, Table};
 use crate::algorithms::common::{ExactlyOnce, Index};
 use crate::algorithms::raft;
-use crate::node::{Broken, NodeId, Note, Setup, Watch, broken};
+use crate::node::{Broken, NodeId, Note, Precedents, Setup, Watch, broken};
 use std::collections::BTreeMap;
 
 /// Checks all servers.
@@ -16,6 +16,7 @@ pub struct Invariants {
     /// the first time counts.
     reads: BTreeMap<(NodeId, u16, u64), Index>,
     executed: ExactlyOnce,
+    precedents: Precedents,
 }
 
 impl Invariants {
@@ -26,6 +27,7 @@ impl Invariants {
             applied: 0,
             reads: BTreeMap::new(),
             executed: ExactlyOnce::default(),
+            precedents: Precedents::default(),
         }
     }
 
@@ -40,10 +42,12 @@ impl Invariants {
                 let detail = format!(
                     "server {node} answered a read as of entry {index}, after entry {applied} had been applied elsewhere"
                 );
+                self.precedents.cite(("applied", applied));
                 return broken("fresh-reads", detail);
             }
         }
         self.applied = self.applied.max(index);
+        self.precedents.first(("applied", index), format_args!("applied entry {index}"));
         Ok(())
     }
 }
@@ -68,6 +72,12 @@ impl Watch<Server> for Invariants {
 
     fn noted(&mut self, node: NodeId, note: &Note) -> Result<(), Broken> {
         note.nested(super::LOG).map_or(Ok(()), |note| self.raft.noted(node, &note)).map_err(raft::of_the_log)
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        visit(&mut self.executed.precedents);
+        self.raft.precedents(visit);
     }
 
     fn unsettled(&self, live: &[(NodeId, &Server)]) -> Option<String> {

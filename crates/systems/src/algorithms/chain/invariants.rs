@@ -3,7 +3,7 @@
 use super::super::common::{Applied, Command, ExactlyOnce};
 use super::Server;
 use super::configuration::Configuration;
-use crate::node::{Broken, NodeId, Watch, broken};
+use crate::node::{Broken, NodeId, Precedents, Watch, broken};
 use std::collections::BTreeMap;
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -21,6 +21,7 @@ pub struct Invariants {
     last: BTreeMap<NodeId, u64>,
     chains: BTreeMap<u64, Configuration>,
     once: ExactlyOnce,
+    precedents: Precedents,
 }
 
 impl Watch<Server> for Invariants {
@@ -31,7 +32,9 @@ impl Watch<Server> for Invariants {
         }
         let config = &server.config;
         let chain = self.chains.entry(config.epoch).or_insert_with(|| config.clone());
+        self.precedents.first(("epoch", config.epoch), format_args!("adopted the chain of epoch {}", config.epoch));
         if chain != config {
+            self.precedents.cite(("epoch", config.epoch));
             return broken("one-chain", format!("epoch {} has the chains {chain:?} and {config:?}", config.epoch));
         }
         for (number, command, applied) in &server.committed {
@@ -39,8 +42,10 @@ impl Watch<Server> for Invariants {
             let lacks = |server: &NodeId| self.last.get(server).is_some_and(|last| last < number);
             let other = config.path().find(lacks).filter(|_| !self.committed.contains_key(number));
             let first = self.committed.entry(*number).or_insert_with(|| command.clone());
+            self.precedents.first(("commit", number), format_args!("committed update {number}"));
             if first != command {
                 let detail = format!("update {number} is {:?} and {:?}", first.change, command.change);
+                self.precedents.cite(("commit", number));
                 return broken("agreement", detail);
             }
             if let Some(other) = other {
@@ -52,6 +57,11 @@ impl Watch<Server> for Invariants {
             }
         }
         Ok(())
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        visit(&mut self.once.precedents);
     }
 
     fn unsettled(&self, live: &[(NodeId, &Server)]) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Bookkeeping for the invariants of systems with a log: which disks have an entry, and which entries are committed.
 
 use super::log::{Index, Log, Payload, Term};
-use crate::node::NodeId;
+use crate::node::{NodeId, Precedents};
 use std::collections::{BTreeMap, BTreeSet};
 
 static NOBODY: BTreeSet<NodeId> = BTreeSet::new();
@@ -15,6 +15,8 @@ pub struct Agreement {
     committed: BTreeMap<Index, (Term, Term)>,
     /// By server: the last index that it has committed, and the last one on its disk.
     seen: BTreeMap<NodeId, (Index, Index)>,
+    /// By index: the step that first committed it.
+    pub(crate) precedents: Precedents,
 }
 
 impl Agreement {
@@ -52,7 +54,9 @@ impl Agreement {
         for index in from..=commit {
             let Some(term) = log.term(index) else { continue };
             let (first, _) = *self.committed.entry(index).or_insert((term, when));
+            self.precedents.first(index, format_args!("committed entry {index}"));
             if first != term {
+                self.precedents.cite(index);
                 return Err((index, first, term));
             }
         }

@@ -3,7 +3,7 @@
 
 use super::client::{ClientMessage, Reply, Result};
 use super::machine::{Applied, Command, Request, StateMachine, Store};
-use crate::node::{Broken, ClientOperation, Cluster, Effects, NodeId, Random, SpanToken, broken};
+use crate::node::{Broken, ClientOperation, Cluster, Effects, NodeId, Precedents, Random, SpanToken, broken};
 use causet_checkers::history::Value;
 use std::collections::BTreeMap;
 
@@ -98,7 +98,11 @@ pub fn perform<S: StateMachine>(
 
 /// The invariant that no request is performed at two positions of the log.
 #[derive(Debug, Default)]
-pub struct ExactlyOnce(BTreeMap<(u16, u64), u64>);
+pub struct ExactlyOnce {
+    /// By client and sequence number.
+    positions: BTreeMap<(u16, u64), u64>,
+    pub(crate) precedents: Precedents,
+}
 
 impl ExactlyOnce {
     /// Its name and meaning, for [`crate::node::SystemInfo::invariants`].
@@ -111,9 +115,11 @@ impl ExactlyOnce {
     /// A request was performed before at another position.
     pub fn check(&mut self, executed: &[Executed]) -> std::result::Result<(), Broken> {
         for (at, client, sequence) in executed {
-            let first = *self.0.entry((*client, *sequence)).or_insert(*at);
+            let first = *self.positions.entry((*client, *sequence)).or_insert(*at);
+            self.precedents.first((client, sequence), format_args!("performed request {sequence} at position {at}"));
             if first != *at {
                 let detail = format!("request {sequence} of a client was performed at {first} and at {at}");
+                self.precedents.cite((client, sequence));
                 return broken(Self::ENTRY.0, detail);
             }
         }

@@ -2,7 +2,7 @@
 
 use super::{Answer, Change, Checksum, ChunkId, Event, NAMES, Names, Server, copies, fewest, raft};
 use crate::algorithms::common::Index;
-use crate::node::{Broken, Cluster, NodeId, Note, Setup, Watch, broken};
+use crate::node::{Broken, Cluster, NodeId, Note, Precedents, Setup, Watch, broken};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -21,6 +21,7 @@ pub struct Invariants {
     content: BTreeMap<ChunkId, Checksum>,
     /// The last index that any server has applied.
     applied: Index,
+    precedents: Precedents,
 }
 
 impl Invariants {
@@ -32,6 +33,7 @@ impl Invariants {
             disks: BTreeMap::new(),
             content: BTreeMap::new(),
             applied: 0,
+            precedents: Precedents::default(),
         }
     }
 
@@ -39,6 +41,7 @@ impl Invariants {
         let (id, content) = match event {
             Event::Collected(id) => {
                 self.disks.entry(*id).or_default().remove(&node);
+                self.precedents.latest(("collected", id), format_args!("deleted chunk {} as garbage", id.1));
                 return Ok(());
             }
             Event::Stored(id, content) => {
@@ -47,9 +50,11 @@ impl Invariants {
             }
             Event::Sent(id, content) => (id, content),
         };
+        self.precedents.first(("content", id), format_args!("stored the first copy of chunk {}", id.1));
         if *self.content.entry(*id).or_insert(*content) != *content {
             let (server, client) = (self.cluster.name(node), self.cluster.name(NodeId(id.0)));
             let detail = format!("{server} has other bytes in chunk {} of {client} than {client} wrote", id.1);
+            self.precedents.cite(("content", id));
             return broken("intact-chunks", detail);
         }
         Ok(())
@@ -64,6 +69,7 @@ impl Invariants {
                 if disks < fewest(self.copies) {
                     let detail =
                         format!("entry {index} commits a version of {name} with a chunk that {disks} disks have");
+                    self.precedents.cite(("collected", id));
                     return broken("enough-copies", detail);
                 }
             }
@@ -82,6 +88,11 @@ impl Watch<Server> for Invariants {
 
     fn noted(&mut self, node: NodeId, note: &Note) -> Result<(), Broken> {
         note.nested(NAMES).map_or(Ok(()), |note| self.raft.noted(node, &note)).map_err(raft::of_the_log)
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        self.raft.precedents(visit);
     }
 
     fn unsettled(&self, live: &[(NodeId, &Server)]) -> Option<String> {

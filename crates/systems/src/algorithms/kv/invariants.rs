@@ -2,7 +2,7 @@
 
 use super::version::{Content, Seen, Stamp, Versions};
 use super::{Event, Server};
-use crate::node::{Broken, NodeId, Watch, broken};
+use crate::node::{Broken, NodeId, Precedents, Watch, broken};
 use std::collections::BTreeMap;
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -28,6 +28,7 @@ pub struct Invariants {
     complete: BTreeMap<String, Seen>,
     /// By job: what was complete when it began.
     begun: BTreeMap<(NodeId, u64), Seen>,
+    precedents: Precedents,
 }
 
 impl Invariants {
@@ -47,7 +48,10 @@ impl Invariants {
     fn changed(&mut self, node: NodeId, key: &str, hint: bool, now: &Versions) -> Result<(), Broken> {
         for version in &now.0 {
             let known = self.values.entry((key.to_owned(), version.stamp)).or_insert_with(|| version.content.clone());
+            self.precedents
+                .first(("stamp", key, version.stamp), format_args!("stored another value of {key} with that stamp"));
             if *known != version.content {
+                self.precedents.cite(("stamp", key, version.stamp));
                 return broken("one-value-per-stamp", format!("{key} has two values with the same stamp"));
             }
         }
@@ -55,9 +59,11 @@ impl Invariants {
             let seen = now.seen();
             let held = self.held.entry((node, key.to_owned())).or_default();
             if !seen.covers(held) {
+                self.precedents.cite(("held", node, key));
                 return broken("no-going-back", format!("server {node} replaced {key} by an older version"));
             }
             *held = seen;
+            self.precedents.latest(("held", node, key), format_args!("stored a newer version of {key}"));
         }
         Ok(())
     }
@@ -70,6 +76,7 @@ impl Invariants {
                 return broken("session-token", format!("a read of {key} lacks what its client has seen"));
             }
             if *strict && !found.covers(&floor) {
+                self.precedents.cite(("complete", key));
                 return broken("fresh-reads", format!("a read of {key} returned an older version than was complete"));
             }
         }
@@ -81,7 +88,12 @@ impl Invariants {
             return broken("enough-copies", detail);
         }
         if *strict && *copies > 0 {
-            self.complete.entry(key.clone()).or_default().join(found);
+            let complete = self.complete.entry(key.clone()).or_default();
+            if !complete.covers(found) {
+                self.precedents
+                    .latest(("complete", key), format_args!("completed an operation with a newer version of {key}"));
+            }
+            complete.join(found);
         }
         Ok(())
     }
@@ -107,6 +119,10 @@ impl Watch<Server> for Invariants {
             }
         }
         Ok(())
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
     }
 
     /// All replicas of a key have the same versions, and no hint is left.

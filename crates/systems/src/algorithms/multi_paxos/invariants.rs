@@ -2,7 +2,7 @@
 
 use super::{Ballot, Command, Options, Role, Server, Slot, SlotValue};
 use crate::algorithms::common::{ExactlyOnce, Kv, StateMachine};
-use crate::node::{Broken, Field, NodeId, Note, Quorum, Setup, Watch, broken};
+use crate::node::{Broken, Field, NodeId, Note, Precedents, Quorum, Setup, Watch, broken};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -38,6 +38,7 @@ pub struct Invariants<S: StateMachine = Kv> {
     stored: BTreeMap<(Slot, Ballot), BTreeSet<NodeId>>,
     executed: ExactlyOnce,
     prefix: BTreeMap<NodeId, Slot>,
+    precedents: Precedents,
 }
 
 impl<S: StateMachine> Invariants<S> {
@@ -51,10 +52,12 @@ impl<S: StateMachine> Invariants<S> {
     }
 
     fn agreement(&mut self, node: NodeId, slot: Slot, value: &SlotValue<S>) -> Result<(), Broken> {
+        self.precedents.first(("chosen", slot), format_args!("learned the value of slot {slot}"));
         let first = self.agreed.entry(slot).or_insert_with(|| value.clone());
         if first != value {
             let (first, then) = (in_words(first), in_words(value));
             let detail = format!("slot {slot} was decided as {first} and, by server {node}, as {then}");
+            self.precedents.cite(("chosen", slot));
             return broken("agreement", detail);
         }
         if let SlotValue::Members(config) = value {
@@ -66,10 +69,15 @@ impl<S: StateMachine> Invariants<S> {
     fn proposed(&mut self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
         let prefix = server.learner.prefix;
         for (slot, ballot, value) in &server.step.proposed {
+            self.precedents.first(
+                ("proposed", slot, ballot.round, ballot.proposer),
+                format_args!("proposed a value for slot {slot} in round {}", ballot.round),
+            );
             let first = self.proposed.entry((*slot, *ballot)).or_insert_with(|| value.clone());
             if first != value {
                 let round = ballot.round;
                 let detail = format!("in round {round} server {node} proposed two values for slot {slot}");
+                self.precedents.cite(("proposed", slot, ballot.round, ballot.proposer));
                 return broken("one-value-per-ballot", detail);
             }
             if *slot > prefix + self.alpha {
@@ -157,11 +165,19 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
             && let Some(first) = self.leaders.insert(ballot, node)
         {
             let detail = format!("servers {first} and {node} led in round {}", ballot.round);
+            self.precedents.cite(("leader", ballot.round, ballot.proposer));
             return broken("one-leader-per-ballot", detail);
+        }
+        if let Some(ballot) = server.step.elected {
+            self.precedents.first(
+                ("leader", ballot.round, ballot.proposer),
+                format_args!("became the leader of round {}", ballot.round),
+            );
         }
         if self.promised.get(&node).is_some_and(|promised| server.acceptor.promised < *promised) {
             let round = server.acceptor.promised.round;
             let detail = format!("server {node} is at round {round}, and promised a higher ballot");
+            self.precedents.cite(("promise", node));
             return broken("promise-kept", detail);
         }
         if server.step.started {
@@ -170,6 +186,11 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
         self.proposed(node, server)?;
         self.chosen(node, server)?;
         self.applied(node, server)
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        visit(&mut self.executed.precedents);
     }
 
     fn unsettled(&self, live: &[(NodeId, &Server<S>)]) -> Option<String> {
@@ -189,7 +210,14 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
             && let [("round", Field::Int(round)), ("of", Field::Node(acceptor))] = note.fields[..]
         {
             let promised = self.promised.entry(acceptor).or_default();
-            *promised = (*promised).max(Ballot { round, proposer: node.0 });
+            let ballot = Ballot { round, proposer: node.0 };
+            if ballot > *promised {
+                *promised = ballot;
+                self.precedents.latest(
+                    ("promise", acceptor),
+                    format_args!("counted the promise of server {acceptor} for round {round}"),
+                );
+            }
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! The invariants of Paxos.
 
 use super::{Choice, Key, Server};
-use crate::node::{Broken, Field, NodeId, Note, Setup, Watch, broken, majority};
+use crate::node::{Broken, Field, NodeId, Note, Precedents, Setup, Watch, broken, majority};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -20,6 +20,7 @@ pub struct Invariants {
     ballots: BTreeMap<(u64, u64, NodeId), (u64, BTreeSet<NodeId>)>,
     /// By acceptor and key: the highest ballot for which its promise arrived.
     promised: BTreeMap<(NodeId, u64), (u64, NodeId)>,
+    precedents: Precedents,
 }
 
 impl Invariants {
@@ -29,6 +30,7 @@ impl Invariants {
             learned: BTreeMap::new(),
             ballots: BTreeMap::new(),
             promised: BTreeMap::new(),
+            precedents: Precedents::default(),
         }
     }
 }
@@ -38,13 +40,19 @@ impl Watch<Server> for Invariants {
         if let Some((acceptor, key, ballot)) = server.promise {
             let highest = self.promised.entry((acceptor, key)).or_insert((0, NodeId(0)));
             *highest = (*highest).max((ballot.round, NodeId(ballot.proposer)));
+            self.precedents.first(
+                ("promise", acceptor, key, *highest),
+                format_args!("received the promise of server {acceptor} for ballot {}", ballot.round),
+            );
         }
         let Some((key, value)) = server.touched.and_then(|key| Some((key, *server.chosen.get(&key)?))) else {
             return Ok(());
         };
         let first = *self.learned.entry(key).or_insert(value);
+        self.precedents.first(("chosen", key), format_args!("learned that {value} was chosen for k{key}"));
         if first != value {
             let detail = format!("k{key} was decided as {first} and as {value}");
+            self.precedents.cite(("chosen", key));
             return broken("agreement", detail);
         }
         let of_key = self.ballots.range((key, 0, NodeId(0))..=(key, u64::MAX, NodeId(u16::MAX)));
@@ -58,6 +66,10 @@ impl Watch<Server> for Invariants {
             return broken("chosen-by-majority", detail);
         }
         Ok(())
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
     }
 
     fn noted(&mut self, node: NodeId, note: &Note) -> Result<(), Broken> {
@@ -74,13 +86,17 @@ impl Watch<Server> for Invariants {
             let detail = format!(
                 "k{key}: server {node} accepted in ballot {round} of {by} what it had promised ballot {above} of {to} not to"
             );
+            self.precedents.cite(("promise", node, key, (above, to)));
             return broken("promise-kept", detail);
         }
         let (first, acceptors) = self.ballots.entry((key, round, by)).or_insert_with(|| (value, BTreeSet::new()));
         acceptors.insert(node);
+        self.precedents
+            .first(("accepted", key, round, by), format_args!("accepted {value} for k{key} in ballot {round}"));
         let first = *first;
         if first != value {
             let detail = format!("k{key}: ballot {round} of one proposer stood for {first} and for {value}");
+            self.precedents.cite(("accepted", key, round, by));
             return broken("one-value-per-ballot", detail);
         }
         Ok(())

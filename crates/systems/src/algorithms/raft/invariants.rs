@@ -2,7 +2,7 @@
 
 use super::{Index, Options, Payload, Role, Server, Term};
 use crate::algorithms::common::{Agreement, ExactlyOnce, Kv, StateMachine};
-use crate::node::{Broken, Field, NodeId, Note, Quorum, Setup, Watch, broken};
+use crate::node::{Broken, Field, NodeId, Note, Precedents, Quorum, Setup, Watch, broken};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -51,6 +51,7 @@ pub struct Invariants<S: StateMachine = Kv> {
     /// sends a read twice, the first time counts.
     reads: BTreeMap<(NodeId, u16, u64), Index>,
     seen: BTreeMap<NodeId, Seen>,
+    precedents: Precedents,
 }
 
 impl<S: StateMachine> Invariants<S> {
@@ -66,15 +67,19 @@ impl<S: StateMachine> Invariants<S> {
             && !server.step.started
             && from <= last
         {
+            self.precedents.cite(("leader", term));
             return broken("leader-append-only", format!("leader {node} of term {term} changed entry {from}"));
         }
         for index in from..=server.log.last().0 {
             let Some(entry) = server.log.get(index) else { continue };
             let before = server.log.term(index - 1);
             let known = self.entries.entry((index, entry.term)).or_insert_with(|| (before, entry.payload.clone()));
+            self.precedents
+                .first(("entry", index, entry.term), format_args!("appended entry {index} of term {}", entry.term));
             known.0 = known.0.or(before);
             if known.1 != entry.payload || before.is_some_and(|before| known.0 != Some(before)) {
                 let detail = format!("entry {index} of term {} is not the same at server {node}", entry.term);
+                self.precedents.cite(("entry", index, entry.term));
                 return broken("log-matching", detail);
             }
         }
@@ -86,8 +91,10 @@ impl<S: StateMachine> Invariants<S> {
             return Ok(());
         }
         let first = *self.leaders.entry(server.term).or_insert(node);
+        self.precedents.first(("leader", server.term), format_args!("became the leader of term {}", server.term));
         if first != node {
             let detail = format!("servers {first} and {node} both lead in term {}", server.term);
+            self.precedents.cite(("leader", server.term));
             return broken("election-safety", detail);
         }
         if let Some((index, term, has)) = self.agreement.lacking(&server.log, server.term) {
@@ -96,6 +103,7 @@ impl<S: StateMachine> Invariants<S> {
                 "leader {node} of term {} has {lacks} where entry {index} of term {term} was committed",
                 server.term
             );
+            self.agreement.precedents.cite(index);
             return broken("leader-completeness", detail);
         }
         Ok(())
@@ -163,13 +171,14 @@ impl<S: StateMachine> Invariants<S> {
     }
 
     /// A server that forgot a vote could vote again in the same term.
-    fn remembers(&self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
+    fn remembers(&mut self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
         if !server.step.started {
             return Ok(());
         }
         let Some(((_, term), to)) = self.votes.range((node, 0)..=(node, Term::MAX)).next_back() else { return Ok(()) };
         if server.term < *term || server.term == *term && server.voted_for != Some(*to) {
             let detail = format!("server {node} does not remember its vote for {to} in term {term}");
+            self.precedents.cite(("vote", node, term));
             return broken("vote-kept", detail);
         }
         Ok(())
@@ -202,6 +211,7 @@ impl<S: StateMachine> Invariants<S> {
                 let detail = format!(
                     "server {node} answered a read as of entry {index}, after entry {committed} had been committed"
                 );
+                self.agreement.precedents.cite(committed);
                 return broken("fresh-reads", detail);
             }
         }
@@ -242,6 +252,12 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
         Ok(())
     }
 
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        visit(&mut self.agreement.precedents);
+        visit(&mut self.executed.precedents);
+    }
+
     fn unsettled(&self, live: &[(NodeId, &Server<S>)]) -> Option<String> {
         let leaders = live.iter().filter(|(_, server)| matches!(server.role, Role::Leader(_)));
         let Some((_, leader)) = leaders.max_by_key(|(_, server)| server.term) else {
@@ -260,8 +276,11 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
         }
         if let [("term", Field::Int(term)), ("of", Field::Node(voter))] = note.fields[..] {
             let first = *self.votes.entry((voter, term)).or_insert(node);
+            self.precedents
+                .first(("vote", voter, term), format_args!("counted the vote of server {voter} in term {term}"));
             if first != node {
                 let detail = format!("server {voter} voted for {first} and for {node} in term {term}");
+                self.precedents.cite(("vote", voter, term));
                 return broken("vote-once", detail);
             }
             // A candidate notes its own vote before the end of the step in which it votes.

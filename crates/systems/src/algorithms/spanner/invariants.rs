@@ -4,7 +4,7 @@ use super::tablet::{Change, Prepared, Tablet};
 use super::transaction::{Outcome, Step, Timestamp, Tx, excludes, locks};
 use super::{Server, shards};
 use crate::algorithms::raft;
-use crate::node::{Broken, NodeId, Note, Setup, Watch, broken};
+use crate::node::{Broken, NodeId, Note, Precedents, Setup, Watch, broken};
 use std::collections::BTreeMap;
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -27,6 +27,7 @@ pub struct Invariants {
     reads: BTreeMap<String, Timestamp>,
     /// By key and element: the transaction that appended it.
     appended: BTreeMap<(String, i64), Tx>,
+    precedents: Precedents,
 }
 
 impl Invariants {
@@ -37,6 +38,7 @@ impl Invariants {
             prepared: BTreeMap::new(),
             reads: BTreeMap::new(),
             appended: BTreeMap::new(),
+            precedents: Precedents::default(),
         }
     }
 
@@ -44,10 +46,12 @@ impl Invariants {
         match change {
             Change::Prepare(tx, part, _) => {
                 self.prepared.entry((*tx, shard)).or_insert_with(|| Some(part.steps.clone()));
+                self.precedents.first(("prepared", tx, shard), format_args!("prepared {tx} in shard {shard}"));
                 let mine = locks(&part.steps);
                 let excluded = |of: &Prepared| excludes(&locks(&of.part.steps), &mine);
                 let other = tablet.prepared().iter().find(|(other, of)| *other != tx && excluded(of));
                 if let Some((other, _)) = other.filter(|_| tablet.prepared().contains_key(tx)) {
+                    self.precedents.cite(("prepared", other, shard));
                     return broken("exclusive-locks", format!("{other} and {tx} are prepared in shard {shard}"));
                 }
             }
@@ -59,8 +63,10 @@ impl Invariants {
             }
             Change::Finish(tx, outcome) => {
                 let (first, decision) = *self.outcomes.entry(*tx).or_insert((shard, *outcome));
+                self.precedents.first(("finished", tx), format_args!("finished {tx} in shard {shard}"));
                 if decision != *outcome {
                     let detail = format!("{tx}: {decision:?} in shard {first}, {outcome:?} in shard {shard}");
+                    self.precedents.cite(("finished", tx));
                     return broken("atomicity", detail);
                 }
                 // The other replicas apply it later, perhaps after reads.
@@ -80,10 +86,13 @@ impl Invariants {
             let Step::Append(key, element) = step else { continue };
             if let Some(read) = self.reads.get(key).filter(|read| **read >= at) {
                 let detail = format!("{tx} changes {key} at {at}, after a read at {read}");
+                self.precedents.cite(("read", key, read));
                 return broken("repeatable-snapshots", detail);
             }
             let first = *self.appended.entry((key.clone(), *element)).or_insert(tx);
+            self.precedents.first(("append", key, element), format_args!("appended {element} to {key} in {tx}"));
             if first != tx {
+                self.precedents.cite(("append", key, element));
                 return broken("exactly-once", format!("{first} and {tx} append {element} to {key}"));
             }
         }
@@ -104,6 +113,7 @@ impl Watch<Server> for Invariants {
             for key in &read.keys {
                 let last = self.reads.entry(key.clone()).or_default();
                 *last = read.at.max(*last);
+                self.precedents.first(("read", key, read.at), format_args!("read {key} at {}", read.at));
             }
         }
         Ok(())
@@ -116,6 +126,11 @@ impl Watch<Server> for Invariants {
             }
         }
         Ok(())
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        self.logs.iter_mut().for_each(|log| log.precedents(visit));
     }
 
     fn unsettled(&self, live: &[(NodeId, &Server)]) -> Option<String> {

@@ -16,7 +16,7 @@ pub type Lists = BTreeMap<String, Vec<i64>>;
 pub type Locks = BTreeMap<String, bool>;
 
 /// Identifies a transaction. After an abort, the client tries again with a new number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Tx {
     /// The client, which has one transaction at a time.
     pub client: NodeId,

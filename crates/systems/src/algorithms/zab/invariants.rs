@@ -3,7 +3,7 @@
 use super::connections::Stage;
 use super::{Epoch, Index, Payload, Phase, Server, Zxid};
 use crate::algorithms::common::{Agreement, ExactlyOnce, Kv, StateMachine};
-use crate::node::{Broken, Field, NodeId, Note, Quorum, Setup, Watch, broken};
+use crate::node::{Broken, Field, NodeId, Note, Precedents, Quorum, Setup, Watch, broken};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) static ALL: &[(&str, &str)] = &[
@@ -42,6 +42,7 @@ pub struct Invariants<S: StateMachine = Kv> {
     broadcast: BTreeMap<(Index, Epoch), Broadcast<S>>,
     agreement: Agreement,
     executed: ExactlyOnce,
+    precedents: Precedents,
 }
 
 impl<S: StateMachine> Invariants<S> {
@@ -55,16 +56,18 @@ impl<S: StateMachine> Invariants<S> {
         }
         let epoch = server.current;
         self.initial.entry(epoch).or_insert(server.last());
+        self.precedents.first(("epoch", epoch), format_args!("established epoch {epoch}"));
         match self.established.insert(epoch, node) {
             None => Ok(()),
             Some(first) => {
                 let detail = format!("servers {first} and {node} both lead in epoch {epoch}");
+                self.precedents.cite(("epoch", epoch));
                 broken("one-leader-per-epoch", detail)
             }
         }
     }
 
-    fn history_before_epoch(&self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
+    fn history_before_epoch(&mut self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
         let Some(initial) = self.initial.get(&server.current).filter(|_| server.step.started) else { return Ok(()) };
         let has = server.log.base().0 > initial.counter || server.log.term(initial.counter) == Some(initial.epoch);
         if has {
@@ -77,6 +80,7 @@ impl<S: StateMachine> Invariants<S> {
             initial.epoch,
             server.last().counter
         );
+        self.precedents.cite(("epoch", server.current));
         broken("history-before-epoch", detail)
     }
 
@@ -93,14 +97,20 @@ impl<S: StateMachine> Invariants<S> {
             match self.broadcast.get_mut(&(index, epoch)) {
                 None if primary => {
                     self.broadcast.insert((index, epoch), (before, txn.payload.clone()));
+                    self.precedents.first(
+                        ("broadcast", index, epoch),
+                        format_args!("broadcast transaction {index} of epoch {epoch}"),
+                    );
                 }
                 None => return broken("integrity", format!("{} was never broadcast", name())),
                 Some((_, payload)) if *payload != txn.payload => {
+                    self.precedents.cite(("broadcast", index, epoch));
                     return broken("integrity", format!("{} is not what was broadcast", name()));
                 }
                 Some((known, _)) => {
                     *known = known.or(before);
                     if before.is_some_and(|before| *known != Some(before)) {
+                        self.precedents.cite(("broadcast", index, epoch));
                         return broken("local-primary-order", format!("{} follows another one than it should", name()));
                     }
                 }
@@ -136,7 +146,7 @@ impl<S: StateMachine> Invariants<S> {
         Ok(())
     }
 
-    fn primary_integrity(&self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
+    fn primary_integrity(&mut self, node: NodeId, server: &Server<S>) -> Result<(), Broken> {
         if !server.step.elected {
             return Ok(());
         }
@@ -146,6 +156,7 @@ impl<S: StateMachine> Invariants<S> {
                 "primary {node} of epoch {} has {lacks} where transaction {index} of epoch {epoch} was delivered",
                 server.current
             );
+            self.agreement.precedents.cite(index);
             return broken("primary-integrity", detail);
         }
         Ok(())
@@ -171,6 +182,12 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
         Ok(())
     }
 
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
+        visit(&mut self.agreement.precedents);
+        visit(&mut self.executed.precedents);
+    }
+
     fn unsettled(&self, live: &[(NodeId, &Server<S>)]) -> Option<String> {
         let leads = |server: &Server<S>| matches!(&server.phase, Phase::Leading(of) if of.stage == Stage::Broadcast);
         let leaders = live.iter().filter(|(_, server)| leads(server));
@@ -188,12 +205,19 @@ impl<S: StateMachine> Watch<Server<S>> for Invariants<S> {
             && shown < seen
         {
             let detail = format!("a client has seen transaction {seen}, and is shown the state after {shown}");
+            self.agreement.precedents.cite(seen);
             return broken("client-order", detail);
         }
         let [("epoch", Field::Int(epoch)), ("of", Field::Node(of)), ..] = note.fields[..] else { return Ok(()) };
         match note.name {
             "acceptance-counted" if !self.accepted.insert((of, epoch)) => {
+                self.precedents.cite(("acceptance", of, epoch));
                 broken("accept-once", format!("server {of}'s acceptance of epoch {epoch} was counted twice"))
+            }
+            "acceptance-counted" => {
+                self.precedents
+                    .first(("acceptance", of, epoch), format_args!("counted that server {of} accepted epoch {epoch}"));
+                Ok(())
             }
             "ack-new-leader" => {
                 self.synced.insert((node, epoch, of));

@@ -1,7 +1,7 @@
 //! What only the simulator knows about a run: where the known bug acted, and what each fault did.
 
 use super::RecordedId;
-use crate::node::NodeId;
+use crate::node::{Broken, NodeId, Precedent};
 
 /// The causes of what happened in a run.
 #[derive(Clone, Debug, Default)]
@@ -13,6 +13,20 @@ pub struct TrueCauses {
     pub breaches: Vec<(RecordedId, &'static str)>,
     /// What the faults did, in order.
     pub effects: Vec<FaultEffect>,
+    /// The breaches in detail, without those in which a server only stayed in a wrong state.
+    #[doc(hidden)]
+    pub new_breaches: Vec<Breach>,
+}
+
+/// A step that violated an invariant.
+#[derive(Clone, Debug)]
+pub struct Breach {
+    /// The first event of the step.
+    pub event: RecordedId,
+    /// The invariant and the observation.
+    pub broken: Broken,
+    /// The earlier step that it contradicts.
+    pub against: Option<Precedent>,
 }
 
 /// What a fault did to a message, a write or a node.

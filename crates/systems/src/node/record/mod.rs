@@ -9,6 +9,8 @@ pub mod attributes;
 mod causes;
 mod spans;
 
+#[doc(hidden)]
+pub use causes::Breach;
 pub use causes::{FaultEffect, Harm, TrueCauses};
 pub use spans::{SpanRole, SpanRow};
 

@@ -1,7 +1,7 @@
 //! The invariants of atomic commitment, for every protocol that commits transactions of the bank.
 
 use super::{BankPart, Books, Prepared, TransactionId};
-use crate::node::{Broken, NodeId, Watch, broken};
+use crate::node::{Broken, NodeId, Precedents, Watch, broken};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What happened in the last step of a server.
@@ -25,6 +25,7 @@ pub struct BankAudit<S> {
     prepared: BTreeMap<TransactionId, BTreeSet<NodeId>>,
     /// By client and number of the request: its committed transaction.
     requests: BTreeMap<(NodeId, u64), TransactionId>,
+    precedents: Precedents,
 }
 
 impl<S> BankAudit<S> {
@@ -39,14 +40,23 @@ impl<S> BankAudit<S> {
 
     /// Checks servers with accounts.
     pub fn new(of: fn(&S) -> (&Books, &BankStep)) -> Self {
-        Self { of, outcomes: BTreeMap::new(), prepared: BTreeMap::new(), requests: BTreeMap::new() }
+        Self {
+            of,
+            outcomes: BTreeMap::new(),
+            prepared: BTreeMap::new(),
+            precedents: Precedents::default(),
+            requests: BTreeMap::new(),
+        }
     }
 
-    fn check_locks(tx: TransactionId, books: &Books) -> Result<(), Broken> {
+    fn check_locks(&mut self, node: NodeId, tx: TransactionId, books: &Books) -> Result<(), Broken> {
         let prepared = books.ledger().prepared();
         let Some(part) = prepared.get(&tx).map(|of| &of.part) else { return Ok(()) };
         match prepared.iter().find(|(other, of)| **other != tx && of.part.excludes(part)) {
-            Some((other, _)) => broken("exclusive-locks", format!("{other} and {tx} hold the same lock")),
+            Some((other, _)) => {
+                self.precedents.cite(("prepared", node, other));
+                broken("exclusive-locks", format!("{other} and {tx} hold the same lock"))
+            }
             None => Ok(()),
         }
     }
@@ -59,9 +69,12 @@ impl<S> BankAudit<S> {
         prepared: Option<&Prepared>,
     ) -> Result<(), Broken> {
         let (first, outcome) = *self.outcomes.entry(tx).or_insert((node, committed));
+        self.precedents
+            .first(("finished", tx), format_args!("{} {tx}", if committed { "committed" } else { "aborted" }));
         if outcome != committed {
             let (commits, aborts) = if committed { (node, first) } else { (first, node) };
             let detail = format!("server {commits} committed {tx}, server {aborts} aborted it");
+            self.precedents.cite(("finished", tx));
             return broken("atomicity", detail);
         }
         let Some(Prepared { participants, request, .. }) = prepared.filter(|_| committed) else { return Ok(()) };
@@ -70,7 +83,9 @@ impl<S> BankAudit<S> {
             return broken("unanimity", format!("{tx} was committed, but server {missing} has not prepared it"));
         }
         let first = *self.requests.entry(*request).or_insert(tx);
+        self.precedents.first(("request", request), format_args!("committed the request as {tx}"));
         if first != tx {
+            self.precedents.cite(("request", request));
             return broken(
                 "exactly-once",
                 format!("request {} of a client was committed as {first} and as {tx}", request.1),
@@ -85,15 +100,21 @@ impl<S: 'static> Watch<S> for BankAudit<S> {
         let (books, step) = (self.of)(server);
         if let Some(tx) = step.prepared {
             self.prepared.entry(tx).or_default().insert(node);
-            Self::check_locks(tx, books)?;
+            self.precedents.first(("prepared", node, tx), format_args!("prepared {tx}"));
+            self.check_locks(node, tx, books)?;
         }
         if let Some(tx) = step.unknown {
+            self.precedents.cite(("prepared", node, tx));
             return broken("durable-votes", format!("{tx} was committed, but server {node} does not have it"));
         }
         match &step.finished {
             Some((_, _, Some(Prepared { part: BankPart::Read, .. }))) | None => Ok(()),
             Some((tx, committed, prepared)) => self.check_outcome(node, *tx, *committed, prepared.as_ref()),
         }
+    }
+
+    fn precedents(&mut self, visit: &mut dyn FnMut(&mut Precedents)) {
+        visit(&mut self.precedents);
     }
 
     fn unsettled(&self, live: &[(NodeId, &S)]) -> Option<String> {
