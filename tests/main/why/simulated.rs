@@ -84,7 +84,7 @@ fn no_more_is_claimed_than_the_records_show() {
         // An earlier read needs two writes, of which the wrong one has the first.
         ("raft", "no-up-to-date-check", 40, Mechanism::LostInHandover, None),
         // All servers restarted right after the acknowledgment, but the value was on two disks. The lost decision has no value.
-        ("two-phase", "decision-not-logged", 17, Mechanism::LostInRestart, None),
+        ("two-phase", "decision-not-logged", 17, Mechanism::BrokenTransaction, None),
         // Two servers that had the value restarted.
         ("two-phase", "vote-before-fsync", 85, Mechanism::LostInRestart, None),
     ] {
