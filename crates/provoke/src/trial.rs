@@ -1,7 +1,7 @@
 //! The trial of one pair: its serial orders, its schedules, and the replays that confirm a race.
 
 use crate::compare::{
-    Disagreement, Gravity, Harm, Knowledge, Oddity, Order, Role, Run, SerialRuns, Specification, Verdict,
+    Disagreement, Gravity, Harm, Knowledge, Oddity, Order, Role, Run, SerialRuns, Specification, Verdict, WrongResponse,
 };
 use crate::database::Step;
 use crate::error::{ProvokeError, Result};
@@ -447,6 +447,14 @@ impl<'a> Trial<'a> {
             && differences
                 .iter()
                 .all(|difference| background.is_late(difference.kind.table(), difference.kind.column()))
+        {
+            return Ok(self.doubt(Undecided::OnlyInJobs));
+        }
+
+        // A value in a response may come from a row that a job has or has not reached yet.
+        let written = stage.knowledge.compared(&suspect.concurrent.run.delta, &self.serial.times).tables();
+        if matches!(&suspect.harm, Harm::WrongResponse(wrong) if *wrong != WrongResponse::DoubleSuccess)
+            && written.iter().any(|table| background.is_written_by_jobs(*table))
         {
             return Ok(self.doubt(Undecided::OnlyInJobs));
         }
