@@ -47,8 +47,8 @@ impl CheckSummary {
     }
 
     /// Whether there were operations, but none of them was checked.
-    pub(super) fn has_no_verdict(&self) -> bool {
-        self.operations > 0 && self.unchecked() >= self.operations
+    pub(crate) fn has_no_verdict(&self) -> bool {
+        self.unchecked() > 0 && self.unchecked() >= self.operations
     }
 
     /// The number of operations without a verdict.
@@ -68,7 +68,8 @@ impl CheckSummary {
             coverage.note("the traces are sampled", OmissionEffect::Named);
         }
         if let Some(reason) = &self.undecided {
-            coverage.note(reason.to_string(), OmissionEffect::Named);
+            let is_suspect = matches!(reason, Undecided::CutOff);
+            coverage.note(reason.to_string(), if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named });
         }
         coverage
     }

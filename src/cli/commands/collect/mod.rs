@@ -339,11 +339,14 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             .zip(&collector.options.checks)
             .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
         let violations = counting.clone().filter(|(summary, _)| summary.violations > 0).map(|_| Answer::Violated);
+        let has_verdicts = !counting.clone().any(|(summary, _)| summary.has_no_verdict());
         let ruling = Ruling::new(violations, counting.map(|(summary, _)| summary.coverage()).collect());
 
-        // Standard output has only problems. A collector may end before anything was sent to it.
+        // Standard output has only problems.
         last_line(&ruling).iter().for_each(|line| notes::note_formatted(line));
-        Ok(ruling.exit_code(Leniency { empty: true, ..Leniency::default() }))
+
+        // A correct system that is watched for a while may be idle, or cut off where it looks wrong.
+        Ok(ruling.exit_code(Leniency { violated: false, unknown: has_verdicts, empty: true }))
     })
 }
 
