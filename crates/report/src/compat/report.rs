@@ -187,6 +187,9 @@ pub struct FullReport {
     /// Why invariants were violated. Unlike the entries of `why`, these have no counterexample.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub why_invariants: Vec<Why>,
+    /// What happened to the servers, if the traces are those of a cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    servers: Option<outcome::ServerAccount>,
     #[serde(skip)]
     unreleased: Unreleased,
 }
@@ -223,6 +226,19 @@ fn restore(mut coverage: Coverage, gate: &mut outcome::Gate) {
     gate.coverage.push(coverage);
 }
 
+/// Gives the findings of faults their server and their kind back, which the released form lacks.
+fn restore_servers(servers: Option<outcome::ServerAccount>, analysis: &mut outcome::Analysis) {
+    for fault in servers.iter().flat_map(|servers| &servers.faults) {
+        for finding in &mut analysis.findings {
+            if finding.since_ns == Some(fault.start_ns) && finding.title.starts_with(&fault.title) {
+                finding.instance.clone_from(&fault.instance);
+                finding.fault = Some(fault.fault.clone());
+            }
+        }
+    }
+    analysis.servers = servers;
+}
+
 /// Converts between the inner report and [`FullReport`], which have these sections in common.
 macro_rules! mirror_sections {
     ($($section:ident),*) => {
@@ -234,7 +250,8 @@ macro_rules! mirror_sections {
                     glance: take(&mut inner.glance),
                     has_overlapping_writes: inner.has_overlapping_writes,
                 };
-                Self { $($section: take(&mut inner.$section),)* unreleased, report: inner.into() }
+                let servers = inner.analysis.servers.take();
+                Self { $($section: take(&mut inner.$section),)* servers, unreleased, report: inner.into() }
             }
         }
 
@@ -242,6 +259,7 @@ macro_rules! mirror_sections {
             fn from(full: FullReport) -> Self {
                 let Unreleased { coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
                 let mut inner = Self::from(full.report);
+                restore_servers(full.servers, &mut inner.analysis);
                 if let Some(gate) = &mut inner.gate {
                     coverage.into_iter().for_each(|coverage| restore(coverage, gate));
                 }
