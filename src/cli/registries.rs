@@ -5,9 +5,10 @@ use crate::compare::structure::STRUCTURE_CHANGE;
 use crate::node::{Mutant, SystemInfo};
 use crate::registry::Entry;
 use crate::sim::faults::{self, Fault};
-use crate::{algorithms, extract, formats, report, root_cause};
+use crate::{extract, formats, report, root_cause};
 use causet_analyses::detect::{self, Detector, Threshold};
 use causet_checkers::models::ModelEntry;
+use causet_systems::algorithms;
 use std::fmt::Write;
 
 pub(in crate::cli) struct Registry {

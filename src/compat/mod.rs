@@ -12,6 +12,26 @@ pub mod algorithms {
     // The registry declares a module for each system.
     pub use causet_systems::algorithms::*;
 
+    use causet_systems::algorithms::ALL as CURRENT;
+    use causet_systems::node::System;
+
+    /// All systems. Raft is [`raft::SYSTEM`], whose nodes a program can downcast to [`raft::Server`].
+    pub static ALL: &[&dyn System] = &{
+        // Raft comes first.
+        let mut all: [&dyn System; CURRENT.len()] = [&raft::SYSTEM; CURRENT.len()];
+        let mut at = 1;
+        while at < all.len() {
+            all[at] = CURRENT[at];
+            at += 1;
+        }
+        all
+    };
+
+    /// The system with this id.
+    pub fn by_id(id: &str) -> Option<&'static dyn System> {
+        ALL.iter().copied().find(|system| system.about().entry.id == id)
+    }
+
     /// What several systems share.
     pub mod common {
         pub use causet_systems::algorithms::common::{

@@ -2,11 +2,14 @@
 
 use causet::algorithms;
 use causet::node::Random;
-use causet_analyses::detect::{Settings, add_server_findings, server_account};
+use causet_analyses::detect::{
+    KnownLeaders, Settings, Tallies, View, add_server_findings, blame_servers, server_account,
+};
 use causet_lab::diagnosis::sealed_traces;
 use causet_lab::locate::{FAULTY, FaultyRun, faulty_run};
-use causet_report::outcome::{Confidence, ServerAccount, Severity};
+use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity};
 use causet_traces::calls::Family;
+use causet_traces::causal::CausalOutline;
 use causet_traces::store::{SpanStore, StoredSpan};
 
 const SECOND: u64 = 1_000_000_000;
@@ -108,6 +111,67 @@ fn ordinary_spans_show_a_fault_which_fails_a_job_only_on_request() {
     };
     let mut settings = Settings::default();
     assert!(!fails(&settings));
-    settings.set_severity("faulty-server", Severity::Low);
+    settings.set_fault_severity(Severity::Low);
     assert!(fails(&settings));
+}
+
+#[test]
+fn neither_an_unchanged_role_nor_a_harmless_fault_hides_a_regression() {
+    let FaultyRun { spans, .. } = run("raft", ("clock-offset", 500.0), 3).unwrap();
+    let mut account = account(&spans);
+    let [leader, follower] = [false, true]
+        .map(|follows| account.lanes.iter().find(|lane| lane.leads.is_empty() == follows).unwrap().clone());
+    account.faults =
+        vec![ServerFault { service: follower.service, instance: Some(follower.instance), ..ServerFault::default() }];
+    let slower = RootCause {
+        rank: 1,
+        service: leader.service,
+        instance: Some(leader.instance),
+        fault: Some("cpu".to_owned()),
+        confidence: Confidence::High,
+        ..RootCause::default()
+    };
+
+    for has_led_before in [true, false] {
+        let mut analysis =
+            Analysis { servers: Some(account.clone()), root_causes: vec![slower.clone()], ..Analysis::default() };
+        blame_servers(&mut analysis, Some(&KnownLeaders::of(&spans, |_| has_led_before)));
+        assert_eq!(analysis.root_causes, has_led_before.then(|| slower.clone()).as_slice());
+    }
+}
+
+#[test]
+fn a_passing_slowdown_still_fails_a_job_in_the_name_of_its_fault() {
+    let faults = vec![ServerFault { harmed: 1, ..ServerFault::default() }];
+    let mut analysis = Analysis {
+        servers: Some(ServerAccount { faults, ..ServerAccount::default() }),
+        findings: vec![Finding { rule: Finding::PASSING.to_owned(), ..Finding::default() }],
+        ..Analysis::default()
+    };
+    blame_servers(&mut analysis, None);
+    assert!(matches!(&analysis.findings[..], [only] if only.rule == Finding::CAUSE && only.reaches(Severity::Low)));
+}
+
+fn tallies(spans: &SpanStore, settings: &Settings, is_final: bool) -> Tallies {
+    Tallies::new(&View::new(spans, &CausalOutline::new(spans), settings).of_all_traces(is_final), settings)
+}
+
+#[test]
+fn the_released_detectors_omit_a_short_fault() {
+    let mut settings = Settings::default();
+    settings.set_text("slow-follower.least-delay=20").unwrap();
+    let mut runs = (1..10).map(|seed| tallies(&run("raft", ("delay", 50.0), seed).unwrap().spans, &settings, true));
+    let short = runs.find(|tallies| !tallies.short_faults(&settings).is_empty()).unwrap();
+    assert!(short.judge(None, &settings).iter().all(|finding| finding.rule != "slow-follower"));
+}
+
+#[test]
+fn tallies_know_whether_they_lack_the_faults() {
+    let FaultyRun { spans, .. } = run("kv", ("pause", 1.0), 7).unwrap();
+    let spans = sealed_traces(&spans, false);
+    for is_final in [true, false] {
+        let mut merged = Tallies::default();
+        merged.merge(tallies(&spans, &Settings::default(), is_final));
+        assert_eq!((merged.servers().is_some(), merged.is_cluster_divided()), (is_final, !is_final));
+    }
 }

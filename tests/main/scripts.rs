@@ -2,13 +2,13 @@
 //! script with a mutant shows its bug to a client, and no violation without it. A script with a fault that its system does
 //! not tolerate ends in a violation.
 
-use causet::algorithms;
 use causet::lab::{self, Experiment, JudgedBy, Played, Script, files, play};
 use causet::node::{Mutant, System};
 use causet::outcome::Answer;
 use causet::pipeline::{self, Context, SimulateOptions};
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
+use causet_systems::algorithms;
 use std::path::{Path, PathBuf};
 
 /// The text of a script says this if only an invariant breaks.

@@ -1,7 +1,6 @@
 //! Every system in the simulator: runs are reproducible, their causal order can be rebuilt from the traces, and correct
 //! systems are never reported as violated.
 
-use causet::algorithms;
 use causet::causal::{ExactOrder, Relation};
 use causet::formats::{self, json_text};
 use causet::lab::{self, Experiment, FaultChoice, JudgedBy, files};
@@ -12,6 +11,7 @@ use causet::sim::{Recording, Run, SECOND, faults, simulate};
 use causet::store::{SpanStore, StoreBuilder};
 use causet_checkers::budget::Stop;
 use causet_checkers::{Query, Shrink, check};
+use causet_systems::algorithms;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 

@@ -15,6 +15,7 @@ mod follow;
 mod monitor;
 mod object;
 mod operation;
+mod parts;
 
 pub use crate::search::{AnyStream, Settled, Stream, Ticket};
 pub use monitor::{Monitor, MonitorCounts, MonitorEvent, Reporter};

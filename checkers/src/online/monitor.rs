@@ -3,7 +3,8 @@
 use super::follow::Follower;
 use super::object::{Content, Object};
 use super::operation::{ADDING, LiveOperation, REMOVING, size};
-use crate::history::{History, HistoryBuilder, OPEN, Status, Value};
+use super::parts::parts;
+use crate::history::{History, HistoryBuilder, OPEN, Status, Value, is_joint};
 use crate::models::{self, Call, ModelEntry};
 use crate::query::{Query, prepare};
 use crate::verdict::Verdict;
@@ -81,6 +82,8 @@ pub struct Monitor<R: Reporter> {
     known_from: Option<i64>,
     /// Whether a value can be removed, so that finding none proves nothing yet.
     has_deletions: bool,
+    /// Whether a write of several keys could not be split. The parts of a read would then lack their explanation.
+    has_unsplit_writes: bool,
     may_refuse: bool,
     /// The servers that acknowledged a write.
     writable: BTreeSet<String>,
@@ -110,6 +113,7 @@ impl<R: Reporter> Monitor<R> {
             began: Duration::ZERO,
             known_from: None,
             has_deletions: false,
+            has_unsplit_writes: false,
             may_refuse: true,
             writable: BTreeSet::new(),
             retractions: BTreeMap::new(),
@@ -157,7 +161,26 @@ impl<R: Reporter> Monitor<R> {
                 is_judged: false,
                 is_early: false,
             };
-            self.add_operation(&operation.key, arrived, now);
+            if is_joint(function) {
+                self.add_joint(&operation.key, arrived, now);
+            } else {
+                self.add_operation(&operation.key, arrived, now);
+            }
+        }
+    }
+
+    /// Adds the parts of an operation on several keys, and the whole, which will count as unchecked.
+    fn add_joint(&mut self, key: &Value, whole: LiveOperation, now: Duration) {
+        let is_read = matches!(&*whole.function, "multi-get" | "list");
+        let parts = parts(&whole).filter(|_| key.is_nil() && !(is_read && self.has_unsplit_writes));
+        self.has_unsplit_writes |= parts.is_none() && !is_read;
+
+        let is_one_part = parts.is_some() && matches!(whole.input.as_list(), Some([_]));
+        for (key, part) in parts.into_iter().flatten() {
+            self.add_operation(&key, part, now);
+        }
+        if !is_one_part {
+            self.add_operation(key, whole, now);
         }
     }
 
@@ -290,8 +313,8 @@ impl<R: Reporter> Monitor<R> {
             object.remove_duplicates();
             self.counts.repeated += (delivered - object.operations.len()) as u64;
         }
-        if object.operations.iter().any(|operation| crate::history::is_joint(&operation.function)) {
-            return Err(MonitorEvent::Unchecked("operations on several keys".into()));
+        if object.operations.iter().any(|operation| is_joint(&operation.function)) {
+            return Err(MonitorEvent::Unchecked("operations on several keys, as a whole,".into()));
         }
         let content = object.content(self.model);
         if object.is_changed {

@@ -56,7 +56,7 @@ pub fn analyzed(FaultyRun { node, spans }: FaultyRun, with_events: bool) -> Tria
     let mut analysis = Analysis::default();
     root_cause::compare_with_findings(&spans, &family, None, &mut analysis);
     analysis.servers = detect::server_account(&spans, &family, &detect::Settings::default());
-    detect::blame_servers(&mut analysis);
+    detect::blame_servers(&mut analysis, None);
 
     let likely = analysis.root_causes.iter().filter(|cause| cause.confidence > Confidence::Low);
     let mut named =

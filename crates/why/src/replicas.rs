@@ -279,13 +279,6 @@ impl<'c> Way<'c> {
             return found(Place::TooFew(confirmed, replicas));
         }
 
-        // A server that decides against a value from before its restart has lost it, even if it hears of it again.
-        let own_restart =
-            self.restarts(self.answering).find(|crash| trail.keepers(crash.event).contains(&self.answering));
-        if let Some(crash) = own_restart.filter(|_| clues.is_rival()) {
-            return found(Place::Crash(crash, None));
-        }
-
         let Succession { has_leader, successor } = Succession::of(clues, trail);
         let has_survived = clues.anomaly.shown_again.is_some();
         let intact: Vec<Party> = keepers.iter().copied().filter(|node| self.forgetting(*node).is_none()).collect();

@@ -1,6 +1,5 @@
 //! `causet eval`: measures how often the root cause is found, in labeled incidents and in simulated clusters.
 
-use crate::algorithms;
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
@@ -12,6 +11,7 @@ use crate::pipeline::{self, Context, Inputs};
 use crate::store::SpanStore;
 use crate::store::repair::Renaming;
 use causet_report::outcome::{Confidence, RootCause};
+use causet_systems::algorithms;
 use cpu_time::ProcessTime;
 use rayon::prelude::*;
 use serde::de::DeserializeOwned;

@@ -1,6 +1,5 @@
 //! `causet eval why`: explains violated runs of known bugs, and compares the explanations with the truth.
 
-use crate::algorithms;
 use crate::cli::exit;
 use crate::cli::output::print;
 use crate::lab::diagnosis::{self, DiagnosedRun, Marks, TrueAnswers};
@@ -9,6 +8,7 @@ use crate::node::{Mutant, System};
 use crate::pipeline::{self, Context, Done};
 use crate::report::{self, Look};
 use causet_report::outcome::{Confidence, Mechanism, Why};
+use causet_systems::algorithms;
 use rayon::prelude::*;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,13 +1,13 @@
 //! `causet mutants`: which check finds which known bug, and how fast.
 
 use super::simulate::system;
-use crate::algorithms;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::node::{Mutant, System};
 use crate::pipeline;
 use crate::registry::no_such;
+use causet_systems::algorithms;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:

@@ -1,6 +1,5 @@
 //! `causet play`: shows a known bug, or plays a script.
 
-use crate::algorithms;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, output, registries};
@@ -9,6 +8,7 @@ use crate::node::Mutant;
 use crate::pipeline::{self, SimulateOptions};
 use crate::registry::no_such;
 use causet_report::outcome::{LabReport, Report};
+use causet_systems::algorithms;
 use std::fs;
 use std::io::{self, BufRead};
 use std::path::Path;

@@ -1,6 +1,5 @@
 //! `causet serve`: runs one server of an included system until it is stopped.
 
-use crate::algorithms;
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::{limits, notes, output};
@@ -9,6 +8,7 @@ use crate::node::{System, SystemInfo};
 use crate::registry::no_such;
 use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget};
 use crate::units::duration;
+use causet_systems::algorithms;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,6 +1,5 @@
 //! `causet simulate`: runs an included algorithm under faults and checks it.
 
-use crate::algorithms;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
@@ -11,6 +10,7 @@ use crate::registry::no_such;
 use crate::sim::faults;
 use crate::units::duration;
 use causet_report::outcome::{LabReport, Report};
+use causet_systems::algorithms;
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;

@@ -384,6 +384,28 @@ mod tests {
     }
 
     #[test]
+    fn operations_on_several_keys_are_checked_key_by_key() {
+        let put = |value| vec![("causet.op.f", "put"), ("causet.op.key", "a"), ("causet.op.input", value)];
+        let get = |value| vec![("causet.op.f", "get"), ("causet.op.key", "a"), ("causet.op.output", value)];
+        let multi_get = |values| {
+            vec![("causet.op.f", "multi-get"), ("causet.op.input", r#"["a","b"]"#), ("causet.op.output", values)]
+        };
+        let multi_put = || vec![("causet.op.f", "multi-put"), ("causet.op.input", r#"[["a",3],["b",1],["a",1]]"#)];
+        let multi_delete = vec![("causet.op.f", "multi-delete"), ("causet.op.input", r#"["a"]"#)];
+
+        for (write, read, is_stale) in [
+            (multi_put(), get("1"), false),
+            (multi_put(), get("2"), true),
+            (multi_put(), multi_get("[1,1]"), false),
+            (put("3"), multi_get("[2,null]"), true),
+            (multi_delete, multi_get("[null,null]"), false),
+        ] {
+            let spans: Vec<_> = (1..).zip([put("1"), put("2"), write, read]).collect();
+            assert_eq!(verdicts("database", &spans), is_stale.then_some(Answer::Violated).as_slice(), "{spans:?}");
+        }
+    }
+
+    #[test]
     fn each_consumer_group_gets_every_message() {
         let span = |operation, group| {
             let names = ["messaging.operation.type", "messaging.consumer.group.name", "messaging.destination.name"];

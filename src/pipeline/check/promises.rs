@@ -4,13 +4,14 @@ use super::recorded_run::{withhold_passes, without_final_reads};
 use super::request::CheckRequest;
 use crate::formats::input::again;
 use crate::harness::RunManifest;
+use crate::lab;
 use crate::node::host::Observed;
 use crate::node::{ClientOperation, NodeId, Performed, Response, System};
 use crate::pipeline::{Context, Data, Inputs, OperationOrder};
-use crate::{algorithms, lab};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::{Clocks, Shrink};
 use causet_report::outcome::{Answer, FaultWindow, InputError, RemarkKind, Report};
+use causet_systems::algorithms;
 use std::path::Path;
 
 /// What is known of a run, from the harness or from its files.

@@ -1,12 +1,12 @@
 //! Replays a simulated run, to find the steps that violated its invariants and the faults that its violation needs.
 
-use crate::algorithms;
 use crate::lab::diagnosis::DiagnosedRun;
 use crate::lab::{Experiment, breaches, files, truth};
 use crate::pipeline::Context;
 use crate::sim::{Recording, simulate};
 use causet_checkers::history::History;
 use causet_report::outcome::{FaultWindow, RunExcerpt, Why};
+use causet_systems::algorithms;
 use std::path::Path;
 
 /// The maximum number of events of a run times its faults. Each fault takes a few replays.

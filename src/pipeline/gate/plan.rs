@@ -278,14 +278,16 @@ fn value_of(value: &toml::Value) -> Value {
     json_value(&text).unwrap_or_else(|| Value::str(&text))
 }
 
-/// Passes the names of the project's consensus system to the detectors, and the severities of informational findings about it.
+/// Passes the names of the project's consensus system to the detectors, and the severity of the faults of its servers.
 pub fn consensus_names(loaded: &Loaded, settings: &mut Settings) {
     for (term, name) in loaded.config.extract.consensus.names() {
         settings.set_consensus_name(&term, &name).expect("the configuration and the detectors have the same terms");
     }
     for (rule, detector) in loaded.config.analyze.iter().flat_map(|analyze| &analyze.detectors) {
-        if let Some(severity) = detector.severity.filter(|_| detector.enabled) {
-            settings.set_severity(rule.as_ref(), severity);
+        if let Some(severity) =
+            detector.severity.filter(|_| detector.enabled && rule.as_ref() == detect::FAULTY_SERVER.id)
+        {
+            settings.set_fault_severity(severity);
         }
     }
 }

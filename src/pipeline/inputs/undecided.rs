@@ -7,9 +7,8 @@ use causet_report::outcome::{Finding, Severity};
 
 /// Says which of the findings that there are if all undecided spans have failed would reach a severity that it has not reached so far.
 pub(crate) fn hidden_finding(undecided: &str, found: &[Finding], worst: &[Finding], limit: Severity) -> Option<String> {
-    let is_found = |of: &Finding| found.iter().any(|own| own.fingerprint == of.fingerprint && own.severity >= limit);
-    let Finding { severity, rule, .. } =
-        worst.iter().find(|finding| finding.severity >= limit && !is_found(finding))?;
+    let is_found = |of: &Finding| found.iter().any(|own| own.fingerprint == of.fingerprint && own.reaches(limit));
+    let Finding { severity, rule, .. } = worst.iter().find(|finding| finding.reaches(limit) && !is_found(finding))?;
     Some(format!("there may be a finding `{rule}` of severity {severity}; {undecided}"))
 }
 

@@ -1,12 +1,12 @@
 //! The demonstration that `causet demo` shows: a run of Raft whose history is wrong, and why.
 
 use super::simulate::explain;
-use crate::algorithms;
 use crate::lab::{self, Experiment, FaultChoice, JudgedBy};
 use crate::pipeline::describe;
 use crate::sim::{Recording, SECOND, faults};
 use causet_checkers::Shrink;
 use causet_report::outcome::{LabReport, Report};
+use causet_systems::algorithms;
 
 /// Maximum number of seeds to try until the bug shows.
 const SEEDS: u64 = 2000;

@@ -232,13 +232,14 @@ fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions) 
         || {
             let view = View::new(store, graph, &options.thresholds).of_all_traces(true);
             let tallies = Tallies::new(&view, &options.thresholds);
-            let findings: Vec<Finding> = tallies.judge(options.reference.as_ref(), &options.thresholds).convert();
+            let judged = tallies.judge(options.reference.as_ref(), &options.thresholds);
+            let findings: Vec<Finding> = [judged, tallies.short_faults(&options.thresholds)].concat().convert();
             (tallies, findings)
         },
     );
     analysis.servers = tallies.servers().filter(|_| options.filter.trace.is_none()).cloned();
     if compares {
-        detect::blame_servers(&mut analysis);
+        detect::blame_servers(&mut analysis, options.reference.as_ref().map(Tallies::leaders));
     }
     detect::add_server_findings(analysis.servers.as_ref(), &options.thresholds, &mut findings);
     let causes = root_cause::take_findings(&mut analysis);

@@ -195,7 +195,7 @@ fn compare(base: &SpanStore, head: &SpanStore, filter: &Filter, context: &Contex
         || root_cause::compare_with_findings(head, family, Some(&normal), &mut report.analysis),
     );
     report.analysis.servers = detect::server_account(head, family, &detect::Settings::default());
-    detect::blame_servers(&mut report.analysis);
+    detect::blame_servers(&mut report.analysis, Some(&detect::KnownLeaders::of(base, |_| true)));
     let profiles = Profiles { base: base_profile, head: head_profile };
     add_changes(changes, &profiles, filter, report);
     report.note_completeness();

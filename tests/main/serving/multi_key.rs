@@ -1,12 +1,12 @@
 //! `MSET` and `MGET` are atomic, and change nothing for operations on one key.
 
 use super::{Server, causet, cluster, folder, serve};
-use causet::algorithms::{self, raft};
 use causet::lab::{self, Experiment, JudgedBy, files};
 use causet::node::System;
 use causet::outcome::Answer;
 use causet::sim::{Recording, SECOND, simulate};
 use causet_checkers::Shrink;
+use causet_systems::algorithms::{self, raft};
 
 const SYSTEMS: [&str; 2] = ["raft", "cache"];
 
@@ -53,6 +53,13 @@ fn a_seed_gives_the_same_run_as_with_the_released_state_machine() {
         });
         assert!(released == extended, "seed {seed}");
     }
+}
+
+#[test]
+fn the_library_lists_the_released_raft() {
+    let ids = |all: &[&dyn System]| all.iter().map(|system| system.about().entry.id).collect::<Vec<_>>();
+    assert_eq!(ids(causet::algorithms::ALL), ids(algorithms::ALL));
+    assert!(std::ptr::addr_eq(causet::algorithms::by_id("raft").unwrap(), &raw const raft::SYSTEM));
 }
 
 #[test]

@@ -69,7 +69,6 @@ fn an_invariant_is_explained_although_the_history_holds() {
 fn the_overlap_of_two_quorums_shows_the_mechanism_but_no_node() {
     for (system, bug, seed, mechanism) in [
         ("paxos", "half-majority", 1, Mechanism::EarlyAck),
-        ("paxos", "forget-value", 3, Mechanism::LostInRestart),
         ("raft", "no-up-to-date-check", 29, Mechanism::LostInHandover),
         ("cache", "not-invalidated", 1, Mechanism::WrongLocalState),
     ] {

@@ -21,7 +21,7 @@ mod tally;
 
 pub use consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
 #[doc(hidden)]
-pub use servers::{FAULTY_SERVER, add_server_findings, blame_servers};
+pub use servers::{FAULTY_SERVER, KnownLeaders, add_server_findings, blame_servers};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 
@@ -231,6 +231,9 @@ pub struct Tallies {
     by_detector: Vec<Tally>,
     /// The traces of a cluster are in one group, so at most one of the merged tallies has this.
     servers: Option<ServerAccount>,
+    /// Whether the traces of a cluster were in several groups all the same.
+    is_cluster_divided: bool,
+    leaders: KnownLeaders,
 }
 
 impl Tallies {
@@ -240,7 +243,21 @@ impl Tallies {
         Self {
             by_detector: ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
             servers: run.and_then(|run| servers::account(run, &view.clusters)),
+            is_cluster_divided: view.run.is_some() && run.is_none(),
+            leaders: KnownLeaders::among(view.store, &view.clusters, |_| true),
         }
+    }
+
+    /// Whether faults of servers may be missing, because no group had all of their traces.
+    #[doc(hidden)]
+    pub fn is_cluster_divided(&self) -> bool {
+        self.is_cluster_divided
+    }
+
+    /// The servers that led in these traces.
+    #[doc(hidden)]
+    pub fn leaders(&self) -> &KnownLeaders {
+        &self.leaders
     }
 
     /// What happened to the servers, if the traces are those of a cluster.
@@ -255,12 +272,15 @@ impl Tallies {
         let reference = |detector: &Detector| detector.reference.map(|reference| reference(store, family, &counts));
         Self {
             by_detector: ALL.iter().map(|detector| reference(detector).unwrap_or_default()).collect(),
-            servers: None,
+            leaders: KnownLeaders::of(store, &counts),
+            ..Self::default()
         }
     }
 
     /// Merges the tallies of other traces, which must have been made with the same settings.
     pub fn merge(&mut self, other: Self) {
+        self.is_cluster_divided |= other.is_cluster_divided || self.servers.is_some() && other.servers.is_some();
+        self.leaders.merge(other.leaders);
         self.servers = self.servers.take().or(other.servers);
         self.by_detector.resize(ALL.len(), Tally::default());
         self.by_detector.iter_mut().zip(other.by_detector).for_each(|(ours, theirs)| ours.merge(theirs));
@@ -276,6 +296,14 @@ impl Tallies {
         let mut findings: Vec<Finding> = judged.collect();
         rank(&mut findings);
         findings
+    }
+
+    /// The informational findings of `slow-follower`. [`Self::judge`] omits them, since programs take its findings for failures.
+    #[doc(hidden)]
+    pub fn short_faults(&self, settings: &Settings) -> Vec<Finding> {
+        use consensus::slow_follower::{DETECTOR, short_faults};
+        let own = ALL.iter().zip(&self.by_detector).find(|(detector, _)| detector.entry.id == DETECTOR.entry.id);
+        own.map(|(detector, tally)| short_faults(tally, &settings.of(detector))).unwrap_or_default()
     }
 }
 

@@ -34,8 +34,8 @@ pub struct Settings {
     values: BTreeMap<(&'static str, &'static str), f64>,
     /// The project's own names by term of [`CONSENSUS_TERMS`].
     names: BTreeMap<&'static str, String>,
-    /// By rule: the severity with which its informational findings count.
-    severities: BTreeMap<String, Severity>,
+    /// The severity with which informational findings count.
+    fault_severity: Option<Severity>,
 }
 
 impl Settings {
@@ -81,14 +81,16 @@ impl Settings {
         Ok(())
     }
 
-    /// Lets the informational findings of a rule count.
+    /// Lets the informational findings about faults of servers count.
     #[doc(hidden)]
-    pub fn set_severity(&mut self, rule: &str, severity: Severity) {
-        self.severities.insert(rule.to_owned(), severity);
+    pub fn set_fault_severity(&mut self, severity: Severity) {
+        self.fault_severity = Some(severity);
     }
 
-    pub(super) fn severity(&self, rule: &str) -> Option<Severity> {
-        self.severities.get(rule).copied()
+    /// `None` unless those findings count.
+    #[doc(hidden)]
+    pub fn fault_severity(&self) -> Option<Severity> {
+        self.fault_severity
     }
 
     /// The project's own name for a term of consensus systems.

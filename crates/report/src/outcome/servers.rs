@@ -11,6 +11,8 @@ pub struct ServerAccount {
     pub start_ns: u64,
     /// The time of the last event.
     pub end_ns: u64,
+    /// How far the clocks were apart, according to the messages.
+    pub clock_spread_ns: u64,
     /// The servers, by name.
     pub lanes: Vec<ServerLane>,
     /// Their faults; those that harmed the most operations come first.

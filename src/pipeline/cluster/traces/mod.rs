@@ -152,11 +152,15 @@ pub(super) fn analysis(
             .try_for_each(|divider| divider.note(totals.preparation.mixed, &mut account, &mut report))?;
         report.filtered = Some(account);
     }
-    let mut findings: Vec<_> =
-        totals.tallies.judge(agreed.has_reference.then_some(&normal.tallies), &options.thresholds).convert();
+    let reference = agreed.has_reference.then_some(&normal.tallies);
+    let judged = totals.tallies.judge(reference, &options.thresholds);
+    let mut findings: Vec<_> = [judged, totals.tallies.short_faults(&options.thresholds)].concat().convert();
     report.analysis.servers = totals.tallies.servers().cloned();
     if agreed.has_reference || options.searches() {
-        causet_analyses::detect::blame_servers(&mut report.analysis);
+        causet_analyses::detect::blame_servers(
+            &mut report.analysis,
+            agreed.has_reference.then(|| normal.tallies.leaders()),
+        );
     }
     causet_analyses::detect::add_server_findings(report.analysis.servers.as_ref(), &options.thresholds, &mut findings);
     let causes = causet_analyses::root_cause::take_findings(&mut report.analysis);

@@ -55,8 +55,26 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    slow_nodes(tally, "", thresholds)
+}
+
+/// The informational findings about nodes that were late only for a while.
+pub(in crate::detect) fn short_faults(tally: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
+    let lasting = slow_nodes(tally, "", thresholds);
+    let mut short = slow_nodes(tally, SERIES, thresholds);
+    short.retain(|series| lasting.iter().all(|whole| whole.fingerprint != series.fingerprint));
+
+    // Accepting a short fault must not accept a lasting one.
+    for series in &mut short {
+        series.fingerprint = fingerprint(&[series.fingerprint.as_str(), SERIES]);
+    }
+    short
+}
+
+/// `part` is [`SERIES`], or empty for the whole run.
+fn slow_nodes(tally: &Tally, part: &str, thresholds: &Thresholds) -> Vec<Finding> {
     let median = |counts: &Counts| counts.durations.quantile(0.5).unwrap_or(0) as f64 / 1e6;
-    let slow = |([service, node, part, _], counts): (&[String; 4], &Counts)| {
+    let slow = |([service, node, ..], counts): (&[String; 4], &Counts)| {
         let is_other = |other: &&[String; 4]| other[0] == *service && other[1] != *node && other[2] != SERIES;
         let others = tally.0.iter().filter(|(key, _)| is_other(key)).map(|(_, counts)| median(counts));
         // Several nodes may be slow, but not the fastest ones.
@@ -80,10 +98,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         is_slow.then(|| Finding { fingerprint: fingerprint(&["slow-follower", service, node]), ..found })
     };
 
-    // The whole run of a node comes before its series.
-    let mut findings: Vec<Finding> = tally.0.iter().filter_map(slow).collect();
-    findings.dedup_by(|series, whole| series.fingerprint == whole.fingerprint);
-    findings
+    tally.0.iter().filter(|(key, _)| key[2] == part).filter_map(slow).collect()
 }
 
 /// For each acknowledgment of a new entry: the node, the span, and the time since the first node had acknowledged the

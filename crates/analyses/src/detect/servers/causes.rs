@@ -3,6 +3,7 @@
 //! The ranker compares requests. In a cluster it sees who waits for a faulty server, and which server has the work of a leader.
 //! Neither is a cause.
 
+use super::KnownLeaders;
 use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault};
 
 /// The maximum number of faults that are causes. All of them are findings.
@@ -11,16 +12,18 @@ const MAX_CAUSES: usize = 5;
 const NEAR: u64 = 5_000_000_000;
 
 /// Makes the faults that harmed clients the first causes. The analysis has the ranker's causes with their findings.
+/// `reference` has the leaders of the traces that it compared with.
 #[doc(hidden)]
-pub fn blame_servers(analysis: &mut Analysis) {
+pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) {
     let Some(account) = analysis.servers.take() else { return };
 
     // A symptom that has failed a job still does, in the name of its cause.
     let mut severities = vec![None; account.faults.len()];
     let mut suspects = Vec::new();
     for suspect in std::mem::take(&mut analysis.root_causes) {
-        let fault = fault_behind(&account, &suspect.service, suspect.onset_ns);
-        if fault.is_none() && !is_role_or_clock(&account, &suspect) && !is_background(&account, &suspect) {
+        let busy = suspect.instance.as_deref().filter(|_| suspect.fault.as_deref() == Some("cpu"));
+        let fault = fault_behind(&account, &suspect.service, busy, suspect.onset_ns);
+        if fault.is_none() && !is_role_or_clock(&account, &suspect, reference) && !is_background(&account, &suspect) {
             suspects.push(suspect);
             continue;
         }
@@ -32,7 +35,10 @@ pub fn blame_servers(analysis: &mut Analysis) {
         }
     }
     analysis.findings.retain(|finding| {
-        finding.rule != Finding::PASSING || fault_behind(&account, &finding.span.service, None).is_none()
+        let fault = fault_behind(&account, &finding.span.service, finding.instance.as_deref(), None);
+        let Some(fault) = fault.filter(|_| finding.rule == Finding::PASSING) else { return true };
+        severities[fault] = severities[fault].max(Some(finding.severity));
+        false
     });
 
     let score = suspects.iter().map(|suspect| suspect.score).fold(1.0, f64::max) * 2.0;
@@ -61,8 +67,9 @@ pub fn blame_servers(analysis: &mut Analysis) {
     analysis.servers = Some(account);
 }
 
-/// The position of the most harmful fault that can explain a change in a service.
-fn fault_behind(account: &ServerAccount, service: &str, onset: Option<u64>) -> Option<usize> {
+/// The position of the most harmful fault that can explain a change in a service. A fault that no client noticed does not
+/// explain why the work of other servers, the `busy` ones, became slower.
+fn fault_behind(account: &ServerAccount, service: &str, busy: Option<&str>, onset: Option<u64>) -> Option<usize> {
     let is_peer = |fault: &ServerFault| {
         account.lanes.iter().any(|lane| lane.service == service && fault.peers.contains(&lane.instance))
     };
@@ -72,27 +79,50 @@ fn fault_behind(account: &ServerAccount, service: &str, onset: Option<u64>) -> O
 
     account.faults.iter().position(|fault| {
         let near = fault.start_ns.saturating_sub(NEAR)..=fault.end_ns.map_or(u64::MAX, |end| end.saturating_add(NEAR));
+        let is_own = |names| fault.instance.as_ref().is_none_or(|server| is_named(server, names));
         (fault.service == service || is_client_or_address || is_peer(fault))
+            && (fault.harmed > 0 || busy.is_none_or(is_own))
             && onset.is_none_or(|onset| near.contains(&onset))
     })
 }
 
+fn is_named(server: &str, names: &str) -> bool {
+    names.split([',', ' ']).any(|name| name == server)
+}
+
 /// Whether a server differs from its peers, or from itself in the reference, only by its clock or by its role. The role decides
 /// which messages it gets, and whether it waits for others before it replies. Errors are never a matter of roles.
-fn is_role_or_clock(account: &ServerAccount, suspect: &RootCause) -> bool {
+fn is_role_or_clock(account: &ServerAccount, suspect: &RootCause, reference: Option<&KnownLeaders>) -> bool {
     let peers = || account.lanes.iter().filter(|lane| lane.service == suspect.service);
     let Some(names) = suspect.instance.as_ref().filter(|_| peers().count() > 1) else { return false };
-    let mut accused = peers().filter(|lane| names.split([',', ' ']).any(|name| name == lane.instance));
+    let accused = || peers().filter(|lane| is_named(&lane.instance, names));
+    if accused().next().is_none() || suspect.fault.as_deref() == Some("error") {
+        return false;
+    }
+    let is_among_peers = reference.is_none() && suspect.onset_ns.is_none();
 
     // The ranker measures the time between two spans by two clocks.
     if let Some(gap) = suspect.evidence.iter().find(|number| number.name == "call-gap-median") {
-        return accused.all(|lane| lane.transit_ns as f64 / 1e6 < gap.value / 2.0);
+        if accused().any(|lane| lane.transit_ns as f64 / 1e6 >= gap.value / 2.0) {
+            return false;
+        }
+        let rise = gap.value - gap.baseline.unwrap_or(0.0);
+        if is_among_peers || account.clock_spread_ns as f64 / 1e6 >= rise / 2.0 {
+            return true;
+        }
     }
-    match suspect.fault.as_deref() {
-        Some("error") => false,
-        Some("cpu") => accused.any(|lane| !lane.leads.is_empty()),
-        _ => peers().any(|lane| !lane.leads.is_empty()),
-    }
+
+    // Roles explain a change only if they have changed too.
+    let leaders = || peers().filter(|lane| !lane.leads.is_empty());
+    let roles_differ = match reference {
+        Some(known) => peers().any(|lane| known.contains(lane) == lane.leads.is_empty()),
+        None => is_among_peers,
+    };
+    let is_of_role = match suspect.fault.as_deref() {
+        Some("cpu") => accused().any(|lane| !lane.leads.is_empty()),
+        _ => leaders().next().is_some(),
+    };
+    is_of_role && (roles_differ || leaders().count() > 1)
 }
 
 /// Whether only work that no client waits for became slower, such as a heartbeat.

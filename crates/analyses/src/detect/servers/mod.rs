@@ -11,6 +11,7 @@ mod run;
 mod wording;
 
 pub use causes::blame_servers;
+pub use roles::KnownLeaders;
 pub(super) use run::Run;
 
 use super::Settings;
@@ -91,7 +92,10 @@ pub(super) fn account(run: &Run<'_>, clusters: &[Cluster]) -> Option<ServerAccou
     lanes.order_by_key(|lane| (lane.instance.len(), lane.instance.clone()));
     let clients: BTreeSet<&str> = clients.into_iter().filter_map(|node| run.service(node)).collect();
 
+    let corrections = || execution.events.iter().map(|event| event.correction);
+
     Some(ServerAccount {
+        clock_spread_ns: corrections().max()?.abs_diff(corrections().min()?),
         start_ns: unsigned(start),
         end_ns: unsigned(end),
         lanes,
@@ -139,7 +143,7 @@ pub fn add_server_findings(account: Option<&ServerAccount>, settings: &Settings,
     added.extend(findings.extract_if(.., |finding| finding.is_informational()));
 
     for mut finding in added.into_iter().rev() {
-        if let Some(severity) = settings.severity(&finding.rule) {
+        if let Some(severity) = settings.fault_severity() {
             finding.severity = severity;
             finding.evidence.retain(|number| number.name != Finding::INFORMATIONAL);
         }

@@ -2,12 +2,15 @@
 
 use super::run::Run;
 use super::unsigned;
-use crate::detect::consensus::{Cluster, Deed};
+use crate::detect::Settings;
+use crate::detect::consensus::{Cluster, Deed, clusters};
 use causet_checkers::order::Sort;
 use causet_execution::execution::{MAX_TIME, Party};
 use causet_execution::fault::{Ailment, InferredFault};
-use causet_report::outcome::Tenure;
-use std::collections::BTreeMap;
+use causet_report::outcome::{ServerLane, Tenure};
+use causet_traces::store::SpanStore;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The role of a server when its fault began.
 #[derive(Clone, Copy)]
@@ -72,5 +75,35 @@ impl Leaders {
         let successor =
             later.first().filter(|next| next.server != fault.server && fault.overlaps(next.start, next.start));
         Some(successor.map_or(Role::Leader, |next| Role::Replaced { by: next.server, after: next.start - fault.start }))
+    }
+}
+
+/// The servers that led at some time, by service and instance.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct KnownLeaders(BTreeSet<[String; 2]>);
+
+impl KnownLeaders {
+    /// In the spans that `counts` selects by position.
+    pub fn of(store: &SpanStore, counts: impl Fn(usize) -> bool) -> Self {
+        Self::among(store, &clusters(store, &Settings::default()), counts)
+    }
+
+    pub(in crate::detect) fn among(store: &SpanStore, clusters: &[Cluster], counts: impl Fn(usize) -> bool) -> Self {
+        let mut leaders = BTreeSet::new();
+        for cluster in clusters {
+            // The election may precede the selection, but only a leader gets acknowledgments.
+            let acts = cluster.of(Deed::Elected).chain(cluster.of(Deed::Acknowledged));
+            leaders.extend(acts.filter(|act| counts(act.span as usize)).map(|act| [cluster.service, act.node]));
+        }
+        Self(leaders.into_iter().map(|names| names.map(|name| store.text(name).to_owned())).collect())
+    }
+
+    pub(in crate::detect) fn merge(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
+    pub(super) fn contains(&self, lane: &ServerLane) -> bool {
+        self.0.iter().any(|[service, instance]| *service == lane.service && *instance == lane.instance)
     }
 }

@@ -457,7 +457,7 @@ fn client<S: StateMachine>(setup: &Setup) -> SessionClient<Message<S>, Record<S>
     SessionClient::new(setup, spread)
 }
 
-/// Raft on a [`Kv`], whose operations have one key each. The system that [`by_id`](super::by_id) returns also has atomic
+/// Raft on a [`Kv`], whose operations have one key each. The system `raft` of the command line also has atomic
 /// operations on several keys, and this one can't read a log that contains them.
 pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, Invariants> =
     Algorithm { about: &ABOUT, server: Server::new, client, watch: Invariants::new };
