@@ -100,6 +100,7 @@ impl Run<'_> {
         self.report.analysis.findings = self.findings(&survey.tallies, &survey);
         self.report.analysis.servers = survey.tallies.servers().cloned();
         self.unseen_findings(&survey);
+        self.unseen_faults(&survey);
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
         self.excuse(false);
@@ -212,12 +213,25 @@ impl Run<'_> {
             }
         }
         detect::rank(&mut findings);
+        let short = tallies.short_faults(&self.plan.thresholds).into_iter();
+        findings.extend(short.filter(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled)));
 
         let mut findings = findings.convert();
         let servers =
             tallies.servers().filter(|_| setting(Finding::FAULTY_SERVER).is_none_or(|setting| setting.enabled));
         detect::add_server_findings(servers, &self.plan.thresholds, &mut findings);
         findings
+    }
+
+    /// If faults of servers can fail the gate, it is inconclusive where nothing has looked for them.
+    fn unseen_faults(&mut self, survey: &Survey) {
+        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
+        let is_asked = self.plan.thresholds.fault_severity().is_some()
+            || expressions.any(|that| that.contains(Finding::FAULTY_SERVER));
+        if is_asked && survey.tallies.is_cluster_divided() {
+            let message = "`faulty-server` needs all traces at once, and they exceed the memory; raise --max-memory";
+            self.gap(Answer::Unknown, "traces".to_owned(), message.to_owned());
+        }
     }
 
     /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about
