@@ -30,6 +30,8 @@ pub enum ProvokeError {
     NotRestored(Vec<String>),
     /// The log is that of other tables than the present ones.
     ForeignLog,
+    /// The tables that were created again and filled since the log was started.
+    Reloaded(Vec<String>),
     /// The command has dropped the log.
     LogLost,
     /// The command has changed more than this number of bytes.
@@ -91,13 +93,21 @@ impl fmt::Display for ProvokeError {
             Self::NotRestored(names) => write!(
                 to,
                 "the database is not as it was; all is undone except for changes to: {}. The undo log is kept: \
-                 --clean tries again, and --clean --discard-log accepts the present state",
+                 --clean tries these again, which also undoes later changes to them, and \
+                 --clean --discard-log accepts the present state",
                 names.join(", ")
             ),
             Self::ForeignLog => write!(
                 to,
                 "nothing was changed, because the undo log of an earlier run does not belong to the present tables, \
                  which were created again or loaded from a dump; --clean --discard-log removes only the log"
+            ),
+            Self::Reloaded(tables) => write!(
+                to,
+                "nothing was changed, because these tables were created again or loaded from a dump: {}. \
+                 --clean --discard-log keeps the present state; to undo all changes since the start of the earlier run, \
+                 empty these tables and repeat --clean",
+                tables.join(", ")
             ),
             Self::LogLost => write!(
                 to,

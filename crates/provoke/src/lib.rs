@@ -15,8 +15,8 @@
 //!    restores the database before each of these runs, so cookies, CSRF tokens and ids are valid again. `redis` rewinds
 //!    the sessions and caches that are kept there.
 //! 4. `compare` judges a run, without what `background` has seen the application write by itself.
-//! 5. `ending` restores the first state, which checksums confirm.
 //! 5. `results` describes each pair, and `verdict` ranks them and counts the routes that were decided.
+//! 6. `ending` restores the first state, which checksums confirm.
 //!
 //! No SQL of the application is read. Comparing serial with concurrent replays is also the idea of RaceDB, for PHP.
 //!
@@ -129,6 +129,10 @@ impl ScratchDatabase<'_> {
         if database.is_log_foreign()? {
             return Err(ProvokeError::ForeignLog);
         }
+        let reloaded = database.reloaded_tables()?;
+        if !reloaded.is_empty() {
+            return Err(ProvokeError::Reloaded(reloaded));
+        }
         ending::restore_first_state(database.as_mut()).map(|()| true)
     }
 
@@ -163,7 +167,11 @@ impl<'a> Provocation<'a> {
         observer: &'a dyn Observer,
     ) -> Result<Self> {
         let application = Application::parse(app)?;
-        for (option, is_local) in [("--app", application.is_local()), ("--listen", listen.ip().is_loopback()), ("--redis", scratch.redis.is_none_or(DatabaseUrl::is_local))] {
+        for (option, is_local) in [
+            ("--app", application.is_local()),
+            ("--listen", listen.ip().is_loopback()),
+            ("--redis", scratch.redis.is_none_or(DatabaseUrl::is_local)),
+        ] {
             if !is_local && !scratch.allows_remote {
                 return Err(ProvokeError::Remote(option));
             }

@@ -63,7 +63,9 @@ impl Describer<'_> {
             NotTheRecorded(_) | ControlFailed(_) | SecondHasNoEffect => PairOutcome::NotRepeatable,
             NothingToRead | OnlyMaskedWrites | BodyTooLarge | NeverHeld | SearchEnded => PairOutcome::NotTried,
             OneWorker => PairOutcome::NotOverlapping,
-            ApplicationGone | SerialRunsDisagree(_) | NotRepeated | OnlyInJobs => PairOutcome::Unstable,
+            ApplicationGone | SerialRunsDisagree(_) | NotRepeated | OnlyInJobs | AmbiguousRefusal(_) => {
+                PairOutcome::Unstable
+            }
         };
         self.with_routes(filled!(ProvokedPair { reason: Some(self.reason(why)), ..self.pair(outcome, "") }))
     }
@@ -98,6 +100,10 @@ impl Describer<'_> {
             Undecided::NotRepeated => {
                 "a schedule matched no serial order, but its replays did not repeat that".to_owned()
             }
+            Undecided::AmbiguousRefusal(table) => format!(
+                "a refused request inserted the same row into {} as a success; that is a race unless the table is a log",
+                catalog.tables[*table].name
+            ),
             Undecided::OnlyInJobs => {
                 "a schedule matched no serial order, but only in what background jobs write".to_owned()
             }
@@ -326,7 +332,7 @@ impl Describer<'_> {
 
     /// What limits the verdict `serializable`.
     fn reservation(&self, trial: &Trial<'_>, noise: &[String]) -> Option<String> {
-        let mut parts: Vec<String> = trial.oddities.iter().map(|oddity| self.oddity(*oddity)).collect();
+        let mut parts: Vec<String> = trial.oddities.iter().map(|oddity| self.oddity(oddity)).collect();
         parts.dedup();
         if !noise.is_empty() {
             parts.push(format!("not compared, because serial runs disagree: {}", noise.join(", ")));
@@ -337,8 +343,12 @@ impl Describer<'_> {
         (!parts.is_empty()).then(|| parts.join("; "))
     }
 
-    fn oddity(&self, oddity: Oddity) -> String {
-        match oddity {
+    fn oddity(&self, oddity: &Oddity) -> String {
+        match *oddity {
+            Oddity::RefusalNoted { status, ref tables } => format!(
+                "one request is refused with status {status}; what it wrote to {} is taken for a note of that",
+                self.table_names(tables)
+            ),
             Oddity::SameSuccessTwice => {
                 "both requests succeeded at once, although one after the other one is refused; the rows are right"
                     .to_owned()

@@ -125,9 +125,9 @@ impl<'a, 's> Search<'a, 's> {
         if let Some(delay) = delay.filter(|_| matches!(result, TrialResult::Serializable) && trial.has_extra_writes) {
             self.stage.calm_down()?;
             let mut patient = Trial::new(&scene, pair.first == pair.second).with_jobs(delay);
-            if let race @ TrialResult::Race(_) = patient.conduct(self.stage, &mut self.workers, &bystanders)? {
+            result = patient.conduct(self.stage, &mut self.workers, &bystanders)?;
+            if !matches!(result, TrialResult::Serializable) {
                 trial = patient;
-                result = race;
             }
         }
 

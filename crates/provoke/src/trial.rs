@@ -48,6 +48,17 @@ pub(crate) enum Undecided {
     SerialRunsDisagree(Disagreement),
     NotRepeated,
     OnlyInJobs,
+    /// See [`Verdict::Ambiguous`].
+    AmbiguousRefusal(TableId),
+}
+
+/// What the replays of a suspect have shown.
+enum Confirmation {
+    Race(Box<Race>),
+    /// It was harmless, or is noted as a doubt. The next suspect may do better.
+    Unconfirmed,
+    /// There is no point in further replays of this kind.
+    GivenUp(Undecided),
 }
 
 /// How a replay differs from what the request did before.
@@ -141,6 +152,7 @@ pub(crate) struct Trial<'a> {
     settling: Settling,
     began: Instant,
     doubts: Vec<Undecided>,
+    ambiguous_table: Option<TableId>,
 }
 
 impl<'a> Trial<'a> {
@@ -157,6 +169,7 @@ impl<'a> Trial<'a> {
             settling: Settling::AsKnown,
             began: Instant::now(),
             doubts: Vec::new(),
+            ambiguous_table: None,
         }
     }
 
@@ -191,6 +204,14 @@ impl<'a> Trial<'a> {
                 return Ok(TrialResult::Undecided(Undecided::OneWorker));
             }
 
+            // Words may follow the clock, as those of a signed cookie do. Then a later success has other words too.
+            if self.serial.has_refusal_in_words(&concurrent.run)
+                && let Some(reason) = self.control(stage)?
+            {
+                self.doubts.push(reason);
+                break;
+            }
+
             self.serial.span = self.began.elapsed();
             let verdict = match Specification::learn(&self.serial, stage.knowledge) {
                 Ok(specification) => specification.judge(&concurrent.run, &[]),
@@ -202,12 +223,15 @@ impl<'a> Trial<'a> {
             let suspect = Race { schedule, concurrent, harm, repeated: 0, lasting_failure: None };
             if suspect.harm.gravity() != Gravity::Corruption || suspect.is_by_chance() {
                 suspects.push(suspect);
-            } else if let Some(result) = self.confirm(stage, suspect)? {
-                match result {
-                    TrialResult::Undecided(reason) if !suspects.is_empty() => self.doubts.push(reason),
-                    result => return Ok(result),
+                continue;
+            }
+            match self.confirm(stage, suspect)? {
+                Confirmation::Race(race) => return Ok(TrialResult::Race(race)),
+                Confirmation::Unconfirmed => {}
+                Confirmation::GivenUp(reason) => {
+                    self.doubts.push(reason);
+                    break;
                 }
-                break;
             }
         }
 
@@ -219,15 +243,17 @@ impl<'a> Trial<'a> {
             // Doubts about a grave harm must not hide a lesser one that is certain.
             for suspect in alike {
                 match self.confirm(stage, suspect.clone())? {
-                    Some(TrialResult::Undecided(reason)) => self.doubts.push(reason),
-                    Some(result) => return Ok(result),
-                    None => continue,
+                    Confirmation::Race(race) => return Ok(TrialResult::Race(race)),
+                    Confirmation::Unconfirmed => {}
+                    Confirmation::GivenUp(reason) => {
+                        self.doubts.push(reason);
+                        break;
+                    }
                 }
-                break;
             }
         }
 
-        let undecided = match self.doubts.pop() {
+        let undecided = match self.doubts.pop().or(self.ambiguous_table.map(Undecided::AmbiguousRefusal)) {
             Some(doubt) => Some(doubt),
             None => self.control(stage)?.or((self.schedules == 0).then_some(Undecided::NeverHeld)),
         };
@@ -242,6 +268,7 @@ impl<'a> Trial<'a> {
                 return Some(harm);
             }
             Verdict::Odd(oddity) => drop(self.oddities.insert(oddity)),
+            Verdict::Ambiguous(table) => self.ambiguous_table = Some(table),
             Verdict::Right => {}
         }
         self.has_extra_writes |= self.serial.is_exceeded_by(run);
@@ -404,8 +431,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Replays a schedule, in turns with serial controls: whatever disturbs the replays then disturbs the controls too.
-    /// Returns a result if there is no point in further replays of this kind.
-    fn confirm(&mut self, stage: &mut Stage<'_>, mut suspect: Race) -> Result<Option<TrialResult>> {
+    fn confirm(&mut self, stage: &mut Stage<'_>, mut suspect: Race) -> Result<Confirmation> {
         let mut controls: Vec<Order> = self.roles().iter().map(|role| Order::BeginningWith(*role)).collect();
         controls.extend(self.roles().iter().map(|role| Order::Alone(*role)));
 
@@ -420,25 +446,26 @@ impl<'a> Trial<'a> {
             // All runs are judged anew, since the control may have shown that more values vary.
             let specification = match Specification::learn(&self.serial, stage.knowledge) {
                 Ok(specification) => specification,
-                Err(disagreement) => return Ok(Some(TrialResult::Undecided(self.instability(disagreement, stage)))),
+                Err(disagreement) => return Ok(Confirmation::GivenUp(self.instability(disagreement, stage))),
             };
             let verdict = specification.judge(&suspect.concurrent.run, &replays);
             let verdicts: Vec<Verdict> = replays.iter().map(|run| specification.judge(run, &replays)).collect();
-            let Some(harm) = self.note(verdict, &suspect.concurrent.run) else { return Ok(None) };
+            let Some(harm) = self.note(verdict, &suspect.concurrent.run) else { return Ok(Confirmation::Unconfirmed) };
             suspect.repeated =
                 verdicts.iter().filter(|each| matches!(each, Verdict::Harmful(other) if other.is_like(&harm))).count();
             suspect.harm = harm;
 
             if replay - suspect.repeated > MAX_MISSES {
-                if suspect.harm.gravity() == Gravity::WrongResponse {
+                // A value that comes only once may be noise, but a second success never is.
+                if suspect.repeated == 0 && is_wrong_value(&suspect.harm) {
                     self.oddities.insert(Oddity::UnsteadyResponse);
-                    return Ok(None);
+                    return Ok(Confirmation::Unconfirmed);
                 }
                 return Ok(self.doubt(Undecided::NotRepeated));
             }
         }
         if let Some(deviation) = self.decay(stage.knowledge) {
-            return Ok(Some(TrialResult::Undecided(Undecided::ControlFailed(deviation))));
+            return Ok(Confirmation::GivenUp(Undecided::ControlFailed(deviation)));
         }
 
         let background = &stage.knowledge.background;
@@ -453,9 +480,7 @@ impl<'a> Trial<'a> {
 
         // A value in a response may come from a row that a job has or has not reached yet.
         let written = stage.knowledge.compared(&suspect.concurrent.run.delta, &self.serial.times).tables();
-        if matches!(&suspect.harm, Harm::WrongResponse(wrong) if *wrong != WrongResponse::DoubleSuccess)
-            && written.iter().any(|table| background.is_written_by_jobs(*table))
-        {
+        if is_wrong_value(&suspect.harm) && written.iter().any(|table| background.is_written_by_jobs(*table)) {
             return Ok(self.doubt(Undecided::OnlyInJobs));
         }
 
@@ -464,7 +489,7 @@ impl<'a> Trial<'a> {
             Err(ProvokeError::Stopped) => None,
             result => result?,
         };
-        Ok(Some(TrialResult::Race(Box::new(suspect))))
+        Ok(Confirmation::Race(Box::new(suspect)))
     }
 
     /// Sends each request once more after the race, as a user would.
@@ -485,13 +510,17 @@ impl<'a> Trial<'a> {
         Ok(None)
     }
 
-    fn doubt(&mut self, reason: Undecided) -> Option<TrialResult> {
+    fn doubt(&mut self, reason: Undecided) -> Confirmation {
         if self.doubts.len() >= MAX_DOUBTS {
-            return Some(TrialResult::Undecided(reason));
+            return Confirmation::GivenUp(reason);
         }
         self.doubts.push(reason);
-        None
+        Confirmation::Unconfirmed
     }
+}
+
+fn is_wrong_value(harm: &Harm) -> bool {
+    matches!(harm, Harm::WrongResponse(wrong) if *wrong != WrongResponse::DoubleSuccess)
 }
 
 /// The table that a request writes last, and only after all others.

@@ -5,6 +5,15 @@ use super::{Database, Ending, Recorder};
 use causet::probe::connection::SqlFailure;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+fn is_claimed(sql: &mut Sql) -> Result<bool, SqlFailure> {
+    Ok(sql.number("SELECT n FROM item WHERE id = 1")? == 0)
+}
+
+/// Only one request wins.
+fn claim(sql: &mut Sql) -> Result<bool, SqlFailure> {
+    Ok(sql.number("UPDATE item SET n = 0 WHERE id = 1 AND n > 0 RETURNING id")? == 1)
+}
+
 fn handle(sql: &mut Sql, line: &str, calls: &AtomicU32) -> Result<Reply, SqlFailure> {
     let statement = match line {
         "GET /total" => return Ok(Reply::Text(format!("{{\"total\": {}}}", sql.number("SELECT sum(n) FROM item")?))),
@@ -14,6 +23,26 @@ fn handle(sql: &mut Sql, line: &str, calls: &AtomicU32) -> Result<Reply, SqlFail
         }
         // The limit is reached just when the serial orders are done.
         "POST /limited" if calls.fetch_add(1, Ordering::Relaxed) > 9 => return Ok(Reply::Status(429)),
+        "POST /redeem" | "POST /pay" | "POST /audited" if is_claimed(sql)? => return Ok(Reply::Status(409)),
+        // Every third loser gets a token too.
+        "POST /redeem" => {
+            if !claim(sql)? && !calls.fetch_add(1, Ordering::Relaxed).is_multiple_of(3) {
+                return Ok(Reply::Status(409));
+            }
+            return Ok(Reply::Text(format!("token t{}", sql.number("SELECT txid_current()")?)));
+        }
+        "POST /pay" | "POST /audited" => {
+            let has_won = claim(sql)?;
+            let action = if has_won || line == "POST /pay" { "paid" } else { "conflict" };
+            sql.rows(&format!("INSERT INTO log VALUES ('{action}')"))?;
+            return Ok(Reply::Status(if has_won { 200 } else { 409 }));
+        }
+        // The signature changes just when the serial orders are done.
+        "POST /signed" => {
+            handle(sql, "POST /count", calls)?;
+            let signature = if calls.fetch_add(1, Ordering::Relaxed) < 9 { "kqZmw" } else { "htRpl" };
+            return Ok(Reply::Text(format!("saved {signature}")));
+        }
         "POST /remove" => {
             if sql.number("SELECT count(*) FROM page")? == 0 {
                 return Ok(Reply::Status(if sql.number("SELECT min(n) FROM item")? < 49 { 500 } else { 404 }));
@@ -100,8 +129,12 @@ fn each_operation_is_accepted_by_itself() {
         site.provoke(options, &["POST /api"], &format!("{{\"operationName\": \"{name}\"}}"))
     };
 
-    // Without an operation, the entry is that of 0.1.4.
     call(&["--update-baseline"], "").expect(0, "added 1 race");
+    call(&[], "view").expect(1, "wrong data: POST /api view");
+
+    // Without an operation and a check, the entry is that of 0.1.4.
+    let path = site.file("causet-baseline.json");
+    std::fs::write(&path, std::fs::read_to_string(&path).unwrap().replace(r#""check": "provoke","#, "")).unwrap();
     call(&[], "view").expect(0, "update it with --update-baseline");
     call(&["--update-baseline", "--pair", "POST /api view"], "view").expect(0, "added 1 race");
     call(&["--pair", "POST /api"], "deposit").expect(1, "wrong data: POST /api deposit, twice at once");
@@ -109,4 +142,23 @@ fn each_operation_is_accepted_by_itself() {
     site.provoke(&["--update-baseline", "--show-values"], &["POST /ann@example.com"], "").expect(0, "added 1 race");
     let baseline = std::fs::read_to_string(site.file("causet-baseline.json")).unwrap();
     assert!(baseline.contains("POST /{address}") && !baseline.contains("example"), "{baseline}");
+}
+
+#[test]
+fn a_rare_double_success_gives_no_pass() {
+    let Some(site) = Site::open() else { return };
+    site.provoke(&[], &["POST /redeem"], "").expect(3, "replays did not repeat");
+}
+
+#[test]
+fn a_refusal_that_writes_like_a_success_gives_no_pass() {
+    let Some(site) = Site::open() else { return };
+    site.provoke(&[], &["POST /pay"], "").expect(3, "the same row into log");
+    site.provoke(&[], &["POST /audited"], "").expect(0, "what it wrote to log");
+}
+
+#[test]
+fn a_word_that_follows_the_clock_is_no_refusal() {
+    let Some(site) = Site::open() else { return };
+    site.provoke(&[], &["POST /signed"], "").expect(1, "item.n is 51; one after the other it is 52");
 }

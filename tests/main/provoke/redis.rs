@@ -86,3 +86,25 @@ fn what_could_not_be_rewound_is_refused() {
     assert_eq!(redis.ask("dbsize").unwrap(), "100001");
     assert_eq!(database.connect().dump(), first_state);
 }
+
+#[test]
+fn the_last_restore_goes_on_after_a_refusal() {
+    let Some(database) = Database::postgres() else { return };
+    let Some(redis) = Redis::with("provoke-full", "--maxmemory 8mb") else { return };
+    let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
+    redis.ask("mset session ann other bob").unwrap();
+
+    for (obstacle, code, text) in [
+        ("setrange large 16000000 x", 4, "no request"),
+        ("acl setuser default resetkeys '~session'", 2, "refused 1 key with NOPERM"),
+    ] {
+        let recorder = Recorder::start(database.provoke(&application).args(["--redis", &redis.url()]));
+        redis.ask("del session").unwrap();
+        redis.ask(obstacle).unwrap();
+
+        let ending = recorder.finish();
+        assert_eq!(redis.ask("get session").as_deref(), Some("ann"), "{obstacle}");
+        assert_eq!(redis.ask("dbsize").unwrap(), "2");
+        ending.expect(code, text);
+    }
+}

@@ -48,9 +48,26 @@ fn pasted_urls_keep_their_server_their_login_and_their_protection() {
         assert_eq!([url.user, url.password, url.database].map(Option::unwrap), ["ann", "pw", "shop"], "{text}");
     }
 
-    for demand in ["useSSL=true", "sslMode=VERIFY_IDENTITY", "ssl-mode=REQUIRED", "sslaccept=strict"] {
+    for demand in [
+        "useSSL=true",
+        "sslMode=VERIFY_IDENTITY",
+        "ssl-mode=REQUIRED",
+        "sslaccept=strict",
+        "sslaccept=accept_invalid_certs",
+        "useSSL=false&sslMode=REQUIRED",
+    ] {
         assert!(parse(&format!("mysql://localhost/shop?{demand}")).unwrap().unwrap().tls.is_some(), "{demand}");
     }
+
+    let trust = |text: &str| parse(text).map(|url| std::mem::discriminant(&url.unwrap().tls.unwrap().trust));
+    for (text, mode) in [
+        ("jdbc:postgresql:shop?ssl=true", "verify-full"),
+        ("jdbc:postgresql:shop?ssl=true&sslmode=require", "require"),
+        ("postgres://localhost/shop?sslmode=verify-full&ssl=true", "verify-full"),
+    ] {
+        assert_eq!(trust(text), trust(&format!("postgres://localhost/shop?sslmode={mode}")), "{text}");
+    }
+
     for rest in ["localhost/shop?sslidentity=a.p12", "localhost/shop?pgbouncer=true", "ann:12?secret@localhost/shop"] {
         for scheme in ["postgres", "mysql"] {
             assert!(!parse(&format!("{scheme}://{rest}")).unwrap_err().contains("secret"));

@@ -54,7 +54,12 @@ fn a_difference_keeps_the_log(database: &Database) {
     let difference = "changes to: the rows of a (their checksum differs). The undo log is kept";
     assert!(!recorder.finish().expect(2, difference).notes.contains("restored the database"));
     assert_eq!(database.connect().run("SELECT n FROM b"), ["1"]);
+
+    // Later work on what was restored stays.
+    run_all(database, &["UPDATE b SET n = 3", "CREATE TABLE later AS SELECT 4 AS n"]);
     clean(database, &[]).expect(2, difference);
+    assert_eq!(database.connect().run("SELECT b.n + later.n FROM b, later"), ["7"]);
+    run_all(database, &["DROP TABLE later"]);
 
     let rows = database.connect().dump_rows();
     clean(database, &["--discard-log"]).expect(0, "changed no rows");
@@ -105,6 +110,25 @@ fn ways_out_on_mysql() {
     let Some(database) = Database::mysql() else { return };
     a_difference_keeps_the_log(&database);
     the_log_of_other_tables_changes_nothing(&database);
+}
+
+#[test]
+fn one_reloaded_table_stops_a_clean_on_mysql() {
+    let Some(database) = Database::mysql() else { return };
+    run_all(&database, &TWO_TABLES);
+    let first_state = own_dump(&database);
+    let recorder = record(&database, &[]);
+    signal("KILL", recorder.child.id());
+    recorder.finish();
+
+    run_all(&database, &["DROP TABLE a", TWO_TABLES[0], "INSERT INTO a VALUES (7, 7)", "DELETE FROM b"]);
+    let loaded = own_dump(&database);
+    clean(&database, &[]).expect(2, "loaded from a dump: a.");
+    assert_eq!(own_dump(&database), loaded);
+
+    run_all(&database, &["DELETE FROM a"]);
+    clean(&database, &[]).expect(0, "restored the database");
+    assert_eq!(own_dump(&database), first_state);
 }
 
 #[test]

@@ -11,11 +11,16 @@ use super::libpq;
 const ABOUT_THE_WAY: [&str; 9] =
     ["ssl", "tls", "cert", "gss", "require", "binding", "service", "passfile", "socketfactory"];
 
+/// From the weakest to the strongest.
+const TLS_MODES: [&str; 6] = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"];
+
 /// What a parameter means for our connection.
 enum Meaning {
     Nothing,
     /// `NAME=VALUE` for [`DatabaseUrl::parse_all`], which may refuse it.
     Parameter(String),
+    /// A value of `sslmode`.
+    TlsMode(String),
     User,
     Password,
     Socket,
@@ -42,12 +47,14 @@ impl DatabaseUrl {
         let Some((product, mut place)) = product_and_place(place) else { return Ok(None) };
 
         let mut kept = Vec::new();
+        let mut modes = Vec::new();
         let (mut user, mut stated_password, mut socket) = (None, None, None);
         for parameter in query.split('&').filter(|parameter| !parameter.is_empty()) {
             let (name, value) = parameter.split_once('=').unwrap_or((parameter, ""));
             match meaning(product, name, value) {
                 Meaning::Nothing => {}
                 Meaning::Parameter(parameter) => kept.push(parameter),
+                Meaning::TlsMode(mode) => modes.push(mode),
                 Meaning::User => user = decoded(value),
                 Meaning::Password => stated_password = decoded(value),
                 // Prisma allows parentheses in place of percent-encoding.
@@ -55,6 +62,15 @@ impl DatabaseUrl {
                 Meaning::Pooler => return Err("this is the URL of a pooler; use the direct one".to_owned()),
             }
         }
+
+        // For JDBC, unlike libpq, `ssl=true` without a mode verifies the server.
+        if text.starts_with("jdbc:postgresql:") && modes == ["require"] && !query.contains("sslmode=") {
+            modes.push("verify-full".to_owned());
+        }
+        // The strongest mode counts. An unknown one is passed on, to be refused.
+        let strength =
+            |mode: &&String| TLS_MODES.iter().position(|known| *known == mode.as_str()).unwrap_or(usize::MAX);
+        kept.extend(modes.iter().max_by_key(strength).map(|mode| format!("sslmode={mode}")));
 
         // Beside a socket, the host may be missing.
         if let Some(at) = place.find('/').filter(|at| socket.is_some() && (*at == 0 || place[..*at].ends_with('@'))) {
@@ -89,9 +105,9 @@ fn product_and_place(url: &str) -> Option<(Product, String)> {
 
 fn meaning(product: Product, name: &str, value: &str) -> Meaning {
     let named = |name: &str| Meaning::Parameter(format!("{name}={value}"));
-    let mode = |mode: &str| Meaning::Parameter(format!("sslmode={mode}"));
+    let mode = |mode: &str| Meaning::TlsMode(mode.to_owned());
     if product == Product::Postgres && libpq::is_honored(name) {
-        return named(name);
+        return if name == "sslmode" { mode(value) } else { named(name) };
     }
 
     // Drivers spell one name as `sslMode`, `ssl_mode` and `ssl-mode`.
@@ -108,11 +124,13 @@ fn meaning(product: Product, name: &str, value: &str) -> Meaning {
         ("ssl" | "usessl" | "requiressl" | "sslmode", "true" | "require" | "required") => mode("require"),
         ("sslmode", "verify_ca") => mode("verify-ca"),
         ("sslmode", "verify_identity") | ("sslaccept", "strict") => mode("verify-full"),
+        ("sslaccept", "accept_invalid_certs") if product == Product::Mysql => mode("require"),
         // These only permit less protection than a connection has without them.
         ("sslmode", "preferred") | ("sslaccept", "accept_invalid_certs") => Meaning::Nothing,
         ("requiressl" | "verifyservercertificate", "false") => Meaning::Nothing,
         ("sslca", _) => named("sslrootcert"),
-        ("sslmode" | "sslcert" | "sslkey" | "host" | "port" | "database", _) => named(&plain_name),
+        ("sslmode", _) => mode(value),
+        ("sslcert" | "sslkey" | "host" | "port" | "database", _) => named(&plain_name),
 
         _ if ABOUT_THE_WAY.iter().any(|part| plain_name.contains(part)) => named(name),
         _ => Meaning::Nothing,

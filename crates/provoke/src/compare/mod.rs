@@ -76,6 +76,8 @@ pub(crate) struct Run {
 pub(crate) enum Verdict {
     Right,
     Odd(Oddity),
+    /// A refused request has inserted into this table what a success inserts last. That may be an entry in a log, or a payout.
+    Ambiguous(TableId),
     Harmful(Harm),
 }
 

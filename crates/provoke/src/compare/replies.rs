@@ -9,6 +9,7 @@
 
 use super::response::{has_digit, tokens};
 use super::{Harm, Order, Response, Role, Run, SerialRuns, Verdict};
+use crate::rows::TableId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A word that this many replays have too is no piece of a random token.
@@ -31,12 +32,17 @@ pub(crate) enum WrongResponse {
 }
 
 /// What no serial order does, but what harms no one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Oddity {
     SameSuccessTwice,
     RefusedOnlyAtOnce {
         role: Role,
         status: u16,
+    },
+    /// What a refused request wrote to these tables is taken for a note of its refusal.
+    RefusalNoted {
+        status: u16,
+        tables: BTreeSet<TableId>,
     },
     /// Replays did not repeat a wrong response.
     UnsteadyResponse,
@@ -133,6 +139,13 @@ impl SerialRuns {
             }
         });
         refused.map(|(role, _)| *role).collect()
+    }
+
+    /// Whether only the words of a response, and not its status, make it a refusal.
+    pub(crate) fn has_refusal_in_words(&self, run: &Run) -> bool {
+        self.refused(run, &[])
+            .into_iter()
+            .any(|role| self.responses(role, true).iter().any(|success| success.status == run.responses[&role].status))
     }
 
     /// `without_effect` are the refused requests that have left nothing in the rows.

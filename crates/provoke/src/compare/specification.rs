@@ -7,7 +7,7 @@ use super::replies::MIN_WITNESSES;
 use super::response::{has_digit, tokens};
 use super::shape::Shape;
 use super::times::latest_times;
-use super::{DifferenceKind, Disagreement, Harm, Knowledge, Order, Role, Run, SerialRuns, Verdict};
+use super::{DifferenceKind, Disagreement, Harm, Knowledge, Oddity, Order, Role, Run, SerialRuns, Verdict};
 use crate::rows::{Delta, Row, RowChange, ValueKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -98,7 +98,10 @@ impl<'a> Specification<'a> {
             });
         }
         if !without_effect.is_empty() {
-            return self.serial.judge_responses(run, &without_effect);
+            return match self.serial.judge_responses(run, &without_effect) {
+                harmful @ Verdict::Harmful(_) => harmful,
+                harmless => self.judge_notes(run, &shape, &without_effect).unwrap_or(harmless),
+            };
         }
 
         let mut mismatches = Vec::new();
@@ -113,6 +116,31 @@ impl<'a> Specification<'a> {
             }
         }
         Verdict::Harmful(Harm::WrongData(mismatches.into_iter().min_by_key(Vec::len).unwrap_or_default()))
+    }
+
+    /// `None` if the refused requests have left nothing, or only what a serial refusal leaves too.
+    fn judge_notes(&self, run: &Run, shape: &Shape, refused: &BTreeSet<Role>) -> Option<Verdict> {
+        if shape.0.is_empty() || self.shapes.values().any(|serial| serial == shape) {
+            return None;
+        }
+        let of_roles = refused.iter().filter_map(|role| Some((role, self.leftovers(*role, shape)?)));
+        let (role, notes) = of_roles.min_by_key(|(_, notes)| notes.len())?;
+
+        let may_be_work = |note: &&Difference| {
+            matches!(note.kind, DifferenceKind::ExtraRow(table) if !self.knowledge.request_logs.contains(&table))
+                && self.is_usual(&note.row)
+        };
+        if let Some(note) = notes.iter().find(may_be_work) {
+            return Some(Verdict::Ambiguous(note.row.table));
+        }
+
+        let tables = notes.iter().map(|note| note.row.table).collect();
+        Some(Verdict::Odd(Oddity::RefusalNoted { status: run.responses[role].status?, tables }))
+    }
+
+    /// Whether a serial run writes this masked row too.
+    fn is_usual(&self, row: &Row) -> bool {
+        self.shapes.values().flat_map(|shape| shape.0.keys()).any(|masked| masked.row == *row)
     }
 
     /// How the rows differ from those of the other request alone; `None` if the difference has no name.
@@ -167,11 +195,9 @@ impl<'a> Specification<'a> {
                 let is_edited = self.serial.runs().any(|run| {
                     run.delta.canceled.contains(&table) || run.delta.removed().any(|row| row.table == table)
                 });
-                let mut serial_rows = self.shapes.values().flat_map(|shape| shape.0.keys());
-                let is_usual = serial_rows.any(|masked| masked.row == difference.row);
                 let is_log =
                     self.knowledge.request_logs.contains(&table) || self.serial.closing_tables.contains(&table);
-                !is_edited && (!is_usual || is_log)
+                !is_edited && (!self.is_usual(&difference.row) || is_log)
             }
             // Such as a count of conflicts.
             DifferenceKind::Value(column) => {

@@ -82,6 +82,9 @@ pub(crate) trait Scratch: Send {
     /// Whether the tables were created again since that log was started.
     fn is_log_foreign(&mut self) -> Result<bool>;
 
+    /// The tables that were created again, and whose new rows the last restore would overwrite.
+    fn reloaded_tables(&mut self) -> Result<Vec<String>>;
+
     /// Names each missing right, and whatever else would keep a restore from working. It changes nothing.
     fn obstacles(&mut self) -> Result<Vec<String>>;
 

@@ -10,12 +10,13 @@ mod link;
 use crate::recording::Moment;
 use causet_platform::database::DatabaseUrl;
 use causet_platform::database::address::Product;
-use causet_report::units::show_size;
+use causet_report::units::{counted, show_size};
 use link::{CLIENT_NAME, Link, parse};
 use redis::{Cmd, Value, cmd};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
 type Result<T> = std::result::Result<T, RedisFailure>;
 type Key = Vec<u8>;
@@ -23,7 +24,10 @@ type Key = Vec<u8>;
 const MAX_KEYS: usize = 100_000;
 /// For all versions of all keys.
 const MAX_BYTES: usize = 256 << 20;
-const KEYS_PER_READ: usize = 100;
+const KEYS_PER_BATCH: usize = 100;
+/// For the last restore.
+const RETRIES: usize = 2;
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// A key that nobody has touched gets a new expiry time once it has lost this share of its time to live.
 const MAX_DRIFT_PERCENT: i64 = 1;
 /// The key with which rights are tried. It is never created.
@@ -46,6 +50,8 @@ pub enum RedisFailure {
     Busy,
     /// The keys exceed a limit.
     TooLarge,
+    /// The code of the server's error for each key that the last restore could not write.
+    KeysLeft(Vec<String>),
 }
 
 impl fmt::Display for RedisFailure {
@@ -59,6 +65,15 @@ impl fmt::Display for RedisFailure {
             Self::Protocol => write!(to, "the server does not answer as Redis does"),
             Self::NotWritable => write!(to, "the server refuses RESTORE; name a primary, and a user with all rights"),
             Self::Busy => write!(to, "another `causet provoke` is using this database; wait for it to end"),
+            Self::KeysLeft(codes) => {
+                let distinct: BTreeSet<&str> = codes.iter().map(String::as_str).collect();
+                let keys = counted(codes.len() as u64, "key");
+                write!(
+                    to,
+                    "the server refused {keys} with {}, and took all others",
+                    Vec::from_iter(distinct).join(", ")
+                )
+            }
             Self::TooLarge => write!(
                 to,
                 "the database has more than {MAX_KEYS} keys or {} of values; give the tests a database of their own",
@@ -160,7 +175,7 @@ impl Redis {
             return Err(RedisFailure::TooLarge);
         }
 
-        for keys in Vec::from_iter(self.doubtful_keys()?).chunks(KEYS_PER_READ) {
+        for keys in Vec::from_iter(self.doubtful_keys()?).chunks(KEYS_PER_BATCH) {
             for (key, entry) in keys.iter().zip(self.read(keys)?) {
                 if self.keys.get(key).and_then(|history| history.present.as_ref()) == entry.as_ref() {
                     continue;
@@ -179,13 +194,35 @@ impl Redis {
     }
 
     pub(crate) fn rewind(&mut self, moment: Moment) -> Result<()> {
-        self.put_back(moment, Expiry::SameTimeToLive)
+        let commands = self.way_back(moment, Expiry::SameTimeToLive)?;
+        self.transaction(commands).map(drop)
     }
 
-    /// A new connection has all keys in doubt, so this does not rely on what the server has announced.
+    /// The only copies end with this process, so one failure is not the end.
     pub(crate) fn restore_first_state(&mut self) -> Result<()> {
+        for _ in 0..RETRIES {
+            if self.write_first_state().is_ok() {
+                return Ok(());
+            }
+            std::thread::sleep(RETRY_PAUSE);
+        }
+        self.write_first_state()
+    }
+
+    /// This is no transaction, which one refused key would abort.
+    fn write_first_state(&mut self) -> Result<()> {
+        // A new connection has all keys in doubt, so this does not rely on what the server has announced.
         self.link = Link::open(&self.url)?;
-        self.put_back(0, Expiry::SameTime)
+
+        let mut codes = Vec::new();
+        for commands in self.way_back(0, Expiry::SameTime)?.chunks(KEYS_PER_BATCH) {
+            for reply in self.link.exchange(commands)? {
+                if let Err(RedisFailure::Refused(code)) = parse::<Value>(reply) {
+                    codes.push(code);
+                }
+            }
+        }
+        if codes.is_empty() { Ok(()) } else { Err(RedisFailure::KeysLeft(codes)) }
     }
 
     /// It also connects again, since a server may close a connection that was idle.
@@ -234,7 +271,8 @@ impl Redis {
         Ok(entries)
     }
 
-    fn put_back(&mut self, moment: Moment, expiry: Expiry) -> Result<()> {
+    /// The commands that the caller must send to reach a moment. Deletes come first, since they make room on a full server.
+    fn way_back(&mut self, moment: Moment, expiry: Expiry) -> Result<Vec<Cmd>> {
         let now_ms = self.now_ms()?;
         let delay_ms = match (expiry, self.times_ms.range(..=moment).next_back()) {
             (Expiry::SameTimeToLive, Some((_, then_ms))) => now_ms - then_ms,
@@ -243,7 +281,8 @@ impl Redis {
 
         let doubtful = self.doubtful_keys()?;
         let new_keys = doubtful.iter().filter(|key| !self.keys.contains_key(*key));
-        let mut commands: Vec<Cmd> = new_keys.map(|key| write(key, None)).collect();
+        let mut deletes: Vec<Cmd> = new_keys.map(|key| write(key, None)).collect();
+        let mut restores = Vec::new();
 
         for (key, history) in &mut self.keys {
             let recorded = history.versions.range(..=moment).next_back().and_then(|(_, entry)| entry.clone());
@@ -256,11 +295,12 @@ impl Redis {
                 (present, wanted) => present == wanted,
             };
             if !is_in_place || doubtful.contains(key) {
+                let commands = if wanted.is_some() { &mut restores } else { &mut deletes };
                 commands.push(write(key, wanted.as_ref()));
                 history.present = wanted;
             }
         }
-        self.transaction(commands).map(drop)
+        Ok(deletes.into_iter().chain(restores).collect())
     }
 
     /// So that no worker sees a part of a rewind.

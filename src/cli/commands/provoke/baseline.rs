@@ -7,7 +7,10 @@ use crate::pipeline::{Context, OutputFile};
 use crate::units::counted;
 use causet_gate::config;
 use causet_provoke::ReleasedForms;
-use causet_report::outcome::{Excuse, ExcuseKind, Gate, InputError, Report, Warning};
+use causet_report::outcome::{Excuse, ExcuseKind, Gate, InputError, Issue, Report, Warning};
+
+/// The `check` of an entry that has the operations and the worst harm of its race, and so accepts no other. Those of 0.1.4 have none.
+const EXACT: &str = super::NAME;
 
 /// The configuration. Without a file, the baseline is in the working folder.
 pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<InputError>> {
@@ -25,12 +28,19 @@ pub(super) fn plan(configuration: &Configuration) -> Result<Option<Plan>, Vec<In
 
 /// Accepts the races that a suppression or the baseline knows in an earlier form, and asks for an update.
 pub(super) fn excuse_released(plan: &Plan, released: &ReleasedForms, report: &mut Report, context: &Context) {
+    let is_exact = |excuse: &Excuse| {
+        let mut entries = plan.baseline.iter().flat_map(|baseline| &baseline.entries);
+        excuse.kind == ExcuseKind::Baseline
+            && entries.any(|entry| entry.fingerprint == excuse.key && entry.check == EXACT)
+    };
+
     for (fingerprint, forms) in released {
         let gate = Gate { expectations: forms.clone(), ..Gate::default() };
         let mut earlier = Report { gate: Some(gate), ..Report::new(super::NAME) };
         plan.excuse(&mut earlier, context);
 
-        let accepted = forms.iter().find_map(|form| earlier.excuse(&form.fingerprint));
+        let accepted =
+            forms.iter().filter_map(|form| earlier.excuse(&form.fingerprint)).find(|excuse| !is_exact(excuse));
         let Some(excuse) = accepted.filter(|_| report.excuse(fingerprint).is_none()) else { continue };
         let gate = report.gate.get_or_insert_default();
         let Some(race) = gate.expectations.iter().find(|race| race.fingerprint == *fingerprint) else { continue };
@@ -51,7 +61,8 @@ pub(super) fn excuse_released(plan: &Plan, released: &ReleasedForms, report: &mu
 pub(super) fn forget_released(plan: &mut Plan, released: &ReleasedForms) {
     let Some(baseline) = &mut plan.baseline else { return };
     baseline.entries.retain(|entry| {
-        released.contains_key(&entry.fingerprint)
+        entry.check == EXACT
+            || released.contains_key(&entry.fingerprint)
             || !released.values().flatten().any(|form| form.fingerprint == entry.fingerprint)
     });
 }
@@ -60,7 +71,9 @@ pub(super) fn forget_released(plan: &mut Plan, released: &ReleasedForms) {
 pub(super) fn update(plan: &mut Plan, report: &mut Report, context: &Context) -> Result<(), String> {
     let mut entries = plan.baseline.take().unwrap_or_default().entries;
     let known = entries.len();
-    entries.extend(report.issues());
+    let races = report.issues();
+    entries.retain(|entry| races.iter().all(|race| race.fingerprint != entry.fingerprint));
+    entries.extend(races.into_iter().map(|race| Issue { check: EXACT.to_owned(), ..race }));
     let baseline = KnownIssues::new(entries);
 
     let path = plan.baseline_path();

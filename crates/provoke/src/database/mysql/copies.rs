@@ -2,6 +2,7 @@
 //!
 //! The server copies rows from table to table, so the last restore depends neither on the triggers nor on the images of the log.
 
+use super::remainder::{Remainder, label};
 use super::schema::{Schema, identifier, literal};
 use super::{FIRST_STATE, Mysql, OWN_PREFIX, objects, triggers};
 use crate::error::{ProvokeError, Result};
@@ -90,21 +91,41 @@ impl Mysql {
         Ok(!copied.is_empty() && has_tables && !has_own_trigger && !older.iter().any(|name| copied.contains_key(name)))
     }
 
+    /// An empty table has nothing to lose, and may be the work of a restore that was killed.
+    pub(super) fn filled_tables_without_triggers(&mut self) -> Result<Vec<String>> {
+        let remainder = Remainder::read(&mut self.session, &self.own)?;
+        let logged = triggers::logged_tables(&mut self.session)?;
+
+        let mut filled = Vec::new();
+        for name in self.copied_tables()?.into_keys().filter(|name| remainder.includes("TABLE", name)) {
+            let is_new = self.schema.table(&name).is_some() && !logged.contains(&name);
+            if is_new && self.session.number(&format!("SELECT EXISTS (SELECT 1 FROM {})", identifier(&name)))? > 0 {
+                filled.push(name);
+            }
+        }
+        Ok(filled)
+    }
+
     /// Restores the schema and each table that can be restored, and names the rest.
     pub(super) fn restore_copies(&mut self) -> Result<Vec<String>> {
         let mut copied = self.copied_tables()?;
+        let remainder = Remainder::read(&mut self.session, &self.own)?;
         let mut left = Vec::new();
         if copied.remove(IS_COMPLETE).is_some() {
             // Those of the application are saved, and those of the command must not fire in the restore.
-            triggers::drop_if(&mut self.session, |name| !name.starts_with(OWN_PREFIX))?;
-            left = objects::restore(&mut self.session, &self.own, &copied)?;
+            triggers::drop_if(&mut self.session, |name, table| {
+                !name.starts_with(OWN_PREFIX) && remainder.includes("TABLE", table)
+            })?;
+            left = objects::restore(&mut self.session, &self.own, &copied, &remainder)?;
         }
 
         let shapes = self.shapes()?;
         self.schema = Schema::read(&mut self.session)?;
-        for (name, first) in &copied {
+        let mut to_retry = left.clone();
+        for (name, first) in copied.iter().filter(|(name, _)| remainder.includes("TABLE", name)) {
             let Some(table) = self.schema.table(name).filter(|_| shapes.get(name) == Some(&first.shape)) else {
                 left.push(format!("the rows of {name}"));
+                to_retry.push(label("TABLE", name));
                 continue;
             };
 
@@ -112,6 +133,7 @@ impl Mysql {
                 Some(copy) => this.restore_from_copy(table, copy, &first.checksum),
                 None => this.restore_from_images(table),
             });
+            to_retry.extend(restored.is_err().then(|| label("TABLE", name)));
             match restored {
                 // The server's message could quote the values.
                 Err(ProvokeError::Database(SqlFailure { code: Some(code), .. })) => {
@@ -121,6 +143,8 @@ impl Mysql {
                 other => other?,
             }
         }
+
+        Remainder::save(&mut self.session, &self.own, to_retry)?;
         Ok(left)
     }
 

@@ -9,6 +9,7 @@ mod copies;
 mod door;
 mod gate;
 mod objects;
+mod remainder;
 mod schema;
 mod triggers;
 
@@ -350,6 +351,10 @@ impl Scratch for Mysql {
         self.are_all_tables_new()
     }
 
+    fn reloaded_tables(&mut self) -> Result<Vec<String>> {
+        self.filled_tables_without_triggers()
+    }
+
     fn obstacles(&mut self) -> Result<Vec<String>> {
         let mut obstacles = self.session.values(
             "SELECT CONCAT('the table ', TABLE_NAME, IF(ENGINE = 'InnoDB', ' keeps its history', ' is not of InnoDB'),
@@ -460,11 +465,7 @@ impl Scratch for Mysql {
             return Ok(Vec::new());
         }
 
-        // A table that was dropped and created again has lost its triggers.
-        let logged = self.session.values(&format!(
-            "SELECT EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS
-            WHERE TRIGGER_SCHEMA = DATABASE() AND TRIGGER_NAME LIKE '{OWN_PREFIX}log%'"
-        ))?;
+        let logged = triggers::logged_tables(&mut self.session)?;
         let present = self.shapes()?;
         let names: BTreeSet<&String> = copied.keys().chain(present.keys()).collect();
         Ok(names

@@ -3,6 +3,7 @@
 //! MySQL can neither refuse nor roll back DDL. But the log has a copy of all rows, so even a table can be dropped and created again.
 
 use super::copies::CopiedTable;
+use super::remainder::{Remainder, label};
 use super::schema::{identifier, literal};
 use crate::database::Session;
 use crate::error::Result;
@@ -143,19 +144,26 @@ pub(super) fn save(session: &mut Session, own: &str) -> Result<()> {
 }
 
 /// Drops what is new or changed, and creates what is missing then. Names what could not be restored.
-pub(super) fn restore(session: &mut Session, own: &str, copied: &BTreeMap<String, CopiedTable>) -> Result<Vec<String>> {
+pub(super) fn restore(
+    session: &mut Session,
+    own: &str,
+    copied: &BTreeMap<String, CopiedTable>,
+    remainder: &Remainder,
+) -> Result<Vec<String>> {
     let saved = session.records(&format!("SELECT kind, name, mode, collation, definition FROM {own}.objects"))?;
     let mut missing = Vec::new();
     for [kind, name, sql_mode, collation, statement] in saved {
         missing.push(Object { kind, name, definition: Definition { sql_mode, collation, statement } });
     }
+    let remains = |object: &Object| remainder.includes(&object.kind, &object.name);
+    missing.retain(remains);
 
     // The counter of a table advances by its use.
     let counter = Regex::new(r"(?m)^(\) ENGINE=\w+) AUTO_INCREMENT=\d+").expect("it is a valid pattern");
     let lasting = |object: &Object| counter.replace(&object.definition.statement, "$1").into_owned();
 
     let mut left = Vec::new();
-    for object in present(session)? {
+    for object in present(session)?.into_iter().filter(remains) {
         let first = missing.iter().position(|first| first.kind == object.kind && first.name == object.name);
         // What we could not see, we could not create again.
         let stays = |first: &Object| first.definition.statement.is_empty() || lasting(first) == lasting(&object);
@@ -178,5 +186,5 @@ pub(super) fn restore(session: &mut Session, own: &str, copied: &BTreeMap<String
     }
 
     left.append(&mut missing);
-    Ok(left.iter().map(|object| format!("the {} {}", object.kind.to_lowercase(), object.name)).collect())
+    Ok(left.iter().map(|object| label(&object.kind, &object.name)).collect())
 }

@@ -50,13 +50,26 @@ pub(super) fn guard(session: &mut Session, own: &str) -> Result<()> {
     Ok(())
 }
 
-pub(super) fn drop_beginning_with(session: &mut Session, prefix: &str) -> Result<()> {
-    drop_if(session, |name| name.starts_with(prefix))
+/// A table that was dropped and created again has lost its triggers, and is not among these.
+pub(super) fn logged_tables(session: &mut Session) -> Result<Vec<String>> {
+    session.values(&format!(
+        "SELECT EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS
+        WHERE TRIGGER_SCHEMA = DATABASE() AND TRIGGER_NAME LIKE '{OWN_PREFIX}log%'"
+    ))
 }
 
-pub(super) fn drop_if(session: &mut Session, is_dropped: impl Fn(&str) -> bool) -> Result<()> {
-    for name in names(session)?.iter().filter(|name| is_dropped(name)) {
-        session.execute(&format!("DROP TRIGGER {}", identifier(name)))?;
+pub(super) fn drop_beginning_with(session: &mut Session, prefix: &str) -> Result<()> {
+    drop_if(session, |name, _| name.starts_with(prefix))
+}
+
+/// `is_dropped` takes the names of a trigger and of its table.
+pub(super) fn drop_if(session: &mut Session, is_dropped: impl Fn(&str, &str) -> bool) -> Result<()> {
+    let sql =
+        "SELECT TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = DATABASE()";
+    for [name, table] in session.records(sql)? {
+        if is_dropped(&name, &table) {
+            session.execute(&format!("DROP TRIGGER {}", identifier(&name)))?;
+        }
     }
     Ok(())
 }

@@ -180,6 +180,11 @@ impl Scratch for Postgres {
         Ok(is_foreign == "t")
     }
 
+    fn reloaded_tables(&mut self) -> Result<Vec<String>> {
+        // Such a table has a new oid, so the restore leaves it alone.
+        Ok(Vec::new())
+    }
+
     fn obstacles(&mut self) -> Result<Vec<String>> {
         let mut obstacles =
             self.session.values(&format!("WITH tables AS ({TABLES})\n{}", include_str!("obstacles.sql")))?;

@@ -3,6 +3,9 @@
 -- A log of 0.1.4 has none.
 CREATE TABLE IF NOT EXISTS causet_provoke.checksums (root oid PRIMARY KEY, row_count bigint, checksum numeric);
 
+-- What the last restore had to leave. Only that is tried again, since the user may have gone on working with the rest.
+CREATE TABLE IF NOT EXISTS causet_provoke.remainder (roots oid[], objects text[]);
+
 -- The log has rows as text. This takes their binary form, so that it shows what the text has lost.
 CREATE OR REPLACE FUNCTION causet_provoke.measure(measured oid, OUT row_count bigint, OUT checksum numeric) LANGUAGE plpgsql
 SET TimeZone = 'UTC' SET IntervalStyle = postgres SET extra_float_digits = 3 SET bytea_output = hex SET row_security = off
@@ -152,6 +155,10 @@ DECLARE
     logged record;
     reason text;
     differences text[] := '{}';
+    earlier causet_provoke.remainder;
+    left_roots oid[] := '{}';
+    left_objects text[];
+    restores_objects boolean;
     lost oid[] := ARRAY(
         SELECT first.root FROM causet_provoke.tables AS first LEFT JOIN causet_provoke.current_tables AS present USING (relation)
         WHERE first.shape IS DISTINCT FROM present.shape
@@ -165,24 +172,40 @@ BEGIN
     WITH moved AS (DELETE FROM causet_provoke.kept RETURNING *)
     INSERT INTO causet_provoke.pending (root, image, count, place) SELECT root, image, count, place FROM moved;
 
-    -- A new constraint may refuse the old rows, and an old one the new rows. After half a migration, nothing is dropped: a new
-    -- table may have the only copy of a lost one.
-    PERFORM causet_provoke.restore_objects() WHERE lost = '{}';
-    FOR logged IN SELECT root, name FROM causet_provoke.tables WHERE relation = root ORDER BY name LOOP
+    -- After half a migration, nothing is dropped: a new table may have the only copy of a lost one. Nor is it if the schema has
+    -- changed since an earlier attempt.
+    SELECT * INTO earlier FROM causet_provoke.remainder;
+    restores_objects := lost = '{}' AND NOT EXISTS (SELECT FROM causet_provoke.changed_objects WHERE name <> ALL (earlier.objects));
+
+    -- A new constraint may refuse the old rows, and an old one the new rows.
+    PERFORM causet_provoke.restore_objects() WHERE restores_objects;
+    FOR logged IN
+        SELECT root, name FROM causet_provoke.tables
+        WHERE relation = root AND (earlier.roots IS NULL OR root = ANY (earlier.roots)) ORDER BY name
+    LOOP
         IF logged.root = ANY (lost) THEN
+            left_roots := left_roots || logged.root;
             differences := differences || format('the rows of %s', logged.name);
             CONTINUE;
         END IF;
 
         reason := causet_provoke.restore_table(logged.root);
         IF reason IS NOT NULL THEN
+            left_roots := left_roots || logged.root;
             differences := differences || format('the rows of %s (%s)', logged.name, reason);
         END IF;
     END LOOP;
     PERFORM causet_provoke.catch_up_sequences();
-    PERFORM causet_provoke.restore_objects() WHERE lost = '{}';
+    PERFORM causet_provoke.restore_objects() WHERE restores_objects;
 
-    differences := differences || ARRAY(SELECT 'the ' || name FROM causet_provoke.changed_objects ORDER BY name);
+    left_objects := ARRAY(
+        SELECT name FROM causet_provoke.changed_objects
+        WHERE restores_objects OR earlier.objects IS NULL OR name = ANY (earlier.objects) ORDER BY name
+    );
+    TRUNCATE causet_provoke.remainder;
+    INSERT INTO causet_provoke.remainder VALUES (left_roots, left_objects);
+
+    differences := differences || ARRAY(SELECT 'the ' || unnest(left_objects));
     PERFORM set_config('causet_provoke.is_restored', (differences = '{}')::text, true);
     RETURN QUERY SELECT unnest(differences);
 END $$;
