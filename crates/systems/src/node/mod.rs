@@ -25,7 +25,6 @@
 
 mod algorithm;
 mod bug_switch;
-mod checkpoint;
 mod clocks;
 pub mod codec;
 mod effects;
@@ -51,9 +50,9 @@ pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
     Workload, broken,
 };
-pub(crate) use checkpoint::LogCheckpoint;
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use codec::Bytes;
+pub(crate) use effects::checkpoint::LogCheckpoint;
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
 pub use effects::{Carries, Part};
 pub use erased::{AnyNode, AnyWatch, System};

@@ -3,16 +3,18 @@
 //! Most invariants relate two steps: one server commits entry 5, and another one is later elected without it. The check calls
 //! `first(("commit", 5), …)` in the former step and `cite(("commit", 5))` in the latter, so that the violation names both.
 
-use super::record::RecordedId;
 use std::collections::BTreeMap;
 use std::fmt::Arguments;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+
+/// The position of an event in the recording.
+type EventIndex = u32;
 
 /// A step that later steps must respect.
 #[derive(Clone, Debug)]
 pub struct Precedent {
     /// The first event of the step.
-    pub event: RecordedId,
+    pub event: EventIndex,
     /// What its server did, without the subject: "committed entry 5".
     pub action: String,
 }
@@ -20,14 +22,14 @@ pub struct Precedent {
 /// The steps that established the facts of one check. In a run that is not recorded, nothing is formatted or kept.
 #[derive(Debug, Default)]
 pub struct Precedents {
-    current_step: Option<RecordedId>,
+    current_step: Option<EventIndex>,
     /// By the hash of the fact, since facts have many types.
     steps: BTreeMap<u64, Precedent>,
     cited: Option<Precedent>,
 }
 
 impl Precedents {
-    pub(super) fn begin_step(&mut self, event: RecordedId) {
+    pub(super) fn begin_step(&mut self, event: EventIndex) {
         self.current_step = Some(event);
         self.cited = None;
     }

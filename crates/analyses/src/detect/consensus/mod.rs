@@ -48,7 +48,19 @@ pub(super) struct Act {
     pub index: Option<u64>,
     /// The other node, of an acknowledgment.
     pub other: Sym,
+    /// Which of the node's logs it is about, such as a shard. Each has its own terms, entries and leader.
+    pub log: Sym,
 }
+
+impl Act {
+    /// An act without a log, such as a restart, concerns all of them.
+    pub(super) fn concerns(&self, log: Sym) -> bool {
+        self.log == log || self.log == Sym::EMPTY
+    }
+}
+
+/// The attribute with which the included systems name a nested protocol.
+const LOG_KEY: &str = "part";
 
 /// The nodes of a service that elect a leader or agree on entries.
 #[derive(Clone)]
@@ -113,6 +125,10 @@ impl Names {
             Some(Any::Str(node)) => node,
             _ => Sym::EMPTY,
         };
+        let log = match store.key(LOG_KEY).and_then(|key| store.attributes().find(event.attributes, key)) {
+            Some(Any::Str(log)) => log,
+            _ => Sym::EMPTY,
+        };
         let act = Act {
             deed,
             node: span.process().1,
@@ -121,6 +137,7 @@ impl Names {
             term: number(0),
             index: number(1),
             other,
+            log,
         };
         // Events of other systems may have the same names.
         let is_complete = match deed {

@@ -105,7 +105,7 @@ fn slow_nodes(tally: &Tally, part: &str, thresholds: &Thresholds) -> Vec<Finding
 /// entry to the same leader.
 fn delays(cluster: &Cluster) -> Vec<(Sym, (u32, u64))> {
     let mut delays = Vec::new();
-    for (_, acts) in grouped(cluster.of(Deed::Acknowledged).map(|act| (act.node, act))) {
+    for (_, acts) in grouped(cluster.of(Deed::Acknowledged).map(|act| ((act.node, act.log), act))) {
         // When the first node acknowledged an entry; and the last entry that each node has acknowledged.
         let mut first: BTreeMap<u64, u64> = BTreeMap::new();
         let mut reached: BTreeMap<Sym, u64> = BTreeMap::new();

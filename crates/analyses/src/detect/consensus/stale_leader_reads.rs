@@ -74,12 +74,11 @@ fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead>
 
     let mut stale = Vec::new();
     for (at, act) in acts.iter().enumerate().filter(|(_, act)| act.deed == Deed::Elected) {
-        let later = &acts[at + 1..];
-        let end = later.iter().find(|end| end.node == act.node);
+        let later = || acts[at + 1..].iter().filter(|later| later.concerns(act.log));
+        let end = later().find(|end| end.node == act.node);
         // Votes that were delayed can elect a node for a term that is over.
         let is_outdated = |next: &Act| next.term.zip(act.term).is_some_and(|(theirs, ours)| theirs < ours);
-        let successor =
-            later.iter().find(|next| next.deed == Deed::Elected && next.node != act.node && !is_outdated(next));
+        let successor = later().find(|next| next.deed == Deed::Elected && next.node != act.node && !is_outdated(next));
         let from = successor.map_or(u64::MAX, |next| next.time.saturating_add(least));
         let to = end.map_or(u64::MAX, |end| end.time);
         if from < to {

@@ -14,28 +14,29 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
-/// Counts are kept by service, term and node.
+/// Counts are kept by service, term, node and log.
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     let mut tally = Tally::default();
     for cluster in &view.clusters {
-        let acts = cluster.of(Deed::Elected).filter_map(|act| Some(((act.term?, act.node), act)));
-        for ((term, node), acts) in grouped(acts) {
-            let [service, node] = [cluster.service, node].map(|sym| view.store.text(sym).to_owned());
+        let acts = cluster.of(Deed::Elected).filter_map(|act| Some(((act.term?, act.node, act.log), act)));
+        for ((term, node, log), acts) in grouped(acts) {
+            let [service, node, log] = [cluster.service, node, log].map(|sym| view.store.text(sym).to_owned());
             let counts = Cluster::count(view.store, acts.iter().copied());
-            tally.add([service, term.to_string(), node, String::new()], counts);
+            tally.add([service, term.to_string(), node, log], counts);
         }
     }
     tally
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
-    let mut leaders: BTreeMap<[&str; 2], Vec<(&str, &Counts)>> = BTreeMap::new();
-    for ([service, term, node, _], counts) in &tally.0 {
-        leaders.entry([service, term]).or_default().push((node, counts));
+    let mut leaders: BTreeMap<[&str; 3], Vec<(&str, &Counts)>> = BTreeMap::new();
+    for ([service, term, node, log], counts) in &tally.0 {
+        leaders.entry([service, term, log]).or_default().push((node, counts));
     }
     leaders.retain(|_, leaders| leaders.len() > 1);
     let mut findings = Vec::new();
-    for (service, terms) in grouped(leaders.into_iter().map(|([service, term], leaders)| (service, (term, leaders)))) {
+    for (service, terms) in grouped(leaders.into_iter().map(|([service, term, _], leaders)| (service, (term, leaders))))
+    {
         if (terms.len() as f64) < thresholds.get("least-terms") {
             continue;
         }

@@ -25,6 +25,7 @@ pub(super) enum Role {
 }
 
 struct Lead {
+    log: causet_traces::store::Sym,
     server: Party,
     start: i64,
     end: i64,
@@ -41,19 +42,20 @@ impl Leaders {
         acts.order_by_number(|act| run.aligned(act.span as usize, act.time));
 
         let mut leads: Vec<Lead> = Vec::new();
-        let mut leading: BTreeMap<Party, usize> = BTreeMap::new();
+        let mut leading: BTreeMap<Party, Vec<usize>> = BTreeMap::new();
         for act in acts {
             let Some(server) = run.first_event(act.span as usize).map(|event| event.node) else { continue };
             let time = run.aligned(act.span as usize, act.time).min(MAX_TIME as u64) as i64;
-            if let Some(at) = leading.remove(&server) {
+            let own = leading.entry(server).or_default();
+            for at in Vec::from_iter(own.extract_if(.., |at| act.concerns(leads[*at].log))) {
                 leads[at].end = time.min(leads[at].end);
             }
             if act.deed == Deed::Elected {
                 let crash = faults
                     .iter()
                     .find(|fault| fault.server == server && fault.ailment == Ailment::Down && fault.start >= time);
-                leading.insert(server, leads.len());
-                leads.push(Lead { server, start: time, end: crash.map_or(end, |crash| crash.start) });
+                own.push(leads.len());
+                leads.push(Lead { server, log: act.log, start: time, end: crash.map_or(end, |crash| crash.start) });
             }
         }
         Self(leads)
@@ -67,13 +69,17 @@ impl Leaders {
     /// `None` if no leader is known at that time.
     pub(super) fn role(&self, fault: &InferredFault) -> Option<Role> {
         let (earlier, later) = self.0.split_at(self.0.partition_point(|lead| lead.start <= fault.start));
-        let leader = earlier.iter().rfind(|lead| lead.end >= fault.start).filter(|_| !fault.is_ambiguous)?;
-        if leader.server != fault.server {
-            return Some(Role::Follower);
-        }
+        let current = || earlier.iter().rev().filter(|lead| lead.end >= fault.start);
+        current().next().filter(|_| !fault.is_ambiguous)?;
 
-        let successor =
-            later.first().filter(|next| next.server != fault.server && fault.overlaps(next.start, next.start));
+        // A deposed leader may not know it yet, so only the latest of each log counts.
+        let mut latest = current().filter_map(|lead| current().find(|latest| latest.log == lead.log));
+        let Some(leader) = latest.find(|lead| lead.server == fault.server) else { return Some(Role::Follower) };
+
+        let successor = later
+            .iter()
+            .find(|next| next.log == leader.log)
+            .filter(|next| next.server != fault.server && fault.overlaps(next.start, next.start));
         Some(successor.map_or(Role::Leader, |next| Role::Replaced { by: next.server, after: next.start - fault.start }))
     }
 }

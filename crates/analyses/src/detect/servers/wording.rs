@@ -55,6 +55,8 @@ pub(super) fn title(execution: &Execution<'_>, fault: &InferredFault, last: i64)
         Ailment::SlowDisk => format!("{server} had a slow disk"),
     };
     match fault.end {
+        // The clocks do not show how long it lasted.
+        Some(end) if end <= fault.start => what,
         Some(end) => format!("{what} for {}", duration(end - fault.start)),
         None => format!("{what} for the last {}", duration(last - fault.start)),
     }

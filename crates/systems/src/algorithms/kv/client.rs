@@ -4,8 +4,8 @@
 //! added to a cart in the same way: the client merges the siblings that it reads, and writes one version that replaces
 //! them. Every request can be repeated at another server.
 
+use super::contexts::Contexts;
 use super::level::{Keyspace, Level};
-use super::resolver::Contexts;
 use super::version::{Content, Past, Seen, Stamp, Vector, Version, Versions};
 use super::{Message, Mode, Need, Out, Record, Server, mutants};
 use crate::algorithms::common::Datum;

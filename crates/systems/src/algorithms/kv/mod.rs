@@ -16,6 +16,7 @@
 
 mod about;
 mod client;
+mod contexts;
 mod coordinator;
 mod invariants;
 mod level;

@@ -5,7 +5,8 @@
 
 #![cfg_attr(not(feature = "serve"), allow(dead_code, reason = "only real servers write checkpoints"))]
 
-use super::{Barrier, Part, codec};
+use super::{Barrier, Part};
+use crate::node::codec;
 use serde::Serialize;
 use std::fmt;
 use std::sync::atomic::AtomicUsize;
@@ -34,7 +35,7 @@ impl<R> LogCheckpoint<R> {
 }
 
 impl<R: Serialize + Send + 'static> LogCheckpoint<R> {
-    pub(super) fn erased(self) -> LogCheckpoint {
+    pub(in crate::node) fn erased(self) -> LogCheckpoint {
         self.map(|record| Box::new(move || codec::encode(&record)) as LazyFrame)
     }
 }

@@ -1,6 +1,9 @@
 //! Inputs and effects: everything that a process and its environment exchange.
 
-use super::{ClientOperation, LogCheckpoint, LogStatus, NodeId, Random, Response};
+pub(super) mod checkpoint;
+
+use super::{ClientOperation, LogStatus, NodeId, Random, Response};
+use checkpoint::LogCheckpoint;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::{self, Debug, Write};
