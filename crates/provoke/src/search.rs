@@ -116,7 +116,16 @@ impl<'a, 's> Search<'a, 's> {
                 }
             }
             trial = Trial::new(&scene, pair.first == pair.second);
-            result = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
+            let second_result = trial.conduct(self.stage, &mut self.workers, &bystanders)?;
+
+            // Harm that was seen once stays a doubt, unless there are jobs to explain it.
+            let knowledge = &self.stage.knowledge;
+            let has_jobs =
+                (0..knowledge.catalog.tables.len()).any(|table| knowledge.background.is_written_by_jobs(table));
+            let is_unexplained = matches!(result, TrialResult::Undecided(Undecided::NotRepeated)) && !has_jobs;
+            if !(is_unexplained && matches!(second_result, TrialResult::Serializable)) {
+                result = second_result;
+            }
         }
 
         // Both requests may have got past a check, and each started a job. Only then is it worth waiting for jobs in each run.

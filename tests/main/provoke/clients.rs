@@ -24,9 +24,9 @@ fn handle(sql: &mut Sql, line: &str, calls: &AtomicU32) -> Result<Reply, SqlFail
         // The limit is reached just when the serial orders are done.
         "POST /limited" if calls.fetch_add(1, Ordering::Relaxed) > 9 => return Ok(Reply::Status(429)),
         "POST /redeem" | "POST /pay" | "POST /audited" if is_claimed(sql)? => return Ok(Reply::Status(409)),
-        // Every third loser gets a token too.
+        // Only the first loser gets a token too.
         "POST /redeem" => {
-            if !claim(sql)? && !calls.fetch_add(1, Ordering::Relaxed).is_multiple_of(3) {
+            if !claim(sql)? && calls.fetch_add(1, Ordering::Relaxed) > 0 {
                 return Ok(Reply::Status(409));
             }
             return Ok(Reply::Text(format!("token t{}", sql.number("SELECT txid_current()")?)));
