@@ -23,6 +23,9 @@ const COMPRESSED: [&str; 5] = [".gz", ".zst", ".xz", ".bz2", ".lz4"];
 /// What only Maelstrom writes.
 const MAELSTROM_FILES: [&str; 3] = ["net-journal", "node-logs", "messages.svg"];
 
+/// What Jepsen logs before it checks a run, and the keys of a result that can come before a model.
+const RESULT_MARKS: [&str; 5] = ["Analyzing", "Analyzing...", "valid", "configs", "final-paths"];
+
 const FRESSIAN_TRUE: u8 = 0xf5;
 
 /// How much of a log or a serialized test is searched for options, in bytes.
@@ -166,5 +169,30 @@ pub(super) fn words(source: &mut Source) -> Option<Vec<String>> {
         .collect();
     let words = head.split(|byte| !byte.is_ascii_alphanumeric() && !b"-_.+".contains(byte));
     let words = words.map(|word| String::from_utf8_lossy(word).trim_start_matches(['.', '+']).to_owned());
-    Some(words.filter(|word| !word.is_empty()).collect())
+    Some(without_reached_models(words.filter(|word| !word.is_empty())))
+}
+
+/// In the results of Knossos, `:model` is a state that its search reached, and no option of the run.
+fn without_reached_models(words: impl Iterator<Item = String>) -> Vec<String> {
+    let mut is_result = false;
+    let is_kept = |word: &String| {
+        is_result |= RESULT_MARKS.contains(&word.as_str());
+        !is_result || word != "model"
+    };
+    words.filter(is_kept).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_model_before_the_results_is_an_option() {
+        let log = "model value 0 valid true configs model value 2 workload register";
+        let words = without_reached_models(log.split(' ').map(str::to_owned));
+        let run = JepsenRun { words, ..JepsenRun::default() };
+
+        assert_eq!(run.after("model").map(|words| words[1].as_str()).collect::<Vec<_>>(), ["0"]);
+        assert_eq!(run.value("workload"), Some("register"));
+    }
 }
