@@ -13,6 +13,10 @@ use crate::intern::{HASHER, Ids, intern};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
+use std::cell::Cell;
+
+/// Comparing so many classes takes as long as a step of a search.
+const COMPARED_PER_STEP: u64 = 32;
 
 /// Multisets of classes by number; 0 is the empty one.
 pub(crate) struct UsedSets {
@@ -22,11 +26,25 @@ pub(crate) struct UsedSets {
     added: HashMap<(u32, u32), u32, FixedState>,
     /// The total number of pairs in all sets.
     pairs: usize,
+    /// The classes that were compared and not yet counted as steps.
+    compared: Cell<u64>,
 }
 
 impl UsedSets {
     pub(crate) fn new() -> Self {
-        Self { sets: vec![Box::default()], ids: Ids::new(), added: HashMap::with_hasher(HASHER), pairs: 0 }
+        Self {
+            sets: vec![Box::default()],
+            ids: Ids::new(),
+            added: HashMap::with_hasher(HASHER),
+            pairs: 0,
+            compared: Cell::new(0),
+        }
+    }
+
+    /// The steps that comparisons took since the last call. An antichain can grow exponentially, so without them, a limit of
+    /// steps would not limit the time.
+    pub(crate) fn take_steps(&self) -> u64 {
+        self.compared.replace(self.compared.get() % COMPARED_PER_STEP) / COMPARED_PER_STEP
     }
 
     /// How often `class` occurs in set `id`.
@@ -68,9 +86,12 @@ impl UsedSets {
             return true;
         }
         let mut rest = self.sets[large as usize].iter();
-        self.sets[small as usize].iter().all(|&(class, count)| {
+        let all = rest.len();
+        let is_part = self.sets[small as usize].iter().all(|&(class, count)| {
             rest.find(|pair| pair.0 >= class).is_some_and(|pair| pair.0 == class && pair.1 >= count)
-        })
+        });
+        self.compared.set(self.compared.get() + 1 + (all - rest.len()) as u64);
+        is_part
     }
 
     pub(crate) fn bytes(&self) -> u64 {

@@ -237,7 +237,7 @@ impl<'l, 'p, M: Mask> Depth<'l, 'p, M> {
                 continue;
             };
             frame.chosen = candidate.pack();
-            meter.step(1 + self.walk.window.width() as u64 / 4)?;
+            meter.step(1 + self.walk.window.width() as u64 / 4 + self.used.take_steps())?;
             let (mut mask, mut used) = (frame.mask.clone(), frame.used);
             self.walk.take(&mut self.used, candidate, (&mut mask, &mut used), |_| {});
             if self.enter(table, mask, state, used) {

@@ -120,7 +120,7 @@ impl<'l, 'p, M: Mask> Frontier<'l, 'p, M> {
         mut node: Node<M>,
     ) -> Result<(), CauseKind> {
         let layout = self.window.layout;
-        meter.step(1 + self.window.width() as u64 / 4)?;
+        meter.step(1 + self.window.width() as u64 / 4 + self.used.take_steps())?;
         let (trail, head) = (&mut self.trail, &mut node.trail);
         let only_passed = node.fresh && self.window.event > 0;
         let taken = |item| *head = trail.push(*head, item);
