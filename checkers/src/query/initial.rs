@@ -90,6 +90,11 @@ impl Prepared<'_> {
                 let kind = stopped.unwrap_or(CauseKind::MissingData);
                 return Outcome { verdict: Verdict::Unknown(Cause { kind, detail }), ..other };
             }
+            if !self.explains_more(&other, &best.1) {
+                continue;
+            }
+            // Minimizing may blame an earlier operation.
+            let other = self.minimized(property, name, &start, other);
             if self.explains_more(&other, &best.1) {
                 best = (Some(start), other);
             }
@@ -109,7 +114,7 @@ impl Prepared<'_> {
         unstated.filter(|_| !self.query.start_is_known).find_map(|option| Some((option.name, option.guess?)))
     }
 
-    /// The outcome for each other initial value that the first reads of a violated key suggest.
+    /// The outcome for each other initial value that the first reads of a violated key suggest, not minimized.
     fn with_guesses(
         &self,
         property: &'static PropertyEntry,
@@ -118,20 +123,35 @@ impl Prepared<'_> {
     ) -> impl Iterator<Item = (Value, Outcome)> {
         let object = self.objects.iter().find(|object| object.0 == *key && !object.1.is_empty());
         let starts = object.map(|(_, indices)| guess(&*self.model, self.history, indices)).unwrap_or_default();
-        // A violation is already known, so hard objects must not delay the result.
-        let steps = self.query.budget.steps.map_or(AFTER_VIOLATION, |steps| steps.min(AFTER_VIOLATION));
-        let budget = Budget { steps: Some(steps), ..self.query.budget.clone() };
+        let budget = self.budget_of_guess();
         let default = self.entry.options.iter().find(|option| option.name == name).map(|option| option.default);
         // Any other value would be that of every key in a range.
         let is_for_all = name != CONTENTS.name && self.model.as_any().is::<Store>();
         let starts = starts.into_iter().filter(move |start| !is_for_all || is_unset(start));
         starts.filter(move |start| Some(&*start.to_string()) != default).filter_map(move |start| {
-            let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
-            let model = build(self.entry, Options(&options), self.history).ok()?;
-            let other = self.judge(property, &*model, &budget);
+            let model = self.starting_with(name, &start)?;
+            let other = self.judge_with(property, &*model, Shrink::Off, &budget);
             let is_stopped = matches!(other.verdict, Verdict::Unknown(_)) && budget.stop.raised().is_some();
             (!is_stopped || !self.stays_violated(property, &*model, key, &budget)).then_some((start, other))
         })
+    }
+
+    /// A violation is already known, so hard objects must not delay the result.
+    fn budget_of_guess(&self) -> Budget {
+        let steps = self.query.budget.steps.map_or(AFTER_VIOLATION, |steps| steps.min(AFTER_VIOLATION));
+        Budget { steps: Some(steps), ..self.query.budget.clone() }
+    }
+
+    fn starting_with(&self, name: &str, start: &Value) -> Option<Box<dyn AnyModel>> {
+        let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
+        build(self.entry, Options(&options), self.history).ok()
+    }
+
+    /// The outcome of a guess with the counterexamples that the query asks for, unless the check is stopped first.
+    fn minimized(&self, property: &'static PropertyEntry, name: &str, start: &Value, outcome: Outcome) -> Outcome {
+        let model = self.starting_with(name, start).filter(|_| self.query.shrink != Shrink::Off);
+        let again = model.map(|model| self.judge(property, &*model, &self.budget_of_guess()));
+        again.filter(|again| again.violated == outcome.violated).unwrap_or(outcome)
     }
 
     /// Whether a key is violated for another initial value too, although the check was stopped. Explaining the violation may
