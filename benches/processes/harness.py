@@ -14,13 +14,11 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-
-from histories import History
-from traces import Traces
+from typing import Any, ClassVar, Protocol
 
 Command = Sequence[str | Path]
 
@@ -63,7 +61,15 @@ def measure(command: Command, limit: int, folder: Path, output: Path | None = No
     return Run(shlex.join(words), None if killed else code, usage.ru_utime + usage.ru_stime, wall, peak, errors)
 
 
-def generate(shape: History | Traces, seed: int, path: Path) -> None:
+class Shape(Protocol):
+    """A dataclass that generates an input."""
+
+    __dataclass_fields__: ClassVar[dict[str, Any]]
+
+    def lines(self, seed: int) -> Iterable[str]: ...
+
+
+def generate(shape: Shape, seed: int, path: Path) -> None:
     partial = path.with_suffix(f".{os.getpid()}")
     with partial.open("w") as file:
         file.writelines(f"{line}\n" for line in shape.lines(seed))
@@ -82,7 +88,7 @@ class Bench:
     def causet(self, *arguments: str | Path) -> Command:
         return [self.binary, *arguments, "--threads", "1", "--max-memory", "4GiB"]
 
-    def file(self, shape: History | Traces, variant: int = 0) -> Path:
+    def file(self, shape: Shape, variant: int = 0) -> Path:
         """The generated input. Its name includes a hash of the generator, so that the cache is never out of date."""
         source = hashlib.sha256(Path(inspect.getfile(type(shape))).read_bytes()).hexdigest()[:6]
         fields = ((field, getattr(shape, field.name)) for field in dataclasses.fields(shape))

@@ -1,5 +1,5 @@
-//! The engines that search for a linearization. They know no model in particular. `anchored` and `best_first` need
-//! rules for the moves of an object; the others work for every model.
+//! The engines that search for a linearization. They know no model in particular. `anchored`, `best_first` and `repair`
+//! need rules for an object; the others work for every model.
 
 pub(crate) mod anchored;
 pub(crate) mod best_first;
@@ -11,6 +11,7 @@ mod given;
 pub(crate) mod minimise;
 pub(crate) mod problem;
 pub(crate) mod race;
+pub(crate) mod repair;
 mod stream;
 pub(crate) mod ties;
 mod wgl;
@@ -39,6 +40,10 @@ pub(crate) enum Progress {
 
 /// The limit that was reached, and how many returns breadth first had passed.
 pub(crate) type Stopped = (CauseKind, usize);
+
+/// Another search, which is offered a turn with the number of steps so far. If it returns true, it has decided, and the
+/// engine ends as if it had been canceled.
+pub(crate) type Rival<'r> = &'r mut dyn FnMut(u64) -> bool;
 
 /// The maximum number of states to remember at a failure.
 pub(crate) const STATES: usize = 64;

@@ -14,7 +14,7 @@ use super::given;
 use super::problem::Problem;
 use super::wgl::{self, Textbook};
 use super::window::{Layout, Mask};
-use super::{Answer, Engine, Failure, Progress, Stopped};
+use super::{Answer, Engine, Failure, Progress, Rival, Stopped};
 use crate::budget::Meter;
 use crate::specification::Transitions;
 use crate::verdict::CauseKind;
@@ -48,6 +48,17 @@ pub(crate) fn decide(
     meter: &mut Meter<'_>,
     engine: Engine,
 ) -> Result<(Answer, &'static str), Stopped> {
+    decide_beside(problem, table, meter, engine, &mut |_| false)
+}
+
+/// The same in turns with another search.
+pub(crate) fn decide_beside(
+    problem: &Problem,
+    table: &mut Transitions<'_>,
+    meter: &mut Meter<'_>,
+    engine: Engine,
+    rival: Rival<'_>,
+) -> Result<(Answer, &'static str), Stopped> {
     if !table.findings().is_empty() {
         return given::answer(problem, table).map(|answer| (answer, GIVEN)).ok_or((CauseKind::Timeout, 0));
     }
@@ -56,9 +67,9 @@ pub(crate) fn decide(
     }
     let layout = Layout::new(problem);
     match layout.slot_count {
-        0..=64 => race::<[u64; 1]>(&layout, table, meter, engine),
-        65..=128 => race::<[u64; 2]>(&layout, table, meter, engine),
-        _ => race::<Box<[u64]>>(&layout, table, meter, engine),
+        0..=64 => race::<[u64; 1]>(&layout, table, meter, engine, rival),
+        65..=128 => race::<[u64; 2]>(&layout, table, meter, engine, rival),
+        _ => race::<Box<[u64]>>(&layout, table, meter, engine, rival),
     }
 }
 
@@ -93,6 +104,7 @@ fn race<M: Mask>(
     table: &mut Transitions<'_>,
     meter: &mut Meter<'_>,
     engine: Engine,
+    rival: Rival<'_>,
 ) -> Result<(Answer, &'static str), Stopped> {
     let kept = if engine == Engine::Impatient { 4 } else { CANDIDATES };
     let mut searches = Searches {
@@ -100,7 +112,7 @@ fn race<M: Mask>(
         textbook: None,
         frontier: None,
     };
-    let result = searches.alternate(layout, table, meter, engine);
+    let result = searches.alternate(layout, table, meter, engine, rival);
     if result.is_err() {
         // What a search held when it was stopped is part of the report.
         let _ = meter.hold(searches.bytes() + table.bytes());
@@ -128,6 +140,7 @@ impl<'l, 'p, M: Mask> Searches<'l, 'p, M> {
         table: &mut Transitions<'_>,
         meter: &mut Meter<'_>,
         engine: Engine,
+        rival: Rival<'_>,
     ) -> Result<(Answer, &'static str), Stopped> {
         let mut fuel = 4 * layout.problem.items.len() as u64 + 256;
         let mut look = Look { item: None, fuel: CUT_FUEL };
@@ -181,6 +194,9 @@ impl<'l, 'p, M: Mask> Searches<'l, 'p, M> {
                 if self.textbook.take().is_none() && (self.depth.take().is_none() || !all) {
                     return Err((kind, passed));
                 }
+            }
+            if rival(meter.steps()) {
+                return Err((CauseKind::Cancelled, passed));
             }
             fuel = (fuel + fuel / 2).min(1 << 16);
         }

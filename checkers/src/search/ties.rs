@@ -7,7 +7,7 @@
 
 use super::problem::Problem;
 use super::race;
-use super::{Answer, Engine, Stopped};
+use super::{Answer, Engine, Rival, Stopped};
 use crate::budget::Meter;
 use crate::specification::Transitions;
 use crate::verdict::CauseKind;
@@ -27,13 +27,14 @@ pub(crate) fn decide(
     strict: &Problem,
     table: &mut Transitions<'_>,
     meter: &mut Meter<'_>,
+    rival: Rival<'_>,
 ) -> Result<(Answer, &'static str), Stopped> {
     let loose = problem.loosened();
     let (mut try_loose, mut try_strict) = (true, true);
     let mut fuel = FIRST + FIRST_PER_OPERATION * problem.items.len() as u64;
     loop {
         if try_loose {
-            match turn(&loose, table, meter, fuel)? {
+            match turn(&loose, table, meter, fuel, rival)? {
                 Some((Answer::Violated(failure), engine)) => {
                     *problem = loose;
                     return Ok((Answer::Violated(failure), engine));
@@ -42,15 +43,15 @@ pub(crate) fn decide(
             }
         }
         if try_strict {
-            match turn(strict, table, meter, fuel)? {
+            match turn(strict, table, meter, fuel, rival)? {
                 Some((Answer::Holds(order), engine)) => return Ok((Answer::Holds(order), engine)),
                 decided => try_strict = decided.is_none(),
             }
         }
         if !try_loose && !try_strict {
-            return race::decide(problem, table, meter, Engine::Auto);
+            return race::decide_beside(problem, table, meter, Engine::Auto, rival);
         }
-        if let Some(decided) = turn(problem, table, meter, fuel)? {
+        if let Some(decided) = turn(problem, table, meter, fuel, rival)? {
             return Ok(decided);
         }
         fuel = fuel.saturating_mul(GROWTH);
@@ -63,8 +64,9 @@ fn turn(
     table: &mut Transitions<'_>,
     meter: &mut Meter<'_>,
     fuel: u64,
+    rival: Rival<'_>,
 ) -> Result<Option<(Answer, &'static str)>, Stopped> {
-    match meter.part(fuel, |meter| race::decide(problem, table, meter, Engine::Auto)) {
+    match meter.part(fuel, |meter| race::decide_beside(problem, table, meter, Engine::Auto, rival)) {
         Ok(decided) => Ok(Some(decided)),
         Err((CauseKind::Steps, passed)) => meter.step(0).map(|()| None).map_err(|kind| (kind, passed)),
         Err(stopped) => Err(stopped),

@@ -62,7 +62,7 @@ pub fn judge<M: Model>(name: &str, model: &M, history: &History, seed: u64) -> b
 
 /// The operations of a counterexample violate the model in any order of the others and also as a separate history, and
 /// none of them can be omitted.
-fn judge_counterexample<M: Model>(name: &str, model: &M, history: &History, seed: u64) {
+pub fn judge_counterexample<M: Model>(name: &str, model: &M, history: &History, seed: u64) {
     let Verdict::Violated(found) = check_model(history, model, &Budget::default()) else {
         panic!("{name}, case {seed}: violated, and then not");
     };

@@ -2,6 +2,7 @@
 
 mod agree;
 mod clocks;
+mod coarse;
 mod despite_timeouts;
 mod etcd;
 mod exact;

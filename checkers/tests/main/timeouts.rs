@@ -337,7 +337,7 @@ fn few_values_with_many_clients_and_timeouts_take_a_linear_number_of_steps() {
         let object = Object::Register(5, has_refusals);
         let rows = Workload { object, operations: 3_000, clients: 30, timeouts: 5 }.rows(seed);
         let verdict = object.decide(&history(&rows), Engine::Auto, 1_000_000);
-        assert_eq!((verdict.id(), engine(&verdict)), ("holds", "likely-sources"), "seed {seed}");
+        assert_eq!((verdict.id(), engine(&verdict)), ("holds", "repair"), "seed {seed}");
     }
 }
 

@@ -8,6 +8,7 @@
 mod because;
 mod etcd;
 mod fast;
+mod hardness;
 mod obstacles;
 mod split;
 mod store;
@@ -29,7 +30,7 @@ use crate::history::{History, OPEN, Value};
 use crate::models::store::Store;
 use crate::models::{Etcd, Transitions, prefixes};
 use crate::search::problem::{self, Problem, Ties};
-use crate::search::{Answer, Failure, Stopped, minimise, race, ties};
+use crate::search::{Answer, Failure, Rival, Stopped, minimise, race, ties};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 
 /// An earlier name of [`Transitions`].
@@ -123,7 +124,10 @@ impl Partition<'_> {
         if engine == Engine::Auto
             && let Some(parts) = split::parts(self.model.as_any(), self.history, self.indices)
         {
-            return self.decide_parts(&parts, budget);
+            let verdict = self.decide_parts(&parts, budget);
+            if !matches!(verdict, Verdict::Holds(_)) || hardness::is_interval_order(self.history, self.indices) {
+                return verdict;
+            }
         }
         let (classes, mut table) = match prefixes::prepare(self.model, self.history, self.indices, &budget.stop) {
             Ok(prepared) => prepared,
@@ -131,7 +135,17 @@ impl Partition<'_> {
             Err((index, refusal)) => return unsupported(self.history, index, &refusal.0),
         };
         let mut meter = budget.meter();
-        let (problem, decided) = self.search(self.indices, classes, &mut table, &mut meter, engine);
+        let repairs = fast::Repairs::new(self.model.as_any(), self.history, self.indices);
+        let (mut repair, mut repaired) = (repairs.in_turns(budget), None);
+        let mut rival = |steps| {
+            let found = if engine == Engine::Auto { repair(steps) } else { None };
+            repaired = found.and_then(|found| self.verdict(found, fast::REPAIR, budget));
+            repaired.is_some()
+        };
+        let (problem, decided) = self.search(self.indices, classes, &mut table, &mut meter, engine, &mut rival);
+        if let Some(verdict) = repaired {
+            return verdict;
+        }
         match decided {
             Ok((Answer::Holds(order), engine)) => Verdict::Holds(Witness { order, engine, ..Witness::default() }),
             Ok((Answer::Violated(failure), engine)) => {
@@ -142,7 +156,13 @@ impl Partition<'_> {
                 }
                 Verdict::Violated(vec![self.explain((&problem, false), &mut table, failure, engine, budget)])
             }
-            Err((kind, passed)) => Verdict::Unknown(stopped(&meter, kind, self.key, passed, &problem)),
+            Err((kind, passed)) => {
+                let mut cause = stopped(&meter, kind, self.key, passed, &problem);
+                for advice in hardness::advice(self.history, &problem, &table) {
+                    cause.detail += &format!("; {advice}");
+                }
+                Verdict::Unknown(cause)
+            }
         }
     }
 
@@ -154,14 +174,15 @@ impl Partition<'_> {
         table: &mut Transitions<'_>,
         meter: &mut Meter<'_>,
         engine: Engine,
+        rival: Rival<'_>,
     ) -> (Problem, Result<(Answer, &'static str), Stopped>) {
         let mut problem = Problem::new(self.history, part, &classes, table, Ties::Exact);
         let decided = if problem.is_interval_order() || engine != Engine::Auto {
             drop(classes);
-            race::decide(&problem, table, meter, engine)
+            race::decide_beside(&problem, table, meter, engine, rival)
         } else {
             let strict = Problem::new(self.history, part, &classes, table, Ties::Strict);
-            ties::decide(&mut problem, &strict, table, meter)
+            ties::decide(&mut problem, &strict, table, meter, rival)
         };
         (problem, decided)
     }
@@ -174,10 +195,24 @@ impl Partition<'_> {
             let kind = budget.stop.raised()?;
             return Some(Verdict::Unknown(self.interrupted(&meter, kind)));
         };
+        self.verdict(found, engine, budget)
+    }
+
+    fn verdict(&self, found: fast::Found, engine: &'static str, budget: &Budget) -> Option<Verdict> {
         match found {
             fast::Found::Holds => Some(Verdict::Holds(Witness { engine, ..Witness::default() })),
             fast::Found::Ordered(order) => Some(Verdict::Holds(Witness { order, engine, ..Witness::default() })),
             fast::Found::Violated { core, because } => self.explain_found(core, because, engine, budget),
+            fast::Found::Minimal { core, because } => {
+                let searched = self.explain_found(core.clone(), because.clone(), engine, budget)?;
+                if self.shrink == Shrink::Off
+                    || matches!(&searched, Verdict::Violated(found) if found[0].minimal || !found[0].states.is_empty())
+                {
+                    return Some(searched);
+                }
+                let found = Counterexample { minimal: true, ..self.as_found(core, because, engine) };
+                Some(self.with_context(&found, budget).map_or(searched, |found| Verdict::Violated(vec![found])))
+            }
         }
     }
 
@@ -208,6 +243,7 @@ impl Partition<'_> {
         let most = match engine {
             fast::APPEND_CHAINS | fast::TEXT_PAIRS | fast::LIST_PREFIXES => AMONG_APPENDS,
             fast::SUBSET_SUMS if core.len() <= because::SHOWN => AMONG_TRANSFERS,
+            fast::REPAIR => EXPLAINED,
             _ if because.is_empty() => EXPLAINED,
             _ => ARGUED,
         };
@@ -223,7 +259,24 @@ impl Partition<'_> {
                 return violated(found);
             }
         }
-        violated(self.as_found(core, because, engine))
+        let found = self.as_found(core, because, engine);
+        let is_bare = engine == fast::REPAIR && self.shrink != Shrink::Off;
+        violated(is_bare.then(|| self.with_context(&found, budget)).flatten().unwrap_or(found))
+    }
+
+    /// Adds to a core which of its operations returned before which, and who wrote what they saw.
+    fn with_context(&self, found: &Counterexample, budget: &Budget) -> Option<Counterexample> {
+        let &Self { history, model, indices, all, .. } = self;
+        found.because.first().filter(|step| step.kind == "core")?;
+        let (classes, mut table) = prefixes::prepare(model, history, indices, &budget.stop).ok()?;
+        let problem = &Problem::new(history, indices, &classes, &table, Ties::Exact);
+        let failed = *problem.items.iter().find(|item| Some(item.index) == found.failed_at)?;
+
+        let core = Some(found.operations.clone());
+        let scene = because::Scene { history, model, indices, all, problem, failed, states: &[], core };
+        let because::Argument { operations, because, has_context } = scene.argue(&mut table);
+        because.first().filter(|step| step.kind == "core")?;
+        Some(Counterexample { operations, because, minimal: found.minimal && !has_context, ..found.clone() })
     }
 
     /// The counterexample of an exact method, without any search. If the method blames no operation, the last one to return
@@ -272,7 +325,7 @@ impl Partition<'_> {
         };
         let own = budget.for_explanation(Some(self.word_steps), 0);
         let mut meter = own.meter();
-        match self.search(part, classes, &mut table, &mut meter, Engine::Auto) {
+        match self.search(part, classes, &mut table, &mut meter, Engine::Auto, &mut |_| false) {
             (problem, Ok((Answer::Violated(failure), _))) => {
                 Some(self.explain((&problem, part.len() < all), &mut table, failure, engine, budget))
             }

@@ -4,6 +4,9 @@
 //! set. `add`, `remove` and `contains` of a value affect no other value. Linearizability is local (M. Herlihy and J.
 //! Wing 1990, theorem 1): the set's history is linearizable if and only if the history of each value is. The parts are
 //! small, and the general engine checks each of them.
+//!
+//! That theorem needs an interval order. If operations of several processes touch, the orders of the parts may together
+//! contradict the processes, so only a violation carries over to the set.
 
 use crate::history::{History, Value};
 use crate::intern::HASHER;

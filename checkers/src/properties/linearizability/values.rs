@@ -86,10 +86,10 @@ impl Partition<'_> {
 
     fn is_violated(&self, part: &[u32], meter: &mut Meter<'_>) -> bool {
         if let Some((found, _)) = fast::decide(self.model.as_any(), self.history, part, meter) {
-            return matches!(found, Found::Violated { .. });
+            return matches!(found, Found::Violated { .. } | Found::Minimal { .. });
         }
         let Ok((classes, mut table)) = self.model.prepare(self.history, part, meter.stop()) else { return false };
-        let (_, decided) = self.search(part, classes, &mut table, meter, Engine::Auto);
+        let (_, decided) = self.search(part, classes, &mut table, meter, Engine::Auto, &mut |_| false);
         matches!(decided, Ok((Answer::Violated(_), _)))
     }
 }

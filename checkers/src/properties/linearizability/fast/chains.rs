@@ -4,7 +4,7 @@
 //! their values form a *chain* that nothing can interrupt. A chain is to this method what a cluster is to [`super::register`]
 //! (P. Gibbons and E. Korach 1997). The history is linearizable if and only if no two swaps replace one value, every swap
 //! follows from a write or the initial value, the order within each chain respects real time, and the zones of the chains do
-//! not overlap.
+//! not overlap. [`super::blocks`] then orders the chains, also where operations touch.
 //!
 //! The data says which crashed operations took effect: those whose value was read, or was replaced by a swap that took effect.
 //! The others can be omitted. A refused `cas` is ignored, so with one, only a violation is certain.
@@ -12,11 +12,14 @@
 //! Time O(n log n), to sort the zones.
 
 use super::register::{Cluster, EMPTY, overlapping};
+use super::replay::replayed;
 use super::versions::{INITIAL, Use, Versions};
-use super::{Found, impossible, violated};
+use super::{Found, blocks, impossible, violated};
+use crate::budget::Stop;
 use crate::history::History;
-use crate::order::{PackedLists, Sort};
+use crate::order::PackedLists;
 use crate::search::problem::{NEVER, Problem};
+use std::any::Any;
 
 /// The core of a violation includes the swaps and writes that its operations follow from, up to this many.
 const MAX_CORE: usize = 256;
@@ -30,12 +33,19 @@ struct Chains<'a> {
     witnesses: Vec<u32>,
 }
 
-/// Decides a problem whose classes are positions in `versions`; `None` if a read could have seen several writes. The order
-/// ignores refusals.
-pub(super) fn decide(history: &History, problem: &Problem, versions: &Versions) -> Option<Found> {
+/// Decides a problem whose classes are positions in `versions`. `None` if a read could have seen several writes, or if only
+/// refusals or the processes may prevent an order.
+pub(super) fn decide(
+    model: &dyn Any,
+    history: &History,
+    problem: &Problem,
+    versions: &Versions,
+    stop: &Stop,
+) -> Option<Found> {
     let chains = Chains::new(problem, versions)?;
-    let items = match chains.order() {
-        Ok(order) => return Some(Found::Ordered(order)),
+    let items = match chains.blocks() {
+        Ok(_) if versions.uses.iter().any(|used| matches!(used, Use::Refused(_))) => return None,
+        Ok(lists) => return replayed(model, history, problem, &blocks::order(problem, &lists)?, stop),
         Err(items) => items,
     };
     let index = |item: u32| problem.items[item as usize].index;
@@ -50,6 +60,11 @@ pub(super) fn decide(history: &History, problem: &Problem, versions: &Versions) 
     core.dedup();
     let failed = core.iter().copied().max_by_key(|&index| history.operation(index).ret)?;
     Some(impossible(history, failed, core))
+}
+
+/// Whether each value that was read was written once.
+pub(super) fn is_unambiguous(problem: &Problem, versions: &Versions) -> bool {
+    Chains::new(problem, versions).is_some()
 }
 
 impl<'a> Chains<'a> {
@@ -95,8 +110,8 @@ impl<'a> Chains<'a> {
         Some(self.writers[self.used(item).reads()? as usize]).filter(|&writer| writer != NEVER)
     }
 
-    /// A valid order, as indices into the history; or items that have none.
-    fn order(&self) -> Result<Vec<u32>, Vec<u32>> {
+    /// The chains, if real time allows an order of them; or items that have none.
+    fn blocks(&self) -> Result<PackedLists<u32>, Vec<u32>> {
         let happened = self.items().filter(|&item| self.witnesses[item as usize] != NEVER);
         let read = |item| if let Use::Read(value) = self.used(item) { Some((value, item)) } else { None };
         let reads = PackedLists::grouped(self.versions.values, happened.clone().filter_map(read));
@@ -124,10 +139,7 @@ impl<'a> Chains<'a> {
         if let Some(items) = overlapping(forward, &backward) {
             return Err(items);
         }
-        let mut order: Vec<u32> = (0..zones.len() as u32).collect();
-        order.order_by_number(|&chain| zones[chain as usize].begin());
-        let items = order.iter().flat_map(|&chain| chains.get(chain));
-        Ok(items.map(|&item| self.problem.items[item as usize].index).collect())
+        Ok(chains)
     }
 
     /// Lists the chain of a write, or of the initial value, and returns its zone; or two items that real time orders otherwise.

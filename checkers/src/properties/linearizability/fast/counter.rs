@@ -22,11 +22,13 @@
 //!
 //! Time O(n log n).
 
+use super::deadlines::{self, Job};
 use super::moments::{Moment, place, place_all, verdict};
-use super::{Found, Watch, argued, holds_if_intervals, kinds, known};
+use super::replay::replayed;
+use super::{Found, Watch, argued, exhausted, holds_if_intervals, kinds, known};
 use crate::explain::words;
 use crate::history::{History, Value};
-use crate::models::returned_sum;
+use crate::models::{Counter, returned_sum};
 use crate::search::problem::{NEVER, Problem};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
@@ -47,6 +49,7 @@ enum What {
 }
 
 struct Counted<'h> {
+    model: &'h Counter,
     history: &'h History,
     problem: Problem,
     /// For each class: what it shows, and by how much it changes the sum.
@@ -68,7 +71,7 @@ impl Counted<'_> {
     }
 }
 
-pub(super) fn decide(initial: i64, history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
+pub(super) fn decide(model: &Counter, history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
     let kinds = kinds(history, indices, &[&["add"], &["read"], &["add-and-get"]])?;
     let mut whats = Vec::with_capacity(indices.len());
     for (i, (&index, &kind)) in indices.iter().zip(&kinds).enumerate() {
@@ -76,7 +79,7 @@ pub(super) fn decide(initial: i64, history: &History, indices: &[u32], watch: &W
         let op = &history.operations()[index as usize];
         let sum = |output: &Value| {
             let sum = if kind == 1 { returned_sum(output) } else { output.as_int() };
-            Some(i128::from(sum?) - i128::from(initial))
+            Some(i128::from(sum?) - i128::from(model.initial))
         };
         let answer = if kind > 0 && known(history, index) { Some(sum(&op.output)?) } else { None };
         let amount = if kind == 1 { 0 } else { i128::from(op.input.as_int()?) };
@@ -96,7 +99,7 @@ pub(super) fn decide(initial: i64, history: &History, indices: &[u32], watch: &W
     }
     let classes: Vec<u32> = (0..indices.len() as u32).collect();
     let problem = Problem::order(history, indices, &classes, |class| whats[class as usize].1 == 0, watch.ties);
-    let counted = Counted { history, problem, whats };
+    let counted = Counted { model, history, problem, whats };
     if equal { by_counting(&counted, first, watch) } else { by_sums(&counted, first.signum(), watch) }
 }
 
@@ -191,7 +194,25 @@ fn by_counting(counted: &Counted<'_>, amount: i128, watch: &Watch<'_>) -> Option
             return argued(problem, &core, "refused", text);
         }
     }
-    holds_if_intervals(problem)
+    holds_if_intervals(problem).or_else(|| by_deadlines(counted, amount, watch))
+}
+
+/// Decides with the order of each process, after counting has found that all sums are possible.
+fn by_deadlines(counted: &Counted<'_>, amount: i128, watch: &Watch<'_>) -> Option<Found> {
+    let Counted { model, history, problem, .. } = counted;
+    let job = |item: u32| match counted.what(item).0 {
+        What::Idle => Job { count: None, is_change: false },
+        What::Change => Job { count: None, is_change: true },
+        What::Read(sum) => Job { count: Some((sum / amount) as u32), is_change: false },
+        What::ChangeTo(sum) => Job { count: Some((sum / amount - 1) as u32), is_change: true },
+    };
+    let jobs: Vec<Job> = (0..problem.items.len() as u32).map(job).collect();
+
+    let index = |&item: &u32| problem.items[item as usize].index;
+    match deadlines::order(problem, &jobs) {
+        Ok(order) => replayed(*model, history, problem, &order, watch.stop),
+        Err(failed) => Some(exhausted(history, index(&failed), problem.returns.iter().map(index).collect())),
+    }
 }
 
 fn by_sums(counted: &Counted<'_>, sign: i128, watch: &Watch<'_>) -> Option<Found> {

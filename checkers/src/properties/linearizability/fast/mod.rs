@@ -4,7 +4,8 @@
 //! except for the searches below, decides in O(n log n). All of them reason about *intervals*. If operations of several processes touch at the same
 //! time, the order of operations is not an interval order ([`crate::search::problem`]). Then a method runs twice: on intervals
 //! that allow more orders than the history does, where a violation is real, and on intervals that allow fewer, where
-//! "holds" is right. If neither decides, the general engine does.
+//! "holds" is right. [`blocks`], [`deadlines`] and [`repairs`] work on the order itself, and each order that they find is
+//! replayed ([`replay`]). If none decides, the general engine does.
 //!
 //! Where the methods for queues and stacks do not apply, as when values repeat, each has a search of its own
 //! ([`repeated`]). So have registers, counters, banks and sets ([`timeouts`]), and stacks and priority queues with
@@ -13,9 +14,11 @@
 //! A violation comes with a *core*: a few operations for which no valid order exists, whatever the others did. The
 //! general engine then checks the core, which verifies the method and produces the explanation.
 
+mod blocks;
 mod chains;
 mod copies;
 mod counter;
+mod deadlines;
 mod frames;
 mod fronts;
 mod ids;
@@ -28,7 +31,9 @@ mod pairs;
 mod priority;
 mod queue;
 mod register;
+mod repairs;
 mod repeated;
+mod replay;
 mod set;
 mod sources;
 mod stack;
@@ -41,8 +46,10 @@ mod versions;
 mod wildcards;
 
 pub(super) use list::LIST_PREFIXES;
+pub(super) use repairs::{REPAIR, Repairs};
 pub(super) use timeouts::{APPEND_CHAINS, SUBSET_SUMS, TEXT_PAIRS};
 
+use super::hardness::{CROWD, concurrency, is_interval_order};
 use crate::budget::{Meter, Stop};
 use crate::explain::words;
 use crate::history::{History, Status};
@@ -63,6 +70,11 @@ pub(crate) enum Found {
     /// Operations (indices into the history) for which no valid order exists, whatever the others did, in ascending
     /// order; and the method's explanation, if it has one. Its first step is about the operation that comes too late.
     Violated {
+        core: Vec<u32>,
+        because: Vec<Because>,
+    },
+    /// The same, and the violation depends on each operation of the core.
+    Minimal {
         core: Vec<u32>,
         because: Vec<Because>,
     },
@@ -90,18 +102,30 @@ pub(crate) fn decide(
     meter: &mut Meter<'_>,
 ) -> Option<(Found, &'static str)> {
     let stop = meter.stop();
-    let mut attempt = |ties| {
-        let watch = Watch { stop, ties };
-        run(model, history, indices, &watch, meter)
-            .or_else(|| repeated::decide(model, history, indices, &watch, meter))
-            .or_else(|| timeouts::decide(model, history, indices, &watch, meter))
+    let (exact, strict) = (Watch { stop, ties: Ties::Exact }, Watch { stop, ties: Ties::Strict });
+    let has_ties = !history.has_plain_times();
+    let on_intervals = |method: Method, meter: &mut Meter<'_>| {
+        method(model, history, indices, &exact, meter).or_else(|| {
+            (has_ties && stop.raised().is_none()).then_some(())?;
+            let found = method(model, history, indices, &strict, meter);
+            found.filter(|(found, _)| !matches!(found, Found::Violated { .. }))
+        })
     };
-    let first = attempt(Ties::Exact);
-    if first.is_some() || history.has_plain_times() || stop.raised().is_some() {
-        return first;
-    }
-    attempt(Ties::Strict).filter(|(found, _)| !matches!(found, Found::Violated { .. }))
+    let repair = |meter: &mut Meter<'_>| {
+        (concurrency(history, indices.iter().copied()) > CROWD || !is_interval_order(history, indices)).then_some(())?;
+        exact.go_on(0)?;
+        Some((Repairs::new(model, history, indices).attempt(meter)?, REPAIR))
+    };
+
+    on_intervals(run, meter)
+        .or_else(|| timeouts::by_chains(model, history, indices, &exact))
+        .or_else(|| repair(meter))
+        .or_else(|| on_intervals(repeated::decide, meter))
+        .or_else(|| on_intervals(timeouts::decide, meter))
 }
+
+/// A method that reasons about intervals. It returns its name too.
+type Method = fn(&dyn Any, &History, &[u32], &Watch<'_>, &mut Meter<'_>) -> Option<(Found, &'static str)>;
 
 fn run(
     model: &dyn Any,
@@ -136,7 +160,7 @@ fn run(
         return Some((ids::decide(history, indices, watch)?, "distinct-ids"));
     }
     if let Some(model) = model.downcast_ref::<Counter>() {
-        return Some((counter::decide(model.initial, history, indices, watch)?, "counting"));
+        return Some((counter::decide(model, history, indices, watch)?, "counting"));
     }
     if let Some(model) = model.downcast_ref::<Mutex>() {
         return Some((lock::mutex(model.kind, history, indices, watch)?, "lock-sections"));
@@ -176,6 +200,14 @@ fn argued(problem: &Problem, items: &[u32], kind: &'static str, text: String) ->
 fn impossible(history: &History, failed: u32, mut core: Vec<u32>) -> Found {
     let text = format!("no valid order of the operations before it allows `{}`", words(history, failed));
     core.sort_unstable();
+    Found::Violated { core, because: vec![Because { kind: "refused", from: failed, to: None, text }] }
+}
+
+/// The same if the violation may also depend on operations after the one that is blamed.
+fn exhausted(history: &History, failed: u32, mut core: Vec<u32>) -> Found {
+    let text = format!("no valid order exists; the search for one ends at `{}`", words(history, failed));
+    core.sort_unstable();
+    core.dedup();
     Found::Violated { core, because: vec![Because { kind: "refused", from: failed, to: None, text }] }
 }
 

@@ -65,11 +65,6 @@ impl Cluster {
         Self { min_ret: (i64::MIN, None), ..EMPTY }
     }
 
-    /// Where its zone begins. If no zones overlap, this is a valid order of the clusters.
-    pub(super) fn begin(&self) -> i64 {
-        self.min_ret.0.min(self.max_call.0)
-    }
-
     /// The operation that was called last, if that was after a time.
     pub(super) fn called_after(&self, time: i64) -> Option<u32> {
         self.max_call.1.filter(|_| self.max_call.0 > time)

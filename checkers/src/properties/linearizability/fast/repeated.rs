@@ -4,13 +4,12 @@
 //! find the first return that no order can pass; the core consists of all operations that were called before it.
 
 use super::queue::{EMPTY, Surplus, classified, is_pending_removal, is_put};
-use super::{Found, Watch, frames, holds_if_intervals, impossible, pairs};
+use super::{Found, Watch, exhausted, frames, holds_if_intervals, impossible, pairs};
 use crate::budget::Meter;
-use crate::explain::words;
 use crate::history::History;
 use crate::models::{FifoQueue, Stack};
 use crate::search::problem::Item;
-use crate::verdict::{Because, CauseKind};
+use crate::verdict::CauseKind;
 use std::any::Any;
 
 /// The steps after which a search gives way to the general engine: a few seconds, and more for a long history.
@@ -46,9 +45,7 @@ pub(super) fn decide(
     let failed = items.iter().find(|item| item.ret == last)?.index;
     if items.iter().any(is_pending_removal) {
         // Which values such a removal may have taken depends on all later ones.
-        let text = format!("no valid order exists; the search for one ends at `{}`", words(history, failed));
-        let because = vec![Because { kind: "refused", from: failed, to: None, text }];
-        return Some((Found::Violated { core: indices.to_vec(), because }, engine));
+        return Some((exhausted(history, failed, indices.to_vec()), engine));
     }
     let called = problem.items.iter().take_while(|item| item.call < last);
     Some((impossible(history, failed, called.map(|item| item.index).collect()), engine))

@@ -12,7 +12,7 @@
 use super::members::SetRules;
 use super::sources::RegisterRules;
 use super::sums::Ledger;
-use super::versions::{Use, Versions};
+use super::versions::Versions;
 use super::{Found, Watch, chains, texts};
 use crate::budget::Meter;
 use crate::explain::words;
@@ -34,6 +34,29 @@ const STEPS_PER_OPERATION: u64 = 1 << 13;
 /// So many short searches take as many steps as a long one.
 const SHORT_SEARCHES: u64 = 32;
 
+/// Decides a register or key without a search, if that is possible.
+pub(super) fn by_chains(
+    model: &dyn Any,
+    history: &History,
+    indices: &[u32],
+    watch: &Watch<'_>,
+) -> Option<(Found, &'static str)> {
+    watch.go_on(0)?;
+    let Some(versions) = Versions::unless_few(model, history, indices) else {
+        return Some((texts::refute(model.downcast_ref()?, history, indices, watch)?, TEXT_PAIRS));
+    };
+    let problem = ranked(&versions, history, indices, watch)?;
+    let engine = if versions.has_appends { APPEND_CHAINS } else { "swap-chains" };
+    Some((chains::decide(model, history, &problem, &versions, watch.stop)?, engine))
+}
+
+fn ranked(versions: &Versions, history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Problem> {
+    let positions: Vec<u32> = (0..indices.len() as u32).collect();
+    let is_pure = |position: u32| versions.uses[position as usize].writes().is_none();
+    let problem = Problem::order(history, indices, &positions, is_pure, watch.ties);
+    watch.go_on(0).map(|()| problem)
+}
+
 pub(super) fn decide(
     model: &dyn Any,
     history: &History,
@@ -50,20 +73,10 @@ pub(super) fn decide(
         let problem = Problem::order(history, indices, &classes, |class| rules.is_pure(class), watch.ties);
         return Some((search_set(&rules, history, &problem, meter)?, "set-differences"));
     }
-    let Some(versions) = Versions::of(model, history, indices) else {
-        return Some((texts::refute(model.downcast_ref()?, history, indices, watch)?, TEXT_PAIRS));
-    };
-    let positions: Vec<u32> = (0..indices.len() as u32).collect();
-    let is_pure = |position: u32| versions.uses[position as usize].writes().is_none();
-    let mut problem = Problem::order(history, indices, &positions, is_pure, watch.ties);
-    watch.go_on(0)?;
-    let engine = if versions.has_appends { APPEND_CHAINS } else { "swap-chains" };
-    let has_refusal = versions.uses.iter().any(|used| matches!(used, Use::Refused(_)));
-    match chains::decide(history, &problem, &versions) {
-        Some(found @ Found::Violated { .. }) => return Some((found, engine)),
-        Some(found) if !has_refusal => return problem.is_interval_order().then_some((found, engine)),
-        None if problem.items.iter().all(|item| item.ret != NEVER) => return None,
-        _ => {}
+    let versions = Versions::unless_few(model, history, indices)?;
+    let mut problem = ranked(&versions, history, indices, watch)?;
+    if problem.items.iter().all(|item| item.ret != NEVER) && !chains::is_unambiguous(&problem, &versions) {
+        return None;
     }
     let rules = RegisterRules::new(&versions, &mut problem);
     // With few values, the general engine is better at refuting, so it takes over soon.

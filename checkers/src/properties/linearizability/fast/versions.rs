@@ -52,13 +52,26 @@ pub(super) struct Versions {
 }
 
 impl Versions {
-    /// `None` if the object is no register, if it has few values and is short or without timeouts, or if its appends are ambiguous.
+    /// `None` if the object is no register, or if its appends are ambiguous.
     pub(super) fn of(model: &dyn Any, history: &History, indices: &[u32]) -> Option<Self> {
+        Self::parse(model, history, indices, true)
+    }
+
+    /// The same, but also `None` if it has few values and is short or without timeouts.
+    pub(super) fn unless_few(model: &dyn Any, history: &History, indices: &[u32]) -> Option<Self> {
+        Self::parse(model, history, indices, false)
+    }
+
+    fn parse(model: &dyn Any, history: &History, indices: &[u32], allows_few: bool) -> Option<Self> {
         if let Some(model) = model.downcast_ref::<Register>() {
-            return Self::plain(&model.initial, history, indices, &|index| model.parse_recorded(history, index).ok());
+            return Self::plain(&model.initial, history, indices, allows_few, &|index| {
+                model.parse_recorded(history, index).ok()
+            });
         }
         if let Some(model) = model.downcast_ref::<CasRegister>() {
-            return Self::plain(&model.initial, history, indices, &|index| model.parse_recorded(history, index).ok());
+            return Self::plain(&model.initial, history, indices, allows_few, &|index| {
+                model.parse_recorded(history, index).ok()
+            });
         }
         let kv = model.downcast_ref::<Kv>()?;
         let parse = |index: u32| kv.parse_recorded(history, index).ok();
@@ -66,7 +79,7 @@ impl Versions {
         if indices.iter().any(|&index| Some(history.operation(index).function) == append) {
             return Self::appended(kv, &indices.iter().copied().map(parse).collect::<Option<Vec<KvOp>>>()?);
         }
-        Self::plain(&kv.initial, history, indices, &|index| {
+        Self::plain(&kv.initial, history, indices, allows_few, &|index| {
             if let KvOp::Plain(op) = parse(index)? { Some(op) } else { None }
         })
     }
@@ -75,6 +88,7 @@ impl Versions {
         initial: &Value,
         history: &History,
         indices: &[u32],
+        allows_few: bool,
         parse: &dyn Fn(u32) -> Option<RegisterOp>,
     ) -> Option<Self> {
         let mut numbers = Numbers::with_capacity(indices.len());
@@ -91,13 +105,13 @@ impl Versions {
             };
             let is_write = used.writes().is_some();
             writes += usize::from(is_write);
-            if is_write && writes == ENOUGH_WRITES && numbers.len() <= FEW_VALUES && !has_timeouts() {
+            if !allows_few && is_write && writes == ENOUGH_WRITES && numbers.len() <= FEW_VALUES && !has_timeouts() {
                 return None;
             }
             uses.push(used);
         }
         let values = numbers.len();
-        let is_suited = values > FEW_VALUES || writes < 2 * values || writes >= ENOUGH_WRITES;
+        let is_suited = allows_few || values > FEW_VALUES || writes < 2 * values || writes >= ENOUGH_WRITES;
         is_suited.then_some(Self { uses, values, has_appends: false })
     }
 

@@ -184,7 +184,8 @@ impl Partition<'_> {
         let indices = &self.acting(store, ops, OPEN);
         let part = Partition { model: store, indices, ..*self };
         let (classes, mut table) = store.prepare(self.history, indices, &budget.stop).ok()?;
-        let search = |meter: &mut Meter<'_>| part.search(indices, classes, &mut table, meter, Engine::Auto);
+        let search =
+            |meter: &mut Meter<'_>| part.search(indices, classes, &mut table, meter, Engine::Auto, &mut |_| false);
         let (problem, Ok((Answer::Violated(failure), _))) = meter.part(steps, search) else { return None };
         let mut found = part.explain((&problem, false), &mut table, failure, ENGINE, budget);
         found.because.extend(found.failed_at.and_then(|failed| on_keys(&suspicion.keys, failed)));
