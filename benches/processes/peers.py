@@ -1,6 +1,7 @@
 """Compares the CPU time of whole processes with those of peers, and exits with 1 if their results differ."""
 
 import json
+import os
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -36,6 +37,8 @@ name VARCHAR, status STRUCT(code INTEGER), startTimeUnixNano UBIGINT, endTimeUni
 class Comparison:
     bench: Bench
     porcupine: Path | None
+    porcupine_rust: Path | None
+    fastlin: Path | None
     test_data: Path | None
     duckdb: Path | None
     elle: Path | None
@@ -70,14 +73,23 @@ class Comparison:
         ours, verdicts = self.check(path, model, *flags, limit=limit)
         if known and verdicts != ["unknown"]:
             self.agree(ours, verdicts, [known])
-        if not self.porcupine:
+        if not self.porcupine and not self.porcupine_rust:
             return show(name, ours, summary(verdicts))
-        # The limit of CPU time ends it first.
-        peer, output = self.best([self.porcupine, model, path, "1h"], limit)
-        theirs = [json.loads(line)["verdict"] for line in output.splitlines()] or ["unknown"]
-        if ["unknown"] not in (verdicts, theirs):
-            self.agree(ours, verdicts, theirs)
-        show(name, ours, summary(verdicts), (f"Porcupine, {summary(theirs)}", peer))
+
+        def ask(label: str, driver: Path, *more: str) -> tuple[str, Run]:
+            # The limit of CPU time ends it first.
+            peer, output = self.best([driver, model, path, "1h", *more], limit)
+            theirs = [json.loads(line)["verdict"] for line in output.splitlines()] or ["unknown"]
+            if ["unknown"] not in (verdicts, theirs):
+                self.agree(ours, verdicts, theirs)
+            return f"{label}, {summary(theirs)}", peer
+
+        if self.porcupine:
+            # A hash of the state saves comparisons, but takes time itself. The faster way counts.
+            ways = [ask("Porcupine", self.porcupine), ask("Porcupine with a hash", self.porcupine, "hash")]
+            show(name, ours, summary(verdicts), min(ways, key=lambda way: way[1].cpu))
+        if self.porcupine_rust:
+            show(name, ours, summary(verdicts), ask("porcupine-rust", self.porcupine_rust))
 
     def counts(self, verb: str, *arguments: str | Path) -> tuple[Run, dict[str, tuple[int, int]]]:
         """Runs `analyze` or `query` on the million spans."""
@@ -110,7 +122,7 @@ def duration(run: Run) -> str:
 
 
 def show(name: str, ours: Run, result: str, beside: tuple[str, Run] | None = None) -> None:
-    line = f"{name:<58} {duration(ours):>12}  {result:<22}"
+    line = f"{name:<58} {duration(ours):>12} {ours.peak_bytes / 1e6:5.0f} MB  {result:<22}"
     if beside:
         label, other = beside
         ratio = (
@@ -120,12 +132,12 @@ def show(name: str, ours: Run, result: str, beside: tuple[str, Run] | None = Non
             ratio = "no ratio"
         elif ours.code is None or other.code is None:
             ratio = f">{ratio}"
-        line += f" {ratio:>15}  {duration(other):>12}  {label}"
+        line += f" {ratio:>15}  {duration(other):>12} {other.peak_bytes / 1e6:5.0f} MB  {label}"
     print(line.rstrip(), flush=True)
 
 
 def show_growth(name: str, small: Run, large: Run, result: str) -> None:
-    print(f"{name:<58} {duration(large):>12}  {result:<22} {large.cpu / small.cpu:>10.1f}x of  {duration(small):>12}")
+    show(name, large, f"{result:<22} {large.cpu / small.cpu:>11.1f}x of  {duration(small):>12}")
 
 
 def published(c: Comparison, name: str, *, file: str, known: str, flags: tuple[str, ...] = ()) -> None:
@@ -163,6 +175,33 @@ def knossos(c: Comparison, name: str, *, driver: Path | None, data: Path | None)
 
 def generated(c: Comparison, name: str, *, shape: History, variant: int = 0, limit: int = SEARCH_LIMIT) -> None:
     c.beside_porcupine(name, c.bench.file(shape, variant), shape.model, None if shape.flaw else "holds", limit)
+
+
+def write_for_fastlin(history: Path, model: str, to: Path) -> None:
+    """Its format has no timeouts, and -1 is the result of a removal that finds nothing."""
+    methods = {"enqueue": "enq", "dequeue": "deq", "push": "push", "pop": "pop"}
+    with history.open() as lines, to.open("w") as file:
+        print("#", model.removeprefix("fifo-"), file=file)
+        for row in map(json.loads, lines):
+            value = row.get("input", row["output"])
+            print(methods[row["f"]], -1 if value is None else value, row["call"], row["return"], file=file)
+
+
+def fastlin(c: Comparison, name: str, *, shape: History) -> None:
+    path = c.bench.file(shape)
+    ours, verdicts = c.check(path, shape.model)
+    c.agree(ours, verdicts, ["holds"])
+    if not c.fastlin:
+        return show(name, ours, summary(verdicts))
+
+    converted = c.bench.scratch / "fastlin.log"
+    write_for_fastlin(path, shape.model, converted)
+    # -x selects its faster method for histories without peeks.
+    peer, output = c.best([c.fastlin, "-x", converted])
+    theirs = {"1": "holds", "0": "violated", "": "unknown"}[output.strip()]
+    if theirs != "unknown":
+        c.agree(ours, verdicts, [theirs])
+    show(name, ours, summary(verdicts), (f"fastlin, {theirs}", peer))
 
 
 def valid(c: Comparison, name: str, *, shape: History, level: str) -> None:
@@ -234,6 +273,7 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
         )
     models: list[Literal["fifo-queue", "stack"]] = ["fifo-queue", "stack"]
     for model in models:
+        result[f"{model}, 200,000 operations, distinct values"] = partial(fastlin, shape=History(model, 200_000))
         for clients, variant in ((5, 0), (5, 1), (10, 0), (10, 1)):
             shape = History(model, 1_000, clients, values=5)
             result[f"{model}, 5 values, {clients} clients, #{variant}"] = partial(
@@ -268,6 +308,8 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
 def main() -> None:
     arguments = parser(__doc__)
     arguments.add_argument("--porcupine", metavar="PATH", type=existing, help="a driver; see benches/README.md")
+    arguments.add_argument("--porcupine-rust", metavar="PATH", type=existing, help="a driver; see benches/README.md")
+    arguments.add_argument("--fastlin", metavar="PATH", type=existing, help="fastlin's own program")
     arguments.add_argument("--elle", metavar="PATH", type=existing, help="a driver; see benches/README.md")
     arguments.add_argument("--test-data", metavar="DIR", type=existing, help="the folder test_data of Porcupine")
     arguments.add_argument("--duckdb", metavar="PATH", type=existing, help="DuckDB's command-line program")
@@ -280,8 +322,18 @@ def main() -> None:
     chosen = {name: row for name, row in every.items() if options.only in name}
     if not chosen:
         arguments.error(f"no row's name contains {options.only!r}")
+    # porcupine-rust would check keys in parallel.
+    os.environ["RAYON_NUM_THREADS"] = "1"
     with bench(options) as setting:
-        comparison = Comparison(setting, options.porcupine, options.test_data, options.duckdb, options.elle)
+        comparison = Comparison(
+            setting,
+            porcupine=options.porcupine,
+            porcupine_rust=options.porcupine_rust,
+            fastlin=options.fastlin,
+            test_data=options.test_data,
+            duckdb=options.duckdb,
+            elle=options.elle,
+        )
         for name, row in chosen.items():
             row(comparison, name)
     if comparison.problems:
