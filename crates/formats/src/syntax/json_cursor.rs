@@ -55,7 +55,7 @@ fn eight_digits(text: &[u8; 8]) -> Option<u64> {
 
 /// The number that eight hexadecimal digits form.
 #[inline]
-fn eight_hex_digits(text: &[u8; 8]) -> Option<u32> {
+pub(crate) fn eight_hex_digits(text: &[u8; 8]) -> Option<u32> {
     let word = u64::from_le_bytes(*text);
     // Adding sets the highest bit of bytes that are at least `first`, and, without the bit, at most `last`.
     let within = |word: u64, first: u8, last: u8| {

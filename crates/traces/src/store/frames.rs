@@ -8,7 +8,7 @@ use polars_arrow::datatypes::{ArrowDataType, ArrowSchema, Field};
 use polars_arrow::types::NativeType;
 use polars_parquet::parquet::compression::DecompressionContext;
 use polars_parquet::parquet::encoding::Encoding;
-use polars_parquet::parquet::encoding::hybrid_rle::HybridRleDecoder;
+use polars_parquet::parquet::encoding::hybrid_rle::{HybridRleChunk, HybridRleDecoder};
 use polars_parquet::parquet::page::{CompressedPage, DataPage, DictPage, Page, split_buffer};
 use polars_parquet::read::{
     BasicDecompressor, ColumnChunkMetadata, FileMetadata, Filter, PageReader, PhysicalType, RowGroupMetadata,
@@ -387,6 +387,14 @@ impl PagedColumn {
 
     #[doc(hidden)]
     pub fn numbers<const N: usize>(&self, number: impl Fn([u8; N]) -> u64) -> Option<Vec<u64>> {
+        // Times seldom repeat, so they have no dictionary and need no codes.
+        if let [page] = &self.pages[..]
+            && page.encoding() == Encoding::Plain
+            && let Some(cells) = PageCells::of(page).filter(|cells| cells.present == page.num_values())
+        {
+            return Some(cells.values.as_chunks().0.get(..cells.present)?.iter().map(|bytes| number(*bytes)).collect());
+        }
+
         let (numbers, codes) = self.coded(|bytes, count, to| {
             to.extend(bytes.as_chunks().0.get(..count)?.iter().map(|bytes| number(*bytes)));
             Some(())
@@ -406,26 +414,27 @@ impl PagedColumn {
         let null = values.len() as u32;
         values.push(T::default());
         for page in &self.pages {
-            let parts = split_buffer(page).ok().filter(|_| page.definition_level_encoding() == Encoding::Rle)?;
-            let levels = runs(parts.def, 1, page.num_values())?;
-            let count = levels.iter().filter(|level| **level != 0).count();
+            let cells = PageCells::of(page)?;
+            let count = cells.present;
             let present = match page.encoding() {
                 _ if count == 0 => Vec::new(),
                 Encoding::Plain => {
                     let first = values.len() as u32;
-                    plain(parts.values, count, &mut values)?;
+                    plain(cells.values, count, &mut values)?;
                     (first..values.len() as u32).collect()
                 }
                 Encoding::RleDictionary => {
-                    let (bits, packed) = parts.values.split_first().filter(|(bits, _)| **bits <= 32)?;
+                    let (bits, packed) = cells.values.split_first().filter(|(bits, _)| **bits <= 32)?;
                     runs(packed, *bits, count).filter(|codes| codes.iter().fold(0, |a, b| a.max(*b)) < null)?
                 }
                 _ => return None,
             };
             match count {
-                0 => codes.resize(codes.len() + levels.len(), null),
-                _ if count == levels.len() => codes.extend(present),
+                0 => codes.resize(codes.len() + page.num_values(), null),
+                _ if count == page.num_values() && codes.is_empty() => codes = present,
+                _ if count == page.num_values() => codes.extend(present),
                 _ => {
+                    let levels = runs(cells.levels, 1, page.num_values())?;
                     let mut present = present.into_iter();
                     codes.extend(
                         levels.iter().map(|level| (*level != 0).then(|| present.next()).flatten().unwrap_or(null)),
@@ -434,6 +443,28 @@ impl PagedColumn {
             }
         }
         Some((values, codes))
+    }
+}
+
+/// The encoded cells of a page.
+struct PageCells<'a> {
+    /// A bit for each row: whether it has a value.
+    levels: &'a [u8],
+    values: &'a [u8],
+    /// The number of values.
+    present: usize,
+}
+
+impl<'a> PageCells<'a> {
+    fn of(page: &'a DataPage) -> Option<Self> {
+        let parts = split_buffer(page).ok().filter(|_| page.definition_level_encoding() == Encoding::Rle)?;
+        let rows = page.num_values();
+        // In most columns all rows have a value or none has, which is a single run.
+        let present = match HybridRleDecoder::new(parts.def, 1, rows).next_chunk().ok()? {
+            Some(HybridRleChunk::Rle(level, length)) if length == rows => rows * usize::from(level != 0),
+            _ => runs(parts.def, 1, rows)?.iter().filter(|level| **level != 0).count(),
+        };
+        Some(Self { levels: parts.def, values: parts.values, present })
     }
 }
 
@@ -472,6 +503,27 @@ mod tests {
         let mut pieces = [piece(1), piece(2)].into_iter();
         read_parquet(&bytes, &piece(0), 2, |_, table| assert_eq!(Some(table.unwrap()), pieces.next())).unwrap();
         assert_eq!(pieces.next(), None);
+    }
+
+    #[test]
+    fn pages_have_the_cells_that_were_written() {
+        for seed in 0..60_u64 {
+            let distinct = [1, 5, u64::MAX][seed as usize % 3];
+            let numbers: Vec<u64> =
+                (0..=seed * 7).map(|row| crate::statistics::mixed(seed << 32 | row) % distinct).collect();
+            let nulls_of_four = seed % 5;
+            let texts: Vec<_> =
+                numbers.iter().map(|n| (n % 4 >= nulls_of_four).then(|| Cow::from(n.to_string()))).collect();
+            let table = vec![("number", Column::U64(numbers.clone())), ("text", Column::Text(texts.clone()))];
+            let mut bytes = Vec::new();
+            write_parquet([table.clone()].into_iter(), &mut bytes).unwrap();
+
+            let columns = PagedColumn::all(&bytes, &table, numbers.len()).unwrap();
+            assert_eq!(columns[0].numbers(u64::from_le_bytes), Some(numbers), "seed {seed}");
+            let (found, codes) = columns[1].texts().unwrap();
+            let expected = texts.iter().map(|text| text.as_deref().unwrap_or_default().as_bytes());
+            assert!(codes.iter().map(|code| found[*code as usize]).eq(expected), "seed {seed}");
+        }
     }
 
     #[test]

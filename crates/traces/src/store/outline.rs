@@ -31,6 +31,8 @@ impl SpanStore {
 pub struct OutlineBuilder {
     traces: Numbered<u128>,
     traits: Numbered<SpanTraits>,
+    /// By name: the number of the traits that it had last. Most spans of a name have the same, which saves hashing them.
+    last_traits: Vec<u32>,
     spans: SpanColumns,
     failed: Vec<usize>,
 }
@@ -55,6 +57,33 @@ impl<T: Copy + Eq + std::hash::Hash> Numbered<T> {
 }
 
 impl OutlineBuilder {
+    /// A builder with room for so many spans and traces.
+    #[doc(hidden)]
+    pub fn with_capacity(spans: usize, traces: usize) -> Self {
+        let mut builder = Self::default();
+        builder.traces.items.reserve(traces);
+        builder.traces.numbers.reserve(traces);
+
+        let SpanColumns { trace, traits, resource, start, end, attributes, .. } = &mut builder.spans;
+        [trace, traits, resource].into_iter().for_each(|column| column.reserve(spans));
+        [start, end].into_iter().for_each(|column| column.reserve(spans));
+        attributes.reserve(spans);
+        builder
+    }
+
+    #[inline(always)]
+    fn number_of(&mut self, traits: SpanTraits) -> u32 {
+        let name = traits.name.index();
+        if name >= self.last_traits.len() {
+            self.last_traits.resize(name + 1, 0);
+        }
+        let last = &mut self.last_traits[name];
+        if self.traits.items.get(*last as usize) != Some(&traits) {
+            *last = self.traits.number(traits);
+        }
+        *last
+    }
+
     /// The number of a trace.
     #[doc(hidden)]
     pub fn trace(&mut self, id: u128) -> u32 {
@@ -62,10 +91,11 @@ impl OutlineBuilder {
     }
 
     /// Adds the fields of a span that an outline has.
-    #[inline]
+    #[inline(always)]
     #[doc(hidden)]
     pub fn span(&mut self, trace: u32, span: &NewSpan, has_failed: bool) {
         let NewSpan { name, kind, status_code, trace_state, .. } = *span;
+        let traits = self.number_of(SpanTraits { name, kind, status_code, trace_state, ..SpanTraits::default() });
         let spans = &mut self.spans;
         if has_failed {
             self.failed.push(spans.trace.len());
@@ -75,13 +105,7 @@ impl OutlineBuilder {
         }
         spans.trace.push(trace);
         spans.attributes.push(span.attributes);
-        spans.traits.push(self.traits.number(SpanTraits {
-            name,
-            kind,
-            status_code,
-            trace_state,
-            ..SpanTraits::default()
-        }));
+        spans.traits.push(traits);
         spans.resource.push(span.resource.0);
         spans.start.push(span.start);
         spans.end.push(span.end);

@@ -12,6 +12,7 @@ use crate::store::{
     ScopeId,
 };
 use crate::syntax::json::{AnyValue, KeyValue, ONCE, Scalar, Text};
+use crate::syntax::json_cursor::eight_hex_digits;
 use crate::trace_context::not_zero;
 use crate::traces::named_ids;
 use crate::traces::scalars::base64;
@@ -232,7 +233,10 @@ pub(crate) fn span_id(name: &str, text: &[u8]) -> Result<u64, String> {
 /// Parses an id: hexadecimal as required by OTLP, or base64 as written by plain ProtoJSON encoders.
 fn id_bytes<const N: usize>(name: &str, text: &[u8]) -> Result<[u8; N], String> {
     let mut id = [0; N];
-    if hex::decode_to_slice(text, &mut id).is_err() {
+    let mut parts = id.as_chunks_mut().0.iter_mut().zip(text.as_chunks().0);
+    let is_hex = text.len() == 2 * N
+        && parts.all(|(bytes, digits)| eight_hex_digits(digits).map(|part| *bytes = part.to_be_bytes()).is_some());
+    if !is_hex {
         let wrong = || {
             let shown: String = String::from_utf8_lossy(text).chars().take(40).collect();
             format!("{name} is {shown:?}, expected {} hexadecimal digits", N * 2)

@@ -4,7 +4,7 @@
 //! each marker has a note with a bit for each row that failed. Neither is in the footer, whose keys other programs copy to files
 //! with other rows. No file can vouch for a trace that it shares with another, so the ids of such spans are compared here.
 
-use super::index::Directory;
+use super::index::{Directory, Part};
 use super::piece::{Piece, Texts};
 use super::rows::{Converted, Owners, RESOURCE_DROPPED, RESOURCE_TEXTS, parse_attributes, resource};
 use crate::Reading;
@@ -65,8 +65,12 @@ pub(super) struct Outlines {
 }
 
 impl Outlines {
-    pub(super) fn new(needs: &OutlineNeeds) -> Self {
-        let (spans, texts, shared_traces, shared_spans) = Default::default();
+    /// Most of the rows will be those of `part`.
+    pub(super) fn new(needs: &OutlineNeeds, part: &Part) -> Self {
+        let rows: usize = part.groups.iter().map(|group| usize::from(group.rows)).sum();
+        // Shared traces bring some rows of earlier parts.
+        let spans = OutlineBuilder::with_capacity(rows + super::MAX_GROUP_ROWS, part.entries().min(rows));
+        let (texts, shared_traces, shared_spans) = Default::default();
         let attributes = (!needs.keys.is_empty()).then(|| Projection::new(&needs.keys));
         Self { spans, texts, attributes, shared_traces, shared_spans }
     }

@@ -64,7 +64,8 @@ impl<'a> Sweep<'a> {
             let own = self.files[*file].reopen().and_then(|opened| part.entries_in(first..=last, &opened));
             entries.extend(own.ok_or(*file)?.into_iter().map(|(hash, mask)| (hash, number, mask)));
         }
-        entries.sort_unstable();
+        // The entries of each part are in order, and the stable sort only merges such runs.
+        entries.sort_by_key(|(hash, ..)| *hash);
         for trace in entries.chunk_by(|a, b| a.0 == b.0).filter(|parts| parts.len() > 1) {
             let (hash, last, _) = trace[trace.len() - 1];
             self.last_parts.insert(hash, last);
@@ -143,7 +144,8 @@ impl<'a> Sweep<'a> {
 
     fn outlines(&self, batch: usize, groups: &[(usize, &Group, bool)], needs: &OutlineNeeds) -> Option<SpanStore> {
         groups.iter().all(|(file, ..)| needs.are_met_by(&self.files[*file].directory)).then_some(())?;
-        let (mut outlines, columns) = (Outlines::new(needs), [false, true].map(|has_shared| needs.columns(has_shared)));
+        let mut outlines = Outlines::new(needs, self.parts[batch].1);
+        let columns = [false, true].map(|has_shared| needs.columns(has_shared));
         for groups in groups.chunk_by(|a, b| a.0 == b.0) {
             let columns =
                 groups.iter().map(|(_, group, has_shared)| (*group, Some(&columns[usize::from(*has_shared)][..])));
