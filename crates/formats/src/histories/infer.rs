@@ -24,9 +24,10 @@ pub(super) fn stated_unit(path: &str) -> Option<TimeUnit> {
 pub(super) fn is_among(name: &str, known: &[&str]) -> bool {
     let name = plain_name(name);
     let is_time = [TIME[0], CALL[0], RETURN[0], DURATION[0]].contains(&known[0]);
+    let may_be_typo = known[0].len() > 4 && known[0] != "error" && name.chars().count().abs_diff(known[0].len()) <= 1;
     known.contains(&&*name)
         || is_time && TimeUnit::after(&name, known).is_some()
-        || known[0].len() > 4 && known[0] != "error" && strsim::osa_distance(&name, known[0]) <= 1
+        || may_be_typo && strsim::osa_distance(&name, known[0]) <= 1
 }
 
 /// Whether a field has times or durations, by its name or by a mapping.

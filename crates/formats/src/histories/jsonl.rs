@@ -6,13 +6,16 @@
 use super::assemble::Assembly;
 use super::infer::is_operation;
 use super::jsonl_line::{Says, parse_line};
+use crate::options::MAX_DEPTH;
 use crate::stream::at::{At, BOM};
 use crate::stream::filter::is_indented;
 use crate::stream::hits::HitsPage;
 use crate::stream::lines::{Lines, Piece, each_line, is_comment};
+use crate::syntax::json_tokens::Tokens;
 use crate::syntax::records::{self, InnerPositions, Notation, Records, SAMPLE};
 use crate::syntax::strings::Strings;
 use crate::syntax::values::{Bad, Json, write_json};
+use crate::text::names::field;
 use crate::{Format, HEAD, Reading, Source, Writes};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use rayon::prelude::*;
@@ -50,8 +53,13 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let is_record = |record: &Value| is_operation(record) || options.mapping.describes(record);
     let head = source.peek(HEAD)?;
     let text = head.strip_prefix(BOM).unwrap_or(&head).trim_ascii_start();
-    let (sampled, inferred) = if is_plain(text) { (PLAIN_LINES, 2) } else { (SAMPLE, usize::MAX) };
-    let sample = records::leading(&head, Notation::Json, sampled, &is_record);
+    let (sample, inferred) = if is_plain(text) {
+        // A plain line is known to be a record, whatever its other names resemble.
+        let is_record = |record: &Value| field(record, "f").is_some() || is_record(record);
+        (records::leading(&head, Notation::Json, PLAIN_LINES, &is_record), 2)
+    } else {
+        (records::leading(&head, Notation::Json, SAMPLE, &is_record), usize::MAX)
+    };
     let mut assembly = Assembly::new(source, &sample[..sample.len().min(inferred)], into.key_mode);
     assembly.mapper.unused.inventory.recognize(&sample);
     let mut hits = Vec::new();
@@ -102,7 +110,8 @@ const PLAIN_LINES: usize = 20;
 fn is_plain(text: &[u8]) -> bool {
     let (mut strings, whole) = (Strings::default(), memchr::memrchr(b'\n', text).unwrap_or(text.len()));
     let mut lines = each_line(At::START, &text[..whole]).take(PLAIN_LINES);
-    lines.all(|(_, line)| match parse_line(Json::new(line), &mut strings, &mut 0) {
+    let mut parse = |line| parse_line(Tokens::new(str::from_utf8(line).ok()?, MAX_DEPTH), &mut strings, &mut 0);
+    lines.all(|(_, line)| match parse(line) {
         Some(Says::Event { key: None, value, function, .. }) => {
             value.as_pair().is_none() || matches!(&*function, "cas" | "txn")
         }
@@ -261,9 +270,13 @@ fn parse_lines<'a>(
     for (at, line) in each_line(first, bytes) {
         let start = (at.byte - first.byte) as usize;
         let text = text.and_then(|text| text.get(start..start + line.len()));
-        let json = text.map_or_else(|| Json::new(line), Json::of_text).nested_up_to(nesting);
+        let text = text.or_else(|| str::from_utf8(line).ok());
         let before = passed_over;
-        match if is_own { parse_line(json, strings, &mut passed_over) } else { None } {
+        let says = match text {
+            Some(text) if is_own => parse_line(Tokens::new(text, nesting), strings, &mut passed_over),
+            _ => None,
+        };
+        match says {
             Some(says) => {
                 take(at, Line::Own(says));
                 if passed_over != before
@@ -475,6 +488,64 @@ mod tests {
                         .collect::<Vec<_>>(),
                 ),
             }
+        }
+
+        fn among<'t>(&mut self, texts: &[&'t str]) -> &'t str {
+            texts[self.below(texts.len() as u64) as usize]
+        }
+
+        /// A complete operation, in any order and spelling.
+        fn line(&mut self) -> String {
+            let values = ["null", "0", "-0", "-7", "1.0", "2.5", "1e3", "true", "[1, [null]]", r#""é""#, r#""a\"b""#];
+            let large = ["9223372036854775807", "9223372036854775808", "-9223372036854775808", "18446744073709551617"];
+            let mut fields = vec![
+                ("process", self.among(&["0", "-0", "17", "-3", "2.0", r#""c1""#, r#""\u0063""#])),
+                ("f", self.among(&[r#""op""#, r#""\u006fp""#])),
+                ("key", self.among(&values)),
+                ("input", self.among(&[&values[..], &large].concat())),
+                ("output", self.among(&values)),
+                ("call", self.among(&["0", "-5", "12", "3.0"])),
+                ("return", self.among(&["12", "1700000000000000001"])),
+                ("status", self.among(&[r#""ok""#, r#""fail""#, r#""info""#])),
+            ];
+
+            let mut written = Vec::new();
+            while !fields.is_empty() {
+                let (name, value) = fields.swap_remove(self.below(fields.len() as u64) as usize);
+                let tokens = [&*format!("\"{name}\""), ":", value, ""]
+                    .map(|token| self.among(&["", "", " ", "\t "]).to_owned() + token);
+                written.push(tokens.concat());
+            }
+            format!("{{{}}}", written.join(","))
+        }
+    }
+
+    fn is_own(line: &str) -> bool {
+        parse_line(Tokens::new(line, MAX_DEPTH), &mut Strings::default(), &mut 0).is_some()
+    }
+
+    #[test]
+    fn own_lines_say_the_same_as_through_the_mapper() {
+        let mut random = Random(11);
+        let lines: Vec<String> = (0..500).map(|_| random.line()).collect();
+        assert!(lines.iter().all(|line| is_own(line)));
+
+        let (direct, ..) = read(&FORMAT, lines.join("\n"));
+        let (mapped, ..) = read(&FORMAT, format!("[{}]", lines.join(",\n")));
+        assert_eq!(direct.len() + direct.failed(), lines.len());
+        assert_eq!(shown(&direct), shown(&mapped));
+        assert_eq!(direct.failures(), mapped.failures());
+    }
+
+    #[test]
+    fn an_own_line_is_valid_json() {
+        let mut random = Random(12);
+        for _ in 0..5000 {
+            let mut line = random.line();
+            let at = line.floor_char_boundary(random.below(line.len() as u64) as usize);
+            line.remove(at);
+            line.insert_str(at, random.among(&["", "\"", "\\", ",", ":", "{", "}", "0", "-", ".", " ", "\u{c}", "é"]));
+            assert!(!is_own(&line) || serde_json::from_str::<serde::de::IgnoredAny>(&line).is_ok(), "{line}");
         }
     }
 

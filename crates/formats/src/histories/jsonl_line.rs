@@ -3,8 +3,9 @@
 
 use super::events::{brief, same_transaction, split_tuple};
 use super::kind::Kind;
+use crate::syntax::json_tokens::Tokens;
 use crate::syntax::strings::Strings;
-use crate::syntax::values::{Bad, Json, is_rounded};
+use crate::syntax::values::is_rounded;
 use causet_checkers::history::{Complete, Completion, OPEN, Value};
 use causet_checkers::vocabulary::operations::null_is_answer;
 use std::borrow::Cow;
@@ -36,11 +37,18 @@ pub(super) enum Says<'a> {
 }
 
 /// Parses a line; `None` if anything in it is unusual. `passed_over` gets a bit for each field that it does not read.
-#[inline]
-pub(super) fn parse_line<'a>(mut json: Json<'a>, strings: &mut Strings, passed_over: &mut u16) -> Option<Says<'a>> {
+#[inline(always)]
+pub(super) fn parse_line<'a>(mut tokens: Tokens<'a>, strings: &mut Strings, passed_over: &mut u16) -> Option<Says<'a>> {
     let mut fields = Fields::default();
-    json.object(|name, json| fields.read(&name, json, strings)).ok()?;
-    json.end().ok()?;
+    let mut has_more = tokens.take(b"{");
+    while has_more {
+        fields.read(&mut tokens, strings)?;
+        has_more = tokens.take(b",");
+    }
+    if !tokens.take(b"}") || !tokens.rest().is_empty() {
+        return None;
+    }
+
     let is_mixed = fields.kind.is_some() && fields.status.is_some() || fields.call.is_some() && fields.value.is_some();
     if is_mixed || fields.process.as_deref().is_some_and(|process| process.ends_with("nemesis")) {
         return None;
@@ -81,15 +89,6 @@ impl Says<'_> {
     }
 }
 
-/// The line is left to the mapper.
-struct Unusual;
-
-impl From<Bad> for Unusual {
-    fn from(_: Bad) -> Self {
-        Self
-    }
-}
-
 #[derive(Default)]
 pub(super) struct Fields<'a> {
     pub(super) process: Option<Cow<'a, str>>,
@@ -114,30 +113,34 @@ impl<'a> Fields<'a> {
         self.value.as_ref().or(self.output.as_ref())
     }
 
+    /// Reads a field with its name; `None` if it is unknown, repeated or malformed.
     #[inline(always)]
-    fn read(&mut self, name: &str, json: &mut Json<'a>, strings: &mut Strings) -> Result<(), Unusual> {
-        let is_repeated = match name {
-            "process" => self.process.replace(text(json)?).is_some(),
-            "f" => self.function.replace(text(json)?).is_some(),
-            "type" => self.kind.replace(Kind::of(&text(json)?).ok_or(Unusual)?).is_some(),
-            "status" => self.status.replace(Kind::of(&text(json)?).ok_or(Unusual)?).is_some(),
-            "key" if json.peek() == Some(b'"') => self.key.replace(Value::Str(strings.get(&json.string()?))).is_some(),
-            "key" => self.key.replace(json.value()?).is_some(),
-            "value" => self.value.replace(json.value()?).is_some(),
-            "input" => self.input.replace(json.value()?).is_some(),
-            "output" => self.output.replace(json.value()?).is_some(),
-            "time" => self.time.replace(integer(json)?).is_some(),
-            "call" => self.call.replace(integer(json)?).is_some(),
-            "return" => self
-                .ret
-                .replace(integer(json).map(|time| if time == MAX_SAFE_INTEGER { OPEN } else { time })?)
-                .is_some(),
-            _ => {
-                self.passed_over |= 1 << PASSED_OVER.iter().position(|known| *known == name).ok_or(Unusual)?;
-                return Ok(json.value().map(drop)?);
+    fn read(&mut self, tokens: &mut Tokens<'a>, strings: &mut Strings) -> Option<()> {
+        // Comparing a name with those of its first letter is cheaper than searching for its end.
+        match tokens.rest().get(1)? {
+            b'p' if tokens.take_name(br#""process""#)? => set_once(&mut self.process, tokens.word()?),
+            b'f' if tokens.take_name(br#""f""#)? => set_once(&mut self.function, tokens.word()?),
+            b't' if tokens.take_name(br#""type""#)? => set_once(&mut self.kind, kind(tokens)?),
+            b's' if tokens.take_name(br#""status""#)? => set_once(&mut self.status, kind(tokens)?),
+            b'k' if tokens.take_name(br#""key""#)? => match tokens.plain_text() {
+                Some(text) => set_once(&mut self.key, Value::Str(strings.get(text))),
+                None => set_once(&mut self.key, shared(tokens.value()?, strings)),
+            },
+            b'v' if tokens.take_name(br#""value""#)? => set_once(&mut self.value, tokens.value()?),
+            b'i' if tokens.take_name(br#""input""#)? => set_once(&mut self.input, tokens.value()?),
+            b'o' if tokens.take_name(br#""output""#)? => set_once(&mut self.output, tokens.value()?),
+            b't' if tokens.take_name(br#""time""#)? => set_once(&mut self.time, tokens.integer()?),
+            b'c' if tokens.take_name(br#""call""#)? => set_once(&mut self.call, tokens.integer()?),
+            b'r' if tokens.take_name(br#""return""#)? => {
+                let time = tokens.integer()?;
+                set_once(&mut self.ret, if time == MAX_SAFE_INTEGER { OPEN } else { time })
             }
-        };
-        if is_repeated { Err(Unusual) } else { Ok(()) }
+            _ => {
+                let name = tokens.plain_text()?;
+                self.passed_over |= 1 << PASSED_OVER.iter().position(|known| *known == name)?;
+                if tokens.take(b":") { tokens.value().map(drop) } else { None }
+            }
+        }
     }
 
     #[inline(always)]
@@ -149,7 +152,11 @@ impl<'a> Fields<'a> {
             return Err("expected `process` and `f`".into());
         };
         let values = [&self.key, &self.value, &self.input, &self.output];
-        if let Some(number) = values.into_iter().flatten().find_map(rounded) {
+        let may_have_float =
+            |value: &&Option<Value>| matches!(value, Some(Value::Float(_) | Value::List(_) | Value::Map(_)));
+        if values.iter().any(may_have_float)
+            && let Some(number) = values.into_iter().flatten().find_map(rounded)
+        {
             return Err(format!(
                 "{number:e} has lost the last digits of an integer, as with pandas in a column with empty cells; \
                  use the original file, or write such values as text"
@@ -187,7 +194,7 @@ impl<'a> Fields<'a> {
                     (None, None) if ret.is_some() => Completion::Ok(Value::Nil),
                     (None, None) => Completion::Info,
                 };
-                if let (Completion::Ok(output), Some(input)) = (&completion, &self.input) {
+                if let (Completion::Ok(output), Some(input @ Value::List(_))) = (&completion, &self.input) {
                     same_transaction(&function, input, output)?;
                 }
                 // As a pending operation, it would be concurrent with everything after it, and would justify any read
@@ -217,15 +224,28 @@ fn rounded(value: &Value) -> Option<f64> {
     }
 }
 
-/// Text, or a number converted to text.
+/// `None` if the field is repeated.
 #[inline(always)]
-fn text<'a>(json: &mut Json<'a>) -> Result<Cow<'a, str>, Unusual> {
-    if json.peek() == Some(b'"') { Ok(json.string()?) } else { Ok(integer(json)?.to_string().into()) }
+fn set_once<T>(field: &mut Option<T>, value: T) -> Option<()> {
+    if field.is_some() {
+        return None;
+    }
+    *field = Some(value);
+    Some(())
 }
 
 #[inline(always)]
-fn integer(json: &mut Json<'_>) -> Result<i64, Unusual> {
-    json.small_integer().map_or_else(|| json.value()?.as_int().ok_or(Unusual), Ok)
+fn kind(tokens: &mut Tokens<'_>) -> Option<Kind> {
+    if tokens.take(br#""ok""#) { Some(Kind::Ok) } else { Kind::of(&tokens.word()?) }
+}
+
+/// A key whose text, if it has one, is stored once.
+#[inline]
+fn shared(key: Value, strings: &mut Strings) -> Value {
+    match key {
+        Value::Str(text) => Value::Str(strings.get(&text)),
+        other => other,
+    }
 }
 
 const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;

@@ -57,18 +57,18 @@ pub(crate) fn number(text: &str) -> Option<Value> {
     Some(Value::BigInt(format!("{sign}{digits}").into()))
 }
 
-/// Fast path: the integer at the beginning of a text and its length, if it has at most 18 digits.
-#[inline]
-fn small_integer(text: &[u8]) -> Option<(i64, usize)> {
+/// Fast path: the integer at the beginning of a text and its length, if its magnitude has at most 63 bits.
+#[inline(always)]
+pub(super) fn small_integer(text: &[u8]) -> Option<(i64, usize)> {
     let sign = usize::from(text.first() == Some(&b'-'));
-    let (mut number, mut end) = (0_i64, sign);
+    let (mut magnitude, mut end) = (0_u64, sign);
     while let Some(digit) = text.get(end).map(|byte| byte.wrapping_sub(b'0')).filter(|digit| *digit < 10) {
-        if end == sign + 18 {
-            return None;
-        }
-        number = 10 * number + i64::from(digit);
+        magnitude = magnitude.wrapping_mul(10).wrapping_add(u64::from(digit));
         end += 1;
     }
+
+    // Nanoseconds since 1970 have 19 digits, which are too few to wrap.
+    let number = i64::try_from(magnitude).ok().filter(|_| end - sign <= 19)?;
     let padded = end > sign + 1 && text[sign] == b'0';
     if end == sign || padded || matches!(text.get(end), Some(b'.' | b'e' | b'E')) {
         return None;
@@ -187,9 +187,9 @@ impl<'a> Json<'a> {
         if matches!(self.peek(), Some(b'[' | b'{')) { self.nested() } else { self.scalar() }
     }
 
-    /// Consumes an integer of at most 18 digits, if that is next.
+    /// Consumes a [small integer](small_integer), if that is next.
     #[inline(always)]
-    pub(crate) fn small_integer(&mut self) -> Option<i64> {
+    fn small_integer(&mut self) -> Option<i64> {
         self.peek()?;
         let (number, length) = small_integer(&self.bytes[self.at..])?;
         self.at += length;
