@@ -16,6 +16,7 @@
 //!    necessary, so after a cut a last pass tries the few remaining operations on the whole history.
 
 use super::cut::{before_cut, leave_out, until, window};
+use super::dive;
 use super::problem::Problem;
 use super::race;
 use super::{Answer, Engine, Failure};
@@ -117,6 +118,14 @@ struct Trials<'t, 'm, 'b> {
 impl Trials<'_, '_, '_> {
     /// Whether the problem is violated, and the search can prove it within the budget.
     fn is_violated(&mut self, problem: &Problem) -> bool {
+        match dive::finds_order(problem, self.table, &mut self.meter) {
+            Ok(false) => {}
+            found => {
+                self.limited |= found.is_err();
+                return false;
+            }
+        }
+
         // Short searches never count their memory, but the states of all of them add up.
         let held = self.meter.hold(self.table.bytes()).map_err(|kind| (kind, 0));
         match held.and_then(|()| race::decide(problem, self.table, &mut self.meter, Engine::Frontier)) {

@@ -6,6 +6,7 @@ pub(crate) mod best_first;
 mod crashed;
 mod cut;
 mod depth;
+mod dive;
 mod frontier;
 mod given;
 pub(crate) mod minimise;
