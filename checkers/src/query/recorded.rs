@@ -38,7 +38,8 @@ impl Recorded {
         objects: &mut [Object],
     ) -> Self {
         let docs: Vec<_> = history.functions().iter().map(|name| entry.function(name)).collect();
-        let is_change = |op: &Operation| docs[op.function as usize].is_some_and(|doc| !doc.has_result());
+        let changes: Vec<bool> = docs.iter().map(|doc| doc.is_some_and(|doc| !doc.has_result())).collect();
+        let is_change = |op: &Operation| changes[op.function as usize];
         let takes_value = |op: &Operation| {
             let input = docs[op.function as usize].and_then(|doc| doc.shape.split('→').next());
             input.is_some_and(|input| !input.is_empty() && !input.contains("null"))

@@ -69,6 +69,12 @@ fn layout(history: &History) -> Layout {
 impl VersionSurvey {
     /// Whether a history has conditions, or versions beside the values. A document that is read as it was written has neither.
     pub(crate) fn recognizes(history: &History) -> bool {
+        // Both are parts of lists or maps, so one pass settles a history of plain values.
+        let is_nested = |value: &Value| matches!(value, Value::List(_) | Value::Map(_));
+        if !history.operations().iter().any(|op| is_nested(&op.input) || is_nested(&op.output)) {
+            return false;
+        }
+
         let changes = || with_names(history, &["put", "write", "cas", "delete"]);
         let reads = || with_names(history, &["get", "read"]);
         let has_version = |value: &Value| named(value, VERSION).is_some();
