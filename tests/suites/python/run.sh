@@ -21,4 +21,4 @@ cmp -s "$here/requirements.txt" "$venv/requirements.txt" || {
 unset PYTHONDONTWRITEBYTECODE
 export CAUSET_BIN PATH=$venv/bin:$PATH
 "$here/../with_mariadb.sh" python "$here/../../races/servers.py" \
-    python -B -m pytest --quiet -p no:cacheprovider "$here/test_recorder.py" "$@"
+    python -B -m pytest --quiet -p no:cacheprovider "$here"/test_*.py "$@"

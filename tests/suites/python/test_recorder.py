@@ -67,6 +67,19 @@ def test_django(tmp_path: Path, command: str, name: str) -> None:
 
     assert recording.of(name.format("Unwrapped", "test_reconnect")).outline() == "SELECT/0"
 
+    for case in ("Wrapped", "Unwrapped"):
+        lock = recording.of(name.format(case, "test_lock"))
+        direct_update = "" if system == "mariadb" else "UPDATE/1 "
+        assert lock.outline() == f"SELECT/1 {direct_update}SELECT/1 COMMIT/1"
+        assert lock.root.get("causet.unrecorded_drivers") == (None if direct_update else "pymysql")
+        assert lock.statements[0].get("causet.db.lock") == ("update" if system == "sqlite" else None)
+        assert "causet.db.lock" not in lock.statements[-2]
+    assert "causet.unrecorded_drivers" not in deposit.root
+
+    generic = recording.of(name.format("Wrapped", "test_generic")).root
+    assert generic["http.route"] == "/(?:v1/)?generic"
+    assert recording.source(generic) == "class Generic(RedirectView):"
+
     # The request of `setUpTestData`.
     assert recording.of("").root["name"] == "GET"
 
@@ -97,6 +110,7 @@ def test_sqlalchemy(tmp_path: Path, command: str) -> None:
         ("test_wrapped[rollback_only]", FLASK_DEPOSIT),
     ]
     assert {request.root["name"] for request in recording.requests if not request.test} == {"OPTIONS"}
+    assert not any("causet.unrecorded_drivers" in request.root for request in recording.requests)
     assert not any("links" in request.root for request in recording.requests)
 
     for test, name in {

@@ -14,6 +14,7 @@ from contextlib import contextmanager, nullcontext
 from functools import partial
 from typing import Any
 
+from . import unrecorded
 from .patching import Scope, surround
 from .request import current
 from .statements import ConnectionLog, Ending, Statement, contained, driver_error
@@ -25,6 +26,18 @@ class DjangoLog(ConnectionLog):
     atomic_depth = 0
     is_in_test_transaction = False
     is_muted = False
+    omitted_lock: str | None = None
+
+    def follow_transaction(self, connection: Any) -> None:
+        is_manual = not connection.autocommit and not connection.in_atomic_block
+        if self.transaction is None and (self.atomic_depth or is_manual):
+            self.begin(isolation(connection))
+
+    def lends_transaction(self, connection: Any, driver_connection: object) -> bool:
+        if connection.connection is not driver_connection:
+            return False
+        self.follow_transaction(connection)
+        return self.transaction is not None
 
 
 def system_name(connection: Any) -> str:
@@ -65,9 +78,7 @@ def record(log: DjangoLog, connection: Any, statement: Statement) -> None:
     # A request may enter `atomic()` before there is a connection to ask.
     log.system_name = system_name(connection)
 
-    is_manual = not connection.autocommit and not connection.in_atomic_block
-    if log.transaction is None and (log.atomic_depth or is_manual):
-        log.begin(isolation(connection))
+    log.follow_transaction(connection)
     log.record(statement)
 
 
@@ -87,13 +98,18 @@ def execute(run: Any, query: Any, parameters: Any, many: bool, context: Any) -> 
         with contained:
             cursor = context["cursor"].cursor
             text = text_of(query, cursor)
-            record(log, context["connection"], Statement(text, parameters, many, cursor, start_ns, failure))
+            record(
+                log,
+                context["connection"],
+                Statement(text, parameters, many, cursor, start_ns, failure, log.omitted_lock),
+            )
         # The traceback refers to this frame, and the cycle would keep the cursor alive.
         del failure
 
 
 def on_connection(connection: Any, **_signal: Any) -> None:
     with contained:
+        unrecorded.drivers.used_by_orm(type(connection.connection).__module__)
         # Not at the end, which a surrounding `execute_wrapper()` of the application would pop.
         if execute not in connection.execute_wrappers:
             connection.execute_wrappers.insert(0, execute)
@@ -123,6 +139,27 @@ def install_connections(base: Any) -> None:
     surround(base.BaseDatabaseWrapper, "connect", connecting)
     surround(base.BaseDatabaseWrapper, "commit", partial(ending, "COMMIT"))
     surround(base.BaseDatabaseWrapper, "rollback", partial(ending, "ROLLBACK"))
+
+
+@contextmanager
+def locking(log: DjangoLog) -> Iterator[None]:
+    log.omitted_lock = "update"
+    try:
+        yield
+    finally:
+        log.omitted_lock = None
+
+
+def running_query(compiler: Any, /, *_args: Any, **_kwargs: Any) -> Scope:
+    with contained:
+        log = log_of(compiler.connection) if compiler.query.select_for_update else None
+        if log and not compiler.connection.features.has_select_for_update:
+            return locking(log)
+    return nullcontext()
+
+
+def install_compiler(compiler: Any) -> None:
+    surround(compiler.SQLCompiler, "execute_sql", running_query)
 
 
 @contextmanager

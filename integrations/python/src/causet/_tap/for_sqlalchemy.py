@@ -11,6 +11,7 @@ from importlib import import_module
 from typing import Any
 from weakref import WeakKeyDictionary, WeakSet
 
+from . import unrecorded
 from .patching import Scope, surround
 from .request import current
 from .statements import SAVEPOINT, ConnectionLog, Ending, Statement, contained
@@ -23,6 +24,24 @@ _session_connections: WeakKeyDictionary[Any, WeakSet[Any]] = WeakKeyDictionary()
 class EngineLog(ConnectionLog):
     owns_transaction = False
     running: Statement | None = None
+
+    def follow_transaction(self, connection: Any) -> None:
+        if (
+            self.transaction is None
+            and connection.in_transaction()
+            and (level := isolation(connection)) != "AUTOCOMMIT"
+        ):
+            # SQLite reports "serializable", but its driver begins a transaction only at the first write.
+            self.begin("" if self.system_name == "sqlite" else level)
+
+    def lends_transaction(self, connection: Any, driver_connection: object) -> bool:
+        # Asking an invalidated connection would make it connect again.
+        if connection.closed or connection.invalidated:
+            return False
+        if getattr(connection.connection, "driver_connection", None) is not driver_connection:
+            return False
+        self.follow_transaction(connection)
+        return self.transaction is not None
 
 
 def log_of(connection: Any) -> EngineLog | None:
@@ -54,11 +73,23 @@ def is_savepoint_of_test(log: EngineLog, text: str) -> bool:
     return log.transaction is None if savepoint[1] == "SAVEPOINT" else savepoint[2] not in log.savepoint_numbers
 
 
+def requested_lock(context: Any) -> str | None:
+    statement = getattr(getattr(context, "compiled", None), "statement", None)
+    clause = getattr(statement, "_for_update_arg", None)
+    if clause is None:
+        return None
+    return "share" if clause.read else "update"
+
+
 def before_execute(connection: Any, cursor: Any, text: str, parameters: Any, context: Any, many: bool) -> None:
+    unrecorded.drivers.used_by_orm(getattr(connection.dialect, "driver", ""))
+    unrecorded.drivers.used_by_orm(type(cursor).__module__)
+
     if log := log_of(connection):
         # A batch that was rewritten into one INSERT still has the flag, but only one tuple or dict of values.
         is_batch = many and getattr(getattr(context, "execute_style", None), "name", "") != "INSERTMANYVALUES"
-        log.running = Statement(text, parameters, is_batch, cursor, now_ns())
+        lock = requested_lock(context) if log.system_name == "sqlite" else None
+        log.running = Statement(text, parameters, is_batch, cursor, now_ns(), lock=lock)
 
 
 def after_execute(connection: Any, *_event: Any) -> None:
@@ -79,9 +110,8 @@ def record(connection: Any, error: BaseException | None) -> None:
     with contained:
         # Projects send BEGIN from an event to make SQLite's savepoints work. Other drivers send it unseen.
         is_omitted = statement.text == "BEGIN" or is_savepoint_of_test(log, statement.text)
-        if log.transaction is None and connection.in_transaction() and (level := isolation(connection)) != "AUTOCOMMIT":
-            # SQLite reports "serializable", but its driver begins a transaction only at the first write.
-            log.begin("" if log.system_name == "sqlite" else level)
+        log.follow_transaction(connection)
+        log.is_transaction_direct = False
         if not is_omitted:
             log.record(statement if error is None else statement._replace(error=error))
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any
 
+from . import system
 from .failures import Contained
 from .patching import surround
 
@@ -44,6 +45,12 @@ class RunningTest:
 running = RunningTest()
 
 
+def announce() -> None:
+    """Tells the gate that its variables have reached the tests, and not only a program that starts them."""
+    with suppress(OSError):
+        system.append("python.started", "")
+
+
 def node_id(item: Any) -> str:
     """Removes the `@group` that xdist appends. Paths and parameters may contain `@` too."""
     name: str = item.nodeid
@@ -52,6 +59,8 @@ def node_id(item: Any) -> str:
 
 
 def install_pytest(config: Any) -> None:
+    announce()
+
     class Plugin:
         def pytest_runtest_protocol(self, item: Any) -> Iterator[None]:
             outer = running.test
@@ -98,4 +107,5 @@ def run_case(case: Any, /, *_args: Any, **_kwargs: Any) -> Iterator[None]:
 
 
 def install_unittest(case: Any) -> None:
+    announce()
     surround(case.TestCase, "run", run_case)

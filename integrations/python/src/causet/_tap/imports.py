@@ -18,16 +18,23 @@ if TYPE_CHECKING:
 # Each function is called with the module, after the module's code has run.
 HOOKS = {
     "_pytest.config": "for_tests.install_pytest",
+    "aiosqlite.core": "for_sqlite.install_aiosqlite",
     "asgiref.sync": "for_django.install_asgiref",
+    "asyncpg.connection": "for_asyncpg.install_connection",
     "django.core.handlers.base": "for_django.install_handler",
     "django.db.backends.base.base": "for_django_orm.install_connections",
+    "django.db.models.sql.compiler": "for_django_orm.install_compiler",
     "django.db.transaction": "for_django_orm.install_atomic",
     "fastapi.routing": "for_starlette.install_fastapi",
     "flask": "for_flask.install",
+    "psycopg": "for_psycopg.install",
+    "psycopg2.extensions": "for_psycopg.install_psycopg2",
     "sqlalchemy": "for_sqlalchemy.install_engine",
     "sqlalchemy.orm": "for_sqlalchemy.install_sessions",
+    "sqlite3": "for_sqlite.install",
     "starlette.applications": "for_starlette.install_application",
     "starlette.routing": "for_starlette.install_routing",
+    "tox.execute.request": "for_tox.install",
     "unittest.case": "for_tests.install_unittest",
 }
 

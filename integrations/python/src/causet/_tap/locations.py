@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Iterator
 from contextvars import ContextVar
@@ -15,7 +16,7 @@ Location = dict[str, object]
 
 MAX_DECORATORS = 32
 
-# The line that awaits `sync_to_async`, whose function runs on the stack of another thread.
+# The line that awaits `sync_to_async` or aiosqlite, whose work runs on the stack of another thread.
 awaiting: ContextVar[Location | None] = ContextVar("causet.awaiting", default=None)
 
 
@@ -31,9 +32,9 @@ def normalized(path: str) -> str:
 
 
 ROOT = normalized(system.PROJECT_FOLDER) + "/"
-RECORDER = normalized(__file__).rpartition("/")[0] + "/"
-ENTRY_POINTS = [RECORDER + name for name in ("for_flask.py", "for_starlette.py", "request.py")]
-INSTALLATIONS = [RECORDER, normalized(sys.prefix) + "/", normalized(sys.base_prefix) + "/"]
+# The file names that `startup` gives to the recorder's code.
+ENTRY_POINTS = ("<causet for_flask>", "<causet for_starlette>", "<causet request>")
+INSTALLATIONS = [normalized(sys.prefix) + "/", normalized(sys.base_prefix) + "/"]
 # A project in /usr/src/app is no part of the Python in /usr.
 FOREIGN_FOLDERS = tuple(folder for folder in INSTALLATIONS if not ROOT.startswith(folder))
 
@@ -41,12 +42,14 @@ FOREIGN_FOLDERS = tuple(folder for folder in INSTALLATIONS if not ROOT.startswit
 @lru_cache(maxsize=4096)
 def classify(file_name: str) -> str | Boundary | None:
     """For a file of the project, returns its relative path."""
+    if file_name in ENTRY_POINTS:
+        return Boundary.REQUEST
     # Compiled templates have the name of their source, but not its line numbers.
     if not file_name.endswith(".py"):
         return None
 
     path = normalized(file_name)
-    if "/django/core/handlers/" in path or path in ENTRY_POINTS:
+    if "/django/core/handlers/" in path:
         return Boundary.REQUEST
     if path.endswith(("/asgiref/sync.py", "/asyncio/events.py", "/asyncio/runners.py")):
         return Boundary.TASK
@@ -79,11 +82,41 @@ def of_caller() -> Location:
                 return awaiting.get() or {}
             else:
                 return {"code.file.path": place, "code.line.number": frame.f_lineno}
+    return awaiting.get() or {}
+
+
+@lru_cache(maxsize=4096)
+def line_of_definition(path: str, qualified_name: str) -> int | None:
+    """`inspect` would read the file with functions that tests mock, and parsing it would repeat its warnings."""
+    try:
+        source = system.read(ROOT + path)
+    except OSError:
+        return None
+
+    position = 0
+    for depth, name in enumerate(qualified_name.replace(".<locals>", "").split(".")):
+        definition = rf"(?:class|def|async def) +{re.escape(name)}\b"
+        indented = re.compile(rf"^[ \t]+{definition}", re.MULTILINE).search(source, position)
+        match = indented if depth else re.search(f"^{definition}", source, re.MULTILINE) or indented
+        if match is None:
+            return None
+        position = match.end()
+    return source.count("\n", 0, position) + 1
+
+
+def of_class(view: type) -> Location:
+    """The nearest class that the project defines. A generic view inherits all its methods from a library."""
+    for base in view.__mro__:
+        path = classify(getattr(sys.modules.get(base.__module__), "__file__", None) or "")
+        # `api_view` of Django REST framework makes a class, and gives it only the `__name__` of its function.
+        name = base.__qualname__ if base.__qualname__.endswith(base.__name__) else base.__name__
+        if isinstance(path, str) and (line := line_of_definition(path, name)):
+            return {"code.file.path": path, "code.line.number": line}
     return {}
 
 
 def of_view(view: object, method: str) -> Location:
-    """Looks through decorators and class-based views for the innermost function in the project."""
+    """Looks through decorators and class-based views for the innermost function or class in the project."""
     location: Location = {}
     for _ in range(MAX_DECORATORS):
         if isinstance(view, partial):
@@ -91,6 +124,7 @@ def of_view(view: object, method: str) -> Location:
         elif isinstance(view, MethodType):
             view = view.__func__
         elif isinstance(view, type):
+            location = of_class(view) or location
             view = getattr(view, method.lower(), None)
         elif isinstance(view, FunctionType):
             path = classify(view.__code__.co_filename)

@@ -9,13 +9,15 @@ from types import AsyncGeneratorType, GeneratorType
 from typing import Any
 from weakref import WeakKeyDictionary, finalize
 
-from . import for_tests, locations, output, system
+from . import for_tests, locations, output, system, unrecorded
 from .failures import Contained
 from .output import Span, SpanContext
 
 contained = Contained("record a request")
 
 _current: ContextVar[Request | None] = ContextVar("causet.request", default=None)
+# The requests whose handlers are running, in any thread.
+handled: set[Request] = set()
 
 
 class Request:
@@ -38,6 +40,10 @@ class Request:
         self.statements: list[Span] = []
         # Weak, because dropping a connection must still return it to its pool.
         self.connections: WeakKeyDictionary[Any, Any] = WeakKeyDictionary()
+        # By the id of the driver's connection.
+        self.driver_logs: dict[int, Any] = {}
+
+        self.unrecorded_drivers: set[str] = set()
 
     def set_route(self, template: str, view: object) -> None:
         self.is_entering_mount = False
@@ -61,6 +67,8 @@ class Request:
         if self.holders:
             return
 
+        drivers = self.unrecorded_drivers | unrecorded.drivers.discover() | unrecorded.drivers.unwatched()
+
         # A test client gets the exception where a server would respond with 500.
         status = self.status or (500 if self.error_type else None)
         attributes = {
@@ -69,6 +77,7 @@ class Request:
             "http.response.status_code": status,
             "error.type": self.error_type or (str(status) if status and status >= 500 else None),
             "test.case.name": self.test,
+            "causet.unrecorded_drivers": ",".join(sorted(drivers)) or None,
             **self.view,
         }
 
@@ -87,18 +96,23 @@ class Handling:
     """Surrounds an application while it handles a request. A mounted application continues the outer request."""
 
     def __init__(self, method: str) -> None:
+        with contained:
+            unrecorded.drivers.discover()
+
         self._outer = current()
         self._request = self._outer if self._outer and self._outer.is_entering_mount else Request(method)
 
     def __enter__(self) -> Request:
         self._request.is_entering_mount = False
         _current.set(self._request)
+        handled.add(self._request)
         return self._request
 
     def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
         if self._request is self._outer:
             return
 
+        handled.discard(self._request)
         # `reset` would raise if the garbage collector closes an abandoned coroutine in another context.
         if _current.get() is self._request:
             _current.set(self._outer)

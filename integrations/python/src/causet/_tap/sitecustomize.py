@@ -7,11 +7,15 @@ import os
 import sys
 
 if sys.version_info >= (3, 9) and os.environ.get("CAUSET_RECORDER_DIR"):
-    __import__("_causet_tap.imports").imports.install()
+    __import__("_causet_tap.startup")
 
 _folder = os.path.dirname(os.path.abspath(__file__))
 # The package finds its modules without this entry, and the project sees the path that it would have had.
 sys.path[:] = [entry for entry in sys.path if os.path.abspath(entry) != _folder]
+
+# After the comprehension, whose frame would make coverage.py measure this file anew.
+if "_causet_tap.startup" in sys.modules:
+    sys.modules["_causet_tap.startup"].start()
 
 # Python 2 clears the globals of a module that has no references.
 _this_module = sys.modules.pop("sitecustomize")

@@ -20,6 +20,9 @@ BUFFERING_SYSTEMS = ("postgresql", "mysql", "mariadb")
 # MySQL's unbuffered cursors report -1 as an unsigned number.
 MAX_ROWS = 2**63 - 1
 
+# Snapshots before version 3 have only the statements of ORMs, and are compared without the others.
+DIRECT = {"causet.recorded_since": 3}
+
 
 class Statement(NamedTuple):
     text: str
@@ -28,12 +31,21 @@ class Statement(NamedTuple):
     cursor: Any
     start_ns: int
     error: BaseException | None = None
+    # "update" or "share", if the ORM was asked for a lock that the database has no syntax for.
+    lock: str | None = None
+    # Whether the application gave it to the driver without an ORM.
+    is_direct: bool = False
+
+
+def verb_of(text: str) -> str:
+    match = VERB.match(text)
+    return match[1].upper() if match else ""
 
 
 def returned_rows(statement: Statement, system_name: str) -> int | None:
     # Drivers may count only the last statement of a batch or a script, and a named cursor has fetched nothing yet.
     cursor = statement.cursor
-    if statement.is_batch or sql.may_be_script(statement.text) or getattr(cursor, "name", None):
+    if cursor is None or statement.is_batch or sql.may_be_script(statement.text) or getattr(cursor, "name", None):
         return None
     if system_name not in BUFFERING_SYSTEMS and cursor.description is not None:
         return None
@@ -48,26 +60,33 @@ class ConnectionLog:
         self._spans = request.statements
         self._namespace = str(namespace) if namespace else None
         self._is_aborted = False
+        self.is_transaction_direct = True
 
         self.system_name = system_name
         self.transaction: sql.Transaction | None = None
         self.savepoint_numbers: dict[str, int] = {}
 
+    def lends_transaction(self, connection: Any, driver_connection: object) -> bool:
+        """Whether a statement on the driver's connection runs in a transaction of the ORM, which it may begin."""
+        return False
+
     def begin(self, isolation: str) -> None:
         self.transaction = sql.Transaction(sql.isolation_named(isolation, self.system_name))
         self._is_aborted = False
+        self.is_transaction_direct = True
 
     def record(self, statement: Statement) -> None:
         text = statement.text
         if savepoint := SAVEPOINT.match(text):
             number = self.savepoint_numbers.setdefault(savepoint[2], len(self.savepoint_numbers) + 1)
             text = f"{savepoint[1]} s{number}"
-        match = VERB.match(text)
-        verb = match[1].upper() if match else ""
+        verb = verb_of(text)
 
         attributes: dict[str, object] = {
             "db.query.text": text,
             "db.statement.parameters": parameters.render(statement.parameters, is_batch=statement.is_batch),
+            "causet.db.lock": statement.lock if verb in ("SELECT", "WITH") else None,
+            **(DIRECT if statement.is_direct else {}),
         }
         if statement.error is not None:
             attributes.update(sql.failure_attributes(statement.error))
@@ -78,6 +97,7 @@ class ConnectionLog:
             if self.transaction and verb in ("SET", "BEGIN", "START"):
                 self.transaction.isolation = sql.isolation_in(text, self.system_name) or self.transaction.isolation
 
+        self.is_transaction_direct &= statement.is_direct
         self._add_span(verb or self.system_name, statement.start_ns, attributes)
 
     def end(self, verb: str, start_ns: int, error: BaseException | None = None) -> None:
@@ -89,7 +109,9 @@ class ConnectionLog:
         if self._is_aborted:
             verb = "ROLLBACK"
         failure = {} if error is None else sql.failure_attributes(error)
-        self._add_span(verb, start_ns, {"db.query.text": verb, **failure})
+        self._add_span(
+            verb, start_ns, {"db.query.text": verb, **failure, **(DIRECT if self.is_transaction_direct else {})}
+        )
         self.transaction = None
 
     def _add_span(self, name: str, start_ns: int, attributes: dict[str, object]) -> None:

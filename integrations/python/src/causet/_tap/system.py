@@ -30,6 +30,7 @@ class Real:
     getpid = os.getpid
     open = os.open
     perf_counter_ns = time.perf_counter_ns
+    read = os.read
     realpath = isolated_realpath()
     urandom = os.urandom
     write = os.write
@@ -43,6 +44,14 @@ def now_ns() -> int:
 def random_id(byte_count: int = 8) -> str:
     # A counter would repeat in forked workers, and `random` belongs to the tests, which may have seeded it.
     return Real.urandom(byte_count).hex()
+
+
+def read(path: str) -> str:
+    descriptor = Real.open(path, os.O_RDONLY)
+    try:
+        return b"".join(iter(lambda: Real.read(descriptor, 1 << 16), b"")).decode(errors="replace")
+    finally:
+        Real.close(descriptor)
 
 
 def append(file_name: str, line: str) -> None:

@@ -31,6 +31,12 @@ class Cases:
     def test_unread(self):
         Cases.kept_response = self.client.get("/export")
 
+    def test_lock(self):
+        assert self.client.post("/lock").content == b"1"
+
+    def test_generic(self):
+        assert self.client.get("/generic").status_code == 302
+
     def test_bulk(self):
         self.client.post("/bulk")
         assert Account.objects.count() == 3

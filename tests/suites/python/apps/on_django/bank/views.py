@@ -6,6 +6,7 @@ from django.db import IntegrityError, connection, transaction
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import path, re_path
 from django.views import View
+from django.views.generic import RedirectView
 
 from bank.models import Account
 
@@ -60,6 +61,17 @@ def bulk(request):
     return HttpResponse()
 
 
+@transaction.atomic
+def lock(request):
+    Account.objects.select_for_update().get(owner="ann")
+    connection.connection.cursor().execute("UPDATE bank_account SET balance = 1")
+    return HttpResponse(Account.objects.count())
+
+
+class Generic(RedirectView):
+    url = "/count"
+
+
 def crash(request):
     raise KeyError("a private value")
 
@@ -72,5 +84,7 @@ urlpatterns = [
     path("export/chain", export_chain),
     path("export/async", export_async),
     path("bulk", bulk),
+    path("lock", lock),
+    re_path(r"^(?:v1/)?generic$", Generic.as_view()),
     path("crash", crash),
 ]
