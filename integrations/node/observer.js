@@ -179,4 +179,4 @@ function observeClients(prototype, statementFor) {
   };
 }
 
-module.exports = { newTransaction, observeClients };
+module.exports = { Observer, newTransaction, observeClients };

@@ -4,12 +4,12 @@
 
 const { channel } = require("node:diagnostics_channel");
 const { guard } = require("./output.js");
-const { currentTest } = require("./runners.js");
+const { endTrace, startTrace } = require("./request.js");
 const { scopes, wrap } = require("./scope.js");
-const { Trace } = require("./trace.js");
 
 /** @import { IncomingMessage, ServerResponse } from "node:http" */
 /** @import { Foreign } from "./scope.js" */
+/** @import { Trace } from "./trace.js" */
 
 /**
  * @typedef {object} RequestScope
@@ -48,10 +48,6 @@ function hookServer(server) {
     const scope = scopeOfRequest.get(request);
     return scope ? scopes.run(scope, proceed) : proceed();
   });
-
-  if (endsOnExit) return;
-  endsOnExit = true;
-  process.prependListener("exit", () => pending.forEach((response, trace) => endRequest(trace, response)));
 }
 
 /**
@@ -59,22 +55,23 @@ function hookServer(server) {
  * @param {ServerResponse} response
  */
 function startRequest(request, response) {
-  const trace = new Trace(`${request.method} ${request.url?.split("?", 1)[0]}`, {
-    "http.request.method": request.method,
-    "test.case.name": guard("naming a test", currentTest),
-  });
+  const trace = startTrace(request.method, request.url);
   const scope = { trace, mounts: new Map() };
   scopeOfRequest.set(request, scope);
   pending.set(trace, response);
+
+  if (!endsOnExit) process.prependListener("exit", () => pending.forEach((response, trace) => endRequest(trace, response)));
+  endsOnExit = true;
 
   // The events of both streams come from the socket, which outlives the request.
   wrap(request, "emit", (proceed) => scopes.run(scope, proceed));
   wrap(response, "emit", (proceed, _, [event]) => {
     // Unlike "finish", "prefinish" is emitted within end(), and so before a test in this process sees the response.
     if (event === "prefinish") guard("linking to OpenTelemetry", () => trace.linkToSdk());
-    if (event === "prefinish" || event === "close") endRequest(trace, response);
+    if (event === "prefinish" || event === "finish" || event === "close") endRequest(trace, response);
     return scopes.run(scope, proceed);
   });
+  return scope;
 }
 
 /**
@@ -85,11 +82,7 @@ function endRequest(trace, response) {
   if (!pending.delete(trace)) return;
 
   // A request that was aborted early has no status, though statusCode says 200.
-  if (response.headersSent) {
-    trace.root.setAttribute("http.response.status_code", Number(response.statusCode));
-    trace.root.hasFailed = response.statusCode >= 500;
-  }
-  trace.root.end();
+  endTrace(trace, response.headersSent ? Number(response.statusCode) : undefined);
 }
 
 /**
@@ -146,4 +139,4 @@ function enterLayer({ trace, mounts }, layer, baseUrl) {
   }
 }
 
-module.exports = { hookExpressLayer, hookExpressRouter, hookServers };
+module.exports = { hookExpressLayer, hookExpressRouter, hookServers, startRequest };

@@ -7,8 +7,10 @@
 
 const { newTransaction } = require("../observer.js");
 const { guard } = require("./output.js");
+const { OUTSIDE } = require("./savepoints.js");
 const { detach, rememberCaller, scopes, wrap } = require("./scope.js");
 const { bounded, failStatement, startStatement } = require("./statement.js");
+const { explainProtocol } = require("./unrecorded.js");
 
 /** @import { Foreign } from "./scope.js" */
 /** @import { Span } from "./trace.js" */
@@ -56,6 +58,7 @@ class Session {
 
     // BEGIN commits a transaction that is still open.
     if (isOpen && (!this.#transaction || BEGIN.test(executed))) this.#begin(this.#nextIsolation ?? this.#sessionIsolation);
+    if (!span && this.#transaction && BEGIN.test(executed)) OUTSIDE.setAttribute("causet.db.transaction", this.#transaction.id);
     span?.setAttribute("causet.db.transaction", this.#transaction?.id ?? "autocommit");
     span?.setAttribute("causet.db.isolation", this.#transaction?.isolation);
     if (this.#transaction && end === "rollback") span?.setAttribute("causet.db.rolled_back", true);
@@ -122,6 +125,7 @@ function boundLiterals(text) {
  * @param {Foreign} connection
  */
 function follow(command, connection) {
+  explainProtocol("MySQL");
   const scope = scopes.getStore();
   const callbackScope = scope && { trace: scope.trace };
   wrap(command, "execute", (proceed) => scopes.run(callbackScope, proceed));

@@ -1,11 +1,18 @@
-// Hooks for Knex and Sequelize, which have pools of their own, and call the driver long after the project called them.
+// Hooks for Knex, Sequelize and Drizzle, which call the driver long after the project called them.
 
 "use strict";
 
 const { callSite } = require("./project.js");
-const { detach, rememberCaller, scopes, wrap } = require("./scope.js");
+const { detach, rememberAwaiter, rememberCaller, scopes, wrap } = require("./scope.js");
 
 /** @import { Foreign } from "./scope.js" */
+
+const KNEX_LOCKS = new Map([
+  ["forUpdate", "update"],
+  ["forNoKeyUpdate", "update"],
+  ["forShare", "share"],
+  ["forKeyShare", "share"],
+]);
 
 /** @type {WeakMap<object, import("./project.js").Site | undefined>} */
 const siteOfBuilder = new WeakMap();
@@ -21,7 +28,8 @@ function hookKnexClient({ prototype }) {
   wrap(prototype, "runner", (proceed, _, [builder]) => {
     const runner = proceed();
     const trace = scopes.getStore()?.trace;
-    if (trace && runner?.run) wrap(runner, "run", (run) => scopes.run({ trace, site: siteOfBuilder.get(builder) }, run));
+    const lock = KNEX_LOCKS.get(builder?._single?.lock);
+    if (trace && runner?.run) wrap(runner, "run", (run) => scopes.run({ trace, site: siteOfBuilder.get(builder), lock }, run));
     return runner;
   });
 }
@@ -49,4 +57,9 @@ function hookSequelizePool({ prototype }) {
   detach(prototype, "releaseConnection");
 }
 
-module.exports = { hookKnexClient, hookKnexDialect, hookSequelize, hookSequelizePool };
+/** @param {Foreign} QueryPromise */
+function hookDrizzle({ prototype }) {
+  rememberAwaiter(prototype);
+}
+
+module.exports = { hookDrizzle, hookKnexClient, hookKnexDialect, hookSequelize, hookSequelizePool };

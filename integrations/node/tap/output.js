@@ -6,7 +6,7 @@
 
 // Tests may replace these functions and the environment later.
 const { randomUUID } = require("node:crypto");
-const { openSync, writeSync } = require("node:fs");
+const { appendFileSync, openSync, writeSync } = require("node:fs");
 const { join } = require("node:path");
 
 const FOLDER = process.env.CAUSET_RECORDER_DIR ?? "";
@@ -82,4 +82,13 @@ function guard(activity, action) {
   }
 }
 
-module.exports = { guard, lose, spanFile };
+/** Tells the gate that its variables have reached a process. */
+function markStarted() {
+  try {
+    appendFileSync(join(FOLDER, "node.started"), "");
+  } catch {
+    // A process that may not write here has lost nothing yet.
+  }
+}
+
+module.exports = { guard, lose, markStarted, spanFile };

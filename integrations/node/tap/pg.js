@@ -4,13 +4,12 @@
 
 const { observeClients } = require("../observer.js");
 const { guard, lose } = require("./output.js");
+const { OUTSIDE } = require("./savepoints.js");
 const { detach, rememberCaller, scopes, wrap } = require("./scope.js");
 const { failStatement, startStatement } = require("./statement.js");
+const { explainProtocol } = require("./unrecorded.js");
 
 /** @import { Foreign } from "./scope.js" */
-
-/** The observer also needs the statements outside of requests, since a fixture may begin the transaction. */
-const UNRECORDED = { isRecording: () => false, setAttribute() {} };
 
 /** The methods from which cursors and streams call the application before the statement has ended. */
 const STREAMING_HANDLERS = ["handleDataRow", "handlePortalSuspended", "handleCommandComplete"];
@@ -19,6 +18,10 @@ const STREAMING_HANDLERS = ["handleDataRow", "handlePortalSuspended", "handleCom
 function hookClient({ prototype }) {
   if (!prototype._pulseQueryQueue) return lose("this version of pg is not supported");
 
+  wrap(prototype, "connect", (proceed) => {
+    explainProtocol("PostgreSQL");
+    return proceed();
+  });
   detach(prototype, "connect");
   observeClients(prototype, (query, client) => guard("recording a statement of pg", () => follow(query, client)));
 }
@@ -47,7 +50,7 @@ function follow(query, client) {
   const source = query.cursor ?? query;
   const text = String(source.text ?? client.connection.parsedStatements?.[source.name] ?? "");
   const scope = scopes.getStore();
-  if (!scope) return { span: UNRECORDED, text };
+  if (!scope) return { span: OUTSIDE, text };
 
   const span = startStatement(scope, { system: "postgresql", server: client, text, values: source.values });
   const callbackScope = { trace: scope.trace };

@@ -22,17 +22,35 @@ const ROOT = join(existsSync(GIVEN_ROOT) ? realpathSync(GIVEN_ROOT) : GIVEN_ROOT
 /** @type {Map<string, Site | undefined>} By position in the transformed code. */
 const sites = new Map();
 
-/** @type {{global: unknown} | undefined} */
+/** @type {WeakRef<{global: unknown}> | undefined} jest's search for leaks fails a test whose environment is retained. */
 let sandbox;
 
 /** @param {{global: unknown}} environment jest's, in which each test file has a global object of its own. */
 function enterSandbox(environment) {
-  sandbox = environment;
+  sandbox = new WeakRef(environment);
 }
 
 /** @returns {any} */
 function testGlobal() {
-  return sandbox?.global ?? globalThis;
+  return sandbox?.deref()?.global ?? globalThis;
+}
+
+/** The folders in which the packages of this process may be declared and installed. */
+function projectFolders() {
+  const starts = [resolve(ROOT)];
+  try {
+    starts.push(process.cwd());
+    if (process.argv[1] && isInProject(process.argv[1])) starts.push(dirname(process.argv[1]));
+  } catch {
+    // The working directory has been deleted.
+  }
+
+  /** @type {Set<string>} */
+  const folders = new Set();
+  for (const start of starts) {
+    for (let folder = start; !folders.has(folder); folder = dirname(folder)) folders.add(folder);
+  }
+  return folders;
 }
 
 /** @param {string} file A path or a file URL. */
@@ -115,4 +133,4 @@ function firstSite(frames) {
   return undefined;
 }
 
-module.exports = { callSite, enterSandbox, projectPath, testGlobal };
+module.exports = { callSite, enterSandbox, projectFolders, projectPath, testGlobal };

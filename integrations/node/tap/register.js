@@ -11,8 +11,14 @@ const STARTED = Symbol.for("causet.recorder");
 if (process.env.CAUSET_RECORDER_DIR && parseInt(process.versions.node, 10) >= 18 && !(STARTED in process)) {
   Object.defineProperty(process, STARTED, { value: true });
   require("./output.js").guard("starting the recorder", function () {
+    require("./output.js").markStarted();
+    require("./launcher.js").restorePath();
+    require("./unrecorded.js").watchDrivers();
     require("./modules.js").hookModules();
     require("./http.js").hookServers();
+    require("./fastify.js").hookInstances();
+    require("./sqlite.js").hookNodeSqlite();
+    require("./esm.js").preloadModules();
     require("./runners.js").hookNodeTest();
   });
 }

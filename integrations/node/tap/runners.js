@@ -1,7 +1,8 @@
 // The name of the running test, as "file > suite > title", under mocha, jest, vitest and node:test.
 //
 // A request arrives through a socket, so only the time connects it to its test. A test that may run concurrently has no
-// name, even while it happens to run alone: names must not depend on timing.
+// name, even while it happens to run alone: names must not depend on timing. The hooks that run once for a whole suite
+// count as one more test of that suite.
 
 "use strict";
 
@@ -14,10 +15,11 @@ const { wrap } = require("./scope.js");
 /** @typedef {{file: string | undefined, titles: string[]}} Test */
 
 const MAIN_FILE = process.argv[1] ?? "";
+const SHARED_HOOKS = "(shared hooks)";
 
 /** @type {Foreign} The test or hook that started last. */
 let mochaRunnable;
-/** @type {{path: string, hasConcurrentTests: boolean, test?: Foreign} | undefined} */
+/** @type {{path: string, hasConcurrentTests: boolean, titles?: string[]} | undefined} */
 let jestFile;
 /** @type {Foreign} */
 let nodeTestRoot;
@@ -40,7 +42,10 @@ function hookMocha({ prototype }) {
 function mochaTest() {
   let test = mochaRunnable;
   // mocha also sets currentTest for the hooks of a whole suite.
-  if (test?.type === "hook") test = /^"(before|after) each"/.test(test.title) ? test.ctx.currentTest : undefined;
+  if (test?.type === "hook") {
+    if (!/^"(before|after) each"/.test(test.title)) return { file: test.file, titles: [...test.parent.titlePath(), SHARED_HOOKS] };
+    test = test.ctx.currentTest;
+  }
   return test && { file: test.file, titles: test.titlePath() };
 }
 
@@ -58,8 +63,11 @@ function hookJestEnvironment(environment, path) {
   environment.handleTestEvent ??= () => {};
   wrap(environment, "handleTestEvent", (proceed, _, [event]) => {
     if (event.name === "add_test" && event.concurrent) file.hasConcurrentTests = true;
-    if (event.name === "test_start") file.test = event.test;
-    if (["test_done", "test_skip", "test_todo"].includes(event.name)) file.test = undefined;
+    if (event.name === "test_start") file.titles = jestTitles(event.test);
+    if (["test_done", "test_skip", "test_todo"].includes(event.name)) file.titles = undefined;
+    if (["beforeAll", "afterAll"].includes(event.hook?.type)) {
+      file.titles = event.name === "hook_start" ? [...jestTitles(event.hook.parent), SHARED_HOOKS] : undefined;
+    }
     return proceed();
   });
 }
@@ -67,11 +75,15 @@ function hookJestEnvironment(environment, path) {
 /** @returns {Test | undefined} */
 function jestTest() {
   // Some versions start concurrent tests without an event, alongside the other tests of the file.
-  if (!jestFile?.test || jestFile.hasConcurrentTests) return undefined;
+  if (!jestFile?.titles || jestFile.hasConcurrentTests) return undefined;
+  return { file: jestFile.path, titles: jestFile.titles };
+}
 
+/** @param {Foreign} innermost A test or a `describe` block. */
+function jestTitles(innermost) {
   const titles = [];
-  for (let block = jestFile.test; block.parent; block = block.parent) titles.unshift(block.name);
-  return { file: jestFile.path, titles };
+  for (let block = innermost; block.parent; block = block.parent) titles.unshift(block.name);
+  return titles;
 }
 
 /** @returns {Test | undefined} */
@@ -80,9 +92,11 @@ function vitestTest() {
   // These pools hide their state, and load the drivers with a loader of their own.
   if (!worker && process.env.VITEST_VM_POOL) lose("vitest's pools vmThreads and vmForks are not supported");
   const test = worker?.current;
-  if (test?.type !== "test") return undefined;
+  if (!test?.file) return undefined;
 
-  const titles = [];
+  const titles = test.type === "suite" ? [SHARED_HOOKS] : [];
+  // When one of its concurrent tests ends, the suite becomes the current task, though the others still run.
+  if (test.tasks?.some((/** @type {Foreign} */ task) => task.result?.state === "run")) return undefined;
   for (let task = test; task && task !== test.file; task = task.suite) {
     if (task.concurrent) return undefined;
     titles.unshift(task.name);
@@ -113,11 +127,14 @@ function isHookRunning(hook) {
 
 /** @returns {Test | undefined} */
 function nodeTest() {
+  if (!nodeTestRoot) return undefined;
+
   const titles = [];
   let test = nodeTestRoot;
-  while (test) {
+  for (;;) {
     // The first test counts as started while it waits for its parent's `before`.
-    if (test.concurrency > 1 || test.hooks?.before.some(isHookRunning)) return undefined;
+    if (test.hooks?.before.some(isHookRunning)) return { file: test.entryFile ?? MAIN_FILE, titles: [...titles, SHARED_HOOKS] };
+    if (test.concurrency > 1) return undefined;
 
     const running = test.subtests?.find((/** @type {Foreign} */ child) => child.startTime && !child.endTime);
     if (!running) break;
@@ -125,7 +142,7 @@ function nodeTest() {
     test = running;
   }
 
-  if (titles.length === 0 || test.constructor.name === "Suite") return undefined;
+  if (titles.length === 0 || test.constructor.name === "Suite") titles.push(SHARED_HOOKS);
   return { file: test.entryFile ?? MAIN_FILE, titles };
 }
 

@@ -13,6 +13,7 @@ const { callSite } = require("./project.js");
  * @typedef {object} Scope
  * @property {import("./trace.js").Trace} trace
  * @property {import("./project.js").Site} [site] The line that called the library, if the library runs the statement later.
+ * @property {string} [lock] The lock that the ORM was asked for, which its SQL for SQLite omits.
  */
 
 /** @typedef {any} Foreign An object of a library, whose private parts have no declared types. */
@@ -36,6 +37,7 @@ function wrap(target, name, around) {
     const original = own ?? Object.getPrototypeOf(target)[name];
     return around(() => original.apply(this, args), this, args);
   };
+  Object.defineProperties(wrapper, { name: { value: target[name].name }, length: { value: target[name].length } });
   Object.defineProperty(target, name, { value: wrapper, writable: true, configurable: true });
 }
 
@@ -80,4 +82,29 @@ function rememberCaller(target, name) {
   });
 }
 
-module.exports = { detach, rememberCaller, scopes, wrap };
+/**
+ * Credits the statements of a lazy query to the line that awaits it. `await` calls `then` from an empty stack, but it
+ * looks the method up at once.
+ * @param {Foreign} prototype
+ */
+function rememberAwaiter(prototype) {
+  const { then } = prototype;
+  Object.defineProperty(prototype, "then", {
+    configurable: true,
+    get() {
+      const scope = scopes.getStore();
+      if (!scope) return then;
+
+      const site = callSite() ?? scope.site;
+      return /** @type {(this: unknown, ...args: unknown[]) => unknown} */ function (...args) {
+        bindCallbacks(args, scope);
+        return scopes.run({ trace: scope.trace, site }, () => then.apply(this, args));
+      };
+    },
+    set(value) {
+      Object.defineProperty(this, "then", { value, writable: true, configurable: true });
+    },
+  });
+}
+
+module.exports = { bindCallbacks, detach, rememberAwaiter, rememberCaller, scopes, wrap };

@@ -4,7 +4,9 @@
 
 const { createHash } = require("node:crypto");
 const { isDate } = require("node:util").types;
+const { guard } = require("./output.js");
 const { callSite } = require("./project.js");
+const { hideTransactionOfTest } = require("./savepoints.js");
 const { Span } = require("./trace.js");
 
 /** @import { Foreign, Scope } from "./scope.js" */
@@ -14,6 +16,13 @@ const MAX_LIST_LENGTH = 4096;
 const MAX_PARAMETERS = 1000;
 /** Causet reads this as a value that is not known. */
 const UNKNOWN = "?";
+
+class StatementSpan extends Span {
+  end() {
+    if (this.isRecording()) guard("following a savepoint", () => hideTransactionOfTest(this));
+    super.end();
+  }
+}
 
 /** @param {string | NodeJS.ArrayBufferView} content */
 function digest(content) {
@@ -54,7 +63,7 @@ function parameterText(value) {
 /**
  * @param {Scope} scope
  * @param {object} statement
- * @param {"postgresql" | "mysql"} statement.system
+ * @param {"postgresql" | "mysql" | "sqlite"} statement.system
  * @param {{database?: string, host?: string, port?: number}} statement.server
  * @param {string} statement.text
  * @param {unknown} statement.values
@@ -64,7 +73,7 @@ function startStatement(scope, { system, server, text, values }) {
   const site = scope.site ?? callSite();
   const operation = /^[\s(]*([a-z]+)/i.exec(text)?.[1].toUpperCase();
 
-  const span = new Span(scope.trace, operation ?? system, {
+  const span = new StatementSpan(scope.trace, operation ?? system, {
     "db.system.name": system,
     "db.namespace": server.database,
     "server.address": server.host,
@@ -74,9 +83,30 @@ function startStatement(scope, { system, server, text, values }) {
     "code.line.number": site?.line,
   });
   if (Array.isArray(values) && values.length > 0 && values.length <= MAX_PARAMETERS) {
-    span.setAttribute(`db.${system}.values`, Array.from(values, parameterText));
+    if (system === "sqlite") setSqliteParameters(span, values);
+    else span.setAttribute(`db.${system}.values`, Array.from(values, parameterText));
   }
   return span;
+}
+
+/**
+ * @param {Span} span
+ * @param {unknown[]} values An object among them has the named parameters.
+ */
+function setSqliteParameters(span, values) {
+  let position = 0;
+  for (const value of values) {
+    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) {
+      span.setAttribute(`db.query.parameter.${position++}`, parameterText(value));
+      continue;
+    }
+
+    // The object may have more than the statement uses, and its getters could have side effects.
+    for (const [placeholder, name] of String(span.attributes["db.query.text"]).matchAll(/[:@$](\w+)/g)) {
+      const property = Object.getOwnPropertyDescriptor(value, name) ?? Object.getOwnPropertyDescriptor(value, placeholder);
+      if (property) span.setAttribute(`db.query.parameter.${name}`, property.get ? UNKNOWN : parameterText(property.value));
+    }
+  }
 }
 
 /**

@@ -87,6 +87,11 @@ class Span {
     this.attributes[key] = value;
   }
 
+  /** Snapshots before version 3 can't have this span, and are compared without it. */
+  markAsNew() {
+    this.setAttribute("causet.recorded_since", 3);
+  }
+
   end() {
     if (!this.isRecording()) return;
     this.endTime = now();
@@ -148,4 +153,4 @@ class Trace {
   }
 }
 
-module.exports = { Span, Trace };
+module.exports = { Span, Trace, now };

@@ -11,6 +11,7 @@ const { test } = require("node:test");
 const PROJECT = join(__dirname, "project");
 const TIMEOUT_MS = 180_000;
 const STATUS_ERROR = 2;
+const SQLITE_DRIVERS = parseInt(process.versions.node, 10) >= 22 ? ["better-sqlite3", "node-sqlite"] : [];
 const ERROR_CODES = { postgresql: ["23505", "42P01"], mysql: ["1062", "1146"] };
 
 function decode(value) {
@@ -53,9 +54,13 @@ function assertLine(span, file, text) {
   assertHas(span, { "code.file.path": file, "code.line.number": lines.findIndex((line) => line.includes(text)) + 1 });
 }
 
-function assertUnnamed(requests, name) {
+function assertTest(requests, name, expected) {
   const tests = requests.filter((request) => request.name === name).map((request) => request["test.case.name"]);
-  assert.deepEqual(new Set(tests), new Set([undefined]), name);
+  assert.deepEqual(new Set(tests), new Set([expected]), name);
+}
+
+function assertUnnamed(requests, name) {
+  assertTest(requests, name, undefined);
 }
 
 function assertTransaction({ statements }, end) {
@@ -120,8 +125,9 @@ const EXPECTATIONS = {
 
 function checkSuite(command, file) {
   const { requests } = gate(command.split(" "));
-  assertUnnamed(requests, "GET /before");
-  assertUnnamed(requests, "GET /after");
+  assertTest(requests, "GET /before", `${file} > shop > (shared hooks)`);
+  assertTest(requests, "GET /after", `${file} > shop > (shared hooks)`);
+  for (const request of requests) assertHas(request, { "causet.unrecorded_drivers": undefined, "causet.recorded_since": undefined });
 
   for (const system of ["postgresql", "mysql"]) {
     for (const [title, check] of Object.entries(EXPECTATIONS)) {
@@ -163,10 +169,86 @@ test("vitest's vm pools make the result unknown", () => {
 for (const command of ["node --test", "node"]) {
   test(`node:test, started by ${command}`, () => {
     const requests = checkSuite(`${command} test/node.test.mjs`, "test/node.test.mjs");
-    assertUnnamed(requests, "POST /before");
+    assertTest(requests, "POST /before", "test/node.test.mjs > (shared hooks)");
     assertUnnamed(requests, "POST /concurrent");
   });
 }
+
+/** Numbers the transactions of a request from 1. A statement that commits by itself has 0. */
+function transactionsOf({ statements }) {
+  const ids = column(statements, "causet.db.transaction");
+  const distinct = [...new Set(["autocommit", ...ids])];
+  return statements.map((span, index) => `${span.name} ${distinct.indexOf(ids[index])}`).join(", ");
+}
+
+function checkNotes(requests, driver) {
+  const [first, second, write, failure, nested, orm] = requests;
+  for (const request of requests) {
+    assertHas(request, { name: "POST /api/notes/:id", "causet.unrecorded_drivers": undefined });
+    for (const span of [request, ...request.statements]) assertHas(span, { "causet.recorded_since": 3 });
+  }
+
+  const reads = [first, second].map(({ statements: [span] }) => span);
+  assert.deepEqual([first, second].map(transactionsOf), ["SELECT 0", "SELECT 0"]);
+  assert.deepEqual(reads.map((span) => span["db.query.parameter.0"] ?? span["db.postgresql.values"][0]).sort(), ["1", "2"]);
+  assertLine(reads[0], "notes.mjs", driver === "postgres" ? "AS of_postgres" : "select.get");
+
+  assert.equal(transactionsOf(write), "BEGIN 1, UPDATE 1, COMMIT 1");
+  assertHas(write.statements[1], { "db.response.returned_rows": 2 });
+  assertHas(failure, { "http.response.status_code": 409, "causet.in_test_transaction": undefined });
+  assert.equal(failure.statements[0].status.code, STATUS_ERROR);
+  assert.equal(transactionsOf(nested), "SELECT 0, BEGIN 1, SAVEPOINT 1, ROLLBACK 1, RELEASE 1, COMMIT 1, SELECT 0");
+  assertHas(nested, { "causet.in_test_transaction": true });
+
+  if (driver === "postgres") assertLine(orm.statements[0], "notes.mjs", "drizzle(sql)");
+  if (driver === "better-sqlite3") assert.deepEqual(column(orm.statements, "causet.db.lock"), ["update", "share", undefined]);
+}
+
+// The script of npm replaces NODE_OPTIONS, and runs jest on ECMAScript modules.
+for (const command of ["node --test test/socketless.test.mjs", "vitest run --globals socketless", "npm run modules --no-update-notifier"]) {
+  test(`requests without a socket, under ${command}`, () => {
+    const { requests } = gate(command.split(" "));
+    for (const framework of ["fastify", "hono"]) {
+      for (const driver of ["postgres", ...SQLITE_DRIVERS]) {
+        const name = `test/socketless.test.mjs > ${framework} on ${driver}`;
+        checkNotes(requests.filter((request) => request["test.case.name"] === name), driver);
+      }
+    }
+  });
+}
+
+test("routes keep their text, and the path that older snapshots have", () => {
+  const { requests } = gate(["node", "test/hostile.js", "routes"]);
+  assertHas(requests[0], { "http.route": "/notes/:id", "causet.earlier_route": "/notes/1", "causet.recorded_since": undefined });
+  assertHas(requests[1], { "http.route": "/^\\/(?:covers)$", "causet.earlier_route": undefined });
+});
+
+for (const [condition, name] of Object.entries({ "an unrecorded driver": "node-sqlite3-wasm", "a bundled driver": "unknown-mysql" })) {
+  test(`a request names ${condition}`, () => {
+    assertHas(gate(["node", "test/hostile.js", condition]).requests[0], { "causet.unrecorded_drivers": name });
+  });
+}
+
+test("jest finds no leak", () => {
+  assert.equal(gate(["jest", "--detectLeaks", "small.test"]).requests.length, 1);
+});
+
+test("coverage is the same as without the recorder", () => {
+  const options = ["--test", "--experimental-test-coverage", "test/small.test.js"];
+  const table = /start of coverage report.*end of coverage report/s;
+  const alone = spawnSync("node", options, { cwd: PROJECT, encoding: "utf8" });
+  assert.equal(table.exec(gate(["node", ...options]).output)[0], table.exec(alone.stdout)[0]);
+});
+
+test("the launcher of node works without a PATH", () => {
+  assert.match(gate(["sh", "-c", 'PATH=/missing "$(command -v node)" -p "6 * 7"'], 4).output, /^42$/m);
+});
+
+test("the launcher of node keeps the options and variables of a script", () => {
+  const script = "console.log(process.title, process.env['a.b-c'], process.env.PATH === process.argv[1])";
+  const { output } = gate(["sh", "-c", `env a.b-c=kept NODE_OPTIONS=--title=own node -e "${script}" "$PATH"`], 4);
+  assert.match(output, /own kept true/);
+});
 
 for (const condition of ["fake timers", "blocked sockets", "stubbed fs", "mock-fs", "an unhandled rejection", "process.exit"]) {
   test(`a request is recorded despite ${condition}`, () => {

@@ -5,6 +5,7 @@
 const assert = require("node:assert/strict");
 const { once } = require("node:events");
 const fs = require("node:fs");
+const { dirname } = require("node:path");
 const pg = require("pg");
 
 const client = new pg.Client(process.env.DATABASE_URL);
@@ -63,6 +64,26 @@ const conditions = {
   async "a failing hook"() {
     Object.freeze(Error);
     await request();
+  },
+
+  async "an unrecorded driver"() {
+    require("node-sqlite3-wasm");
+    await request();
+  },
+
+  async "a bundled driver"() {
+    // Outside of node_modules, the driver gets no hooks.
+    fs.cpSync(dirname(require.resolve("mysql2")), "bundle", { recursive: true });
+    const connection = await require("../bundle/promise.js").createConnection(process.env.MYSQL_URL);
+    await request((response) => connection.query("SELECT 2").then(() => response.end()));
+    await connection.end();
+  },
+
+  async routes() {
+    const app = require("fastify")().post("/notes/:id", async () => "");
+    await app.ready();
+    await require("./serve.js")("/notes/1", app.routing);
+    await require("./serve.js")("/covers", require("express")().post(/^\/(?:covers)$/, (_, response) => response.end()));
   },
 
   async OpenTelemetry() {
