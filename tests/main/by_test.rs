@@ -33,11 +33,63 @@ const EDITS: &[(&str, &str, &str)] = &[
         "200;SELECT a FROM l WHERE id IN (1, 2)",
         "200;SELECT a FROM l WHERE id = 1;SELECT a FROM l WHERE id = 2",
     ),
-    // A change that can't be judged.
+    ("lost-condition", "200;SELECT EXISTS (SELECT 1 FROM t WHERE org = 2)", "200;SELECT EXISTS (SELECT 1 FROM t)"),
+    (
+        "lost-condition",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o AND o.org = t.org",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o",
+    ),
+    (
+        "lost-condition",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o AND o.org = 1",
+        "200;SELECT t.a FROM t LEFT JOIN o ON o.id = t.o AND o.org = 1",
+    ),
+    (
+        "lost-condition",
+        "200;SELECT a FROM t WHERE id = 1 AND org = 2;SELECT a FROM t WHERE id = 2 AND org = 2",
+        "200;SELECT a FROM t WHERE id IN (1, 2)",
+    ),
+    (
+        "lost-lock",
+        "200;BEGIN;SELECT 1 FROM o FOR UPDATE;SELECT a FROM t;DELETE FROM t;COMMIT",
+        "200;BEGIN;SELECT a FROM t;SELECT 1 FROM o FOR UPDATE;DELETE FROM t;COMMIT",
+    ),
+    (
+        "lost-condition",
+        "200;DELETE FROM t WHERE id = 1 AND EXISTS (SELECT 1 FROM m WHERE m.t = t.id AND m.u = 1)",
+        "200;DELETE FROM t WHERE id = 1 AND EXISTS (SELECT 1 FROM m WHERE m.u = 1)",
+    ),
+    // Changes that can't be judged.
+    ("not-understood", "200;SELECT a FROM t WHERE id = 1", "200;SELECT a FROM t WHERE slug = 1"),
+    (
+        "not-understood",
+        "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;COMMIT",
+        "200;BEGIN;SELECT a FROM t;UPDATE t SET a = 1 WHERE version = 1;COMMIT",
+    ),
+    (
+        "not-understood",
+        "200;SELECT a FROM o WHERE id = 1 AND org = 2;SELECT a FROM t WHERE o = 1",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o WHERE o.id = 1",
+    ),
     ("not-understood", "200;CALL list(1, 2)", "200;CALL list(1)"),
     // Harmless changes that resemble the first ones.
+    ("other", "200;SELECT a FROM t WHERE org = 1 OR open", "200;SELECT a FROM t WHERE org = 1"),
+    (
+        "other",
+        "200;SELECT a FROM t WHERE org = 1",
+        "200;SELECT a FROM t WHERE (org = 1 AND a = 1) OR (org = 1 AND b = 1)",
+    ),
+    (
+        "other",
+        "200;SELECT id FROM o WHERE org = 2;SELECT a FROM t WHERE o = 1",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o WHERE o.org = 2",
+    ),
+    (
+        "other",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o WHERE o.org = 2",
+        "200;SELECT id FROM o WHERE org = 2;SELECT a FROM t WHERE o = 1",
+    ),
     ("other", "200;SELECT a FROM t WHERE id = 1;SELECT a FROM t WHERE id = 2", "200;SELECT a FROM t"),
-    ("other", "200;SELECT a FROM t WHERE id = 1", "200;SELECT a FROM t WHERE slug = 1"),
     ("other", "200;SELECT a FROM t", "200;SELECT a FROM t;SELECT count(*) FROM t"),
     ("other", "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;COMMIT", "200;UPDATE t SET a = a + 1"),
     (
@@ -56,7 +108,7 @@ const EDITS: &[(&str, &str, &str)] = &[
     ("", "200;SELECT t.a, (SELECT 1 FROM u WHERE u.b = 1) FROM t JOIN o ON o.id = t.o", "200;SELECT t.a FROM t"),
 ];
 
-fn folder(name: &str) -> PathBuf {
+pub(crate) fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("by-test").join(name);
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
@@ -88,14 +140,14 @@ pub(crate) fn request(position: usize, test: usize, request: &str) -> Value {
     json!({"resourceSpans": [{"resource": {"attributes": [text("service.name", "app")]}, "scopeSpans": [{"spans": Vec::from_iter(spans)}]}]})
 }
 
-fn write<'a>(path: PathBuf, tests: impl IntoIterator<Item = (usize, &'a str)>) {
+pub(crate) fn write<'a>(path: PathBuf, tests: impl IntoIterator<Item = (usize, &'a str)>) {
     let lines =
         tests.into_iter().enumerate().map(|(position, (test, text))| request(position, test, text).to_string() + "\n");
     fs::write(path, lines.collect::<String>()).unwrap();
 }
 
 #[track_caller]
-fn causet(code: i32, folder: &Path, words: &str) -> String {
+pub(crate) fn causet(code: i32, folder: &Path, words: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
     let output = command.args(words.split(' ')).current_dir(folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
@@ -103,7 +155,7 @@ fn causet(code: i32, folder: &Path, words: &str) -> String {
     text
 }
 
-fn kinds_of(report: &str, test: usize) -> String {
+pub(crate) fn kinds_of(report: &str, test: usize) -> String {
     let report: Value = serde_json::from_str(report).unwrap();
     let changes = report["test_changes"].as_array().unwrap().iter();
     let own = changes.filter(|change| change["tests"].as_array().unwrap().contains(&json!(format!("test_{test}"))));

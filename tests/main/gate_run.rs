@@ -267,13 +267,18 @@ fn the_recorder_counts_only_where_it_is_wanted_and_never_twice() {
     for verb in [&["analyze"][..], &["races"], &["baseline", "write"], &["baseline", "structure"]] {
         ends_with(0, causet(&folder).args(verb).spawn().unwrap());
     }
-    assert!(expect(0, &folder, &[], record).contains("of 2 requests in 2 tests compared"));
+    assert!(expect(0, &folder, &[], record).contains("2 statements in 2 requests compared"));
     let lossy = format!(r#"{record}; echo no hook >"$CAUSET_RECORDER_DIR/1.lost""#);
     assert!(expect(3, &folder, &[], &lossy).contains("no hook"));
     assert!(ends_with(2, causet(&folder).args(["baseline", "structure"]).spawn().unwrap()).contains("no hook"));
     fs::remove_file(folder.join("causet-structure.txt")).unwrap();
 
     assert!(expect(0, &folder, &[], &both).contains("kept 1 span;"));
+    // This SDK has neither tests nor statements, so a snapshot takes them from the recorder.
+    ends_with(0, causet(&folder).args(["baseline", "structure"]).spawn().unwrap());
+    assert!(expect(0, &folder, &[], &both).contains("2 statements in 2 requests compared"));
+    fs::remove_file(folder.join("causet-structure.txt")).unwrap();
+
     ends_with(0, causet(&folder).arg("init").spawn().unwrap());
     assert!(expect(0, &folder, &[], &both).contains("kept 3 spans"));
 

@@ -51,6 +51,7 @@ mod pipeline;
 mod private_values;
 #[cfg(unix)]
 mod processes;
+mod protections;
 #[cfg(all(unix, feature = "provoke"))]
 mod provoke;
 mod public_data;

@@ -5,10 +5,11 @@ use crate::cli::args::{Configuration, Fields, Global, Reporting};
 use crate::cli::notes::note_formatted;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::compare::structure::{Structure, StructureFile, StructureSnapshot, TestRuns};
+use crate::compare::structure::{Conflicts, HandlerRun, MergedFile, StructureFile, StructureSnapshot, TestRuns};
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{Inputs, OutputFile, kept, quoted};
 use crate::report::{self, Look};
+use crate::store::SpanStore;
 use crate::units::counted;
 use causet_report::outcome::InputError;
 use clap::Subcommand;
@@ -144,14 +145,18 @@ fn accept_structure(common: &Common, prunes: bool, global: &Global) -> Result<u8
         plan.read_whole(&common.inputs, context).map(|spans| {
             let store = &*spans.repaired().store;
             let family = &Family::new(store);
-            let by_handler = |snapshot| accept_handlers(snapshot, &Structure::new(store, family), prunes);
-            match committed {
-                Some(StructureFile::ByHandler(snapshot)) => by_handler(snapshot),
-                Some(StructureFile::ByTest(known)) => accept_tests(known, TestRuns::new(store, family), prunes),
-                None => match TestRuns::new(store, family) {
-                    run if run.tests() > 0 => accept_tests(TestRuns::default(), run, prunes),
-                    _ => by_handler(StructureSnapshot::default()),
-                },
+            let MergedFile { file, conflicts } = committed.unwrap_or_else(|| {
+                let file = match TestRuns::new(store, family).tests() {
+                    0 => StructureFile::ByHandler(StructureSnapshot::default()),
+                    _ => StructureFile::ByTest(TestRuns::default()),
+                };
+                MergedFile { file, conflicts: Conflicts::default() }
+            });
+
+            let update = Update { store, family, conflicts, prunes };
+            match file {
+                StructureFile::ByHandler(snapshot) => update.handlers(snapshot),
+                StructureFile::ByTest(known) => update.tests(known),
             }
         })
     })?;
@@ -189,36 +194,64 @@ struct Refusal {
     reason: String,
 }
 
-fn accept_handlers(mut snapshot: StructureSnapshot, run: &Structure, prunes: bool) -> Result<Accepted, Refusal> {
-    let mut lines = snapshot.accept(run, prunes);
-    let unvisited = snapshot.unvisited(run);
-    if unvisited.len() == snapshot.handlers() {
-        return Err(Refusal { code: 4, reason: "the traces have no successful request".to_owned() });
-    }
-    if !unvisited.is_empty() {
-        lines.push(format!("not visited, and kept without --prune: {}", unvisited.join(", ")));
-    }
-
-    let contents = counted(snapshot.handlers() as u64, "handler");
-    Ok(Accepted { file: StructureFile::ByHandler(snapshot), lines, contents })
+/// A run that the file is to agree with.
+struct Update<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    conflicts: Conflicts,
+    prunes: bool,
 }
 
-fn accept_tests(mut known: TestRuns, run: TestRuns, prunes: bool) -> Result<Accepted, Refusal> {
-    if run.tests() == 0 {
-        return Err(Refusal { code: 4, reason: "no request names its test".to_owned() });
-    }
-    if let Some(test) = run.incomplete_test() {
-        return Err(Refusal { code: exit::INCONCLUSIVE, reason: format!("a trace of {test} lacks a span") });
-    }
-
-    let comparison = known.compare(&run);
-    let mut lines: Vec<String> =
-        comparison.changes.iter().map(|change| format!("accepted: {}", change.title)).collect();
-    if comparison.absent_tests > 0 {
-        let fate = if prunes { "removed" } else { "kept without --prune" };
-        lines.push(format!("not run, and {fate}: {}", counted(comparison.absent_tests, "test")));
+impl Update<'_> {
+    /// A line for each conflict of a merge. Only a recording can settle one.
+    fn mended(&self, has_run: impl Fn(&str) -> bool) -> Result<Vec<String>, Refusal> {
+        if let Some(name) = self.conflicts.names.iter().find(|name| !self.prunes && !has_run(name)) {
+            let reason =
+                format!("it has a conflict about {name}, which did not run; run it, or remove it with --prune");
+            return Err(Refusal { code: exit::INCONCLUSIVE, reason });
+        }
+        Ok(self.conflicts.names.iter().map(|name| format!("mended the conflict about {name}")).collect())
     }
 
-    known.accept(run, prunes);
-    Ok(Accepted { contents: counted(known.tests() as u64, "test"), file: StructureFile::ByTest(known), lines })
+    fn handlers(&self, mut snapshot: StructureSnapshot) -> Result<Accepted, Refusal> {
+        let mut run = HandlerRun::default();
+        run.add(self.store, self.family);
+        let run = &run.named_as_in(&snapshot);
+
+        let mut lines = self.mended(|handler| !snapshot.unvisited(run).contains(&handler))?;
+        lines.extend(snapshot.accept(run, self.prunes));
+        let unvisited = snapshot.unvisited(run);
+        if unvisited.len() == snapshot.handlers() {
+            return Err(Refusal { code: 4, reason: "the traces have no successful request".to_owned() });
+        }
+        if !unvisited.is_empty() {
+            lines.push(format!("not visited, and kept without --prune: {}", unvisited.join(", ")));
+        }
+
+        let contents = counted(snapshot.handlers() as u64, "handler");
+        Ok(Accepted { file: StructureFile::ByHandler(snapshot), lines, contents })
+    }
+
+    fn tests(&self, mut known: TestRuns) -> Result<Accepted, Refusal> {
+        let run = TestRuns::new(self.store, self.family);
+        if run.tests() == 0 {
+            return Err(Refusal { code: 4, reason: "no request names its test".to_owned() });
+        }
+        if let Some(test) = run.incomplete_test() {
+            return Err(Refusal { code: exit::INCONCLUSIVE, reason: format!("a trace of {test} lacks a span") });
+        }
+
+        let mut lines = self.mended(|test| run.has_test(test))?;
+        let comparable = known.read_run(self.store, self.family);
+        let comparison = known.compare(&comparable);
+        let titles = comparison.changes.into_iter().map(|change| change.title);
+        lines.extend(titles.chain(known.new_errors(&comparable)).map(|title| format!("accepted: {title}")));
+        if comparison.absent_tests > 0 {
+            let fate = if self.prunes { "removed" } else { "kept without --prune" };
+            lines.push(format!("not run, and {fate}: {}", counted(comparison.absent_tests, "test")));
+        }
+
+        known.accept(run, self.prunes);
+        Ok(Accepted { contents: counted(known.tests() as u64, "test"), file: StructureFile::ByTest(known), lines })
+    }
 }

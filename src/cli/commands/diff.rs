@@ -100,7 +100,11 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let head = Inputs { paths: groups[groups.len() - 1].to_vec(), ..inputs };
         let base = groups[..groups.len() - 1].concat();
         if args.by_test {
-            return pipeline::by_test::diff(&Inputs { paths: base, ..head.clone() }, &head, args.fail_on, context);
+            // `reading` has reported a configuration that can't be read.
+            let run = args.configuration.load().ok().flatten().unwrap_or_default().config.run;
+            let policy =
+                pipeline::by_test::Policy { fail_on: args.fail_on, accepts_unrecorded_sql: run.accept_unrecorded_sql };
+            return pipeline::by_test::diff(&Inputs { paths: base, ..head.clone() }, &head, policy, context);
         }
         pipeline::diff_paths(&base, &head, &options, &|report| known.replace(report), context)
     })

@@ -8,12 +8,14 @@ use crate::units::counted;
 use causet_report::outcome::{Answer, Gap, Report, Severity, TestChange, TestChangeKind, Warning};
 use causet_report::outcome::{Completeness, Coverage, Judge, OmissionEffect};
 
-pub(crate) fn diff(
-    base: &Inputs,
-    head: &Inputs,
-    fail_on: Option<Severity>,
-    context: &Context,
-) -> Result<Report, String> {
+/// What the user has asked of the comparison.
+#[derive(Clone, Copy)]
+pub(crate) struct Policy {
+    pub fail_on: Option<Severity>,
+    pub accepts_unrecorded_sql: bool,
+}
+
+pub(crate) fn diff(base: &Inputs, head: &Inputs, policy: Policy, context: &Context) -> Result<Report, String> {
     let mut report = Report::new("diff");
     let base = read(base, context, &mut report)?;
     let head = read(head, context, &mut report)?;
@@ -22,7 +24,7 @@ pub(crate) fn diff(
     if !report.errors.is_empty() || context.stopped().is_some() {
         return Ok(report);
     }
-    compare(&base, &head, fail_on, "tests", &mut report);
+    compare(&base, &head, policy, "tests", &mut report);
 
     report.require_whole_inputs();
     let incomplete = [&base, &head].into_iter().find_map(incompleteness).map(|message| unknown("tests", message));
@@ -58,12 +60,13 @@ pub(in crate::pipeline) fn incompleteness(runs: &TestRuns) -> Option<String> {
 pub(in crate::pipeline) fn compare(
     base: &TestRuns,
     head: &TestRuns,
-    fail_on: Option<Severity>,
+    policy: Policy,
     place: &str,
     report: &mut Report,
 ) -> bool {
     let mut comparison = base.compare(head);
     let mut coverage = coverage(&comparison, head);
+    account_for_sql(&mut coverage, &comparison, base, head, policy);
     if report.completeness() == Completeness::Partial {
         let is_absence =
             |change: &TestChange| matches!(change.kind, TestChangeKind::LostLock | TestChangeKind::LostTransaction);
@@ -77,8 +80,10 @@ pub(in crate::pipeline) fn compare(
 
     let gate = report.gate.get_or_insert_default();
     if let Some(first) = comparison.edited_tests.first() {
-        let message =
-            format!("compared only up to their first new request: {}, such as {first}", counted(edited, "test"));
+        let message = format!(
+            "compared in full only up to their first new request: {}, such as {first}",
+            counted(edited, "test")
+        );
         gate.warnings.push(Warning { place: place.to_owned(), message });
     }
     if comparison.tests == 0 {
@@ -101,29 +106,63 @@ pub(in crate::pipeline) fn compare(
     ] {
         summary.extend((count > 0).then(|| format!("; {}{reason}", counted(count, noun))));
     }
-    report.set_test_changes(comparison.changes, fail_on, summary);
+    report.set_test_changes(comparison.changes, policy.fail_on, summary);
     is_outdated
 }
 
 /// A project may run a part of its tests, or add some, so the tests that only one run has withhold no pass.
 fn coverage(comparison: &TestComparison, head: &TestRuns) -> Coverage {
-    let TestComparison { tests, requests, calls, new_tests, absent_tests, incomplete_tests, .. } = *comparison;
-    let ran = head.tests() as u64;
-    let extent = format!("{} of {}", counted(calls, "statement"), counted(requests, "request"));
-    let mut coverage = Coverage::given(Judge::Tests, ran + absent_tests).decided(tests).with_extent(extent);
+    let TestComparison { requests, absent_requests, incomplete_requests, later_requests, new_requests, .. } =
+        *comparison;
+    let known = requests + absent_requests + incomplete_requests + later_requests;
+    let extent = counted(comparison.statements, "statement");
+    let mut coverage = Coverage::given(Judge::Tests, known).decided(requests).with_extent(extent);
 
-    coverage.omit(new_tests, "new", OmissionEffect::Named);
-    coverage.omit(absent_tests, "not in this run", OmissionEffect::Named);
-    coverage.omit(incomplete_tests, "with a missing span", OmissionEffect::Named);
-    coverage.omit(
-        ran.saturating_sub(tests + new_tests + incomplete_tests),
-        "with other requests",
-        OmissionEffect::Named,
-    );
+    coverage.name(new_requests, "request", if new_requests == 1 { "is new" } else { "are new" });
+    coverage.omit(absent_requests, "not in this run", OmissionEffect::Named);
+    coverage.omit(incomplete_requests, "in tests with a missing span", OmissionEffect::Named);
+    coverage.omit(later_requests, "after a new one", OmissionEffect::Named);
 
     let unclear = comparison.changes.iter().filter(|change| change.kind == TestChangeKind::NotUnderstood);
     coverage.name(unclear.count() as u64, "change", "not understood");
-    coverage.name(comparison.edited_tests.len() as u64, "test", "compared only up to a new request");
     coverage.name(comparison.unnamed_requests, "request", "outside of tests");
+    if !head.newly_visible().is_empty() {
+        coverage.note("what is newly visible is not compared", OmissionEffect::Named);
+    }
     coverage
+}
+
+/// Withholds the pass if there are signs of SQL that was not compared. An application without a database shows none.
+fn account_for_sql(
+    coverage: &mut Coverage,
+    comparison: &TestComparison,
+    base: &TestRuns,
+    head: &TestRuns,
+    policy: Policy,
+) {
+    let drivers = Vec::from_iter(base.unrecorded_drivers() | head.unrecorded_drivers()).join(", ");
+    let has_compared_none = comparison.statements == 0 && comparison.requests > 0;
+    let none_compared = has_compared_none.then(|| "no statement was compared".to_owned());
+
+    let (reason, effect) = if !drivers.is_empty() {
+        let lost = comparison.lost_sql.as_ref().map(|handler| format!("{handler} has lost its SQL"));
+        (format!("the SQL of {drivers} is not recorded"), none_compared.or(lost))
+    } else if has_compared_none && base.has_sql() {
+        let detail = "the earlier run has SQL, but no compared request has any now; \
+            either its driver is not recorded, or the tests with SQL did not run";
+        return coverage.doubt("no statement was compared", detail.to_owned());
+    } else if has_compared_none && (base.has_unnamed_sql() || head.has_unnamed_sql()) {
+        ("the SQL is in requests outside of tests".to_owned(), none_compared)
+    } else {
+        return;
+    };
+
+    match effect.filter(|_| !policy.accepts_unrecorded_sql) {
+        Some(effect) => {
+            let detail =
+                format!("{effect}, and {reason}; `accept-unrecorded-sql = true` in [run] of causet.toml accepts that");
+            coverage.doubt(reason, detail);
+        }
+        None => coverage.note(reason, OmissionEffect::Named),
+    }
 }

@@ -2,6 +2,7 @@
 
 use super::Run;
 use super::selection;
+use super::structure::StructureCheck;
 use super::survey::Survey;
 use crate::calls::Family;
 use crate::calls::undecided::is_outcome_key;
@@ -13,11 +14,13 @@ use crate::gate::judge::Evaluation;
 use crate::gate::{self, Results, baseline};
 use crate::pipeline::check::request::{Source, absolute, known_as};
 use crate::pipeline::cluster::Totals;
+use crate::pipeline::inputs::blind_spots::BlindSpots;
 use crate::pipeline::inputs::repair::repairs_of;
 use crate::pipeline::inputs::undecided::{Proviso, hidden_finding};
 use crate::pipeline::traces::races::RaceOptions;
 use crate::pipeline::{Data, kept};
 use crate::store::SpanStore;
+use causet_analyses::compare::structure::TestRuns;
 use causet_analyses::detect::{self, Tallies};
 use causet_races::RecordedRequests;
 use causet_report::compat::{self, Convert};
@@ -34,6 +37,9 @@ impl Run<'_> {
         let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
         let mut totals = self.partitions.is_some().then(Totals::default);
         let mut structure = self.structure_check();
+        let mut unseen = BlindSpots::default();
+        let mut omitted_spans = 0;
+        let mut tests_have_errors = false;
         let is_of_run = data.inputs.iter().all(|input| kept::is_of_run(&input.path));
         let race_options = RaceOptions::configured(&self.plan.loaded);
         let mut recording = RecordedRequests::default();
@@ -46,6 +52,21 @@ impl Run<'_> {
                 .flatten();
             let store = judged.as_ref().unwrap_or(&repaired.store);
             let graph = &CausalOutline::new(store);
+
+            // A statement that failed has had no effect, intended or not.
+            let recorded_family = judged.is_some().then(|| Family::new(&repaired.store));
+            let family = recorded_family.as_ref().unwrap_or(graph.family());
+            let excused = structure.as_mut().and_then(|structure| {
+                unseen.add_calls(&repaired.store, family);
+                let excused = structure.add(&repaired.store, family);
+                omitted_spans += excused.omitted_spans();
+                excused.removed_from(store)
+            });
+            let excused_graph = excused.as_ref().map(CausalOutline::new);
+            let store = excused.as_ref().unwrap_or(store);
+            let graph = excused_graph.as_ref().unwrap_or(graph);
+            tests_have_errors |= store.key(TestRuns::NAME_KEY).is_some() && store.iter().any(|span| span.has_failed());
+
             if run.plan.wants_traces() {
                 repairs.extend(repairs_of(&repaired));
                 match &mut totals {
@@ -57,12 +78,6 @@ impl Run<'_> {
                 }
             }
 
-            // A statement that failed has had no effect, intended or not.
-            let recorded_family = judged.is_some().then(|| Family::new(&repaired.store));
-            let family = recorded_family.as_ref().unwrap_or(graph.family());
-            if let Some(structure) = &mut structure {
-                structure.add(&repaired.store, family);
-            }
             // A search that nobody has asked for must not take the memory that the gate is short of.
             if race_options.is_some() || totals.is_none() && causet_races::can_show_races(&repaired.store) {
                 recording.merge(race_options.clone().unwrap_or_default().record(&repaired.store, family, context));
@@ -108,7 +123,11 @@ impl Run<'_> {
         self.expectations(&survey, &data.spans, worst.as_deref());
         self.excuse(true);
         if let Some(structure) = &structure {
-            self.compare_structure(structure);
+            self.compare_structure(structure, omitted_spans);
+            unseen.name_in(&mut self.report);
+        }
+        if tests_have_errors && !matches!(structure, Some(StructureCheck::ByHandler { .. })) {
+            self.suggest_accepting_errors();
         }
         if context.has_page() {
             context.exhibit_traces(&shown.as_ref().unwrap_or(&data.spans).repaired().store, &self.report);

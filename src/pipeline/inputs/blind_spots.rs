@@ -4,7 +4,7 @@ use super::repair::repairs_of;
 use causet_report::outcome::{Coverage, Judge, Repair, Report};
 use causet_traces::calls::Family;
 use causet_traces::store::repair::Repaired;
-use causet_traces::store::{StoredSpan, Sym};
+use causet_traces::store::{SpanStore, StoredSpan, Sym};
 
 #[derive(Default)]
 pub(crate) struct BlindSpots {
@@ -17,11 +17,15 @@ pub(crate) struct BlindSpots {
 
 impl BlindSpots {
     pub(crate) fn add(&mut self, repaired: &Repaired<'_>, family: &Family) {
-        let store = &*repaired.store;
+        self.repairs.extend(repairs_of(repaired));
+        self.add_calls(&repaired.store, family);
+    }
+
+    /// For a report that has the repairs already.
+    pub(crate) fn add_calls(&mut self, store: &SpanStore, family: &Family) {
         let systems = ["db.system.name", "db.system"].map(|name| store.key(name));
         let texts = ["db.query.text", "db.statement", "sql.query"].map(|name| store.key(name));
 
-        self.repairs.extend(repairs_of(repaired));
         self.orphans += family.orphans(store).filter(|span| has_any(*span, &systems)).count() as u64;
         self.without_text +=
             store.iter().filter(|span| has_any(*span, &systems) && !has_any(*span, &texts)).count() as u64;

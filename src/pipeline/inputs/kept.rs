@@ -9,6 +9,8 @@ pub(crate) const DEFAULT_FOLDER: &str = "causet-gate";
 pub(crate) const STORE: &str = "traces";
 /// A line for each reason why the recorder or the receiver has lost spans.
 pub(crate) const LOSSES: &str = "lost.txt";
+/// The recorder's spans, if they did not count although the SDK's have neither tests nor statements. Searches skip a hidden file.
+pub(crate) const SET_ASIDE: &str = ".tests.jsonl";
 
 /// Traces have private values, and must not be committed. The file also marks the folder as ours.
 pub(crate) const GITIGNORE: &str = "# Written by `causet gate --run`, which replaces traces/ in each run.\n*\n";
@@ -19,14 +21,20 @@ pub(crate) fn is_of_run(path: &str) -> bool {
 }
 
 fn folder_of(path: &str) -> Option<&Path> {
-    let mut folders = Path::new(path).ancestors().filter(|folder| folder.ends_with(STORE)).filter_map(Path::parent);
-    folders.find(|folder| std::fs::read_to_string(folder.join(".gitignore")).is_ok_and(|text| text == GITIGNORE))
+    folders_of(Path::new(path))
+        .find(|folder| std::fs::read_to_string(folder.join(".gitignore")).is_ok_and(|text| text == GITIGNORE))
+}
+
+fn folders_of(path: &Path) -> impl Iterator<Item = &Path> {
+    path.ancestors().filter(|folder| folder.ends_with(STORE)).filter_map(Path::parent)
 }
 
 /// Adds what a run has lost to the account of its first file, where every verdict finds it.
 pub(in crate::pipeline) fn account_for_losses(input: &mut InputAccount, known_runs: &mut BTreeSet<PathBuf>) {
+    // A copy, such as an artifact of a job, may lack the hidden file that marks the folder.
     if input.spans > 0
-        && let Some(folder) = folder_of(&input.path)
+        && let Ok(path) = std::path::absolute(&input.path)
+        && let Some(folder) = folders_of(&path).find(|folder| folder.join(LOSSES).exists())
         && known_runs.insert(folder.to_owned())
     {
         losses_in(folder).into_iter().for_each(|reason| input.skipped.push("the rest of the run", reason));
@@ -44,6 +52,12 @@ pub(crate) fn losses_in(folder: &Path) -> BTreeSet<String> {
 #[cfg_attr(not(feature = "collect"), expect(dead_code))]
 pub(crate) fn add_loss(folder: &Path, reason: &str) -> io::Result<()> {
     writeln!(std::fs::File::options().create(true).append(true).open(folder.join(LOSSES))?, "{reason}")
+}
+
+/// What a new snapshot should be made of: the spans that the run of this path has set aside, or else the path.
+pub(in crate::pipeline) fn for_new_snapshot(path: String) -> String {
+    let set_aside = folder_of(&path).map(|folder| folder.join(SET_ASIDE)).filter(|file| file.exists());
+    set_aside.map_or(path, |file| file.display().to_string())
 }
 
 /// The traces of the last run in the working folder.

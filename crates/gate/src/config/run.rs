@@ -2,11 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Both keys are off unless the file sets them, so that older configurations keep their results.
+/// All keys are off unless the file sets them, so that older configurations keep their results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
 #[doc(hidden)]
 pub struct RunSection {
     pub recorder: bool,
     pub intended_4xx: bool,
+    pub accept_unrecorded_sql: bool,
 }

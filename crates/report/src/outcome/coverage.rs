@@ -35,7 +35,7 @@ pub enum Judge {
     Changes,
     /// The comparison of structure by handler. It counts handlers.
     Handlers,
-    /// The comparison of structure by test. It counts tests.
+    /// The comparison of structure by test. It counts requests.
     Tests,
     /// The search for races in traces. It counts requests.
     Races,
@@ -225,8 +225,7 @@ impl Coverage {
             Judge::Expectations => "expectation",
             Judge::Findings | Judge::Traces | Judge::Changes => "trace",
             Judge::Handlers => "handler",
-            Judge::Tests => "test",
-            Judge::Races => "request",
+            Judge::Tests | Judge::Races => "request",
             Judge::Routes => "route",
             Judge::Inputs => "input",
         }

@@ -36,13 +36,13 @@ pub enum TestChangeKind {
     LostRefusal,
     /// A lock is no longer taken.
     LostLock,
-    /// Statements no longer share a transaction.
+    /// Statements no longer share a transaction, or have a lower level of isolation.
     LostTransaction,
     /// An update of some columns now writes the whole row.
     WholeRow,
     /// A statement or a call is repeated more often.
     Repeated,
-    /// A statement that can't be parsed has changed, or repeated reads may be due to tests that did not run.
+    /// It may be for the worse: a protection has been replaced by another, for example, or a statement can't be parsed.
     NotUnderstood,
     /// Any other change.
     #[default]

@@ -29,18 +29,26 @@ impl SpanStore {
             }
         }
 
-        let mut failed = self.failed_spans().clone();
+        let mut excused = Vec::new();
         while let Some(span) = intended.pop() {
             if span.kind() != SpanKind::Consumer && failures.http_codes(span).all(|code| code < 500) {
                 intended.extend(family.children_of(span));
-                if span.has_failed() {
-                    failed.remove(span.index());
-                }
+                excused.push(span.index());
             }
         }
+        self.without_errors_of(&excused)
+    }
 
-        // Decided now, the copy takes no changed status for a contradiction.
-        self.undecided_spans();
-        (failed != *self.failed_spans()).then(|| self.with_failed_spans(failed))
+    /// A copy in which the spans at these positions have not failed. `None` if nothing changes.
+    #[doc(hidden)]
+    pub fn without_errors_of(&self, spans: &[usize]) -> Option<Self> {
+        let mut failed = self.failed_spans().clone();
+        spans.iter().filter(|span| self.span(**span).has_failed()).for_each(|span| failed.remove(*span));
+
+        (failed != *self.failed_spans()).then(|| {
+            // Decided now, the copy takes no changed status for a contradiction.
+            self.undecided_spans();
+            self.with_failed_spans(failed)
+        })
     }
 }

@@ -20,6 +20,8 @@ mod report;
 mod sources;
 mod urls;
 
+pub use urls::is_route_pattern;
+
 use crate::statements::databases::STATEMENT_ATTRIBUTES;
 use crate::statements::replace_values;
 use crate::store::repair::without_ids;
@@ -205,6 +207,11 @@ impl Privacy {
 /// A name for a file that is committed. Unlike a stand-in, the mask is the same in every run.
 pub fn masked_name(name: &str) -> String {
     urls::conceal_urls_in(name, &|_| "***".to_owned())
+}
+
+/// A [`masked_name`] in which a regular expression is masked like a URL, as in the files of release 0.1.4.
+pub fn strictly_masked_name(name: &str) -> String {
+    urls::conceal_words(name, &|_| "***".to_owned())
 }
 
 /// The end of a span's name, from where it has the first two words of its statement.

@@ -19,6 +19,27 @@ pub(super) fn conceal_urls_in(text: &str, stand_in: StandIn<'_>) -> String {
         return text.to_owned();
     }
 
+    let pieces = text.split_inclusive(char::is_whitespace);
+    pieces
+        .map(|piece| if is_route_pattern(piece.trim_end()) { piece.to_owned() } else { conceal_words(piece, stand_in) })
+        .collect()
+}
+
+/// Whether a word is a route with the syntax of a regular expression, in which `?` begins no query.
+pub fn is_route_pattern(word: &str) -> bool {
+    let (path, rest) = word.split_once('?').unwrap_or((word, ""));
+    let has_syntax = path.contains(['^', '\\'])
+        || path.ends_with([')', ']']) && rest.contains('/')
+        || ["(?:", "(?P<", "(?<", "(?=", "(?!"].iter().any(|group| word.contains(group))
+        || ["/$", "?$"].iter().any(|end| word.ends_with(end));
+
+    let mut names = word.split(['?', '&', '#']).skip(1).filter_map(|parameter| Some(parameter.split_once('=')?.0));
+    let has_parameter = names.any(|name| !name.is_empty() && !name.contains(['<', '(', ':']));
+    has_syntax && word.contains('/') && !has_parameter && !word.contains("://") && !word.contains(['"', '\''])
+}
+
+/// Takes a regular expression for a URL too.
+pub(super) fn conceal_words(text: &str, stand_in: StandIn<'_>) -> String {
     let mut shown = String::with_capacity(text.len());
     for piece in text.split_inclusive(ends_word) {
         let word = piece.trim_end_matches(|letter| ends_word(letter) || ".,:;')]".contains(letter));

@@ -12,6 +12,7 @@ mod languages;
 mod lexer;
 mod nesting;
 mod parameters;
+mod required;
 mod schema;
 mod sql;
 mod tables;
@@ -21,6 +22,7 @@ mod text;
 pub(crate) use command_line::CommandLine;
 pub use commands::KEY_COLUMN;
 pub(crate) use languages::{masked_shape, replace_values};
+pub use required::{Clause, ColumnTest, Predicate, RequiredConditions, TableColumn};
 pub use schema::DatabaseSchema;
 pub use template::*;
 pub use text::{replace_literals, shape, summary};
@@ -123,6 +125,19 @@ impl Statements {
 
         let first = values.next()??;
         values.all(|other| other == Some(first)).then(|| first.to_owned())
+    }
+
+    /// What selects the rows of a span's SQL, if it has this template. Few callers need that, so it parses the text again.
+    pub fn required_conditions(
+        &mut self,
+        span: StoredSpan<'_>,
+        template: &Arc<Template>,
+    ) -> Option<RequiredConditions> {
+        self.read(span).filter(|statement| Arc::ptr_eq(&statement.template, template))?;
+
+        let text = span.store().text(self.databases.statement(span));
+        let flavor = Flavor::of(span.store().text(self.databases.named_system(span)), text);
+        sql::required_conditions(&lexer::lex(text, flavor), flavor)
     }
 
     fn prepare(&mut self, span: StoredSpan<'_>, text: &str) -> Prepared {

@@ -3,6 +3,7 @@
 
 use super::lexer::{Flavor, Lexeme, is_anonymous_block, parenthesized};
 use super::nesting::is_too_deep;
+use super::required::RequiredConditions;
 use super::{IfPresent, SlotValue, SqlIsolation, SqlOperand, StatementStep, TableUse, Template, tables, text};
 use sqlparser::ast::Statement;
 use sqlparser::dialect::{Dialect, GenericDialect, MySqlDialect, PostgreSqlDialect, SQLiteDialect};
@@ -42,6 +43,25 @@ pub(super) fn template(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Template {
     }
 
     Template { shape: text::shape_of(lexemes, flavor), is_key_value: false, steps }
+}
+
+/// `None` for a block of PL/pgSQL.
+pub(super) fn required_conditions(lexemes: &[Lexeme<'_>], flavor: Flavor) -> Option<RequiredConditions> {
+    if is_anonymous_block(lexemes) {
+        return None;
+    }
+
+    let mut required = RequiredConditions::default();
+    for lexemes in lexemes.split(|lexeme| lexeme.is(";")).filter(|lexemes| !lexemes.is_empty()) {
+        // One row of an `INSERT` is enough.
+        let whole = OneStatement { lexemes, first_slot: 0, flavor };
+        let parts = match &whole.rows()[..] {
+            [first, .., last] => vec![whole.split_at(first.end).0, whole.split_at(last.end).1],
+            _ => vec![whole],
+        };
+        whole.parse(&parts).inspect(|statement| required.add(statement));
+    }
+    Some(required)
 }
 
 fn count_slots(lexemes: &[Lexeme<'_>]) -> usize {

@@ -145,7 +145,7 @@ impl Call<'_> {
                     *watch = Watch::Off;
                 }
                 access.is_watched = is_command && *watch != Watch::Off;
-                access.is_locked = *holds_lock || access.is_watched;
+                access.has_named_lock = *holds_lock || access.is_watched;
                 *holds_lock |= is_command && used.if_present != IfPresent::Unspecified;
                 transaction.add(access, span.start(), &mut work.accesses);
             }
@@ -153,7 +153,7 @@ impl Call<'_> {
                 let role =
                     if matches!(step, StatementStep::CallFunction) { UseRole::Script } else { UseRole::NotUnderstood };
                 let used = Arc::new(TableUse { role, ..TableUse::default() });
-                let access = TableAccess { is_locked: *holds_lock, ..access_of(&used) };
+                let access = TableAccess { has_named_lock: *holds_lock, ..access_of(&used) };
                 transaction.add(access, span.start(), &mut work.accesses);
             }
             StatementStep::CreateTemporary(table) => {
@@ -169,7 +169,7 @@ impl Call<'_> {
 
             StatementStep::Lock { is_of_session, is_in_query } => {
                 *holds_lock |= *is_of_session;
-                transaction.holds_lock |= !is_of_session && transaction.mode != Mode::Autocommit;
+                transaction.holds_named_lock |= !is_of_session && transaction.mode != Mode::Autocommit;
                 if *is_in_query {
                     transaction.note_wait(span.start()..span.end());
                 }

@@ -79,9 +79,13 @@ pub struct TableAccess {
     /// Whether the spans show that a transaction was open.
     pub is_in_transaction: bool,
     pub isolation: SqlIsolation,
+    /// Whether that level is recorded or stated, and not assumed.
+    pub states_isolation: bool,
     pub fate: WriteFate,
     /// Whether the request held a lock of any kind, or watched a key.
     pub is_locked: bool,
+    /// Whether such a lock is on no rows, as an advisory lock is.
+    pub has_named_lock: bool,
     /// Whether it is a command of Redis that is dropped if a watched key has changed.
     pub is_watched: bool,
 }

@@ -44,7 +44,8 @@ pub(super) struct Transaction {
     pub isolation: Option<SqlIsolation>,
     /// The times between which the snapshot was taken, if the level has one.
     snapshot: Option<Range<u64>>,
-    pub holds_lock: bool,
+    holds_row_lock: bool,
+    pub holds_named_lock: bool,
     /// Whether a second `BEGIN` has shown that the request uses several connections, which spans don't tell apart.
     is_ambiguous: bool,
     accesses: Vec<usize>,
@@ -58,7 +59,9 @@ impl Transaction {
     pub(super) fn add(&mut self, mut access: TableAccess, start: u64, all: &mut Vec<TableAccess>) {
         access.isolation = self.isolation.unwrap_or_default();
         access.is_in_transaction = self.mode == Mode::Open;
-        access.is_locked |= self.holds_lock || access.used.locks;
+        access.states_isolation = self.isolation.is_some();
+        access.has_named_lock |= self.holds_named_lock;
+        access.is_locked = access.has_named_lock || self.holds_row_lock || access.used.locks;
 
         let first = self.accesses.first().copied().filter(|_| self.mode != Mode::Autocommit);
         access.transaction = first.unwrap_or(all.len()) as u32;
@@ -68,7 +71,7 @@ impl Transaction {
             access.fate = WriteFate::Committed;
         } else {
             // A locking read that finds no row locks nothing.
-            self.holds_lock |= access.used.locks && access.has_rows != Some(false);
+            self.holds_row_lock |= access.used.locks && access.has_rows != Some(false);
         }
         self.accesses.push(all.len());
         all.push(access);

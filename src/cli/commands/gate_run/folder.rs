@@ -1,6 +1,6 @@
 //! The folder in which a run keeps its traces.
 
-use crate::pipeline::kept::{GITIGNORE, LOSSES, STORE};
+use crate::pipeline::kept::{GITIGNORE, LOSSES, SET_ASIDE, STORE};
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
@@ -37,6 +37,9 @@ impl RunFolder {
         }
         if folder.join(LOSSES).exists() {
             fs::remove_file(folder.join(LOSSES))?;
+        }
+        if folder.join(SET_ASIDE).exists() {
+            fs::remove_file(folder.join(SET_ASIDE))?;
         }
         Ok(Self { store, _lock: lock })
     }

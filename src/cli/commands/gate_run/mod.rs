@@ -13,15 +13,19 @@ use crate::pipeline::plan::Plan;
 use crate::pipeline::{Context, Inputs, kept};
 use crate::report::counted;
 use crate::units::duration;
+use causet_analyses::compare::structure::{MergedFile, StructureFile};
 use causet_report::outcome::{Answer, Gap, Gate, InputError, Report};
 use folder::RunFolder;
-use recorder::Recorder;
+use recorder::{Recorder, Requests};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-const NO_SPANS: &str = "no span arrived. The recorder sees only tests that send requests to Django, Flask, FastAPI or node:http; \
-    if there is a causet.toml, it needs `recorder = true` in [run]. Otherwise switch on OpenTelemetry with its OTLP exporter, as `opentelemetry-instrument` does. An endpoint \
+const NOT_LOADED: &str = ", and the recorder was not loaded into any tests. If they are in Python or Node.js, the command has lost \
+    PYTHONPATH, NODE_OPTIONS or CAUSET_RECORDER_*: pass them on, and add to their values, as in PYTHONPATH=\"$PYTHONPATH:src\".";
+const NO_REQUESTS: &str = ". The recorder sees only tests that send requests to Django, Flask, FastAPI, Fastify, Hono or node:http, \
+    in processes that keep PYTHONPATH, NODE_OPTIONS and CAUSET_RECORDER_*; if there is a causet.toml, it needs `recorder = true` in [run].";
+const USE_AN_SDK: &str = "Otherwise switch on OpenTelemetry with its OTLP exporter, as `opentelemetry-instrument` does. An endpoint \
     in the code overrides OTEL_EXPORTER_OTLP_ENDPOINT, and a service that runs elsewhere needs --listen (`causet explain gate-run`)";
 
 #[derive(Clone, Debug, clap::Args)]
@@ -75,10 +79,11 @@ impl RunArguments {
         let recorder = plan.loaded.config.run.recorder.then(Recorder::install).transpose().map_err(recorder_error)?;
         let recording = recording::record(&command, &folder.store, recorder.as_ref(), self, context)?;
 
-        // A job without a configuration has not asked for the recorder, and keeps the result of its SDK.
-        let yields = plan.loaded.path == Path::new(Gate::DEFAULTS) && recording.arrivals.spans > 0;
-        let recorded = match recorder.filter(|_| !yields) {
-            Some(recorder) => recorder.keep(&folder.store, context).map_err(recorder_error)?,
+        let has_lost_variables = recorder.as_ref().is_some_and(|recorder| !recorder.was_loaded());
+        let recorded = match recorder {
+            Some(recorder) => {
+                keep_recorded(&recorder, &plan, &folder.store, recording.arrivals, context).map_err(recorder_error)?
+            }
             None => 0,
         };
         let spans = recording.arrivals.spans + recorded;
@@ -117,11 +122,40 @@ impl RunArguments {
 
         let gate = report.gate.get_or_insert_default();
         if spans == 0 && context.stopped().is_none() {
-            gaps.push(gap(Answer::Empty, NO_SPANS.to_owned()));
+            let cause = if has_lost_variables { NOT_LOADED } else { NO_REQUESTS };
+            gaps.push(gap(Answer::Empty, format!("no span arrived{cause} {USE_AN_SDK}")));
         }
         gate.gaps.splice(0..0, gaps);
         Ok(GatedCommand { report, has_failed: recording.failure.is_some() })
     }
+}
+
+/// Adds those of the recorder's spans to the store that count beside an SDK's. Returns their number.
+fn keep_recorded(
+    recorder: &Recorder,
+    plan: &Plan,
+    store: &Path,
+    arrivals: Arrivals,
+    context: &Context,
+) -> std::io::Result<u64> {
+    let has_sdk = arrivals.spans > 0;
+    if has_sdk && recorder.sees_more_than_sdk(store, context)? {
+        if matches!(plan.structure(), Ok(Some(MergedFile { file: StructureFile::ByTest(_), .. }))) {
+            return recorder.keep(store, Requests::All, context);
+        }
+
+        recorder.set_aside(&store.with_file_name(kept::SET_ASIDE))?;
+        let first_step = if plan.structure_path().exists() { "delete causet-structure.txt and " } else { "" };
+        context.note(&format!(
+            "the SDK's spans lack the SQL of the tests; to compare it in later runs, {first_step}run `causet baseline structure`"
+        ));
+    }
+
+    // A job without a configuration has not asked for the recorder, and keeps the result of its SDK.
+    if has_sdk && plan.loaded.path == Path::new(Gate::DEFAULTS) {
+        return Ok(0);
+    }
+    recorder.keep(store, Requests::NotFromSdk, context)
 }
 
 fn recorder_error(error: impl std::fmt::Display) -> String {

@@ -1,11 +1,13 @@
 //! The recorders for Python and Node.js, which the command loads through its environment.
 //!
 //! They append OTLP to files, because tests block sockets and kill their workers. What they could not record, they name in
-//! files `*.lost`. If an SDK traces a request too, its root span links to the SDK's trace.
+//! files `*.lost`, and a file `*.started` shows that one was loaded.
+//! If an SDK traces a request too, its root span links to the SDK's trace.
 
 use super::environment::variable;
 use crate::pipeline::{self, Context, Inputs, kept::LOSSES};
 use crate::store::SpanKind;
+use causet_analyses::compare::structure::TestRuns;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -31,17 +33,27 @@ macro_rules! embedded {
 const PYTHON_START: &[Embedded] = embedded!("python/src/causet/_tap/" => "python/": "sitecustomize.py");
 /// Under another name, so that it hides no installed `causet`.
 const PYTHON: &[Embedded] = embedded!("python/src/causet/_tap/" => "python/_causet_tap/":
-    "__init__.py", "failures.py", "for_django.py", "for_django_orm.py", "for_flask.py", "for_sqlalchemy.py",
-    "for_starlette.py", "for_tests.py", "imports.py", "locations.py", "output.py", "parameters.py", "patching.py",
-    "request.py", "sql.py", "statements.py", "system.py"
+    "__init__.py", "drivers.py", "failures.py", "for_asyncpg.py", "for_django.py", "for_django_orm.py",
+    "for_flask.py", "for_psycopg.py", "for_sqlalchemy.py", "for_sqlite.py", "for_starlette.py", "for_tests.py",
+    "for_tox.py", "imports.py", "locations.py", "output.py", "parameters.py", "patching.py", "request.py",
+    "senders.py", "sql.py", "startup.py", "statements.py", "system.py", "unrecorded.py"
 );
-const NODE: &[Embedded] = embedded!("node/" => "node/":
-    "package.json", "observer.js", "tap/http.js", "tap/modules.js", "tap/mysql.js", "tap/orms.js", "tap/output.js",
-    "tap/pg.js", "tap/project.js", "tap/register.js", "tap/runners.js", "tap/scope.js", "tap/statement.js",
-    "tap/trace.js"
+/// In `node_modules`, which tools for coverage ignore.
+const NODE: &[Embedded] = embedded!("node/" => "node_modules/causet/":
+    "package.json", "observer.js", "tap/esm.js", "tap/fastify.js", "tap/hono.js", "tap/http.js", "tap/launcher.js",
+    "tap/modules.js", "tap/mysql.js", "tap/node.sh", "tap/orms.js", "tap/output.js", "tap/pg.js", "tap/postgres.js",
+    "tap/project.js", "tap/register.js", "tap/request.js", "tap/runners.js", "tap/savepoints.js", "tap/scope.js",
+    "tap/sqlite.js", "tap/statement.js", "tap/trace.js", "tap/unrecorded.js"
 );
 
 const OUTPUT: &str = "output";
+
+/// Which of the recorded requests count.
+#[derive(Clone, Copy)]
+pub(super) enum Requests {
+    All,
+    NotFromSdk,
+}
 
 /// A temporary folder with the recorders and their output. Inside the project, its linters and coverage would see them.
 pub(super) struct Recorder {
@@ -79,15 +91,55 @@ impl Recorder {
         // The order of a set can change how often a statement runs.
         command.env("PYTHONHASHSEED", variable("PYTHONHASHSEED").as_deref().unwrap_or("0"));
 
-        let script = self.folder.join("node/tap/register.js").display().to_string();
-        let script = script.replace('\\', "\\\\").replace('"', "\\\"");
-        let options = format!("--require \"{script}\" {}", variable("NODE_OPTIONS").unwrap_or_default());
+        let package = self.folder.join("node_modules/causet");
+        let script = package.join("tap/register.js").display().to_string();
+        let option = format!("--require \"{}\"", script.replace('\\', "\\\\").replace('"', "\\\""));
+        let options = format!("{option} {}", variable("NODE_OPTIONS").unwrap_or_default());
         command.env("NODE_OPTIONS", options.trim_end());
+        #[cfg(unix)]
+        add_node_launcher(&package, &option, command)?;
         Ok(())
     }
 
-    /// Copies the requests to the store, except those that it has from an SDK. Returns the number of their spans.
-    pub(super) fn keep(&self, store: &Path, context: &Context) -> io::Result<u64> {
+    /// Whether any process has got our variables.
+    pub(super) fn was_loaded(&self) -> bool {
+        fs::read_dir(self.folder.join(OUTPUT)).is_ok_and(|mut files| files.next().is_some())
+    }
+
+    /// Whether a comparison of the tests needs these spans, because the SDK's have neither tests nor statements.
+    pub(super) fn sees_more_than_sdk(&self, store: &Path, context: &Context) -> io::Result<bool> {
+        for file in self.files("jsonl")? {
+            for line in BufReader::new(File::open(file)?).split(b'\n') {
+                // A line has a request and its statements.
+                let spans = spans_of(&line?);
+                if spans.iter().any(|span| span.has(TestRuns::NAME_KEY)) && spans.len() > 1 {
+                    return has_tests_or_statements(store, context).map(|has_them| !has_them);
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    /// Copies all requests to a file that only `baseline structure` reads. An incomplete run must not become a snapshot.
+    pub(super) fn set_aside(&self, path: &Path) -> io::Result<()> {
+        if self.files("lost")?.is_empty() {
+            let mut copy = File::create(path)?;
+            for file in self.files("jsonl")? {
+                io::copy(&mut File::open(file)?, &mut copy)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn files(&self, extension: &str) -> io::Result<BTreeSet<PathBuf>> {
+        let entries = fs::read_dir(self.folder.join(OUTPUT))?;
+        let mut paths = entries.map(|entry| Ok(entry?.path())).collect::<io::Result<BTreeSet<_>>>()?;
+        paths.retain(|path| path.extension() == Some(extension.as_ref()));
+        Ok(paths)
+    }
+
+    /// Copies the requests to the store. Returns the number of their spans.
+    pub(super) fn keep(&self, store: &Path, requests: Requests, context: &Context) -> io::Result<u64> {
         let mut files = BTreeSet::new();
         for entry in fs::read_dir(self.folder.join(OUTPUT))? {
             match entry?.path() {
@@ -95,6 +147,7 @@ impl Recorder {
                     let mut losses = File::options().create(true).append(true).open(store.with_file_name(LOSSES))?;
                     losses.write_all(String::from_utf8_lossy(&fs::read(path)?).as_bytes())?;
                 }
+                path if path.extension() == Some("started".as_ref()) => {}
                 path => _ = files.insert(path),
             }
         }
@@ -102,7 +155,10 @@ impl Recorder {
             return Ok(0);
         }
 
-        let mut known = served_traces(store, context)?;
+        let mut known = match requests {
+            Requests::All => BTreeSet::new(),
+            Requests::NotFromSdk => served_traces(store, context)?,
+        };
         let mut kept = None;
         let mut count = 0;
         for file in files {
@@ -135,6 +191,28 @@ impl Recorder {
     }
 }
 
+/// Puts `tap/node.sh` on the `PATH` as `node`, for scripts that replace `NODE_OPTIONS`.
+#[cfg(unix)]
+fn add_node_launcher(package: &Path, option: &str, command: &mut Command) -> io::Result<()> {
+    let mut folders: Vec<PathBuf> = std::env::var_os("PATH").iter().flat_map(std::env::split_paths).collect();
+    // Tests that look for Node.js must not find it where there is none.
+    let node = folders.iter().map(|folder| folder.join("node")).find(|node| node.is_file());
+    let Some(node) = node.filter(|_| Path::new("/bin/bash").is_file()) else {
+        return Ok(());
+    };
+
+    let bin = package.join("bin");
+    fs::create_dir(&bin)?;
+    fs::rename(package.join("tap/node.sh"), bin.join("node"))?;
+    fs::set_permissions(bin.join("node"), std::os::unix::fs::PermissionsExt::from_mode(0o755))?;
+    std::os::unix::fs::symlink(std::path::absolute(node)?, package.join("original-node"))?;
+
+    folders.insert(0, bin);
+    command.env("PATH", std::env::join_paths(folders).map_err(io::Error::other)?);
+    command.env("CAUSET_RECORDER_OPTION", option);
+    Ok(())
+}
+
 impl Drop for Recorder {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.folder);
@@ -153,7 +231,17 @@ fn served_traces(store: &Path, context: &Context) -> io::Result<BTreeSet<String>
     folded.map(|(ids, _)| ids).map_err(io::Error::other)
 }
 
-/// Any level of an export request in JSON, from the request down to a link.
+fn has_tests_or_statements(store: &Path, context: &Context) -> io::Result<bool> {
+    let inputs = Inputs::new(&[store.display().to_string()]);
+    let folded = pipeline::fold_traces(&inputs, context, bool::default, |has_them, spans| {
+        let databases = crate::calls::Databases::new(spans);
+        *has_them |= spans.key(TestRuns::NAME_KEY).is_some() || spans.iter().any(|span| databases.runs_statement(span));
+        Ok(())
+    });
+    folded.map(|(has_them, _)| has_them).map_err(io::Error::other)
+}
+
+/// Any level of an export request in JSON, from the request down to a link or an attribute.
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 struct Level {
@@ -161,6 +249,14 @@ struct Level {
     spans: Vec<Level>,
     trace_id: String,
     links: Vec<Level>,
+    attributes: Vec<Level>,
+    key: String,
+}
+
+impl Level {
+    fn has(&self, key: &str) -> bool {
+        self.attributes.iter().any(|attribute| attribute.key == key)
+    }
 }
 
 fn spans_of(line: &[u8]) -> Vec<Level> {

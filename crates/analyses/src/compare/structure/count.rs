@@ -1,7 +1,7 @@
 //! Counts the calls of each visit. Names are numbers until all visits are counted.
 
 use super::by_test::{TestNames, TestRuns};
-use super::names::{Name, Names, incomplete_traces, is_served};
+use super::names::{Name, Names, Spelling, incomplete_traces, is_served};
 use super::{Handler, Structure, Target};
 use crate::calls::waiting::{is_leaked, precedes};
 use crate::calls::{Classes, Failures, Family};
@@ -40,6 +40,10 @@ struct Numbering<'a> {
 
 impl Numbering<'_> {
     fn of_handler(&mut self, visit: StoredSpan<'_>) -> usize {
+        // The visits of one class may have had different paths.
+        if self.names.earlier_route(visit).is_some() {
+            return self.texts.insert_full(self.names.of_handler(visit).text).0;
+        }
         let known = &mut self.handlers[self.classes.of(visit)];
         *known.get_or_insert_with(|| self.texts.insert_full(self.names.of_handler(visit).text).0)
     }
@@ -94,22 +98,26 @@ struct Made<'a> {
 impl Structure {
     /// Counts all traces of a store. O(n log n).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
-        let mut statements = StatementSpans::new(store, family);
-        let mut has_doubles = false;
-        let once = Self::count(store, family, &mut |span| {
-            statements.outer_sibling(span).inspect(|_| has_doubles = true).is_some()
-        });
-        Self { doubled: has_doubles.then(|| Self::count(store, family, &mut |_| false).handlers), ..once }
+        Self::spelled(store, family, Spelling::Present)
     }
 
-    fn count(store: &SpanStore, family: &Family, is_double: &mut IsDouble<'_>) -> Self {
+    pub(super) fn spelled(store: &SpanStore, family: &Family, spelling: Spelling) -> Self {
+        let mut statements = StatementSpans::new(store, family);
+        let mut has_doubles = false;
+        let once = Self::count(store, family, spelling, &mut |span| {
+            statements.outer_sibling(span).inspect(|_| has_doubles = true).is_some()
+        });
+        Self { doubled: has_doubles.then(|| Self::count(store, family, spelling, &mut |_| false).handlers), ..once }
+    }
+
+    fn count(store: &SpanStore, family: &Family, spelling: Spelling, is_double: &mut IsDouble<'_>) -> Self {
         let calls = family.reduced(store);
         let failures = Failures::new(store);
         let clocks = Resolutions::new(store);
         let classes = family.table(store).classes();
         let has_succeeded = classes.decide(store, |span| !calls.has_failed(span) && !failures.is_client_error(span));
         let mut numbering = Numbering {
-            names: Names::new(store, family),
+            names: Names::new(store, family, spelling),
             classes,
             texts: IndexSet::default(),
             handlers: vec![None; classes.count()],

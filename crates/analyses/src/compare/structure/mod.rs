@@ -7,12 +7,16 @@
 mod by_test;
 mod changes;
 mod count;
+mod earlier;
+mod merged;
 mod names;
 mod snapshot;
 mod text;
 
 pub use by_test::{TestComparison, TestRuns};
 pub use changes::STRUCTURE_CHANGE;
+pub use earlier::{HandlerRun, newly_visible};
+pub use merged::{Conflicts, MergedFile};
 pub use snapshot::{HandlerDiff, StructureSnapshot};
 pub use text::StructureFile;
 

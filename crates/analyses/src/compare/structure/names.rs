@@ -1,10 +1,14 @@
 //! Names of handlers and calls that stay the same from run to run: they have no ids, ports or values.
 
+use super::earlier::EARLIER_ROUTE;
 use super::{Access, Target};
 use crate::calls::{Databases, Family};
 use crate::statements::{shape, summary};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name};
+use causet_traces::transactions::AttributeNames;
 use foldhash::HashMap;
+use std::borrow::Cow;
 use std::rc::Rc;
 
 /// Libraries wrap each other's client spans, but not deeper than this.
@@ -34,7 +38,17 @@ struct Key {
     work: usize,
 }
 
+/// How routes are named.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Spelling {
+    Present,
+    /// As in release 0.1.4, which knew fewer routers, and masked parts of regular expressions.
+    Earlier,
+}
+
 pub(super) struct Names<'a> {
+    spelling: Spelling,
+    earlier_route: AttributeNames,
     store: &'a SpanStore,
     family: &'a Family,
     databases: Databases,
@@ -42,8 +56,9 @@ pub(super) struct Names<'a> {
 }
 
 impl<'a> Names<'a> {
-    pub(super) fn new(store: &'a SpanStore, family: &'a Family) -> Self {
-        Self { store, family, databases: Databases::new(store), known: HashMap::default() }
+    pub(super) fn new(store: &'a SpanStore, family: &'a Family, spelling: Spelling) -> Self {
+        let earlier_route = AttributeNames::new(store, &[EARLIER_ROUTE]);
+        Self { spelling, earlier_route, store, family, databases: Databases::new(store), known: HashMap::default() }
     }
 
     /// Whether a span is the caller's end of a call.
@@ -56,7 +71,15 @@ impl<'a> Names<'a> {
     }
 
     pub(super) fn of_handler(&mut self, visit: StoredSpan<'_>) -> Name {
-        self.name(Role::Handler, visit.service(), visit)
+        let name = self.name(Role::Handler, visit.service(), visit);
+        let Some(route) = self.earlier_route(visit) else { return name };
+
+        let method = visit.name_text().split(' ').next().unwrap_or_default();
+        Name { text: one_line(&format!("{} {method} {}", visit.service_text(), without_ids(&route))).into(), ..name }
+    }
+
+    pub(super) fn earlier_route<'s>(&self, visit: StoredSpan<'s>) -> Option<Cow<'s, str>> {
+        self.earlier_route.text(visit).filter(|_| self.spelling == Spelling::Earlier)
     }
 
     /// A call has the name of the handler that answered it, if one did.
@@ -101,12 +124,21 @@ impl<'a> Names<'a> {
                 }
                 _ => label.map(str::to_owned),
             };
-            let operation = without_ids(operation.as_deref().unwrap_or(span.name_text()));
+            let operation = operation.as_deref().unwrap_or(span.name_text());
+            let is_pattern = role == Role::Handler
+                && self.spelling == Spelling::Present
+                && operation.split(' ').any(is_route_pattern);
+            let operation =
+                if is_pattern { masked_name(operation) } else { strictly_masked_name(&without_ids(operation)) };
 
             let party = self.store.text(party);
             let party = if role == Role::Handler { party.to_owned() } else { host_name(party) };
             let target = Target { is_unanswered: role == Role::Request, access: access(&operation) };
-            Name { text: one_line(&format!("{party} {operation}")).into(), target, unanswered: None }
+            Name {
+                text: without_separators(&format!("{} {operation}", masked_name(&party))).into(),
+                target,
+                unanswered: None,
+            }
         });
         name.clone()
     }
@@ -170,7 +202,10 @@ fn host_name(address: &str) -> String {
 
 /// Without the private parts of URLs, and without what has a meaning in a snapshot: line ends, and the separators of names.
 pub(super) fn one_line(name: &str) -> String {
-    let name = causet_traces::private::masked_name(name);
+    without_separators(&strictly_masked_name(name))
+}
+
+fn without_separators(name: &str) -> String {
     let words = name.split(|letter: char| letter.is_whitespace() || letter.is_control());
     let words: Vec<&str> = words.filter(|word| !["", "->", "&", "|"].contains(word)).collect();
     if words.is_empty() { "{unnamed}".to_owned() } else { words.join(" ") }

@@ -38,7 +38,7 @@ pub(super) enum Presence {
 
 /// How far a run deviates from a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Deviation {
+pub(super) enum Deviation {
     None,
     /// In too few visits to tell it from what varies between runs.
     Slight,
@@ -184,7 +184,7 @@ impl StructureSnapshot {
     }
 }
 
-fn deviation(known: &BTreeSet<Fact>, handler: &Handler) -> Deviation {
+pub(super) fn deviation(known: &BTreeSet<Fact>, handler: &Handler) -> Deviation {
     revised(&respelled(known, handler), handler).1
 }
 

@@ -2,21 +2,21 @@
 
 use super::SnapshotError;
 use super::by_test::TestRuns;
+use super::merged::Conflicts;
 use super::snapshot::{Fact, Presence, StructureSnapshot};
 use causet_traces::private::masked_name;
 use std::collections::BTreeSet;
 use std::fmt;
-use std::str::FromStr;
 
 const COMMENT: &str =
     "# The calls of each handler. `causet gate` checks them, and `causet baseline structure` accepts changes.";
 const VERSION: &str = "version 1";
 
-/// What the file has. It stays in the version in which it was first written.
+/// What the file has. A file of version 1 keeps that version.
 pub enum StructureFile {
     /// Version 1.
     ByHandler(StructureSnapshot),
-    /// Version 2.
+    /// Versions 2 and 3.
     ByTest(TestRuns),
 }
 
@@ -63,21 +63,19 @@ impl fmt::Display for Fact {
     }
 }
 
-impl FromStr for StructureFile {
-    type Err = SnapshotError;
-
-    fn from_str(text: &str) -> Result<Self, SnapshotError> {
-        let lines = text
-            .trim_start_matches('\u{feff}')
-            .lines()
-            .map(|line| masked_name(&Vec::from_iter(line.split_whitespace()).join(" ")));
+impl StructureFile {
+    pub(super) fn parse<'a>(
+        lines: impl Iterator<Item = &'a str>,
+        conflicts: &mut Conflicts,
+    ) -> Result<Self, SnapshotError> {
+        let lines = lines.map(|line| masked_name(&Vec::from_iter(line.split_whitespace()).join(" ")));
         let mut lines = lines.zip(1..).filter(|(text, _)| !text.is_empty() && !text.starts_with('#'));
         let (first, line) = lines.next().unwrap_or((String::new(), 1));
-        if first == TestRuns::VERSION {
-            return TestRuns::parse(lines).map(Self::ByTest);
+        if TestRuns::VERSIONS.contains(&&*first) {
+            return TestRuns::parse(lines, conflicts).map(Self::ByTest);
         }
         if first != VERSION {
-            return Err(SnapshotError { line, expected: "`version 1` or `version 2`" });
+            return Err(SnapshotError { line, expected: "`version 1`, `version 2` or `version 3`" });
         }
 
         let mut snapshot = StructureSnapshot::default();

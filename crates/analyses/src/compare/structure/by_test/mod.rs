@@ -8,19 +8,30 @@
 //!          a condition is gone                      a statement is repeated more often
 //! ```
 //!
-//! `record` turns spans into visits, `pairing` finds the earlier visit of each, `rules` say what has become worse, and `causes`
-//! makes one change of all that have the same reason. `text` has the syntax of the committed file.
+//! `record` and `describe` turn spans into visits, each with a `behavior`. `routes` and `pairing` find the earlier visit of each,
+//! and `lineage` the earlier form of each statement. `rules`, `conditions` and `guards` say what has become worse, and `causes`
+//! makes one change of all that have the same reason. `text` and `clauses` have the syntax of the committed file.
 
+mod behavior;
 mod causes;
+mod clauses;
+mod conditions;
+mod describe;
+mod errors;
+mod guards;
+mod lineage;
 mod pairing;
 mod record;
+mod routes;
 mod rules;
 mod text;
 
 pub use pairing::TestComparison;
 pub(super) use record::TestNames;
 
+use super::Conflicts;
 use crate::outcome::SpanRef;
+use behavior::{Behavior, Statement};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -31,6 +42,11 @@ pub struct TestRuns {
     tests: BTreeMap<String, TestRun>,
     /// The visits that belong to no test.
     unnamed: u64,
+    has_unnamed_sql: bool,
+    /// The SQL drivers that requests have used, and that the recorder does not see.
+    unrecorded_drivers: BTreeSet<String>,
+    /// The requests, statements and locks that were omitted, because the file has their tests in version 2.
+    newly_visible: BTreeSet<String>,
 }
 
 /// By handler: the visits of one test, in their order.
@@ -47,84 +63,45 @@ struct Visit {
     codes: BTreeMap<Arc<Statement>, String>,
     /// Whether its trace lacks a span, so that statements may be missing.
     is_incomplete: bool,
-}
-
-/// What is compared of a visit.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Behavior {
-    /// Without HTTP, 200 or 500.
-    status: u16,
-    /// Sorted. Texts that differ only in what is not compared have an entry each, since one does not repeat the other.
-    calls: Vec<Repeats>,
-    /// The names of the writes and locking reads of each transaction that has several statements.
-    transactions: BTreeSet<BTreeSet<String>>,
-}
-
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Repeats {
-    statement: Arc<Statement>,
-    times: u64,
-}
-
-/// A statement without its values. Other calls have only a name.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Statement {
-    /// `SELECT loans`.
-    name: String,
-    /// Each names its table, unless it is that of the statement's name.
-    filters: BTreeSet<String>,
-    /// The columns that an update sets.
-    sets: BTreeSet<String>,
-    extent: Extent,
-    /// Whether an update computes a value from the stored one, so that it needs no lock.
-    is_atomic: bool,
-    locks: bool,
-    /// If it can't be parsed, a fingerprint of its text.
-    unparsed: Option<String>,
-}
-
-/// How much of its row an update writes.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Extent {
-    /// The request has not read the row by the names of its columns.
-    #[default]
-    Unknown,
-    Part,
-    Whole,
-}
-
-impl Statement {
-    fn verb(&self) -> &str {
-        self.name.split(' ').next().unwrap_or_default()
-    }
-
-    fn table(&self) -> &str {
-        self.name.split_once(' ').map_or("", |(_, table)| table)
-    }
-
-    fn is_write(&self) -> bool {
-        matches!(self.verb(), "INSERT" | "UPDATE" | "DELETE")
-    }
-}
-
-impl Behavior {
-    fn statements(&self) -> impl Iterator<Item = &Statement> + Clone {
-        self.calls.iter().map(|call| &*call.statement)
-    }
-
-    fn times(&self, is_counted: impl Fn(&Statement) -> bool) -> u64 {
-        self.calls.iter().filter(|call| is_counted(&call.statement)).map(|call| call.times).sum()
-    }
-
-    fn writes(&self) -> bool {
-        self.statements().any(Statement::is_write)
-    }
+    has_unrecorded_driver: bool,
+    /// The positions in their store of the spans with the errors that the behavior shows.
+    failed_spans: Vec<usize>,
 }
 
 impl TestRuns {
     /// The number of tests.
     pub fn tests(&self) -> usize {
         self.tests.len()
+    }
+
+    /// Whether it has a test.
+    pub fn has_test(&self, name: &str) -> bool {
+        self.tests.contains_key(name)
+    }
+
+    /// The number of tests of which it has only what version 2 of the file can hold.
+    pub fn tests_of_version_2(&self) -> usize {
+        self.tests.values().filter(|run| is_of_version_2(run)).count()
+    }
+
+    /// Whether a request of a test has SQL.
+    pub fn has_sql(&self) -> bool {
+        self.tests.values().flat_map(BTreeMap::values).flatten().any(|visit| visit.behavior.has_sql())
+    }
+
+    /// Whether a request outside of tests has SQL.
+    pub fn has_unnamed_sql(&self) -> bool {
+        self.has_unnamed_sql
+    }
+
+    /// The SQL drivers that requests have used, and that the recorder does not see.
+    pub fn unrecorded_drivers(&self) -> &BTreeSet<String> {
+        &self.unrecorded_drivers
+    }
+
+    /// What [`Self::read_run`] has omitted.
+    pub fn newly_visible(&self) -> &BTreeSet<String> {
+        &self.newly_visible
     }
 
     /// The first test with a trace that lacks a span.
@@ -135,6 +112,9 @@ impl TestRuns {
     /// Adds other traces.
     pub fn merge(&mut self, other: Self) {
         self.unnamed += other.unnamed;
+        self.has_unnamed_sql |= other.has_unnamed_sql;
+        self.unrecorded_drivers.extend(other.unrecorded_drivers);
+        self.newly_visible.extend(other.newly_visible);
         for (test, theirs) in other.tests {
             let ours = self.tests.entry(test).or_default();
             for (handler, mut visits) in theirs {
@@ -143,6 +123,11 @@ impl TestRuns {
                 all.order_by_key(|visit| visit.start);
             }
         }
+    }
+
+    /// Adds the other side of a merge conflict.
+    pub(super) fn unite(&mut self, theirs: Self, conflicts: &mut Conflicts) {
+        conflicts.unite(&mut self.tests, theirs.tests, |one, other| account(one).eq(account(other)));
     }
 
     /// Takes the tests of a run in place of these. Those that have not run stay, unless they are pruned.
@@ -156,4 +141,13 @@ impl TestRuns {
 
 fn is_incomplete(run: &TestRun) -> bool {
     run.values().flatten().any(|visit| visit.is_incomplete)
+}
+
+fn is_of_version_2(run: &TestRun) -> bool {
+    run.values().flatten().next().is_some_and(|visit| visit.behavior.version_2.is_some())
+}
+
+/// What the file has of a test.
+fn account(run: &TestRun) -> impl Iterator<Item = (&String, &Behavior)> {
+    run.iter().flat_map(|(handler, visits)| visits.iter().map(move |visit| (handler, &visit.behavior)))
 }

@@ -1,19 +1,17 @@
 //! Turns spans into the visits of tests. Statements outside of a request, such as those of fixtures, are passed over.
 
-use super::{Behavior, Extent, Repeats, Statement, TestRuns, Visit};
+use super::behavior::{Query, Statement, Step, Steps};
+use super::describe::{Describer, Version, shared_transactions, tally, word};
+use super::{TestRuns, Visit, is_of_version_2};
 use crate::calls::{Databases, Failures, Family};
 use crate::causal::span_ref;
-use crate::compare::structure::Visits;
-use crate::compare::structure::names::{Names, incomplete_traces, is_served, one_line, without_ids};
+use crate::compare::structure::earlier::{IN_TEST_TRANSACTION, newly_visible};
+use crate::compare::structure::names::{Names, Spelling, incomplete_traces, is_served, one_line};
 use crate::outcome::fingerprint;
-use crate::statements::{SqlVerb, StatementStep, Template, summary};
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{SpanKind, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
-use causet_traces::private::masked_name;
-use causet_traces::transactions::{
-    AttributeNames, CodePlaces, DatabaseWork, RequestSpans, TransactionReader, requests_of,
-};
-use foldhash::HashMap;
+use causet_traces::private::strictly_masked_name;
+use causet_traces::transactions::{AttributeNames, CodePlaces, RequestSpans, TransactionReader, requests_of};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -45,19 +43,21 @@ impl<'a> TestNames<'a> {
         let name = self.attribute.text((*self.naming.get(span.index())?)?)?;
 
         // The cases of one test may differ only in what is masked.
-        let is_masked = masked_name(&name) != name;
+        let is_masked = strictly_masked_name(&name) != name;
         Some(if is_masked { format!("{} ({:.6})", one_line(&name), fingerprint(&[&name])) } else { one_line(&name) })
     }
 }
 
 struct Recorder<'a> {
+    family: &'a Family,
     transactions: TransactionReader<'a>,
+    describer: Describer,
     names: Names<'a>,
+    earlier_names: Names<'a>,
+    in_test_transaction: AttributeNames,
     places: CodePlaces,
     failures: Failures,
     databases: Databases,
-    /// The reader keeps its templates, so their addresses stay unique.
-    described: HashMap<*const Template, Option<Arc<Statement>>>,
 }
 
 impl TestRuns {
@@ -66,28 +66,50 @@ impl TestRuns {
 
     /// The visits in all traces of a store.
     pub fn new(store: &SpanStore, family: &Family) -> Self {
+        Self::default().read_run(store, family)
+    }
+
+    /// The visits in all traces of a store, each test in the version in which this file has it.
+    pub fn read_run(&self, store: &SpanStore, family: &Family) -> Self {
         let tests = TestNames::new(store, family);
         let is_incomplete = incomplete_traces(store, family);
-        let mut recorder = Recorder {
-            transactions: TransactionReader::new(store, family),
-            names: Names::new(store, family),
-            places: CodePlaces::new(store),
-            failures: Failures::new(store),
-            databases: Databases::new(store),
-            described: HashMap::default(),
-        };
+        let is_newly_visible = newly_visible(store, family);
+        let unrecorded_drivers = AttributeNames::new(store, &["causet.unrecorded_drivers"]);
+        let mut recorder = Recorder::new(store, family);
 
         let mut runs = Self::default();
         let traces = family.by_trace().iter().map(|trace| trace.iter().map(|&span| store.span(span as usize)));
-        for request in traces.flat_map(|spans| requests_of(spans, family)) {
+        for mut request in traces.flat_map(|spans| requests_of(spans, family)) {
             let Some(head) = request.head.filter(|head| is_served(*head)) else { continue };
+            let drivers = unrecorded_drivers.text(head);
+            runs.unrecorded_drivers.extend(drivers.iter().flat_map(|names| names.split(',')).map(one_line));
+
+            let mut visit = recorder.visit(head, &request, Version::Three);
+            let mut handler = recorder.names.of_handler(head).text.to_string();
             let Some(test) = tests.of(head) else {
                 runs.unnamed += 1;
+                runs.has_unnamed_sql |= visit.behavior.has_sql();
                 continue;
             };
 
-            let visit = Visit { is_incomplete: is_incomplete[head.trace()], ..recorder.visit(head, &request) };
-            let handler = recorder.names.of_handler(head).text.to_string();
+            if self.tests.get(&test).is_some_and(is_of_version_2) {
+                let earlier_handler = recorder.earlier_names.of_handler(head).text.to_string();
+                if is_newly_visible[head.index()] || earlier_handler != handler {
+                    runs.newly_visible.insert(handler);
+                }
+                if is_newly_visible[head.index()] {
+                    continue;
+                }
+
+                request.spans.retain(|span| !is_newly_visible[span.index()]);
+                let earlier_visit = recorder.visit(head, &request, Version::Two);
+                runs.newly_visible.extend(&contents(&visit) - &contents(&earlier_visit));
+                visit = earlier_visit;
+                handler = earlier_handler;
+            }
+
+            visit.is_incomplete = is_incomplete[head.trace()];
+            visit.has_unrecorded_driver = drivers.is_some();
             runs.tests.entry(test).or_default().entry(handler).or_default().push(visit);
         }
 
@@ -99,127 +121,78 @@ impl TestRuns {
     }
 }
 
-impl Recorder<'_> {
-    fn visit(&mut self, head: StoredSpan<'_>, request: &RequestSpans<'_>) -> Visit {
+/// The names of its statements and locks.
+fn contents(visit: &Visit) -> BTreeSet<String> {
+    let locks = visit.behavior.steps().filter(|step| step.guard.lock.is_some());
+    let locks = locks.map(|step| format!("the lock of {}", step.statement().name));
+    visit.behavior.statements().map(|statement| statement.name.clone()).chain(locks).collect()
+}
+
+impl<'a> Recorder<'a> {
+    fn new(store: &'a SpanStore, family: &'a Family) -> Self {
+        Self {
+            family,
+            transactions: TransactionReader::new(store, family),
+            describer: Describer::new(store),
+            names: Names::new(store, family, Spelling::Present),
+            earlier_names: Names::new(store, family, Spelling::Earlier),
+            in_test_transaction: AttributeNames::new(store, &[IN_TEST_TRANSACTION]),
+            places: CodePlaces::new(store),
+            failures: Failures::new(store),
+            databases: Databases::new(store),
+        }
+    }
+
+    fn visit(&mut self, head: StoredSpan<'_>, request: &RequestSpans<'_>, version: Version) -> Visit {
         let work = self.transactions.read(request);
-        let mut calls = Vec::new();
+        let described = self.describer.describe(&work, &mut self.transactions.statements, version);
+
         let mut codes = BTreeMap::new();
-
-        let mut by_text: BTreeMap<&str, Vec<_>> = BTreeMap::new();
-        for layers in &work.statements {
-            by_text.entry(&layers.statement.template.shape).or_default().push(layers);
-        }
-        let mut repeats: Vec<_> = by_text.into_values().collect();
-        repeats.order_by_key(Vec::len);
-        for repeated in repeats {
+        for positions in &described.texts {
             // Of a loop after a single statement, the middle one is in the loop.
-            let layers = repeated[repeated.len() / 2];
-            let Some(mut statement) = self.describe(&layers.statement.template) else { continue };
-            if !statement.sets.is_empty() {
-                statement = Arc::new(Statement { extent: extent(&statement, &work), ..(*statement).clone() });
-            }
-            codes.extend(self.places.first(layers.spans.iter().copied()).map(|code| (Arc::clone(&statement), code)));
-            calls.push(Repeats { statement, times: repeated.len() as u64 });
+            let middle = positions[positions.len() / 2];
+            let code = self.places.first(work.statements[middle].spans.iter().copied());
+            codes.extend(code.map(|code| (Arc::clone(&described.steps[&middle].query.statement), code)));
         }
-
-        let mut other_calls: BTreeMap<String, u64> = BTreeMap::new();
-        for &span in &request.spans {
-            if self.names.is_call(span) && !self.databases.is_named_by(span) {
-                *other_calls.entry(word(&self.names.of_call(span).text)).or_default() += 1;
-            }
-        }
-        for (name, times) in other_calls {
-            calls.push(Repeats { statement: Arc::new(Statement { name, ..Statement::default() }), times });
-        }
-        calls.order_by_key(Repeats::clone);
 
         let code = self.failures.http_codes(head).find_map(|code| code.try_into().ok());
         let status = code.unwrap_or(if head.has_failed() { 500 } else { 200 });
+        let other_calls = self.other_calls(request, version);
+        let behavior = match version {
+            Version::Three => described.behavior(status, &work, other_calls),
+            Version::Two if self.in_test_transaction.value(head).is_some() && described.steps.len() > 1 => {
+                described.behavior_of_version_2(status, &[(0..work.statements.len()).collect()], other_calls)
+            }
+            Version::Two => described.behavior_of_version_2(status, &shared_transactions(&work), other_calls),
+        };
+
         Visit {
-            behavior: Behavior { status, calls, transactions: self.transactions_of(&work) },
+            behavior,
             start: head.start(),
             span: span_ref(head.store(), head.index()),
             code: self.places.first([head].into_iter()),
             codes,
-            is_incomplete: false,
+            failed_spans: self.failed_spans(head, request, status),
+            ..Visit::default()
         }
     }
 
-    /// A transaction of one statement does what that statement would do alone.
-    fn transactions_of(&mut self, work: &DatabaseWork<'_>) -> BTreeSet<BTreeSet<String>> {
-        let mut members: BTreeMap<u32, BTreeSet<usize>> = BTreeMap::new();
-        for access in work.accesses.iter().filter(|access| access.is_in_transaction) {
-            members.entry(access.transaction).or_default().insert(access.statement);
-        }
-
-        let mut transactions = BTreeSet::new();
-        for positions in members.values().filter(|positions| positions.len() > 1) {
-            let statements = positions.iter().filter_map(|at| self.describe(&work.statements[*at].statement.template));
-            let protected = statements.filter(|statement| statement.is_write() || statement.locks);
-            transactions.insert(protected.map(|statement| statement.name.clone()).collect());
-        }
-        transactions.remove(&BTreeSet::new());
-        transactions
+    fn other_calls(&mut self, request: &RequestSpans<'_>, version: Version) -> Steps {
+        let names = if version == Version::Two { &mut self.earlier_names } else { &mut self.names };
+        tally(request.spans.iter().filter_map(|&span| {
+            (names.is_call(span) && !self.databases.is_named_by(span)).then(|| {
+                let statement = Arc::new(Statement { name: word(&names.of_call(span).text), ..Statement::default() });
+                let fails = span.has_failed() && version == Version::Three;
+                Step { query: Query { statement, ..Query::default() }, fails, ..Step::default() }
+            })
+        }))
     }
 
-    fn describe(&mut self, template: &Arc<Template>) -> Option<Arc<Statement>> {
-        self.described.entry(Arc::as_ptr(template)).or_insert_with(|| described(template).map(Arc::new)).clone()
+    /// A 5xx is also an error of the test's own client.
+    fn failed_spans(&self, head: StoredSpan<'_>, request: &RequestSpans<'_>, status: u16) -> Vec<usize> {
+        let client = self.family.parent(head.index()).map(|parent| head.store().span(parent));
+        let client = client.filter(|client| client.kind() == SpanKind::Client && status >= 500);
+        let own = request.spans.iter().copied().filter(|span| status >= 500 || self.names.is_call(*span));
+        own.chain(client).filter(|span| span.has_failed()).map(|span| span.index()).collect()
     }
-}
-
-/// `None` if it only controls the transaction or the session.
-fn described(template: &Template) -> Option<Statement> {
-    let takes_lock =
-        template.steps.iter().any(|step| matches!(step, StatementStep::Lock { .. } | StatementStep::Watch));
-    let locks = takes_lock || template.table_uses().any(|used| used.locks);
-    let by_tokens = word(&summary(&template.shape, "").unwrap_or_default());
-    if template.is_unreadable() || template.is_key_value {
-        let unparsed = (!template.is_key_value).then(|| fingerprint(&[&template.shape]));
-        return Some(Statement { name: by_tokens, locks, unparsed, ..Statement::default() });
-    }
-
-    // The tokens name the first table of the outermost query, unless that is a common table expression.
-    let named = by_tokens.rsplit([' ', '.']).next().unwrap_or_default().to_lowercase();
-    let Some(main) = template.table_uses().min_by_key(|used| (used.verb == SqlVerb::Select, used.table != named))
-    else {
-        return takes_lock.then(|| Statement { name: "LOCK".to_owned(), locks, ..Statement::default() });
-    };
-
-    let mut filters = BTreeSet::new();
-    for used in template.table_uses() {
-        let table = if used.table == main.table { String::new() } else { format!("{}.", used.table) };
-        filters.extend(used.filters.iter().map(|filter| word(&format!("{table}{filter}"))));
-    }
-    let assignments = main.assignments.iter().filter(|_| main.verb == SqlVerb::Update);
-    Some(Statement {
-        name: format!("{} {}", main.verb.keyword(), word(&without_ids(&main.table))),
-        filters,
-        is_atomic: assignments.clone().any(|assignment| assignment.value.is_relative()),
-        sets: assignments.map(|assignment| word(&assignment.column)).collect(),
-        locks,
-        ..Statement::default()
-    })
-}
-
-/// Compares an update with the widest read of its table. An ORM omits a few columns, such as generated ones.
-fn extent(update: &Statement, work: &DatabaseWork<'_>) -> Extent {
-    let reads = work.accesses.iter().filter(|access| access.used.table == update.table());
-    let loads = reads.map(|read| &read.used.projected.names).filter(|columns| update.sets.is_subset(columns));
-    let Some(loaded) =
-        loads.filter(|columns| !columns.is_disjoint(&update.filters)).max_by_key(|columns| columns.len())
-    else {
-        return Extent::Unknown;
-    };
-
-    let written = loaded.iter().filter(|column| update.sets.contains(*column) || update.filters.contains(*column));
-    if (Visits { some: written.count() as u64, all: loaded.len() as u64 }).is_usual() {
-        Extent::Whole
-    } else {
-        Extent::Part
-    }
-}
-
-/// A name without the separators of the file.
-fn word(name: &str) -> String {
-    one_line(&name.replace([';', ','], " "))
 }

@@ -1,6 +1,7 @@
 //! How a visit differs from the same visit of an earlier run, and which of that is for the worse.
 
-use super::{Behavior, Extent, Statement};
+use super::behavior::{Behavior, Extent, Statement, Step};
+use super::lineage::Lineages;
 use crate::outcome::TestChangeKind;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,36 +20,73 @@ pub(super) struct Difference<'a> {
 }
 
 impl<'a> Difference<'a> {
-    fn new(kind: TestChangeKind, text: String, statement: Option<&'a Statement>) -> Self {
+    pub(super) fn new(kind: TestChangeKind, text: String, statement: Option<&'a Statement>) -> Self {
         Self { kind, subject: text.clone(), text, statement, rise: 0 }
     }
+
+    /// A guess may withhold the pass, but violates nothing.
+    pub(super) fn doubtful_if(self, is_guess: bool) -> Self {
+        if is_guess && self.kind != TestChangeKind::Other {
+            Self { kind: TestChangeKind::NotUnderstood, ..self }
+        } else {
+            self
+        }
+    }
 }
+
+/// The statements that may fill a cache in whichever test comes first, each with the repetitions that this explains.
+pub(super) type CacheFills<'a> = BTreeMap<&'a Statement, u64>;
 
 /// The same visit in two runs.
 pub(super) struct Pair<'a> {
     pub before: &'a Behavior,
     pub now: &'a Behavior,
     pub is_get: bool,
-    /// The statements that may fill a cache in whichever test comes first, each with the repetitions that this explains.
-    pub cache_fills: &'a BTreeMap<&'a Statement, u64>,
+    pub cache_fills: &'a CacheFills<'a>,
 }
 
 impl<'a> Pair<'a> {
     /// The differences for the worse. Without any, the others.
     pub(super) fn differences(&self) -> Vec<Difference<'a>> {
-        let mut found: Vec<_> = self.now.statements().filter_map(|statement| self.weakened(statement)).collect();
+        let mut found = self.lost_protections();
+        found.extend(self.now.statements().filter_map(|statement| self.weakened(statement)));
 
         // The lost condition is why the request is no longer refused.
         if found.iter().all(|difference| difference.kind != TestChangeKind::LostCondition) {
             found.extend(self.lost_refusal());
         }
-        if !self.has_become_atomic() {
-            found.extend(self.lost_locks());
-            found.extend(self.lost_transactions());
-        }
         found.extend(self.repetitions());
 
         if found.is_empty() { self.others() } else { found }
+    }
+
+    /// The conditions, locks and transactions that are lost.
+    pub(super) fn lost_protections(&self) -> Vec<Difference<'a>> {
+        let lineages = Lineages::new(self.before, self.now);
+        let mut found = lineages.lost_conditions(self.cache_fills);
+        found.extend(lineages.lost_guards());
+        if found.is_empty() && self.before.version_2.is_some() {
+            found.extend(self.before.steps().find_map(|step| self.may_be_doubled(step)));
+        }
+        found
+    }
+
+    /// In version 2, a merge that has kept both forms of a line leaves no sign, and the stricter one seems to be gone.
+    fn may_be_doubled(&self, old: &Step) -> Option<Difference<'a>> {
+        let strict = old.statement();
+        let is_kept = self.now.steps().any(|step| {
+            let Statement { name, filters, .. } = step.statement();
+            *name == strict.name && filters.is_superset(&strict.filters) && step.guard.lock >= old.guard.lock
+        });
+        let has_moved = self.cache_fills.contains_key(strict) && old.guard.lock.is_none();
+        let lax = self
+            .now
+            .statements()
+            .find(|lax| lax.name == strict.name && lax.filters.is_subset(&strict.filters) && self.rise(lax) <= 0);
+
+        let text = format!("no longer runs the stricter of two {}, which may be left from a merge", strict.name);
+        lax.filter(|_| !is_kept && !has_moved)
+            .map(|lax| Difference::new(TestChangeKind::NotUnderstood, text, Some(lax)))
     }
 
     /// How many times more a statement runs now.
@@ -65,7 +103,7 @@ impl<'a> Pair<'a> {
             .filter(move |old| is_new && old.name.eq_ignore_ascii_case(&new.name) && self.rise(old) < 0)
     }
 
-    /// What a statement lacks of the one that it replaces.
+    /// Whether a statement writes more than the one that it replaces, or can't be compared with it.
     fn weakened(&self, new: &'a Statement) -> Option<Difference<'a>> {
         let replaced = self.replaced_by(new);
         let difference = |kind, text| Some(Difference::new(kind, text, Some(new)));
@@ -76,24 +114,9 @@ impl<'a> Pair<'a> {
             );
         }
 
-        // A loop that has become one statement needs no key. Other conditions in place of the old ones may be as strict.
-        let stricter = replaced.clone().filter(|old| {
-            new.filters.is_subset(&old.filters) && self.rise(new) >= -self.rise(old) && !self.keeps_filters_of(old)
-        });
-        if let Some(old) = stricter.min_by_key(|old| old.filters.len()) {
-            let lost = list(old.filters.difference(&new.filters));
-            return difference(TestChangeKind::LostCondition, format!("no longer filters {} by {lost}", new.table()));
-        }
-
         let old = replaced.max_by_key(|old| old.sets.len()).filter(|old| has_become_whole(old, new))?;
         let text = format!("writes all {} columns of {}, before only {}", new.sets.len(), new.table(), list(&old.sets));
         Some(Difference { subject: new.name.clone(), ..Difference::new(TestChangeKind::WholeRow, text, Some(new)) })
-    }
-
-    fn keeps_filters_of(&self, old: &Statement) -> bool {
-        self.now
-            .statements()
-            .any(|new| new.name == old.name && new.filters.is_superset(&old.filters) && self.rise(new) > 0)
     }
 
     /// A redirect is either: it leads to the login, or follows a successful form.
@@ -109,55 +132,6 @@ impl<'a> Pair<'a> {
         let effect = if has_begun_to_write { "writes and " } else { "" };
         let text = format!("{effect}answers {}, before it refused with {}", now.status, before.status);
         is_lost.then(|| Difference::new(TestChangeKind::LostRefusal, text, None))
-    }
-
-    /// Whether the only write is a new atomic update.
-    fn has_become_atomic(&self) -> bool {
-        self.now.times(Statement::is_write) == 1
-            && self.now.statements().any(|update| update.is_atomic && self.rise(update) > 0)
-    }
-
-    fn lost_locks(&self) -> impl Iterator<Item = Difference<'a>> {
-        let locks_of = |behavior: &'a Behavior| -> BTreeSet<&'a str> {
-            behavior.statements().filter(|statement| statement.locks).map(Statement::table).collect()
-        };
-        let (before, now) = (locks_of(self.before), locks_of(self.now));
-        let has_other_lock = !now.is_subset(&before);
-
-        (&before - &now).into_iter().filter(move |_| !has_other_lock).filter_map(|table| {
-            let on_table = self.now.statements().filter(|statement| statement.table() == table);
-            let reads = on_table.clone().filter(|statement| !statement.is_write());
-            let read = reads.max_by_key(|read| self.rise(read));
-            let write = on_table.clone().chain(self.now.statements()).find(|statement| statement.is_write());
-
-            // Without any read, a write of the table locks the row itself. Without any write, there is nothing to protect.
-            let is_atomic = read.is_none() && on_table.count() > 0;
-            let statement = read.filter(|read| self.rise(read) > 0).or(write).filter(|_| !is_atomic)?;
-            let text = if table.is_empty() {
-                "no longer takes its lock".to_owned()
-            } else {
-                format!("no longer locks {table}")
-            };
-            Some(Difference::new(TestChangeKind::LostLock, text, Some(statement)))
-        })
-    }
-
-    fn lost_transactions(&self) -> impl Iterator<Item = Difference<'a>> {
-        self.before.transactions.iter().filter_map(|members| {
-            let remaining =
-                self.now.statements().filter(|each| (each.is_write() || each.locks) && members.contains(&each.name));
-            let names: BTreeSet<String> = remaining.clone().map(|statement| statement.name.clone()).collect();
-            if self.now.transactions.iter().any(|together| together.is_superset(&names)) {
-                return None;
-            }
-
-            // If statements are gone and one is left, it may be all that is left of the transaction.
-            let has_shrunk = self.now.times(|_| true) < self.before.times(|_| true);
-            let statement = remaining.last().filter(|_| names.len() > 1 || !has_shrunk)?;
-            let article = if names.len() > 1 { "one" } else { "a" };
-            let text = format!("no longer runs {} in {article} transaction", list(&names));
-            Some(Difference::new(TestChangeKind::LostTransaction, text, Some(statement)))
-        })
     }
 
     fn repetitions(&self) -> impl Iterator<Item = Difference<'a>> {
@@ -221,8 +195,8 @@ impl<'a> Pair<'a> {
 
         let changed = before.statements().chain(now.statements()).filter(|statement| self.rise(statement) != 0);
         let names: BTreeSet<&String> = changed.map(|statement| &statement.name).collect();
-        if names.is_empty() && before.transactions != now.transactions {
-            return vec![other("has other transactions".to_owned(), None)];
+        if names.is_empty() && guards(before) != guards(now) {
+            return vec![other("has other transactions, locks or errors".to_owned(), None)];
         }
 
         let differences = names.into_iter().map(|name| {
@@ -237,6 +211,15 @@ impl<'a> Pair<'a> {
         });
         differences.collect()
     }
+}
+
+/// A behavior without the details of its statements.
+fn guards(behavior: &Behavior) -> impl PartialEq {
+    let steps = behavior.executions().map(|execution| {
+        let Step { guard, query, fails, .. } = execution.step;
+        (&query.statement, guard, fails, execution.transaction.map(BTreeMap::len))
+    });
+    (BTreeSet::from_iter(steps), &behavior.version_2)
 }
 
 /// One further column, such as the time of the change, is a change of the feature.
