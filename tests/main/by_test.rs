@@ -59,6 +59,26 @@ const EDITS: &[(&str, &str, &str)] = &[
         "200;DELETE FROM t WHERE id = 1 AND EXISTS (SELECT 1 FROM m WHERE m.t = t.id AND m.u = 1)",
         "200;DELETE FROM t WHERE id = 1 AND EXISTS (SELECT 1 FROM m WHERE m.u = 1)",
     ),
+    (
+        "lost-lock",
+        "200;BEGIN;SELECT b FROM o;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;COMMIT",
+        "200;BEGIN;SELECT o.b, t.a FROM o JOIN t ON t.id = o.t;UPDATE t SET a = 1;COMMIT",
+    ),
+    (
+        "lost-lock",
+        "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;UPDATE u SET b = 1;COMMIT",
+        "200;BEGIN;SELECT a FROM t;UPDATE t SET a = a + 1;UPDATE u SET b = 1;COMMIT",
+    ),
+    (
+        "lost-transaction",
+        "200;BEGIN ISOLATION LEVEL SERIALIZABLE;SELECT b FROM o;UPDATE t SET a = 1 WHERE a < 5;COMMIT",
+        "200;BEGIN;SELECT b FROM o;UPDATE t SET a = a + 1 WHERE a < 5;COMMIT",
+    ),
+    (
+        "lost-condition",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o AND o.org = t.org JOIN p ON p.id = t.p AND p.org = t.org",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o AND o.org = t.org JOIN p ON p.id = t.p",
+    ),
     // Changes that can't be judged.
     ("not-understood", "200;SELECT a FROM t WHERE id = 1", "200;SELECT a FROM t WHERE slug = 1"),
     (
@@ -72,6 +92,16 @@ const EDITS: &[(&str, &str, &str)] = &[
         "200;SELECT t.a FROM t JOIN o ON o.id = t.o WHERE o.id = 1",
     ),
     ("not-understood", "200;CALL list(1, 2)", "200;CALL list(1)"),
+    (
+        "not-understood",
+        "200;SELECT t.a, o.b FROM t JOIN p ON p.id = t.p LEFT JOIN o ON o.t = t.id AND o.org = 1",
+        "200;SELECT t.a, o.b FROM t LEFT JOIN o ON o.t = t.id",
+    ),
+    (
+        "not-understood",
+        "200;DELETE FROM t WHERE id = 1 AND org = 2",
+        "200;UPDATE t SET deleted = true WHERE id = 1 USING TIMEOUT 5",
+    ),
     // Harmless changes that resemble the first ones.
     ("other", "200;SELECT a FROM t WHERE org = 1 OR open", "200;SELECT a FROM t WHERE org = 1"),
     (
