@@ -21,6 +21,8 @@ const MAX_MUTED: usize = 4;
 const MAX_STEPS: u64 = 300_000;
 /// Operations of all changed histories together, so that explaining takes about a second at most.
 const MAX_WORK: usize = 2_000_000;
+/// So many searches that run out of steps use up that work.
+const MAX_EXHAUSTED: usize = 2;
 /// If an object has more operations, only those of the counterexample are used.
 const MAX_OPERATIONS: usize = 20_000;
 /// Properties that are about the end of a history, so that its beginning alone says nothing.
@@ -273,7 +275,13 @@ impl<'a> Probe<'a> {
         match causet_checkers::check(&self.changed(change)?, &self.query).ok()?.verdict {
             Verdict::Holds(_) => Some(true),
             Verdict::Violated(_) => Some(false),
-            Verdict::Unknown(_) => None,
+            Verdict::Unknown(cause) => {
+                // The checker has spent the steps on each related level too, however short the history is.
+                if cause.kind == causet_checkers::verdict::CauseKind::Steps {
+                    self.work.set(self.work.get() + MAX_WORK / MAX_EXHAUSTED);
+                }
+                None
+            }
         }
     }
 
