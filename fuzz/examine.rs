@@ -1,7 +1,7 @@
 //! Checks that must hold for any bytes that a parser reads. Used by the fuzz target and by the test that reads the
 //! corpus.
 
-use causet::compare::structure::StructureFile;
+use causet::compare::structure::MergedFile;
 use causet::formats::export_request::{Signal, Wire, count_items, decode_traces};
 use causet::formats::{Format, Reading, Source, Writes, by_id};
 use causet::pipeline::{Context, Plan, read_bytes};
@@ -29,8 +29,8 @@ pub fn examine(parser: &str, bytes: &[u8]) {
             }
         }
         "structure" => {
-            if let Ok(written) = text().parse::<StructureFile>().map(|file| file.to_string()) {
-                assert_eq!(written.parse::<StructureFile>().map(|file| file.to_string()), Ok(written));
+            if let Ok(written) = text().parse::<MergedFile>().map(|read| read.file.to_string()) {
+                assert_eq!(written.parse::<MergedFile>().map(|read| read.file.to_string()), Ok(written));
             }
         }
         "statement" => statement(&text()),
