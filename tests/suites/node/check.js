@@ -31,10 +31,15 @@ function readRequests(folder) {
   return roots.map((root) => ({ ...root, statements: spans.filter((span) => span.parentSpanId === root.spanId) }));
 }
 
-function gate(command, expectedStatus = 0) {
+/** The packages are installed above the copy. */
+function copyProject() {
   const cwd = fs.mkdtempSync(join(process.env.SCRATCH, "shop-"));
   fs.cpSync(PROJECT, cwd, { recursive: true });
+  return cwd;
+}
 
+function gate(command, expectedStatus = 0) {
+  const cwd = copyProject();
   const result = spawnSync(process.env.CAUSET, ["gate", "--run", "--", ...command], { cwd, encoding: "utf8", timeout: TIMEOUT_MS });
   const output = result.stdout + result.stderr;
   assert.equal(result.status, expectedStatus, output);
@@ -236,7 +241,7 @@ test("jest finds no leak", () => {
 test("coverage is the same as without the recorder", () => {
   const options = ["--test", "--experimental-test-coverage", "test/small.test.js"];
   const table = /start of coverage report.*end of coverage report/s;
-  const alone = spawnSync("node", options, { cwd: PROJECT, encoding: "utf8" });
+  const alone = spawnSync("node", options, { cwd: copyProject(), encoding: "utf8" });
   assert.equal(table.exec(gate(["node", ...options]).output)[0], table.exec(alone.stdout)[0]);
 });
 
