@@ -65,11 +65,14 @@ pub(super) enum Level {
     ReadCommitted,
     #[default]
     Default,
+    /// A read on SQLite, whose transaction keeps other writers away until it has updated the table.
+    UntilUpdate,
     RepeatableRead,
     Serializable,
 }
 
-words!(Level: ReadCommitted = "read-committed", Default = "default", RepeatableRead = "repeatable-read", Serializable = "serializable");
+words!(Level: ReadCommitted = "read-committed", Default = "default", UntilUpdate = "until-update",
+    RepeatableRead = "repeatable-read", Serializable = "serializable");
 
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Query {
@@ -175,6 +178,10 @@ impl Behavior {
 
     /// Version 2 has a line for each text. It does not say when locks are held, so each write is taken to be under all of them.
     pub(super) fn of_version_2(status: u16, mut lines: Vec<(Step, u64)>, transactions: TransactionNames) -> Self {
+        for (step, _) in &mut lines {
+            step.query.details = Arc::default();
+            step.guard.lock = step.guard.lock.map(|_| Strength::Exclusive);
+        }
         let locks =
             lines.iter().filter_map(|(step, _)| Some((step.statement().locked_table().into(), step.guard.lock?)));
         let locks: BTreeMap<String, Strength> = locks.collect();
@@ -182,7 +189,8 @@ impl Behavior {
 
         let steps = lines.into_iter().enumerate().map(|(text, (step, times))| {
             let held = if step.statement().is_write() { locks.clone() } else { BTreeMap::new() };
-            (Step { guard: Guard { held, ..step.guard }, text, ..step }, times)
+            let guard = Guard { held, lock: step.guard.lock, level: Level::Default };
+            (Step { guard, query: step.query, text, fails: false }, times)
         });
         Self { version_2: Some(transactions), ..Self::new(status, steps.collect(), BTreeMap::new()) }
     }

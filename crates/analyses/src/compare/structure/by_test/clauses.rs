@@ -101,6 +101,21 @@ impl<'a> Selection<'a> {
         directed.filter(move |[from, _]| may_be_same(from, column)).map(|[_, to]| to)
     }
 
+    /// Whether a chain of joins makes two columns equal.
+    pub(super) fn equates(&self, one: &TableColumn, other: &TableColumn) -> bool {
+        let mut reached = vec![one];
+        let mut next = vec![one];
+        while let Some(column) = next.pop() {
+            for partner in self.partners(column) {
+                if !reached.contains(&partner) {
+                    reached.push(partner);
+                    next.push(partner);
+                }
+            }
+        }
+        reached.iter().any(|column| may_be_same(column, other))
+    }
+
     pub(super) fn joins_table(&self, table: &str) -> bool {
         self.joins.iter().flatten().any(|column| column.table == table || column.table == TableColumn::ANY)
     }

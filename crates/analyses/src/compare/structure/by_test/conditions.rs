@@ -126,10 +126,14 @@ fn lost_in_part<'a>(pair: &Succession<'a>, old: &Selection<'_>, new: &Selection<
             && !new.implies(clause)
             && clause.iter().all(|predicate| new.joins_table(&predicate.column.table))
     });
-    let lost: Vec<&Clause> = lost.collect();
+    let has_same_part = |clause: &&Clause| {
+        let is_own = |column: &TableColumn| clause.iter().any(|each| each.column.table == column.table);
+        let remaining = old.joins.iter().filter(|join| join.iter().all(|column| new.reads(&column.table)));
+        remaining.filter(|join| join.iter().any(is_own)).all(|join| new.joins.contains(join))
+    };
+    let lost: Vec<&Clause> = lost.filter(has_same_part).collect();
 
-    let has_same_parts = old.joins.iter().all(|join| new.joins.contains(join));
-    (has_same_parts && !lost.is_empty()).then(|| {
+    (!lost.is_empty()).then(|| {
         let text = no_longer_filters(new.table, &lost) + " in a part of the statement";
         Difference::new(TestChangeKind::NotUnderstood, text, Some(&pair.new.statement))
     })
@@ -141,7 +145,7 @@ fn lost_join<'a>(pair: &Succession<'a>) -> Option<Difference<'a>> {
     let old = Selection::on(new.table, pair.old);
 
     let lost = old.joins.iter().find(|join| {
-        let is_unused = join.iter().all(|column| new.partners(column).next().is_none());
+        let is_unused = !new.equates(&join[0], &join[1]);
         let is_fixed = join.iter().all(|column| new.implies(&matching(column)));
         let was_composite = new.joins.iter().any(|kept| {
             old.joins.contains(kept) && kept.iter().zip(*join).all(|(one, other)| one.table == other.table)

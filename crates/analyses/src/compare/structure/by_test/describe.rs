@@ -83,10 +83,9 @@ impl Describer {
         let known = self.known.entry((Arc::as_ptr(template), version)).or_insert_with(|| {
             let mut statement = outline(template)?;
             let mut details = Details::default();
-            let mut lock = lock_of(template);
+            let lock = lock_of(template);
 
             if version == Version::Two {
-                lock = lock.map(|_| Strength::Exclusive);
                 if !statement.atomic.is_empty() {
                     statement.atomic = statement.sets.clone();
                 }
@@ -123,13 +122,20 @@ impl Described {
     fn add_guards(&mut self, work: &DatabaseWork<'_>) {
         let has_named_lock = self.steps.values().any(|step| step.lock_on(NAMED_LOCK).is_some());
         let mut by_transaction: BTreeMap<u32, BTreeMap<String, Strength>> = BTreeMap::new();
+        let updates = work.accesses.iter().filter(|access| {
+            access.engine == DatabaseEngine::Sqlite && access.is_in_transaction && access.used.verb == SqlVerb::Update
+        });
+        let last_updates: BTreeMap<_, _> =
+            updates.map(|update| ((update.transaction, update.table), update.statement)).collect();
 
         for accesses in work.accesses.chunk_by(|one, next| one.statement == next.statement) {
             let access = &accesses[0];
             let Some(step) = self.steps.get_mut(&access.statement) else { continue };
             let held = by_transaction.entry(access.transaction).or_default();
 
-            step.guard.level = level_of(access);
+            let is_updated_later = last_updates.get(&(access.transaction, access.table)) > Some(&access.statement);
+            step.guard.level =
+                if is_updated_later && !access.is_write() { Level::UntilUpdate } else { level_of(access) };
             step.guard.held = held.clone();
             if has_named_lock && access.has_named_lock {
                 step.guard.held.insert(NAMED_LOCK.to_owned(), Strength::Exclusive);

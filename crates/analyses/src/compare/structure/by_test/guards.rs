@@ -1,6 +1,7 @@
 //! Finds the statements that have lost a lock, their transaction or their level of isolation.
 
 use super::behavior::{Execution, Level, NAMED_LOCK, Statement, Step, Steps, Strength};
+use super::clauses::Selection;
 use super::lineage::{Lineages, Succession};
 use super::rules::{Difference, list};
 use causet_report::outcome::TestChangeKind::{LostLock, LostTransaction, NotUnderstood};
@@ -37,10 +38,13 @@ impl<'a> Lineages<'a> {
         uncovered.retain(|step| self.bears_on_writes(step.statement(), table));
 
         // A write locks its own rows. That is enough unless it depends on a read.
-        let is_still_read = self.now.statements().any(|read| read.is_read() && read.table() == table);
+        let is_still_read =
+            self.now.steps().any(|step| step.statement().is_read() && Selection::of(&step.query).reads(table));
         let needs_no_lock = self.writes(table) && (!is_still_read || self.has_become_atomic(table));
         let mut exposed = [&unlocked[..], &uncovered].concat();
-        exposed.retain(|step| !needs_no_lock || step.statement().is_read() && step.statement().table() != table);
+        if needs_no_lock {
+            exposed.retain(|step| step.statement().table() != table && (is_still_read || step.statement().is_read()));
+        }
 
         let step = *exposed.iter().find(|step| step.statement().table() == table).or(exposed.first())?;
         let lock = if table == NAMED_LOCK { "its lock".to_owned() } else { format!("its lock on {table}") };
@@ -55,7 +59,10 @@ impl<'a> Lineages<'a> {
         } else {
             loss(format!("no longer locks {table}"))
         };
-        Some(self.unless_replaced(loss, &exposed))
+
+        // Only the author knows whether a new row has a value from the read.
+        let only_inserts = needs_no_lock && exposed.iter().all(|step| step.statement().verb() == "INSERT");
+        Some(self.unless_replaced(loss, &exposed).doubtful_if(only_inserts))
     }
 
     /// A statement that only took a lock is gone, and another is left. They may have locked the same row, or two.
@@ -95,7 +102,10 @@ impl<'a> Lineages<'a> {
     }
 
     fn is_one_atomic_write(&self) -> bool {
-        self.now.times(Statement::is_write) == 1
+        // An atomic write protects no read of another table.
+        let less_isolated = self.exposed(|execution| execution.step.guard.level >= Level::RepeatableRead);
+        less_isolated.iter().all(|step| self.writes(step.statement().table()))
+            && self.now.times(Statement::is_write) == 1
             && self.now.statements().any(|write| write.is_write() && self.has_become_atomic(write.table()))
             && self.now.steps().all(|step| step.guard.lock.is_none())
     }
@@ -165,11 +175,21 @@ impl<'a> Lineages<'a> {
     }
 
     fn lowered(&self, level: Level) -> Option<Difference<'a>> {
-        let exposed = self.exposed(|execution| execution.step.guard.level >= level);
+        let mut exposed = self.exposed(|execution| execution.step.guard.level >= level);
+        if level == Level::UntilUpdate {
+            // Such a read needs its transaction only while the application computes what is written.
+            let is_computed = |write: &Statement| write.verb() == "UPDATE" && !write.sets.is_subset(&write.atomic);
+            exposed.retain(|read| {
+                self.now.statements().any(|write| is_computed(write) && write.table() == read.statement().table())
+            });
+        }
         let step = *exposed.iter().max_by_key(|step| step.statement().is_write())?;
 
         let name = &step.statement().name;
-        let text = format!("runs {name} with {} isolation, before {}", step.guard.level.id(), level.id());
+        let text = match level {
+            Level::UntilUpdate => format!("no longer runs {name} in the transaction that updates its table"),
+            _ => format!("runs {name} with {} isolation, before {}", step.guard.level.id(), level.id()),
+        };
         Some(self.unless_replaced(Difference::new(LostTransaction, text, Some(step.statement())), &exposed))
     }
 
@@ -213,7 +233,7 @@ const HELD_SHORTER: &str = "holds a lock for fewer statements";
 
 /// At the default level, a plain read gains nothing from its transaction.
 fn needs_transaction(step: &Step) -> bool {
-    step.statement().is_write() || step.guard.lock.is_some() || step.guard.level > Level::Default
+    step.statement().is_write() || step.guard.lock.is_some() || step.guard.level >= Level::RepeatableRead
 }
 
 /// Whether the database computes a column that the application has set before.

@@ -100,6 +100,10 @@ fn closest(candidates: Vec<Succession<'_>>) -> Vec<Succession<'_>> {
     successions
 }
 
+fn predicates(query: &Query) -> BTreeSet<&str> {
+    query.statement.filters.iter().flat_map(|clause| clause.split('|')).collect()
+}
+
 impl Succession<'_> {
     /// A `DELETE` may become an `UPDATE` that marks the row.
     pub(super) fn is_on_one_table(&self) -> bool {
@@ -120,7 +124,7 @@ impl Succession<'_> {
         let sets_the_same = old.verb() == new.verb() && (old.sets == new.sets || !old.sets.is_disjoint(&new.sets));
         (sets_the_same || old.verb() == "DELETE" && new.verb() == "UPDATE")
             && self.old.details.first_result.is_some() == self.new.details.first_result.is_some()
-            && (old.filters == new.filters || !old.filters.is_disjoint(&new.filters))
+            && (old.filters == new.filters || !predicates(self.old).is_disjoint(&predicates(self.new)))
     }
 
     fn has_same_result(&self) -> bool {

@@ -59,7 +59,7 @@ impl<'a> Comparer<'a> {
 
             let is_guess = before.guessed.contains(handler);
             let mut found = self.compare_visits(handler, earlier, visits);
-            found.extend(self.compare_later_visits(later_before, later_visits));
+            found.extend(self.compare_later_visits(handler, later_before, later_visits));
             self.sightings.extend(found.into_iter().map(|(visit, difference)| Sighting {
                 test,
                 handler,
@@ -99,7 +99,12 @@ impl<'a> Comparer<'a> {
 
     /// A new request may have added rows or logged in. That explains more statements or another status, but rarely fewer
     /// protections: each earlier visit should have an heir with all of them.
-    fn compare_later_visits(&mut self, earlier: &'a [Visit], visits: &'a [Visit]) -> Vec<(&'a Visit, Difference<'a>)> {
+    fn compare_later_visits(
+        &mut self,
+        handler: &str,
+        earlier: &'a [Visit],
+        visits: &'a [Visit],
+    ) -> Vec<(&'a Visit, Difference<'a>)> {
         self.counts.later_requests += visits.len().min(earlier.len()) as u64;
         self.counts.new_requests += visits.len().saturating_sub(earlier.len()) as u64;
 
@@ -110,7 +115,11 @@ impl<'a> Comparer<'a> {
             let heirs = closest(changed.keys().copied(), before).into_iter().map(|now| {
                 (changed[now], Pair { before, now, is_get: false, cache_fills: self.cache_fills }.lost_protections())
             });
-            if let Some((visit, losses)) = heirs.min_by_key(|(_, losses)| losses.len()) {
+            let mildest = heirs.min_by_key(|(_, losses)| losses.len());
+            if let Some((visit, losses)) = mildest {
+                if self.has_lost_sql(before, visit) {
+                    self.counts.lost_sql.get_or_insert_with(|| handler.to_owned());
+                }
                 found.extend(losses.into_iter().map(|loss| (visit, loss.doubtful_if(true))));
             }
         }

@@ -77,6 +77,7 @@ impl TestRuns {
         let unrecorded_drivers = AttributeNames::new(store, &["causet.unrecorded_drivers"]);
         let mut recorder = Recorder::new(store, family);
 
+        let has_version_2 = self.tests_of_version_2() > 0;
         let mut runs = Self::default();
         let traces = family.by_trace().iter().map(|trace| trace.iter().map(|&span| store.span(span as usize)));
         for mut request in traces.flat_map(|spans| requests_of(spans, family)) {
@@ -88,7 +89,8 @@ impl TestRuns {
             let mut handler = recorder.names.of_handler(head).text.to_string();
             let Some(test) = tests.of(head) else {
                 runs.unnamed += 1;
-                runs.has_unnamed_sql |= visit.behavior.has_sql();
+                let was_hidden = has_version_2 && request.spans.iter().any(|span| is_newly_visible[span.index()]);
+                runs.has_unnamed_sql |= visit.behavior.has_sql() && !was_hidden;
                 continue;
             };
 

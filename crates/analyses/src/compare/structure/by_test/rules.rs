@@ -107,7 +107,10 @@ impl<'a> Pair<'a> {
     fn weakened(&self, new: &'a Statement) -> Option<Difference<'a>> {
         let replaced = self.replaced_by(new);
         let difference = |kind, text| Some(Difference::new(kind, text, Some(new)));
-        if replaced.clone().any(|old| old.unparsed.is_some() || new.unparsed.is_some()) {
+        let may_replace = new.unparsed.is_some()
+            && self.rise(new) > 0
+            && self.before.statements().any(|old| old.is_sql() && self.rise(old) < 0);
+        if may_replace || replaced.clone().any(|old| old.unparsed.is_some() || new.unparsed.is_some()) {
             return difference(
                 TestChangeKind::NotUnderstood,
                 format!("has changed {}, which can't be parsed", new.name),

@@ -4,7 +4,7 @@
 //! handler library POST /loans/<id>
 //!   status 200; lines 4
 //!   1x SELECT readers; where id; gets name
-//!   1x transaction
+//!   1x transaction, with
 //!     1x SELECT loans; where branch_id, id; gets id; locks
 //!     1x UPDATE loans; where id; sets-only state; under loans
 //!   test 1,3 tests/test_loans.py::test_returns
@@ -25,7 +25,8 @@ use std::sync::Arc;
 
 const COMMENT: &str =
     "# The requests of each test. `causet gate` checks them, and `causet baseline structure` accepts changes.";
-const TRANSACTION: &str = "transaction";
+/// No call has a comma in its name.
+const TRANSACTION: &str = "transaction, with";
 
 words!(Extent: Unknown = "sets", Part = "sets-only", Whole = "sets-all");
 words!(Strength: Shared = "locks-shared", Exclusive = "locks");
@@ -147,6 +148,7 @@ impl Entry {
                     self.stated_lines.insert(lines.parse().map_err(|_| "a number of lines")?);
                 }
             }
+            "transaction" if rest.trim_matches([',', ' ']).is_empty() => return Err("the names of statements"),
             "transaction" => _ = self.transaction_names.insert(names(rest)),
             "test" => {
                 let expected = "`test 1,2 NAME`";
@@ -249,6 +251,9 @@ impl TestRuns {
 fn step(text: &str) -> Result<Step, &'static str> {
     let mut parts = text.split(';').map(str::trim);
     let mut statement = Statement { name: parts.next().unwrap_or_default().to_owned(), ..Statement::default() };
+    if ["", TRANSACTION].contains(&&*statement.name) {
+        return Err("the name of a call");
+    }
     let mut details = Details::default();
     let mut step = Step::default();
 
@@ -256,6 +261,12 @@ fn step(text: &str) -> Result<Step, &'static str> {
         let (keyword, rest) = part.split_once(' ').unwrap_or((part, ""));
         let locks = |strength| names(rest).into_iter().map(move |table| (table, strength));
         match keyword {
+            "where" | "unparsed" | "gets" | "joins" | "part-where" | "for-each" | "under" | "under-shared" | "sets"
+            | "sets-only" | "sets-all"
+                if rest.trim_matches([',', ' ']).is_empty() =>
+            {
+                return Err("a name after the keyword");
+            }
             "where" => statement.filters = names(rest),
             "atomic" if rest.is_empty() => statement.atomic = statement.sets.clone(),
             "atomic" => statement.atomic = names(rest),
