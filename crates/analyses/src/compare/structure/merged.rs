@@ -79,6 +79,9 @@ impl std::str::FromStr for MergedFile {
         let mut conflicts = Conflicts { line: first_marker, ..Conflicts::default() };
         let ours = StructureFile::parse(lines_of(text, Side::Ours), &mut conflicts);
         let Some(line) = first_marker else { return Ok(Self { file: ours?, conflicts }) };
+        if text.lines().rev().find_map(marker) != Some(Side::Both) {
+            return Err(SnapshotError { line, expected: "`>>>>>>>` at the end of this merge conflict" });
+        }
 
         let file = match (ours, StructureFile::parse(lines_of(text, Side::Theirs), &mut conflicts)) {
             (Ok(StructureFile::ByTest(mut ours)), Ok(StructureFile::ByTest(theirs))) => {
