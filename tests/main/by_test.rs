@@ -136,6 +136,27 @@ const EDITS: &[(&str, &str, &str)] = &[
     ("other", "200;SELECT a FROM t;SELECT a FROM t", "200;SELECT a FROM v;SELECT a FROM v"),
     ("other", "500", "200;SELECT a FROM t;SELECT a FROM t"),
     ("", "200;SELECT t.a, (SELECT 1 FROM u WHERE u.b = 1) FROM t JOIN o ON o.id = t.o", "200;SELECT t.a FROM t"),
+    // Edits of statements with several joins or writes.
+    (
+        "not-understood",
+        "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;INSERT INTO u (b) VALUES (1);COMMIT",
+        "200;BEGIN;SELECT a FROM t;UPDATE t SET a = a + 1;INSERT INTO u (b) VALUES (1);COMMIT",
+    ),
+    (
+        "lost-condition",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o AND o.org = t.org JOIN p ON p.id = o.p AND p.org = o.org JOIN q ON q.id = p.q AND q.org = p.org",
+        "200;SELECT t.a FROM t JOIN o ON o.id = t.o AND o.org = t.org JOIN p ON p.id = o.p JOIN q ON q.id = p.q AND q.org = p.org",
+    ),
+    (
+        "not-understood",
+        "200;SELECT t.a, o.b FROM t LEFT JOIN o ON o.t = t.id AND o.org = 1 LEFT JOIN p ON p.id = o.p",
+        "200;SELECT t.a, o.b FROM t LEFT JOIN o ON o.t = t.id",
+    ),
+    (
+        "other",
+        "200;BEGIN;SELECT a FROM t FOR UPDATE;UPDATE t SET a = 1;UPDATE u SET b = b + 1;COMMIT",
+        "200;BEGIN;UPDATE t SET a = a + 1;UPDATE u SET b = b + 1;COMMIT",
+    ),
 ];
 
 pub(crate) fn folder(name: &str) -> PathBuf {

@@ -245,3 +245,20 @@ fn earlier_versions_are_compared_with_what_they_could_hold() {
     assert!(!causet(0, folder, "gate same").contains("version"));
     assert!(fs::read_to_string(folder.join(FILE)).unwrap().contains("/(?:(?P<v>a|b)/)?c/\n"));
 }
+
+#[test]
+fn on_sqlite_a_read_stays_in_the_transaction_that_writes_its_value_back() {
+    let folder = &folder("sqlite");
+    for (name, text) in [
+        ("base", "200;BEGIN;SELECT a FROM t;UPDATE t SET a = 1;INSERT INTO u (b) VALUES (1);COMMIT"),
+        ("early", "200;SELECT a FROM t;BEGIN;UPDATE t SET a = 1;INSERT INTO u (b) VALUES (1);COMMIT"),
+        ("atomic", "200;SELECT a FROM t;BEGIN;UPDATE t SET a = a + 1;INSERT INTO u (b) VALUES (1);COMMIT"),
+    ] {
+        fs::write(folder.join(name), request(1, 1, text).to_string().replace("postgresql", "sqlite")).unwrap();
+    }
+
+    causet(0, folder, "baseline structure base");
+    causet(0, folder, "gate base");
+    causet(0, folder, "gate atomic");
+    assert!(causet(1, folder, "gate early").contains("no longer runs SELECT t in the transaction"));
+}

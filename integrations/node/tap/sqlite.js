@@ -33,7 +33,7 @@ function hookClasses(Database, Statement) {
     return statement;
   });
 
-  for (const method of METHODS) {
+  for (const method of METHODS.filter((name) => name in Statement.prototype)) {
     wrap(Statement.prototype, method, (proceed, statement, values) => {
       const call = prepared.get(statement);
       return call ? record(proceed, method, values.length > 0 ? { ...call, values } : call) : proceed();

@@ -54,9 +54,9 @@ fn no_acknowledged_write_is_lost_and_the_log_shrinks() {
                 written += 1;
             }
             if round % 2 == 0 {
-                drop(server)
+                drop(server);
             } else {
-                drop(server.terminate())
+                drop(server.terminate());
             }
 
             server = start();

@@ -88,7 +88,7 @@ fn fields(body: &str, redirect: Option<&str>) -> Fields {
 fn add_leaves(fields: &mut Fields, path: &str, value: &Value) {
     match value {
         Value::Object(members) => {
-            members.iter().for_each(|(key, member)| add_leaves(fields, &format!("{path}/{key}"), member))
+            members.iter().for_each(|(key, member)| add_leaves(fields, &format!("{path}/{key}"), member));
         }
         Value::Array(items) => items.iter().for_each(|item| add_leaves(fields, path, item)),
         Value::String(text) => add(fields, path, text),

@@ -29,6 +29,18 @@ pub struct FaultDuring {
     pub ended_after: Option<i64>,
 }
 
+impl FaultWindow {
+    /// The simulator's twin of a fault of real processes. Any other id is returned as it is.
+    #[doc(hidden)]
+    pub fn simulated_kind(kind: &str) -> &str {
+        match kind {
+            "power-loss" | "restart" | "bit-rot" | "truncate" => "crash",
+            "bridge" => "ring",
+            same => same,
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -63,17 +75,5 @@ mod tests {
         example.operations.push(operation(7, None));
         example.note_faults(&windows, |op| Some((op.call_ns?, op.return_ns)));
         assert_eq!(example.faults.len(), 4);
-    }
-}
-
-impl FaultWindow {
-    /// The simulator's twin of a fault of real processes. Any other id is returned as it is.
-    #[doc(hidden)]
-    pub fn simulated_kind(kind: &str) -> &str {
-        match kind {
-            "power-loss" | "restart" | "bit-rot" | "truncate" => "crash",
-            "bridge" => "ring",
-            same => same,
-        }
     }
 }

@@ -263,10 +263,10 @@ fn note_restoration(report: &mut Report, restoration: Restoration, context: &Con
         Ok(()) if report.cause.is_some() || !report.errors.is_empty() => context.note("restored the database"),
         Ok(()) => {}
         Err(error @ (ProvokeError::NotRestored(_) | ProvokeError::LogLost)) => {
-            report.errors.push(own_error(error.to_string()))
+            report.errors.push(own_error(error.to_string()));
         }
         Err(error) => {
-            report.errors.push(own_error(format!("the database is not restored; run again with --clean: {error}")))
+            report.errors.push(own_error(format!("the database is not restored; run again with --clean: {error}")));
         }
     }
     if let Err(error) = restoration.redis {

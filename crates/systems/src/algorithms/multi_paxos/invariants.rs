@@ -42,7 +42,7 @@ pub struct Invariants<S: StateMachine = Kv> {
 }
 
 impl<S: StateMachine> Invariants<S> {
-    pub(super) fn new(setup: &Setup, options: Options) -> Self {
+    pub(super) fn new(setup: &Setup, options: &Options) -> Self {
         Self {
             alpha: options.alpha,
             most_waiting: options.most_waiting,

@@ -354,5 +354,5 @@ pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants:
     about: &ABOUT,
     server: Server::new,
     client: |setup| SessionClient::new(setup, false),
-    watch: |setup| invariants::Invariants::new(setup, Options::new(setup)),
+    watch: |setup| invariants::Invariants::new(setup, &Options::new(setup)),
 };

@@ -58,7 +58,7 @@ impl LogCopy {
         for (name, place) in &blobs {
             match *place {
                 Place::Log((at, length)) => {
-                    copy.add(&Change::Blob { name, length }, &read_at(&mut old, at, length)?)?
+                    copy.add(&Change::Blob { name, length }, &read_at(&mut old, at, length)?)?;
                 }
                 Place::File(file) => copy.add(&file.change(name), &[])?,
             }

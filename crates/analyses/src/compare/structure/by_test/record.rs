@@ -182,11 +182,12 @@ impl<'a> Recorder<'a> {
     fn other_calls(&mut self, request: &RequestSpans<'_>, version: Version) -> Steps {
         let names = if version == Version::Two { &mut self.earlier_names } else { &mut self.names };
         tally(request.spans.iter().filter_map(|&span| {
-            (names.is_call(span) && !self.databases.is_named_by(span)).then(|| {
-                let statement = Arc::new(Statement { name: word(&names.of_call(span).text), ..Statement::default() });
-                let fails = span.has_failed() && version == Version::Three;
-                Step { query: Query { statement, ..Query::default() }, fails, ..Step::default() }
-            })
+            if !names.is_call(span) || self.databases.is_named_by(span) {
+                return None;
+            }
+            let statement = Arc::new(Statement { name: word(&names.of_call(span).text), ..Statement::default() });
+            let fails = span.has_failed() && version == Version::Three;
+            Some(Step { query: Query { statement, ..Query::default() }, fails, ..Step::default() })
         }))
     }
 
