@@ -5,8 +5,8 @@
 //!   it too, each run waits for the job. Jobs can't be held, so their order is chance: a difference in what they write is a race
 //!   only if the requests wrote more than in a serial order, and so may have started a job twice.
 
+use crate::action::Action;
 use crate::database::Heartbeats;
-use crate::recording::Action;
 use crate::rows::{Catalog, ColumnId, Delta, RowChange, TableId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

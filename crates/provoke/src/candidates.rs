@@ -1,10 +1,11 @@
 //! The recorded requests that can be part of a pair, and their first replay.
 
+use crate::action::Action;
 use crate::compare::{Knowledge, Order, Role, Times};
 use crate::error::Result;
 use crate::http::Request;
 use crate::plan::Entry;
-use crate::recording::{Action, Recorded, Recording};
+use crate::recording::{Recorded, Recording};
 use crate::stage::{Actor, Scene, SerialRun, Settling, Stage};
 use crate::trial::{Undecided, deviation};
 use std::collections::BTreeSet;

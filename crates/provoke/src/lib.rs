@@ -27,6 +27,7 @@
 #[macro_use]
 extern crate causet_report;
 
+mod action;
 mod background;
 mod candidates;
 mod compare;

@@ -1,6 +1,6 @@
 //! Which pairs of requests are tried, and in which order.
 
-use crate::recording::Action;
+use crate::action::Action;
 use crate::rows::{Delta, TableId};
 use std::collections::BTreeSet;
 

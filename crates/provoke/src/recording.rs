@@ -1,12 +1,13 @@
 //! The recording: the requests that may write, and each state of the database before one of them.
 
+use crate::action::Action;
 use crate::database::Scratch;
 use crate::error::{ProvokeError, Result};
 use crate::http::{Proxy, ProxyEvent, Request};
 use crate::names::route_of;
 use crate::redis::Redis;
-use crate::rows::{Delta, TableId};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::rows::{Delta, Moment};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 /// How much the command may change. The recording is in memory too.
@@ -17,9 +18,6 @@ pub(crate) const MAX_RECORDED_BYTES: usize = 256 << 20;
 const MAX_READERS: usize = 16;
 const MAX_READER_DURATION: Duration = Duration::from_secs(2);
 const LAST_REQUEST_WAIT: Duration = Duration::from_secs(10);
-
-/// A state of the database: the number of entries of [`Recording::timeline`] that lead to it.
-pub(crate) type Moment = usize;
 
 #[derive(Default)]
 pub(crate) struct Recording {
@@ -47,13 +45,6 @@ pub(crate) struct Recorded {
     pub delta: Delta,
     pub status: u16,
     pub duration: Duration,
-}
-
-/// What repeats of one action have in common. The tables tell apart the operations behind one route, such as that of GraphQL.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Action {
-    pub route: String,
-    pub tables: BTreeSet<TableId>,
 }
 
 struct InFlight {

@@ -6,6 +6,9 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// A state of the database: the number of entries of the timeline of the recording that lead to it.
+pub(crate) type Moment = usize;
+
 /// The position of a table in the catalog.
 pub(crate) type TableId = usize;
 

@@ -1,12 +1,13 @@
 //! The search through all pairs of a recording.
 
 use crate::SearchOptions;
+use crate::action::Action;
 use crate::candidates::{self, Candidate, Screening};
 use crate::error::{ProvokeError, Result};
 use crate::http::Request;
 use crate::names::{released_route_of, route_of};
 use crate::plan::{Pair, Plan, Selection};
-use crate::recording::{Action, Recorded};
+use crate::recording::Recorded;
 use crate::results::{Describer, Party};
 use crate::stage::{Actor, QUIET_PERIOD, Scene, Settling, Stage};
 use crate::trial::{Bystanders, Trial, TrialResult, Undecided, Workers};

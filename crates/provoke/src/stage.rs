@@ -1,12 +1,13 @@
 //! Runs: each restores a moment of the recording, sends one or two requests, and reads what they have changed.
 
+use crate::action::Action;
 use crate::compare::{Knowledge, Order, Response, Role, Run, Times};
 use crate::database::{GateState, Heartbeats, Pending, Scratch, Step};
 use crate::error::{ProvokeError, Result};
 use crate::http::{Application, Flight, Request};
-use crate::recording::{Action, Moment, Recording};
+use crate::recording::Recording;
 use crate::redis::Redis;
-use crate::rows::{Delta, TableId, Write};
+use crate::rows::{Delta, Moment, TableId, Write};
 use crate::{Observer, POLL_PERIOD};
 use causet_report::outcome::PairCoverage;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,6 +1,6 @@
 //! How the rows after a race differ from those after a serial order.
 
-use super::WrongResponse;
+use super::Role;
 use super::masks::FRESH;
 use super::shape::Shape;
 use super::times::{TIME, masked_days};
@@ -8,6 +8,22 @@ use crate::rows::{Catalog, Column, ColumnId, Row, TableId, ValueKind};
 use causet_report::outcome::{RowDifference, RowDifferenceKind};
 use causet_report::units::counted;
 use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum WrongResponse {
+    DoubleSuccess,
+    Value {
+        role: Role,
+        place: String,
+        concurrent: Vec<String>,
+        serial: Vec<String>,
+    },
+    /// A new id or a random value is not stored, or both clients get it.
+    Origin {
+        role: Role,
+        place: String,
+    },
+}
 
 /// How much of a text a report shows.
 const MAX_VALUE_CHARS: usize = 200;

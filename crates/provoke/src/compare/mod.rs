@@ -22,8 +22,8 @@ mod specification;
 mod tests;
 mod times;
 
-pub(crate) use harm::{DifferenceKind, Gravity, Harm};
-pub(crate) use replies::{Oddity, WrongResponse};
+pub(crate) use harm::{DifferenceKind, Gravity, Harm, WrongResponse};
+pub(crate) use replies::Oddity;
 pub(crate) use response::{Envelope, Response};
 pub(crate) use specification::Specification;
 pub(crate) use times::Times;

@@ -8,28 +8,12 @@
 //! ```
 
 use super::response::{has_digit, tokens};
-use super::{Harm, Order, Response, Role, Run, SerialRuns, Verdict};
+use super::{Harm, Order, Response, Role, Run, SerialRuns, Verdict, WrongResponse};
 use crate::rows::TableId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A word that this many replays have too is no piece of a random token.
 pub(super) const MIN_WITNESSES: usize = 2;
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum WrongResponse {
-    DoubleSuccess,
-    Value {
-        role: Role,
-        place: String,
-        concurrent: Vec<String>,
-        serial: Vec<String>,
-    },
-    /// A new id or a random value is not stored, or both clients get it.
-    Origin {
-        role: Role,
-        place: String,
-    },
-}
 
 /// What no serial order does, but what harms no one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -14,14 +14,23 @@ static GRAPHQL: LazyLock<Regex> = LazyLock::new(|| {
         .expect("it is a valid pattern")
 });
 
+impl Request {
+    /// The line as the application understands it, such as `POST /graphql addItem`. It may have secrets.
+    pub(crate) fn name(&self) -> String {
+        let method = overriding_method(self).unwrap_or_else(|| self.method.to_string());
+        let operation = name(self).map(|name| format!(" {name}")).unwrap_or_default();
+        format!("{method} {}{operation}", self.target.path())
+    }
+}
+
 /// The method that a form, which can only POST, asks for.
-pub(super) fn overriding_method(request: &Request) -> Option<String> {
+fn overriding_method(request: &Request) -> Option<String> {
     let header = request.headers.get("x-http-method-override").and_then(|value| value.to_str().ok());
     let method = header.map(str::to_owned).or_else(|| parameter(request, "_method"))?.to_ascii_uppercase();
     (request.method == Method::POST && ["PUT", "PATCH", "DELETE"].contains(&&*method)).then_some(method)
 }
 
-pub(super) fn name(request: &Request) -> Option<String> {
+fn name(request: &Request) -> Option<String> {
     if let Some(route) = parameter(request, "rest_route").filter(|route| route.starts_with('/')) {
         return route.split(|letter: char| letter == '?' || !letter.is_ascii_graphic()).next().map(str::to_owned);
     }

@@ -1,6 +1,5 @@
 //! A recorded request, and its name in reports. Its headers, its query and its body stay in memory.
 
-use super::operation;
 use hyper::body::Bytes;
 use hyper::{HeaderMap, Method, Uri};
 
@@ -32,13 +31,6 @@ impl Request {
     /// `POST /orders/7`, as it is sent.
     pub(crate) fn line(&self) -> String {
         format!("{} {}", self.method, self.target.path())
-    }
-
-    /// The line as the application understands it, such as `POST /graphql addItem`. It may have secrets.
-    pub(crate) fn name(&self) -> String {
-        let method = operation::overriding_method(self).unwrap_or_else(|| self.method.to_string());
-        let operation = operation::name(self).map(|name| format!(" {name}")).unwrap_or_default();
-        format!("{method} {}{operation}", self.target.path())
     }
 
     /// Whether it gets a page or data. A browser says when it wants a script, a style or an image.

@@ -7,7 +7,7 @@
 
 mod link;
 
-use crate::recording::Moment;
+use crate::rows::Moment;
 use causet_platform::database::DatabaseUrl;
 use causet_platform::database::address::Product;
 use causet_report::units::{counted, show_size};

@@ -1,6 +1,6 @@
 //! What the recorders of release 0.1.4 would have made of a run. Files of versions 1 and 2 can hold no more than that.
 
-use super::names::Spelling;
+use super::names::{EARLIER_ROUTE, Spelling};
 use super::snapshot::deviation;
 use super::{Structure, StructureSnapshot};
 use causet_traces::calls::Family;
@@ -9,8 +9,6 @@ use causet_traces::store::SpanStore;
 
 /// Marks a request or a statement that they did not record.
 const RECORDED_SINCE: &str = "causet.recorded_since";
-/// The route as they recorded it, if that differs.
-pub(super) const EARLIER_ROUTE: &str = "causet.earlier_route";
 /// Marks a request inside of its test's transaction, which they took for the request's own.
 pub(super) const IN_TEST_TRANSACTION: &str = "causet.in_test_transaction";
 

@@ -1,8 +1,8 @@
 //! A `causet-structure.txt` that Git has merged. It may have markers, or two accounts of one request. Choosing either account
 //! could weaken the check, so only a new recording mends it.
 
+use super::conflicts::Conflicts;
 use super::{SnapshotError, StructureFile};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The text of the file, as far as it agrees with itself.
 pub struct MergedFile {
@@ -10,37 +10,6 @@ pub struct MergedFile {
     pub file: StructureFile,
     /// What has to be recorded again.
     pub conflicts: Conflicts,
-}
-
-/// The conflicts in a file.
-#[derive(Default)]
-pub struct Conflicts {
-    /// Where the first one is.
-    pub line: Option<usize>,
-    /// The tests with several accounts; in version 1, the handlers.
-    pub names: BTreeSet<String>,
-}
-
-impl Conflicts {
-    pub(super) fn add(&mut self, line: usize, name: &str) {
-        self.line.get_or_insert(line);
-        self.names.insert(name.to_owned());
-    }
-
-    /// Adds what only the other side has, and notes what the sides disagree on.
-    pub(super) fn unite<T>(
-        &mut self,
-        ours: &mut BTreeMap<String, T>,
-        theirs: BTreeMap<String, T>,
-        agree: fn(&T, &T) -> bool,
-    ) {
-        for (name, their_account) in theirs {
-            match ours.get(&name) {
-                Some(our_account) => self.names.extend((!agree(our_account, &their_account)).then_some(name)),
-                None => _ = ours.insert(name, their_account),
-            }
-        }
-    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

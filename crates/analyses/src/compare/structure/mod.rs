@@ -6,6 +6,7 @@
 
 mod by_test;
 mod changes;
+mod conflicts;
 mod count;
 mod earlier;
 mod merged;
@@ -15,8 +16,9 @@ mod text;
 
 pub use by_test::{TestComparison, TestRuns};
 pub use changes::STRUCTURE_CHANGE;
+pub use conflicts::Conflicts;
 pub use earlier::{HandlerRun, newly_visible};
-pub use merged::{Conflicts, MergedFile};
+pub use merged::MergedFile;
 pub use snapshot::{HandlerDiff, StructureSnapshot};
 pub use text::StructureFile;
 

@@ -1,6 +1,5 @@
 //! Names of handlers and calls that stay the same from run to run: they have no ids, ports or values.
 
-use super::earlier::EARLIER_ROUTE;
 use super::{Access, Target};
 use crate::calls::{Databases, Family};
 use crate::statements::{shape, summary};
@@ -10,6 +9,9 @@ use causet_traces::transactions::AttributeNames;
 use foldhash::HashMap;
 use std::borrow::Cow;
 use std::rc::Rc;
+
+/// The route as the recorders of release 0.1.4 named it, if that differs.
+pub(super) const EARLIER_ROUTE: &str = "causet.earlier_route";
 
 /// Libraries wrap each other's client spans, but not deeper than this.
 const MAX_WRAPPERS: usize = 8;

@@ -2,7 +2,7 @@
 
 use super::SnapshotError;
 use super::by_test::TestRuns;
-use super::merged::Conflicts;
+use super::conflicts::Conflicts;
 use super::snapshot::{Fact, Presence, StructureSnapshot};
 use causet_traces::private::masked_name;
 use std::collections::BTreeSet;

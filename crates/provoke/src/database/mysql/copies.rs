@@ -2,6 +2,7 @@
 //!
 //! The server copies rows from table to table, so the last restore depends neither on the triggers nor on the images of the log.
 
+use super::objects::CopiedTable;
 use super::remainder::{Remainder, label};
 use super::schema::{Schema, identifier, literal};
 use super::{FIRST_STATE, Mysql, OWN_PREFIX, objects, triggers};
@@ -12,14 +13,6 @@ use std::collections::BTreeMap;
 
 /// The name of the entry in `tables` that says that all tables are copied and logged. No table can have it.
 pub(super) const IS_COMPLETE: &str = "";
-
-/// An entry of our table `tables`.
-pub(super) struct CopiedTable {
-    pub shape: String,
-    /// With the name of our database. `None` in a log of 0.1.4, which has images of the first rows, and no checksums.
-    pub copy: Option<String>,
-    checksum: String,
-}
 
 fn failure(message: &str) -> ProvokeError {
     SqlFailure { code: None, message: message.to_owned() }.into()

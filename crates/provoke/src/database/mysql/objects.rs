@@ -2,13 +2,20 @@
 //!
 //! MySQL can neither refuse nor roll back DDL. But the log has a copy of all rows, so even a table can be dropped and created again.
 
-use super::copies::CopiedTable;
 use super::remainder::{Remainder, label};
 use super::schema::{identifier, literal};
 use crate::database::Session;
 use crate::error::Result;
 use regex::Regex;
 use std::collections::BTreeMap;
+
+/// An entry of our table `tables`.
+pub(super) struct CopiedTable {
+    pub shape: String,
+    /// With the name of our database. `None` in a log of 0.1.4, which has images of the first rows, and no checksums.
+    pub copy: Option<String>,
+    pub checksum: String,
+}
 
 struct Object {
     /// `TABLE`, `VIEW` and so on.

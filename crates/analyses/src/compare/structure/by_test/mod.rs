@@ -151,3 +151,16 @@ fn is_of_version_2(run: &TestRun) -> bool {
 fn account(run: &TestRun) -> impl Iterator<Item = (&String, &Behavior)> {
     run.iter().flat_map(|(handler, visits)| visits.iter().map(move |visit| (handler, &visit.behavior)))
 }
+
+fn unmatched<'a>(visits: &'a [Visit], others: &'a [Visit]) -> impl Iterator<Item = &'a Visit> {
+    let mut available: BTreeMap<&Behavior, isize> = BTreeMap::new();
+    for other in others {
+        *available.entry(&other.behavior).or_default() += 1;
+    }
+
+    visits.iter().filter(move |visit| {
+        let left = available.entry(&visit.behavior).or_default();
+        *left -= 1;
+        *left < 0
+    })
+}

@@ -3,7 +3,7 @@
 use super::causes::{Sighting, changes};
 use super::routes::Renamed;
 use super::rules::{CacheFills, Difference, Pair};
-use super::{Behavior, Statement, TestRun, TestRuns, Visit, is_incomplete};
+use super::{Behavior, Statement, TestRun, TestRuns, Visit, is_incomplete, unmatched};
 use crate::outcome::TestChange;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -245,19 +245,6 @@ fn changed_visits<'a>(before: &'a [Visit], now: &'a [Visit]) -> Vec<Changed<'a>>
     let known = behaviors(before);
     let changed = changed.filter(|visit| !known.contains(&visit.behavior));
     changed.map(|visit| Changed { visit, candidates: closest(known.iter().copied(), &visit.behavior) }).collect()
-}
-
-pub(super) fn unmatched<'a>(visits: &'a [Visit], others: &'a [Visit]) -> impl Iterator<Item = &'a Visit> {
-    let mut available: BTreeMap<&Behavior, isize> = BTreeMap::new();
-    for other in others {
-        *available.entry(&other.behavior).or_default() += 1;
-    }
-
-    visits.iter().filter(move |visit| {
-        let left = available.entry(&visit.behavior).or_default();
-        *left -= 1;
-        *left < 0
-    })
 }
 
 fn gravity(differences: &[Difference<'_>]) -> impl Ord + use<> {

@@ -1,7 +1,6 @@
 //! Finds the earlier name of each handler of a test. A request without a route is named by its path, which may change.
 
-use super::pairing::unmatched;
-use super::{TestRun, Visit};
+use super::{TestRun, Visit, unmatched};
 use std::collections::BTreeSet;
 
 /// An earlier run of a test, with the names that its handlers have now.

@@ -17,7 +17,7 @@ use super::behavior::{Behavior, Details, Extent, Level, Query, Statement, Step, 
 use super::rules::list;
 use super::{TestRuns, Visit};
 use crate::compare::structure::SnapshotError;
-use crate::compare::structure::merged::Conflicts;
+use crate::compare::structure::conflicts::Conflicts;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
