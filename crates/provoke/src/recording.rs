@@ -1,6 +1,5 @@
 //! The recording: the requests that may write, and each state of the database before one of them.
 
-use crate::action::Action;
 use crate::database::Scratch;
 use crate::error::{ProvokeError, Result};
 use crate::http::{Proxy, ProxyEvent, Request};

@@ -60,7 +60,9 @@ pub(super) fn parse_line<'a>(mut tokens: Tokens<'a>, strings: &mut Strings, pass
     }
     let has_surplus = fields.call.is_some() && fields.time.is_some();
     let bits = fields.passed_over | if has_surplus { SURPLUS } else { 0 };
-    fields.says().ok().inspect(|_| *passed_over |= bits)
+    let Ok(says) = fields.says() else { return None };
+    *passed_over |= bits;
+    Some(says)
 }
 
 impl Says<'_> {

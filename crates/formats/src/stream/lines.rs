@@ -8,6 +8,8 @@ use crate::{Reading, Source};
 use std::io::{self, Read};
 
 const BLOCK: usize = 2 << 20;
+/// One thread has nothing to share, and a smaller block stays in the processor's cache.
+const BLOCK_OF_ONE_THREAD: usize = 128 << 10;
 
 pub(crate) enum Piece<'a> {
     /// Complete lines. Only the last line of the input may lack a line feed.
@@ -30,7 +32,7 @@ pub(crate) struct Lines<'s> {
 
 impl<'s> Lines<'s> {
     pub(crate) fn new(source: &'s mut Source) -> Self {
-        Self::with_block(source, BLOCK)
+        Self::with_block(source, if rayon::current_num_threads() == 1 { BLOCK_OF_ONE_THREAD } else { BLOCK })
     }
 
     fn with_block(source: &'s mut Source, block: usize) -> Self {

@@ -26,8 +26,9 @@ impl<'a> Tokens<'a> {
     #[inline(always)]
     fn advance(&mut self, length: usize) {
         self.rest = &self.rest[length..];
-        while let [b' ' | b'\t' | b'\n' | b'\r', rest @ ..] = self.rest {
-            self.rest = rest;
+        // One comparison settles most bytes.
+        if let [..=b' ', ..] = self.rest {
+            self.rest = after_blanks(self.rest);
         }
     }
 
@@ -54,6 +55,12 @@ impl<'a> Tokens<'a> {
     /// Consumes a name in its quotes and the colon after it, if that name is next. `None` if the colon is missing.
     #[inline(always)]
     pub(crate) fn take_name<const N: usize>(&mut self, quoted: &[u8; N]) -> Option<bool> {
+        if let Some((name, [b':', ..])) = self.rest.split_first_chunk()
+            && name == quoted
+        {
+            self.advance(N + 1);
+            return Some(true);
+        }
         if self.take(quoted) { self.take(b":").then_some(true) } else { Some(false) }
     }
 
@@ -112,6 +119,14 @@ impl<'a> Tokens<'a> {
         self.advance(length);
         Some(value)
     }
+}
+
+#[inline(never)]
+fn after_blanks(mut text: &[u8]) -> &[u8] {
+    while let [b' ' | b'\t' | b'\n' | b'\r', rest @ ..] = text {
+        text = rest;
+    }
+    text
 }
 
 /// The value at the beginning of a text, and its length.

@@ -212,7 +212,8 @@ mod tests {
             assert_eq!(bytes(&merged), sum(bytes));
             // The worst verdict wins; parts without anything to check do not matter.
             let worst = |reports: &[Report]| {
-                reports.iter().filter_map(Report::answer).filter(|answer| *answer != Answer::Empty).max()
+                let released = Vec::from_iter(reports.iter().cloned().map(crate::compat::Report::from));
+                released.iter().flat_map(|report| report.answers()).filter(|answer| *answer != Answer::Empty).max()
             };
             match parts.iter().all(|part| part.fail_on == parts[0].fail_on) {
                 true => assert_eq!(worst(&[merged]), worst(&parts), "{seed}"),

@@ -66,10 +66,10 @@ impl Compaction {
         self.state_bytes() + self.log > 2 * LEAST
     }
 
-    /// A snapshot is being written in the background. Returns where its writer replaces the estimate of its size.
+    /// A snapshot is being written in the background. Returns where its writer puts its size. Until then the last measured size
+    /// counts: an estimate would grow with each snapshot that is skipped, and the log with it.
     pub(crate) fn begun(&mut self) -> Arc<AtomicUsize> {
-        let estimate = self.state_bytes() + std::mem::take(&mut self.log);
-        self.state = Arc::new(estimate.into());
+        self.log = 0;
         self.state.clone()
     }
 
