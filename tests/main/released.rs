@@ -22,6 +22,8 @@ const RELEASE_0_1_2: &str = "testdata/released/ec46694";
 const RELEASE_0_1_3: &str = "testdata/released/a02a9a4";
 /// It has a `commands.json` too. `provoke/released.rs` tests the files that need a database.
 pub(crate) const RELEASE_0_1_4: &str = "testdata/released/c46daca";
+/// Like 0.1.4. `tests/provoke/in_tests/test_released.py` tests the files that need Python.
+pub(crate) const RELEASE_0_1_5: &str = "testdata/released/7dbe6df";
 
 /// Names every public path, field, variant and signature of all releases. The test is that this compiles.
 #[allow(
@@ -160,6 +162,7 @@ fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
 
     let folder = stored_by(&[RELEASE_0_1_4], "killed-collector");
     assert_exceptions_are_whole(collect_on(&folder), "store");
+    assert_eq!(spans(collect_on(&stored_by(&[RELEASE_0_1_5], "multi-key-collector")), "store").len(), 43);
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -211,6 +214,29 @@ fn the_files_of_0_1_4_give_what_they_gave() {
 
     unpack(&folder, "lossy.tar.gz");
     assert!(stdout(&folder, "gate --config lossy/causet.toml", 3).contains("1 export request"));
+}
+
+#[test]
+fn the_files_of_0_1_5_give_what_they_gave() {
+    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_5], "commands-0.1.5"), 26);
+}
+
+#[test]
+fn the_reports_of_0_1_5_deserialize_and_their_fields_are_written() {
+    let folder = stored_by(&[RELEASE_0_1_5], "reports-0.1.5");
+    for (report, command, code) in [
+        ("gate", "gate --config tests/causet.toml tests/replaced.jsonl.zst", 3),
+        ("servers", "analyze run.tar.xz --limit 3 --no-config", 0),
+        ("simulate", "simulate --replay simulated/stale-read.toml --out sim", 1),
+    ] {
+        let written = stdout(&folder, &format!("{command} --json"), code);
+        assert_report_is_kept(&folder.join(format!("reports/{report}.json")), &written);
+    }
+
+    for report in ["provoke-app", "provoke-tests"] {
+        let text = fs::read_to_string(folder.join(format!("reports/{report}.json"))).unwrap();
+        serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+    }
 }
 
 fn assert_exceptions_are_whole(folder: &Path, input: &str) {

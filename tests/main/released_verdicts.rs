@@ -14,7 +14,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-const PINNED: &str = "testdata/released/c46daca/verdicts";
+const PINNED: &str = "testdata/released/7dbe6df/verdicts";
 /// Each folder of recordings, with one of normal operation.
 const FOLDERS: [(&str, &str); 4] = [
     ("bookshop", "bookshop/reference.otlp.zst"),

@@ -1,9 +1,9 @@
-//! The files that `provoke` of 0.1.4 left behind, and its verdicts.
+//! The files that `provoke` of 0.1.4 and 0.1.5 left behind, and its verdicts.
 
 use super::application::{Application, Incoming, Reply, Sql, Workers};
 use super::{Database, Ending, Recorder, causet};
 use crate::processes::servers::program;
-use crate::released::{RELEASE_0_1_4, assert_report_is_kept, stored_by};
+use crate::released::{RELEASE_0_1_4, RELEASE_0_1_5, assert_report_is_kept, stored_by};
 use crate::released_verdicts::{assert_kept, listed_facts, under_test};
 use causet::probe::connection::SqlFailure;
 use std::fs;
@@ -88,6 +88,25 @@ fn a_killed_run_is_undone_and_accepted_races_stay_accepted() {
     fs::remove_file(folder.join("provoke/causet-baseline.json")).unwrap();
     let failed = studio.provoke(folder, &options, &VISIT).expect(1, "3d25cc94626996e0");
     assert_report_is_kept(&folder.join("reports/provoke.json"), &failed.out);
+}
+
+#[test]
+fn the_checksums_in_an_undo_log_of_0_1_5_are_compared() {
+    let Some(database) = Database::postgres() else { return };
+    let Some(psql) = program("postgres", "psql") else { return };
+    let dump = format!("{RELEASE_0_1_5}/stored/provoke/killed.sql");
+    let restore = ["-X", "-v", "ON_ERROR_STOP=1", "-f", &dump, &database.url];
+    let clean = ["--database", &database.url, "--scratch", database.name, "--clean"];
+
+    Ending::of(Command::new(&psql).args(restore)).expect(0, "");
+    Ending::of(&mut causet(&clean)).expect(0, "");
+    let state = "SELECT seats, (SELECT count(*) FROM hires), name, to_regnamespace('causet_provoke') FROM canoes, paddlers WHERE id = 2";
+    assert_eq!(database.connect().run(state), ["1|0|ida|NULL"]);
+
+    database.connect().run("DROP TABLE hires, canoes, docks, paddlers");
+    Ending::of(Command::new(&psql).args(restore)).expect(0, "");
+    database.connect().run("UPDATE causet_provoke.checksums SET checksum = 1 WHERE root = 'public.docks'::regclass");
+    Ending::of(&mut causet(&clean)).expect(2, "docks");
 }
 
 #[test]

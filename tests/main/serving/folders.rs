@@ -286,3 +286,22 @@ fn the_folders_of_release_c1bfe2f_open_whole() {
         }
     }
 }
+
+#[test]
+fn the_folders_of_release_7dbe6df_open_whole() {
+    for system in ["raft", "cache"] {
+        let mut team = Team::new(system, &format!("multi-key-{system}"));
+        let archive = fs::File::open("testdata/released/7dbe6df/stored/serve.tar.gz").unwrap();
+        tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
+        team.data = team.data.join("serve").join(system);
+        (1..=3).for_each(|server| team.start(server, &[]));
+
+        for mut client in (1..=3).map(|server| team.client(server)) {
+            let keys = ["greeting", "debit", "credit", "empty", "deleted", "appended", "changed", "left", "right"];
+            let values = keys.map(|key| client.say(&format!("GET {key}")));
+            assert_eq!(values, ["hello", "70", "30", "", "$-1", "abcd", "new", "3", "2"], "{system}");
+            assert_eq!(client.ask(&[b"GET", b"binary"]), b"\0\xff\r\n");
+            assert_eq!(client.say("STRLEN large6"), ":500000");
+        }
+    }
+}

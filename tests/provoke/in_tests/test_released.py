@@ -1,0 +1,29 @@
+"""The baseline and the report that `provoke -- pytest` of release 0.1.5 wrote."""
+
+import json
+import shutil
+from pathlib import Path
+
+from provoking import Provoked
+
+STORED = Path(__file__).parents[3] / "testdata/released/7dbe6df/stored"
+
+
+def fields(value: object, path: str = "") -> set[str]:
+    if isinstance(value, dict):
+        return {path}.union(*(fields(inner, f"{path}.{key}") for key, inner in value.items()))
+    if isinstance(value, list):
+        return {path}.union(*(fields(inner, path) for inner in value))
+    return {path}
+
+
+def test_accepted_races_stay_accepted_and_fields_are_still_written(tmp_path: Path) -> None:
+    project = Path(shutil.copytree(STORED, tmp_path / "stored")) / "in-tests"
+    accepted = Provoked(project, "--fail-on", "medium", "--", "pytest")
+    assert accepted.code == 0, accepted.output
+
+    (project / "causet-baseline.json").unlink()
+    failed = Provoked(project, "--", "pytest")
+    assert failed.code == 1, failed.output
+    assert {pair["fingerprint"] for pair in failed.pairs} >= {"4810f857a67dd06c", "6d7a30728ff3d5d7"}
+    assert fields(json.loads(failed.json)) >= fields(json.loads((STORED / "reports/provoke-tests.json").read_text()))
