@@ -6,6 +6,7 @@
 "use strict";
 
 const { observeClients } = require("./observer.js");
+const { instrumentRedis } = require("./redis/index.js");
 
 /** @import { Client, Query, Statement } from "./observer.js" */
 /** @import { Instrumentation } from "./types.js" */
@@ -65,4 +66,4 @@ function takeAnnounced(query) {
   return statement;
 }
 
-module.exports = { instrumentDatabases };
+module.exports = { instrumentDatabases, instrumentRedis };

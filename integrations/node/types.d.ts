@@ -16,3 +16,15 @@ export function instrumentDatabases(
   instrumentations: Instrumentation | (Instrumentation | Instrumentation[])[],
   pg: { Client: { prototype: object } },
 ): void;
+
+/**
+ * Records the arguments and results of Redis commands, pipelines and transactions, for consistency checks and `causet races`.
+ * Call it after the SDK has started. Commands without a parent span are then traced too. Further calls do nothing.
+ *
+ * @param instrumentations The `IORedisInstrumentation` or `RedisInstrumentation`, or the list with it that the SDK got.
+ * @param library The application's module `ioredis` or `redis`.
+ */
+export function instrumentRedis(
+  instrumentations: Instrumentation | (Instrumentation | Instrumentation[])[],
+  library: object,
+): void;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh lint | drivers | record FOLDER; see README.md.
+# run.sh lint | drivers | redis CAUSET | record FOLDER; see README.md.
 # Installs its dependencies, in fixed versions, into a cache outside of the repository.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -42,6 +42,14 @@ drivers)
     python "$here/servers.py" pytest --quiet -p no:cacheprovider "$root/integrations/python/tests/on_postgres.py"
     python "$here/servers.py" node --test-reporter spec "$root/integrations/node/test/postgres.test.js"
     ;;
+redis)
+    CAUSET_BIN=$(realpath "${2:?name the binary}")
+    export CAUSET_BIN
+    use_node
+    use_python
+    python "$here/with_redis.py" pytest --quiet -p no:cacheprovider "$root/integrations/python/tests/on_redis.py"
+    python "$here/with_redis.py" node --test-reporter spec "$root/integrations/node/test/redis.test.js"
+    ;;
 record)
     folder=${2:?name a folder for the recordings}
     use_node
@@ -51,7 +59,7 @@ record)
     python "$here/record.py" "$folder/setup" --setup
     ;;
 *)
-    echo 'usage: run.sh lint | drivers | record FOLDER' >&2
+    echo 'usage: run.sh lint | drivers | redis CAUSET | record FOLDER' >&2
     exit 2
     ;;
 esac

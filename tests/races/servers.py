@@ -46,9 +46,9 @@ def serving(command: list[str], port: int, **options: Any) -> Iterator[None]:
 
 
 @contextmanager
-def redis_server() -> Iterator[str]:
+def redis_server(*options: str) -> Iterator[str]:
     port = free_port()
-    with serving(["redis-server", "--bind", HOST, "--port", str(port), "--save", ""], port):
+    with serving(["redis-server", "--bind", HOST, "--port", str(port), "--save", "", *options], port):
         yield f"redis://{HOST}:{port}"
 
 

@@ -64,6 +64,9 @@ impl Reader<'_> {
         let is_disputed = status == Status::Info && stated.is_none() && output.is_some() && span.end() != 0;
         let system = self.attribute_text(span, &["db.system.name", "db.system"]).unwrap_or_default();
         let mut steps = steps(&lines, output, is_batch, system == "memcached");
+        if steps.len() > 1 && status == Status::Ok {
+            self.doubt_order(&mut steps);
+        }
         let doubt = doubt.or_else(|| lines.iter().any(|line| line.name == "DISCARD").then_some("may be discarded"));
         if let Some(why) = doubt {
             doubt_steps(&mut steps, |_| true, why);
@@ -92,7 +95,7 @@ impl Reader<'_> {
         is_grouped: bool,
     ) -> (Vec<CommandLine>, Option<&'static str>) {
         const SPACES: &str = "has arguments with white space that are not quoted";
-        let split = |separator: &str| text.split(separator).filter_map(CommandLine::parse).collect::<Vec<_>>();
+        let lines = || text.lines().filter_map(CommandLine::parse).collect::<Vec<_>>();
         let Some(whole) = CommandLine::parse(text) else { return (Vec::new(), None) };
         let length =
             self.attribute_text(span, &["db.redis.args_length"]).and_then(|length| length.parse::<usize>().ok());
@@ -101,12 +104,46 @@ impl Reader<'_> {
                 let doubt = (length != whole.length()).then_some(SPACES);
                 (vec![whole], doubt)
             }
-            (_, true) if is_grouped => (split("\n"), None),
-            (_, false) if is_grouped => (split("; "), None),
+            (_, true) if is_grouped => (lines(), None),
+            (_, false) if is_grouped => (CommandLine::parse_batch(text), None),
             // Either a pipeline, or a value with a line feed.
-            (_, true) if whole.name != "EVAL" => (split("\n"), Some(SPACES)),
+            (_, true) if whole.name != "EVAL" => (lines(), Some(SPACES)),
             _ => (vec![whole], None),
         }
+    }
+
+    /// All operations of a span get its interval, which does not show their order. That loses nothing for a read that returns
+    /// what the same call wrote before it, since it fits directly after that write.
+    fn doubt_order(&self, steps: &mut [CommandEffect]) {
+        let mut writes: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        for (at, key) in steps.iter().enumerate().filter_map(|(at, step)| Some((at, step.effect.written_key()?))) {
+            writes.entry(key.to_owned()).or_default().push(at);
+        }
+        let flushes = steps.iter().any(|step| matches!(step.effect, Effect::Flush { .. }));
+
+        for at in 0..steps.len() {
+            let is_ambiguous = match &steps[at].effect {
+                Effect::Get { key, .. } => {
+                    flushes
+                        || writes
+                            .get(&**key)
+                            .is_some_and(|writes| writes[0] > at || !self.reads_from(&steps[at], &steps[writes[0]]))
+                }
+                effect => effect.written_key().is_some_and(|key| flushes || writes[key].len() > 1),
+            };
+            if is_ambiguous {
+                steps[at].effect = steps[at].effect.clone().doubted("uses a key that the same call writes");
+            }
+        }
+    }
+
+    fn reads_from(&self, read: &CommandEffect, write: &CommandEffect) -> bool {
+        let written = match &write.effect {
+            Effect::Put { value, .. } => self.stored_value(Value::str(value)),
+            Effect::Delete { .. } => Value::Nil,
+            _ => return false,
+        };
+        read.response.clone().is_some_and(|response| self.stored_value(response) == written)
     }
 
     fn is_miss(&self, span: StoredSpan<'_>) -> bool {
@@ -134,9 +171,10 @@ impl Reader<'_> {
         }
     }
 
-    /// The value that a text stands for. The server stores bytes, so `1` and `"1"` are the same value.
+    /// The value that a text stands for. The server stores bytes, so `1` and `"1"` are the same value. The text
+    /// `null` is a value too, unlike a missing key.
     pub(super) fn stored_value(&self, mut value: Value) -> Value {
-        while let Some(inner) = value.as_str().and_then(self.parse).filter(|inner| *inner != value) {
+        while let Some(inner) = value.as_str().and_then(self.parse).filter(|inner| *inner != value && !inner.is_nil()) {
             value = inner;
         }
         value
@@ -193,25 +231,7 @@ fn steps(lines: &[CommandLine], output: Option<Value>, is_batch: bool, is_memcac
         };
         steps.extend(line.effects(is_memcached).into_iter().map(step));
     }
-    if steps.len() > 1 {
-        doubt_order(&mut steps);
-    }
     steps
-}
-
-/// All operations of a span get its interval, which does not show their order.
-fn doubt_order(steps: &mut [CommandEffect]) {
-    const WHY: &str = "uses a key that the same call writes";
-    let mut writes: BTreeMap<String, usize> = BTreeMap::new();
-    for key in steps.iter().filter_map(|step| step.effect.written_key()) {
-        *writes.entry(key.to_owned()).or_default() += 1;
-    }
-    let flushes = steps.iter().any(|step| matches!(step.effect, Effect::Flush { .. }));
-    let is_ambiguous = |step: &CommandEffect| match &step.effect {
-        Effect::Get { key, .. } => flushes || writes.contains_key(key),
-        effect => effect.written_key().is_some_and(|key| flushes || writes[key] > 1),
-    };
-    doubt_steps(steps, is_ambiguous, WHY);
 }
 
 fn doubt_steps(steps: &mut [CommandEffect], is_doubted: impl Fn(&CommandEffect) -> bool, why: &'static str) {
@@ -269,6 +289,8 @@ impl Connections {
         let is_open = begin.is_some_and(|&begin| state.ends.range(begin..span.start()).all(|&end| end == begin));
         // Python's instrumentation does not mark a transaction that `WATCH` aborted as an error.
         let needs_response = if call.is_batch { state.watches } else { call.is_in_transaction || is_open };
+        // A pending operation may take effect later, or never, just like a queued one.
+        let needs_response = needs_response && call.status == Status::Ok;
         let is_unconfirmed = |step: &CommandEffect| step.response.as_ref().map_or(needs_response, is_queued);
         doubt_steps(&mut call.steps, is_unconfirmed, "is in a transaction whose outcome is not recorded");
         let is_tracked = |selected: &String| match &call.database {

@@ -32,6 +32,30 @@ impl CommandLine {
         Some(Self { name, arguments: words.chain(std::iter::repeat_n(None, hidden)).collect() })
     }
 
+    /// The commands of a batch on one line, where `; ` separates them unless it is quoted.
+    pub(crate) fn parse_batch(text: &str) -> Vec<Self> {
+        let mut commands = Vec::new();
+        let (mut command, mut rest) = (text, text);
+        let mut has_quotes = true;
+        while !rest.is_empty() {
+            if has_quotes && rest.starts_with(['"', '\'']) {
+                match quoted(rest) {
+                    Some((_, after)) => rest = after,
+                    None => has_quotes = false,
+                }
+            }
+
+            let Some((word, after)) = rest.split_once(' ') else { break };
+            if word.ends_with(';') {
+                commands.extend(Self::parse(&command[..command.len() - after.len() - "; ".len()]));
+                command = after;
+            }
+            rest = after;
+        }
+        commands.extend(Self::parse(command));
+        commands
+    }
+
     /// A command of which only the name was recorded.
     pub(crate) fn without_arguments(name: &str) -> Self {
         Self { name: name.to_ascii_uppercase(), arguments: vec![None; 2] }
@@ -51,6 +75,7 @@ fn words(text: &str) -> Vec<Option<String>> {
     let mut has_quotes = true;
     while !rest.is_empty() {
         let quoted = has_quotes.then(|| quoted(rest)).flatten();
+        let quoted = quoted.filter(|(_, after)| after.is_empty() || after.starts_with(char::is_whitespace));
         has_quotes &= quoted.is_some() || !rest.starts_with(['"', '\'']);
         let (word, after) = match quoted {
             Some((word, after)) => (Some(word), after),
@@ -84,8 +109,7 @@ fn quoted(text: &str) -> Option<(String, &str)> {
             c => word.push(c),
         }
     }
-    let rest = chars.as_str();
-    (rest.is_empty() || rest.starts_with(char::is_whitespace)).then_some((word, rest))
+    Some((word, chars.as_str()))
 }
 
 #[cfg(test)]

@@ -1,0 +1,118 @@
+// Adds commands and results to the spans of OpenTelemetry's instrumentation for ioredis.
+//
+// The instrumentation ends the span of a command in a transaction at the reply QUEUED, before the command has run. Here
+// that span stays open until EXEC has replied, as it does with node-redis.
+
+"use strict";
+
+const { isQueued, recordCommand, recordReply } = require("./encoding.js");
+
+/** @import { ResponseHook, Span } from "./encoding.js" */
+/** @import { Instrumentation } from "../types.js" */
+/** @typedef {{condition?: {select: number}, options: {db?: number}, sendCommand: Function}} Client */
+/** @typedef {(span: Span, request: {cmdName: string, cmdArgs: unknown[]}) => void} RequestHook */
+/** @typedef {{requireParentSpan?: boolean, requestHook?: RequestHook, responseHook?: ResponseHook}} Config */
+/** @typedef {{span: Span, name: string, end: () => void}} QueuedSpan */
+
+/**
+ * The client of each command. The hooks know a command only by its array of arguments.
+ *
+ * @type {WeakMap<unknown[], Client>}
+ */
+const clients = new WeakMap();
+
+/**
+ * The commands of each open transaction, in order. One that had to wait for the connection has two spans.
+ *
+ * @type {WeakMap<Client, Map<unknown[], QueuedSpan[]>>}
+ */
+const transactions = new WeakMap();
+
+/**
+ * @param {Instrumentation} instrumentation
+ * @param {Client} prototype
+ */
+function hookIoredis(instrumentation, prototype) {
+  const config = /** @type {Config} */ (instrumentation.getConfig());
+  const { sendCommand } = prototype;
+
+  /** @type {(this: Client, command?: {name?: string, args?: unknown[]}, ...rest: unknown[]) => unknown} */
+  prototype.sendCommand = function (command, ...rest) {
+    if (command?.args) clients.set(command.args, this);
+
+    // A write without a span would make later reads look wrong. But the handshake probes for features, which fails
+    // harmlessly on older servers, so there the application's choice stays.
+    const current = /** @type {Config} */ (instrumentation.getConfig());
+    current.requireParentSpan = config.requireParentSpan && /^(client|hello)$/i.test(command?.name ?? "");
+    return sendCommand.call(this, command, ...rest);
+  };
+
+  instrumentation.setConfig({
+    ...config,
+    /** @type {RequestHook} */
+    requestHook(span, request) {
+      onRequest(span, request);
+      config.requestHook?.(span, request);
+    },
+    /** @type {ResponseHook} */
+    responseHook(span, name, args, reply) {
+      onResponse(span, name.toUpperCase(), args, reply);
+      config.responseHook?.(span, name, args, reply);
+    },
+  });
+}
+
+/** @type {RequestHook} */
+function onRequest(span, { cmdName, cmdArgs }) {
+  recordCommand(span, cmdName, cmdArgs);
+  const client = clients.get(cmdArgs);
+  if (!client) return;
+  span.setAttribute("db.namespace", String(client.condition?.select ?? client.options.db ?? 0));
+
+  // No hook is called for an error.
+  if (cmdName.toUpperCase() === "EXEC") {
+    const end = span.end.bind(span);
+    span.end = () => {
+      endTransaction(client, undefined);
+      end();
+    };
+  }
+}
+
+/** @type {ResponseHook} */
+function onResponse(span, name, args, reply) {
+  const client = clients.get(args);
+  const queued = client && transactions.get(client);
+  if (queued && isQueued(reply)) {
+    queued.set(args, [...(queued.get(args) ?? []), { span, name, end: span.end.bind(span) }]);
+    span.end = () => {};
+    return;
+  }
+
+  recordReply(span, name, reply);
+  if (!client) return;
+
+  if (name === "EXEC") endTransaction(client, reply);
+  else endTransaction(client, name === "DISCARD" ? null : undefined);
+  if (name === "MULTI") transactions.set(client, new Map());
+}
+
+/**
+ * @param {Client} client
+ * @param {unknown} replies `null` if the transaction was aborted, and `undefined` if its outcome is unknown.
+ */
+function endTransaction(client, replies) {
+  const commands = [...(transactions.get(client)?.values() ?? [])];
+  transactions.delete(client);
+  const isCommitted = Array.isArray(replies) && replies.length === commands.length;
+
+  for (const [index, spans] of commands.entries()) {
+    for (const { span, name, end } of spans) {
+      if (isCommitted && !(replies[index] instanceof Error)) recordReply(span, name, replies[index]);
+      else span.setAttribute("causet.op.status", replies === null ? "fail" : "info");
+      end();
+    }
+  }
+}
+
+module.exports = { hookIoredis };

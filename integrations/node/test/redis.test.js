@@ -1,0 +1,145 @@
+// `instrumentRedis` with real clients, the stock instrumentations and the server in REDIS_URL. CAUSET_BIN checks the spans.
+
+"use strict";
+
+const assert = require("node:assert/strict");
+const { execFileSync, spawnSync } = require("node:child_process");
+const fs = require("node:fs");
+const { tmpdir } = require("node:os");
+const { after, beforeEach, test } = require("node:test");
+const { IORedisInstrumentation } = require("@opentelemetry/instrumentation-ioredis");
+const { RedisInstrumentation } = require("@opentelemetry/instrumentation-redis");
+const { JsonTraceSerializer } = require("@opentelemetry/otlp-transformer");
+const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+const { instrumentRedis } = require("../index.js");
+
+const exporter = new InMemorySpanExporter();
+const spanLimits = { attributeValueLengthLimit: 4000 };
+new NodeTracerProvider({ spanLimits, spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+const instrumentations = [new IORedisInstrumentation(), new RedisInstrumentation()];
+const ioredis = require("ioredis");
+const redis = require("redis");
+for (const library of [ioredis, redis, ioredis, redis]) instrumentRedis(instrumentations, library);
+
+const URL = process.env.REDIS_URL ?? assert.fail("REDIS_URL is not set");
+const CAUSET = process.env.CAUSET_BIN ?? assert.fail("CAUSET_BIN is not set");
+const PIECES = ['{"a": [1, "b; c"]}', " ", "; ", "\n", "\\", '"', "'", "?", "null", "7", "ü\u2028\0", "...", "x".repeat(300)];
+
+const directory = fs.mkdtempSync(`${tmpdir()}/causet-redis-`);
+fs.writeFileSync(`${directory}/causet.toml`, '[extract]\nrule-sets = ["database"]\n');
+after(() => fs.rmSync(directory, { recursive: true }));
+
+/** @param {string[]} words */
+function untraced(...words) {
+  execFileSync("redis-cli", ["-u", URL, ...words]);
+}
+
+beforeEach(() => {
+  untraced("FLUSHALL");
+  exporter.reset();
+});
+
+/** @returns {{verdict: string, operations: number}} */
+function check() {
+  const input = JsonTraceSerializer.serializeRequest(exporter.getFinishedSpans());
+  const { stdout } = spawnSync(CAUSET, ["check", "-", "--json"], { cwd: directory, input, encoding: "utf8" });
+  const { verdict, operations } = JSON.parse(stdout).results[0];
+  return { verdict, operations };
+}
+
+/** @typedef {[string, ...(string | Buffer)[]]} Command */
+/** @typedef {Record<"each" | "pipeline" | "transaction", (...commands: Command[]) => Promise<unknown>>} Client */
+
+/** @type {Record<string, (context: import("node:test").TestContext, database?: number) => Promise<Client>>} */
+const LIBRARIES = {
+  async ioredis(context, database = 0) {
+    const client = new ioredis.Redis(`${URL}/${database}`, { lazyConnect: true });
+    context.after(() => client.disconnect());
+    await client.connect();
+    return {
+      each: (...commands) => Promise.all(commands.map(([name, ...args]) => client.call(name, ...args))),
+      pipeline: (...commands) => client.pipeline(commands).exec(),
+      transaction: (...commands) => client.multi(commands).exec(),
+    };
+  },
+
+  async "node-redis"(context, database = 0) {
+    const client = await redis.createClient({ url: `${URL}/${database}` }).connect();
+    context.after(() => client.destroy());
+    /** @param {Command[]} commands */
+    const queue = (commands) => commands.reduce((multi, command) => multi.addCommand(command), client.multi());
+    return {
+      each: (...commands) => Promise.all(commands.map((command) => client.sendCommand(command))),
+      pipeline: (...commands) => queue(commands).execAsPipeline(),
+      transaction: (...commands) => queue(commands).exec(),
+    };
+  },
+};
+
+for (const [library, connect] of Object.entries(LIBRARIES)) {
+  for (const mode of /** @type {const} */ (["each", "pipeline", "transaction"])) {
+    test(`${library}, ${mode}: random commands hold, and a stale read does not`, async (context) => {
+      const databases = [await connect(context), await connect(context, 1)];
+      let seed = 1;
+      /** @type {<T>(items: T[]) => T} */
+      const pick = (items) => items[(seed = (seed * 48271) % 2147483647) % items.length];
+
+      for (let round = 0; round < 100; round++) {
+        const value = pick(["", ...PIECES]) + pick(["", ...PIECES]);
+        await pick(databases)[mode](["set", pick(PIECES), value], ["get", pick(PIECES)]);
+        await pick(databases)[mode](["mget", pick(PIECES), pick(PIECES)], ["del", pick(PIECES)]);
+      }
+      assert.deepEqual(check(), { verdict: "holds", operations: 500 });
+
+      for (const value of ['{"price": 1}', '{"price": 2}']) {
+        await databases[0][mode](["set", "item", value]);
+        untraced("SET", "item", '{"price": 1}');
+      }
+      await databases[0][mode](["get", "item"]);
+      assert.equal(check().verdict, "violated");
+    });
+  }
+
+  test(`${library}: aborted and rejected transactions are not lost writes`, async (context) => {
+    const client = await connect(context);
+    await client.each(["set", "k", "a"], ["watch", "k"]);
+    untraced("SET", "k", "a");
+    await client.transaction(["set", "k", "b"]).catch(() => {});
+    await assert.rejects(client.transaction(["set", "k", "c"], ["ttl"]));
+    assert.deepEqual(await client.each(["get", "k"]), ["a"]);
+
+    assert.equal(check().verdict, "holds");
+    assert.ok(exporter.getFinishedSpans().some((span) => span.attributes["db.query.text"] === "set k c"));
+  });
+
+  test(`${library}: binary values have the digest that Python gives them, and passwords are omitted`, async (context) => {
+    const client = await connect(context);
+    await client.each(["set", "k", Buffer.from([0xff])], ["get", "k"]);
+    await assert.rejects(client.each(["auth", "ann", "hunter2"]));
+
+    const statements = exporter.getFinishedSpans().map((span) => span.attributes["db.query.text"]);
+    assert.deepEqual(statements.slice(-3), ["set k sha256:a8100ae6aa1940d0b663bb31cd466142", "get k", "auth ? ?"]);
+    assert.equal(check().verdict, library === "ioredis" ? "holds" : "unknown");
+  });
+
+  test(`${library}: a truncated command makes the verdict unknown`, async (context) => {
+    const client = await connect(context);
+    const pairs = [..."abcdefghij"].flatMap((key) => [key, "x".repeat(500)]);
+    await client.each(["set", "j", "old"], ["mset", ...pairs], ["get", "j"]);
+    assert.equal(check().verdict, "unknown");
+  });
+}
+
+test("ioredis: a transaction may wait for the connection, and keys may have a prefix", async (context) => {
+  const client = new ioredis.Redis(`${URL}/2`, { keyPrefix: "shop:" });
+  context.after(() => client.disconnect());
+  await client.multi().set("k", 1).set("j", 2).exec();
+  assert.ok(exporter.getFinishedSpans().every((span) => !span.status.message), "the handshake adds no errors");
+  untraced("-n", "2", "DEL", "shop:j");
+
+  const other = await LIBRARIES["node-redis"](context, 2);
+  await other.each(["get", "shop:k"]);
+  assert.equal(check().verdict, "holds");
+  await other.each(["get", "shop:j"]);
+  assert.equal(check().verdict, "violated");
+});

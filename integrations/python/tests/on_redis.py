@@ -1,0 +1,164 @@
+"""`instrument_redis()` with redis-py, the stock instrumentation, and the servers that `tests/races/run.sh` starts."""
+
+import asyncio
+import inspect
+import json
+import os
+import random
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import redis
+import redis.asyncio
+from opentelemetry.exporter.otlp.proto.common.trace_encoder import encode_spans
+from opentelemetry.instrumentation.redis import RedisInstrumentor
+from opentelemetry.sdk.trace import SpanLimits, TracerProvider
+from opentelemetry.sdk.trace.export import SimpleSpanProcessor
+from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
+
+import causet
+
+URL = os.environ["REDIS_URL"]
+CLUSTER_URL = os.environ["REDIS_CLUSTER_URL"]
+PIECES = ['{"a": [1, "b; c"]}', " ", "; ", "\n", "\\", '"', "'", "?", "null", "7", "ü\u2028\0", "...", "x" * 300]
+
+exporter = InMemorySpanExporter()
+provider = TracerProvider(span_limits=SpanLimits(max_span_attribute_length=4000))
+provider.add_span_processor(SimpleSpanProcessor(exporter))
+if "CAUSET_FIRST" in os.environ:
+    causet.instrument_redis()
+RedisInstrumentor().instrument(tracer_provider=provider)
+causet.instrument_redis()
+
+
+def untraced(*words: str, url: str = URL) -> None:
+    subprocess.run(["redis-cli", "-u", url, *words], check=True, capture_output=True)
+
+
+def run(*arguments: str) -> str:
+    Path("spans.otlp").write_bytes(encode_spans(exporter.get_finished_spans()).SerializeToString())
+    return subprocess.run([causet.executable(), *arguments, "spans.otlp"], capture_output=True, text=True).stdout
+
+
+def check() -> Any:
+    return json.loads(run("check", "--json"))["results"][0]
+
+
+@pytest.fixture(autouse=True)
+def fresh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("causet.toml").write_text('[extract]\nrule-sets = ["database"]\n')
+    for url in (URL, CLUSTER_URL):
+        untraced("FLUSHALL", url=url)
+    exporter.clear()
+
+
+@pytest.fixture
+def wait() -> Iterator[Callable[[Any], Any]]:
+    loop = asyncio.new_event_loop()
+    yield lambda result: loop.run_until_complete(result) if inspect.isawaitable(result) else result
+    loop.close()
+
+
+@pytest.mark.parametrize("library", [redis, redis.asyncio])
+@pytest.mark.parametrize("url", [URL, CLUSTER_URL], ids=["standalone", "cluster"])
+@pytest.mark.parametrize("mode", ["each", "pipeline", "transaction"])
+def test_random_commands_hold_and_a_stale_read_does_not(library: Any, url: str, mode: str, wait: Any) -> None:
+    if url == URL:
+        clients = [library.from_url(url), library.from_url(f"{url}/1", decode_responses=True)]
+    else:
+        clients = [library.RedisCluster.from_url(url)]
+
+    def send(client: Any, *commands: list[Any]) -> None:
+        if mode == "each":
+            for command in commands:
+                wait(client.execute_command(*command))
+            return
+        pipeline = client.pipeline(transaction=mode == "transaction")
+        for command in commands:
+            pipeline.execute_command(*command)
+        wait(pipeline.execute())
+
+    choices = random.Random(1)
+    for _ in range(100):
+        a, b, c, d = ("{slot}" + key for key in choices.sample(PIECES, 4))
+        value = choices.choice([1.5, *("".join(choices.choices(PIECES, k=count)) for count in range(4))])
+        send(choices.choice(clients), ["SET", a, value], ["GET", a], ["MGET", b, c], ["DEL", d])
+        send(choices.choice(clients), ["SETEX", b, 600, value])
+    result = check()
+    assert (result["verdict"], result["operations"]) == ("holds", 600), result
+
+    send(clients[0], ["SET", "item", '{"price": 1}'])
+    send(clients[0], ["SET", "item", '{"price": 2}'])
+    untraced("SET", "item", '{"price": 1}', url=url)
+    send(clients[0], ["GET", "item"])
+    assert check()["verdict"] == "violated"
+
+    for client in clients:
+        wait(client.close() if library is redis else client.aclose())
+
+
+def test_aborted_and_rejected_writes_are_not_lost_writes() -> None:
+    client = redis.from_url(URL)
+    client.set("k", "a")
+    with client.pipeline() as pipeline:
+        pipeline.watch("k")
+        client.set("k", "b")
+        pipeline.multi()
+        with pytest.raises(redis.WatchError):
+            pipeline.set("k", "aborted").execute()
+    client.pipeline().execute_command("SETEX", "k", 0, "rejected").execute(raise_on_error=False)
+    assert client.get("k") == b"b"
+    assert check()["verdict"] == "holds"
+
+    untraced("SET", "k", "aborted")
+    client.get("k")
+    assert check()["verdict"] == "violated"
+
+
+def test_a_cancelled_write_is_not_a_lost_write(wait: Any) -> None:
+    client = redis.asyncio.from_url(URL)
+    wait(client.set("k", "a"))
+    untraced("CLIENT", "PAUSE", "60000", "WRITE")
+    with pytest.raises(asyncio.TimeoutError):
+        wait(asyncio.wait_for(client.set("k", "b"), 0.1))
+    assert wait(client.get("k")) == b"a"
+    untraced("CLIENT", "UNPAUSE")
+    wait(client.aclose())
+    assert check()["verdict"] == "holds"
+
+
+def test_spans_omit_passwords_and_reports_redact_values() -> None:
+    client = redis.from_url(URL)
+    with provider.get_tracer("shop").start_as_current_span("request") as request:
+        client.pipeline().set("k", b"\xff").set("card", '{"number": "sensitive one"}').execute()
+        client.mget("k", "card")
+        with pytest.raises(redis.AuthenticationError):
+            client.auth("hunter2", "ann")
+    assert check()["verdict"] == "holds"
+
+    spans = Path("spans.otlp").read_bytes()
+    assert b"SET k sha256:a8100ae6aa1940d0b663bb31cd466142" in spans
+    assert b"hunter2" not in spans
+
+    show = ["analyze", "--trace-id", f"{request.get_span_context().trace_id:032x}", "-v"]
+    assert "sensitive" not in run(*show) + run(*show, "--json")
+    assert "sensitive" in run(*show, "--show-values")
+
+
+def test_a_truncated_command_makes_the_verdict_unknown() -> None:
+    client = redis.from_url(URL)
+    client.set("j", "old")
+    client.pipeline().mset(dict.fromkeys("abcdefghij", "x" * 500)).execute()
+    client.get("j")
+    assert check()["verdict"] == "unknown"
+
+
+def test_it_may_precede_the_instrumentation_and_follows_the_stable_conventions() -> None:
+    env = os.environ | {"CAUSET_FIRST": "1", "OTEL_SEMCONV_STABILITY_OPT_IN": "database,http"}
+    command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", __file__, "-k", "standalone"]
+    subprocess.run(command, env=env, check=True)
