@@ -107,3 +107,35 @@ fn a_collector_checks_what_a_server_sends() {
     let history = causet().args(["convert", "--to", "jsonl"]).arg(data.join("store")).output().unwrap();
     assert!(String::from_utf8(history.stdout).unwrap().contains(r#""output":"v""#));
 }
+
+/// Accepts an export request, and returns its body. Without a status, it closes the connection instead of responding.
+fn receive(listener: &TcpListener, status: Option<u16>) -> Vec<u8> {
+    let mut connection = BufReader::new(listener.accept().unwrap().0);
+    let head: Vec<String> = (&mut connection).lines().map(Result::unwrap).take_while(|line| !line.is_empty()).collect();
+    let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")).unwrap();
+    let mut body = vec![0; length.parse().unwrap()];
+    connection.read_exact(&mut body).unwrap();
+
+    if let Some(status) = status {
+        write!(connection.get_mut(), "HTTP/1.1 {status} -\r\ncontent-length: 0\r\n\r\n").unwrap();
+    }
+    body
+}
+
+#[test]
+fn an_export_is_retried_until_it_is_accepted_or_rejected() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let server = Server::start(&mut serve("raft", &folder("retries"), &["--otlp", &url]));
+    let mut client = server.connect().ready();
+
+    let mut earlier = Vec::new();
+    for (failure, last) in [(None, 200), (Some(503), 400), (Some(429), 200)] {
+        assert_eq!(client.say("SET k v"), "+OK");
+        let body = receive(&listener, failure);
+        assert!(body != earlier, "{failure:?}");
+        assert_eq!(client.say("GET k"), "v");
+        assert!(receive(&listener, Some(last)) == body, "{failure:?}");
+        earlier = body;
+    }
+}

@@ -1,6 +1,7 @@
 //! Exports spans in batches, on a thread of its own: to files, and to receivers of OTLP over HTTP. The server never waits
-//! for it; spans that find no room are counted and lost.
+//! for it. Failed requests are retried (`backlog.rs`); spans that find no room are counted and lost.
 
+use super::backlog::{Backlog, Batch, ExportError, Losses};
 use super::options::Layout;
 use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
@@ -12,8 +13,9 @@ use crate::node::record::{SpanRole, attributes};
 use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
 use causet_platform::net;
 use causet_platform::net::http::HttpConnection;
-use hyper::header::{CONTENT_TYPE, HOST, HeaderName, HeaderValue};
-use hyper::{HeaderMap, Request, Uri};
+use hyper::body::Bytes;
+use hyper::header::{CONTENT_TYPE, HOST, HeaderName, HeaderValue, RETRY_AFTER};
+use hyper::{HeaderMap, Request, Response, Uri};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -89,26 +91,27 @@ impl Exporter {
 }
 
 fn work(queue: &Queue, mut sinks: Vec<Sink>, origin: &Origin, pause: Duration, tell: &Tell) {
-    let (mut lost, mut why, mut warned) = (0, String::new(), None::<Instant>);
+    let mut losses = Losses::default();
+    let mut warned = None::<Instant>;
     loop {
         let is_last = queue.is_closed.load(Ordering::Acquire);
         let (spans, refused) = std::mem::take(&mut *queue.lock());
-        if refused > 0 {
-            (lost, why) = (lost + refused, "they are made faster than they can be exported; see --sample".to_owned());
-        }
-        let mut failed = vec![false; sinks.len()];
+        losses.add(refused, "they are made faster than they can be exported; see --sample");
+
+        sinks.iter_mut().for_each(|sink| sink.retry(is_last, &mut losses));
         for batch in spans.chunks(BATCH) {
             let store = origin.store(batch);
-            for (sink, failed) in sinks.iter_mut().zip(&mut failed) {
-                if !*failed && let Err(error) = sink.write(&store) {
-                    (*failed, why) = (true, error);
-                }
-                lost += if *failed { batch.len() } else { 0 };
-            }
+            sinks.iter_mut().for_each(|sink| sink.write(&store, &mut losses));
         }
-        if lost > 0 && (is_last || warned.is_none_or(|warned| warned.elapsed() > BETWEEN_WARNINGS)) {
-            tell(ServerNews::Warning(format!("{lost} spans are lost: {why}")));
-            (lost, warned) = (0, Some(Instant::now()));
+        if is_last {
+            sinks.drain(..).for_each(|sink| sink.close(&mut losses));
+        }
+
+        if (is_last || warned.is_none_or(|warned| warned.elapsed() > BETWEEN_WARNINGS))
+            && let Some(text) = warning(&std::mem::take(&mut losses), &sinks)
+        {
+            tell(ServerNews::Warning(text));
+            warned = Some(Instant::now());
         }
         if is_last {
             return;
@@ -117,9 +120,19 @@ fn work(queue: &Queue, mut sinks: Vec<Sink>, origin: &Origin, pause: Duration, t
     }
 }
 
+fn warning(losses: &Losses, sinks: &[Sink]) -> Option<String> {
+    if losses.spans > 0 {
+        return Some(format!("{} spans are lost: {}", losses.spans, losses.reason));
+    }
+    sinks.iter().find_map(|sink| match sink {
+        Sink::File(..) => None,
+        Sink::Otlp(_, backlog) => Some(format!("spans are queued for a retry: {}", backlog.failure()?)),
+    })
+}
+
 enum Sink {
     File(File, String),
-    Otlp(Uri, HeaderMap),
+    Otlp(Box<Endpoint>, Backlog),
 }
 
 impl Sink {
@@ -143,22 +156,38 @@ impl Sink {
             let pair = HeaderName::try_from(name).ok().zip(HeaderValue::try_from(value).ok());
             headers.extend([pair.ok_or_else(|| format!("the header `{name}` is malformed"))?]);
         }
-        Ok(Self::Otlp(uri, headers))
+        Ok(Self::Otlp(Box::new(Endpoint { uri, headers }), Backlog::default()))
     }
 
-    fn write(&mut self, store: &SpanStore) -> Result<(), String> {
+    fn write(&mut self, store: &SpanStore, losses: &mut Losses) {
         match self {
             Self::File(file, name) => {
                 let mut lines = Vec::new();
-                let written = json_write::write(store, &mut lines).and_then(|()| file.write_all(&lines));
-                written.map_err(|error| format!("{name}: {error}"))
+                if let Err(error) = json_write::write(store, &mut lines).and_then(|()| file.write_all(&lines)) {
+                    losses.add(store.len(), &format!("{name}: {error}"));
+                }
             }
-            Self::Otlp(uri, headers) => {
-                let threads = tokio::runtime::Builder::new_current_thread().enable_all().build();
-                let request =
-                    async { tokio::time::timeout(PATIENCE, post(uri, headers, export_request::encode(store))).await? };
-                threads.and_then(|threads| threads.block_on(request)).map_err(|error| format!("{uri}: {error}"))
+            Self::Otlp(endpoint, backlog) => {
+                backlog.push(Batch { body: export_request::encode(store).into(), spans: store.len() }, losses);
+                // One failure in a round is enough: each may take the whole timeout.
+                if backlog.failure().is_none() {
+                    backlog.send(Instant::now, |body| endpoint.export(body), losses);
+                }
             }
+        }
+    }
+
+    fn retry(&mut self, is_last: bool, losses: &mut Losses) {
+        let Self::Otlp(endpoint, backlog) = self else { return };
+        if is_last {
+            backlog.end_backoff();
+        }
+        backlog.send(Instant::now, |body| endpoint.export(body), losses);
+    }
+
+    fn close(self, losses: &mut Losses) {
+        if let Self::Otlp(_, backlog) = self {
+            backlog.give_up(losses);
         }
     }
 }
@@ -172,13 +201,37 @@ fn end_line(mut file: File) -> io::Result<File> {
     Ok(file)
 }
 
-async fn post(uri: &Uri, headers: &HeaderMap, body: Vec<u8>) -> io::Result<()> {
-    let address = format!("{}:{}", uri.host().unwrap_or_default(), uri.port_u16().unwrap_or(80));
-    let mut connection = HttpConnection::http1(net::connect(address).await?).await.map_err(io::Error::other)?;
-    let mut request = Request::post(uri.path()).body(body.into()).map_err(io::Error::other)?;
-    *request.headers_mut() = headers.clone();
-    let status = connection.begin(request).await.map_err(io::Error::other)?.status();
-    if status.is_success() { Ok(()) } else { Err(io::Error::other(format!("the answer is {status}"))) }
+struct Endpoint {
+    uri: Uri,
+    headers: HeaderMap,
+}
+
+impl Endpoint {
+    fn export(&self, body: Bytes) -> Result<(), ExportError> {
+        let threads = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let request = async { tokio::time::timeout(PATIENCE, self.post(body)).await? };
+        let response = threads.and_then(|threads| threads.block_on(request)).map_err(|error| {
+            ExportError::Retryable { reason: format!("{}: {error}", self.uri), retry_after: Duration::ZERO }
+        })?;
+
+        let reason = format!("{}: the answer is {}", self.uri, response.status());
+        let seconds = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+        match response.status().as_u16() {
+            200..300 => Ok(()),
+            429 | 502..=504 => {
+                Err(ExportError::Retryable { reason, retry_after: Duration::from_secs(seconds.unwrap_or(0)) })
+            }
+            _ => Err(ExportError::Rejected { reason }),
+        }
+    }
+
+    async fn post(&self, body: Bytes) -> io::Result<Response<()>> {
+        let address = format!("{}:{}", self.uri.host().unwrap_or_default(), self.uri.port_u16().unwrap_or(80));
+        let mut connection = HttpConnection::http1(net::connect(address).await?).await.map_err(io::Error::other)?;
+        let mut request = Request::post(self.uri.path()).body(body).map_err(io::Error::other)?;
+        *request.headers_mut() = self.headers.clone();
+        Ok(connection.begin(request).await.map_err(io::Error::other)?.map(drop))
+    }
 }
 
 /// The process that the spans are from.

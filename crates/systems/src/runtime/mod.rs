@@ -8,6 +8,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "this is where the algorithms get real clocks and threads")]
 
+mod backlog;
 mod clients;
 mod commands;
 mod disk;
