@@ -72,7 +72,7 @@ pub use systems::simulate::{SimulateOptions, describe, traces};
 pub use systems::trial::{ClusterTest, Guarantee};
 pub use traces::analyze::AnalyzeOptions;
 pub use traces::convert::convert;
-pub(crate) use traces::convert::writable_format;
+pub(crate) use traces::convert::{convert_with_rules, writable_format};
 #[doc(hidden)]
 pub use traces::diff::DiffOptions;
 #[doc(hidden)]

@@ -149,6 +149,9 @@ fn writes_that_are_understood_are_checked() {
         ("MULTI\nSET j 1\nSET k b\nEXEC @op=MULTI", "b"),
         ("SET j 1; SET k b @op=PIPELINE SET", "b"),
         ("SET k b -> OK @op=MULTI SET", "b"),
+        ("SET j 'x; y'; SET k \"b; DEL k\" @op=PIPELINE SET", "b; DEL k"),
+        ("SET k b\nGET k -> [true,\"b\"] @batch=2", "b"),
+        ("SET k null", "\"null\""),
     ] {
         let then = |read: &str| format!("SET k a | {write} | {read}");
         expect("database", command, &[(Holds, &then(&format!("GET k -> {fresh}"))), (Violated, &then("GET k -> a"))]);
@@ -159,6 +162,9 @@ fn writes_that_are_understood_are_checked() {
         (Violated, "MSET j 1 k 2 | GET j\nGET k -> [1,null] @batch=2"),
         (Violated, "SET k a | SET k b | GETEX k EX 5 -> a"),
         (Holds, "SET 1.0 a | SET 1.00 b | GET 1.0 -> a"),
+        (Violated, "SET k null | GET k -> null"),
+        (Holds, "SET k a | SET k b @op=MULTI @error=aborted | GET k -> a"),
+        (Unknown, "SET k a | GET k\nSET k b -> [\"b\",true] @batch=2"),
         (Unknown, "SET k a | GET k"),
         (Unknown, "SET k a | GET ? -> b"),
         (Unknown, "SET k a | SET k b\nGET k -> [true,\"a\"] @batch=2"),
@@ -445,4 +451,17 @@ fn a_correct_server_is_never_violated() {
         holding += usize::from(!has_increments);
     }
     assert!(holding > 30, "{holding}");
+}
+
+#[test]
+fn convert_applies_the_rules_of_the_configuration() {
+    let desk = crate::sketch::Desk::new("convert-rules");
+    desk.write("causet.toml", "[extract]\nrule-sets = ['database']");
+    for (commands, converted, checked) in [("GET k -> b", 0, 0), ("GET k -> a", 0, 1), ("GET k -> a | INCR j", 3, 1)] {
+        let spans = script(&format!("SET k a | SET k b | {commands}"), command);
+        desk.write("spans.jsonl", &(1..).zip(&spans).map(|(id, span)| span.line(id)).collect::<String>());
+        desk.run("convert spans.jsonl --to jsonl=history.jsonl").assert_exit(&[converted], commands);
+        desk.run("check history.jsonl").assert_exit(&[checked], commands);
+    }
+    desk.run("convert spans.jsonl --to jsonl --no-config").assert_exit(&[2], "without rules");
 }

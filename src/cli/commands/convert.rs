@@ -7,6 +7,7 @@ use crate::cli::notes::note;
 use crate::cli::output::{complain, outputs};
 use crate::cli::{exit, limits};
 use crate::config::KeyOption;
+use crate::extract::Rule;
 use crate::formats::input::{self, InputPlace};
 use crate::formats::{Format, Writes};
 use crate::pipeline::{self, Context, ConvertedFile, Data, Filter, Inputs};
@@ -116,6 +117,9 @@ fn convert(
         }
         return Ok(code);
     }
+    let extracts =
+        data.histories.is_empty() && targets.iter().any(|(format, _)| matches!(format.writes, Writes::History(_)));
+    let rules = if extracts { extraction_rules(args)? } else { Vec::new() };
     for (format, path) in targets {
         let name = path.as_ref().map_or_else(|| "standard output".to_owned(), |path| path.display().to_string());
         let mut file = None;
@@ -130,12 +134,19 @@ fn convert(
                 }
             })
         };
-        let refused =
-            pipeline::convert(&data, format, open, context).map_err(|message| format!("{name}: {message}"))?;
+        let refused = pipeline::convert_with_rules(&data, format, &rules, open, context)
+            .map_err(|message| format!("{name}: {message}"))?;
         file.map_or(Ok(()), ConvertedFile::finish).map_err(|error| format!("{name}: {error}"))?;
         code = with_losses(code, &name, refused > 0, (args, &data));
     }
     Ok(code)
+}
+
+/// The rules of `[extract]`. A configuration that can't be loaded was reported before the inputs were read.
+fn extraction_rules(args: &Arguments) -> Result<Vec<Rule>, String> {
+    let Ok(Some(loaded)) = args.configuration.load() else { return Ok(Vec::new()) };
+    causet_gate::rules::rules(&loaded)
+        .map_err(|errors| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))
 }
 
 /// The exit code after an output was written that lacks what was skipped in the inputs, and perhaps more.

@@ -45,9 +45,7 @@ impl CheckOptions {
         }
         let id = |span: usize| format!("span {:016x}", spans.span(span).id());
         if let Some((span, first, second)) = &extraction.conflict {
-            let message = format!(
-                "the rules `{first}` and `{second}` make different operations of this span; narrow one of them"
-            );
+            let message = conflict(first, second);
             report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
             return;
         }
@@ -154,6 +152,11 @@ fn failing_keys(results: &[CheckResult]) -> BTreeSet<Value> {
         keys.extend(if named.is_empty() { vec![Value::Nil] } else { named });
     }
     keys
+}
+
+/// The error for a span on which two rules disagree.
+pub(crate) fn conflict(first: &str, second: &str) -> String {
+    format!("the rules `{first}` and `{second}` make different operations of this span; narrow one of them")
 }
 
 /// Begins each explanation with what was assumed about its operations.

@@ -23,6 +23,17 @@ pub fn convert<W: Write + Send>(
     open: impl FnOnce() -> io::Result<W>,
     context: &Context,
 ) -> Result<usize, String> {
+    convert_with_rules(data, format, &[], open, context)
+}
+
+/// Like [`convert`], with rules that turn further spans into the operations of a history.
+pub(crate) fn convert_with_rules<W: Write + Send>(
+    data: &Data,
+    format: &Format,
+    rules: &[extract::Rule],
+    open: impl FnOnce() -> io::Result<W>,
+    context: &Context,
+) -> Result<usize, String> {
     let (id, spans) = (format.entry.id, &data.spans);
     let mut refused = 0;
     let is_history = matches!(format.writes, Writes::History(_));
@@ -34,7 +45,11 @@ pub fn convert<W: Write + Send>(
         [_, _, ..] => return Err("several histories can't become one; convert them one by one".to_owned()),
         [(_, history)] => Cow::Borrowed(history),
         [] => {
-            let extracted = extract::extract(spans, &[], json_value);
+            let extracted = extract::extract(spans, rules, json_value);
+            if let Some((span, first, second)) = &extracted.conflict {
+                return Err(format!("span {:016x}: {}", spans.span(*span).id(), spans::conflict(first, second)));
+            }
+            extracted.blind.iter().for_each(|blind| context.warn(blind));
             let missing = spans::missing_parent(spans);
             refused = extracted.refused.len() + usize::from(missing.is_some());
             missing.iter().for_each(|missing| context.warn(missing));
@@ -45,7 +60,7 @@ pub fn convert<W: Write + Send>(
         }
     };
     if is_history && history.is_empty() {
-        let reason = "no span carries an operation (causet.op.f)";
+        let reason = "no span carries an operation (causet.op.f, or [extract] in causet.toml)";
         return Err(format!("`{id}` holds a history, but {reason}; for traces, use {}", trace_formats()));
     }
     context.begin(&format!("writing {id}"));

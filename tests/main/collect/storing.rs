@@ -352,3 +352,14 @@ fn the_copies_of_an_interrupted_merge_are_deleted_and_nothing_else() {
     collector.stop();
     assert_eq!(stored(&store), (10..=70).collect::<Vec<_>>());
 }
+
+#[test]
+fn a_hangup_ends_the_collector_cleanly() {
+    let store = folder("hangup");
+    let collector = Collector::start(&store, &["--durability", "memory"]);
+    assert!(collector.send(&request([1, 2])));
+    // Under `nohup` the signal is ignored, so SIGTERM follows. Unhandled, it would be fatal first.
+    collector.signal("-HUP");
+    collector.stop();
+    assert_eq!(stored(&store), [1, 2]);
+}

@@ -313,7 +313,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
     });
     limits::serve(global, |context| {
         #[cfg(unix)]
-        limits::end_with_sigterm(context)?;
+        limits::end_with_sigterm(context).and_then(|()| limits::end_with_sighup(context))?;
         if let Some(loaded) = loaded {
             context.privacy().hide_attributes(&loaded.config.private.attributes.set);
         }
