@@ -110,12 +110,12 @@ def test_aborted_and_rejected_writes_are_not_lost_writes() -> None:
         client.set("k", "b")
         pipeline.multi()
         with pytest.raises(redis.WatchError):
-            pipeline.set("k", "aborted").execute()
+            pipeline.set("k", "a").execute()
     client.pipeline().execute_command("SETEX", "k", 0, "rejected").execute(raise_on_error=False)
     assert client.get("k") == b"b"
     assert check()["verdict"] == "holds"
 
-    untraced("SET", "k", "aborted")
+    untraced("SET", "k", "a")
     client.get("k")
     assert check()["verdict"] == "violated"
 

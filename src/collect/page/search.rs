@@ -3,7 +3,7 @@
 use super::response::{html, text};
 use crate::collect::receive::protocol::Body;
 use crate::pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
-use crate::pipeline::{CheckRequest, Context, Data, Inputs, TraceSort};
+use crate::pipeline::{CheckRequest, Context, Data, Inputs, TraceOrder, TraceSort};
 use crate::report::search::{self, MAX_TRACES, SearchForm};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -198,12 +198,15 @@ fn bad_request(form: &SearchForm, message: &str) -> Response<Body> {
 }
 
 fn results(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
-    let report = explorer.search(
-        &parameters.scope()?,
-        parameters.form.sort.as_deref(),
-        parameters.limit.unwrap_or(LISTED_TRACES),
-    )?;
-    Ok(search::results(&parameters.form, &report))
+    let (form, scope) = (&parameters.form, parameters.scope()?);
+    let limit = parameters.limit.unwrap_or(LISTED_TRACES);
+
+    if form.sort.as_deref().map(TraceSort::parse).transpose()? == Some(TraceOrder::Latest.into())
+        && let Some(report) = explorer.latest(&scope, limit)
+    {
+        return Ok(search::latest(form, &report));
+    }
+    Ok(search::results(form, &explorer.search(&scope, form.sort.as_deref(), limit)?))
 }
 
 fn groups(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {

@@ -13,7 +13,8 @@ use super::inventory::{self, ARCHIVING, Temporary};
 use super::retention::Retention;
 use crate::collect::counters::Counters;
 use crate::formats::traces::otlp::logs;
-use crate::formats::traces::otlp::segment::{FileKind, Records, StoreName, append_record};
+use crate::formats::traces::otlp::logs_index::LogFileWriter;
+use crate::formats::traces::otlp::segment::{FileKind, Records, StoreName};
 use crate::formats::traces::parquet;
 use std::collections::{BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
@@ -202,20 +203,18 @@ impl Worker {
         Ok(fs::remove_file(self.path(segment))?)
     }
 
-    /// Copies the records with logs from an intact segment to a file of their own.
+    /// Copies the records with logs from an intact segment to an indexed file of their own.
     fn keep_logs(&self, segment: StoreName) -> Result<(), Trouble> {
         let (folder, target) = (&self.store.options.folder, segment.with(FileKind::Logs));
-        let (mut records, mut content) = (Records::new(fs::File::open(self.path(segment))?, 0), Vec::new());
-        append_record(&mut content, segment.time, &[]);
-        let empty = content.len();
+        let mut records = Records::new(fs::File::open(self.path(segment))?, 0);
+        let mut writer = LogFileWriter::new(segment.time);
         while let Some(piece) = records.next_piece()? {
             if logs::is_message(&piece.message) {
-                append_record(&mut content, segment.time, &piece.message);
+                writer.add(&piece.message);
             }
         }
-        if content.len() == empty {
-            return Ok(());
-        }
+        let Some(content) = writer.finish() else { return Ok(()) };
+
         if inventory::is_taken(folder, target) && !inventory::is_own(folder, target) {
             return Err(Trouble::Damage("another file has the name for its logs".to_owned()));
         }

@@ -137,6 +137,27 @@ impl Explorer {
         self.query(QueryOptions { traces: Some(TraceOrder::default()), sort, limit: Some(limit), ..scope.query() })
     }
 
+    /// The latest `limit` traces with a span in the scope, if the end of a large store has more than that. The report counts only
+    /// the traces of that end. Otherwise [`Self::search`] has to read everything.
+    #[cfg(feature = "collect")]
+    pub(crate) fn latest(&self, scope: &Scope, limit: usize) -> Option<Report> {
+        let catalog = Catalog::of(&self.inputs, &[], &self.context)?;
+        if catalog.indexed_spans() < SMALL_SPANS || scope.filter.has_relative_times() {
+            return None;
+        }
+
+        // A period selects traces by their start, so those outside of a window are earlier than all in it.
+        for start in catalog.final_windows(&scope.filter.period(0), limit as u64) {
+            let mut options = QueryOptions { traces: Some(TraceOrder::Latest), limit: Some(limit), ..scope.query() };
+            options.filter.since = Some(crate::pipeline::Moment::At(start));
+            let report = self.query(options).ok().filter(|report| report.errors.is_empty())?;
+            if report.filtered.as_ref()?.matching.traces > limit as u64 {
+                return Some(report);
+            }
+        }
+        None
+    }
+
     /// The first `limit` groups of the spans in the scope. `by` has fields with commas between them.
     #[cfg(feature = "mcp")]
     pub(crate) fn groups(

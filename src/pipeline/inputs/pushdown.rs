@@ -6,6 +6,7 @@
 
 use super::read::{can_be_read_only_once, read_places, scan_places, scan_until_failure};
 use crate::formats::input::{self, InputPlace};
+use crate::formats::traces::otlp::logs_index::IndexedLogs;
 use crate::formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
 use crate::pipeline::context::filter::{Filter, id_begins_with};
 use crate::pipeline::{Context, Data, Inputs};
@@ -117,6 +118,8 @@ impl Catalog {
                     catalog.synopsis.merge(synopsis);
                     catalog.indexed.push(file);
                 }
+                // No search for spans needs to read it.
+                None if IndexedLogs::open(path).is_some() => {}
                 None => {
                     catalog.unindexed.insert(path.clone());
                     catalog.others.push(place.clone());
@@ -133,6 +136,30 @@ impl Catalog {
     /// An estimate of the spans in the files without an index.
     pub(crate) fn other_spans(&self) -> u64 {
         self.others.iter().map(estimated_spans).sum()
+    }
+
+    /// The starts of ever longer windows at the end of a period, the first with about so many spans. Reading all of them costs
+    /// less than half as much as reading the period.
+    #[cfg(feature = "collect")]
+    pub(crate) fn final_windows(&self, period: &Range<u64>, mut spans: u64) -> Vec<u64> {
+        const GROWTH: u64 = 8;
+        let spans_since = |start: u64| -> u64 {
+            self.indexed.iter().map(|file| file.spans_near(std::slice::from_ref(&(start..period.end)))).sum()
+        };
+        let starts = self.indexed.iter().flat_map(IndexedFile::group_starts).filter(|start| period.contains(start));
+        let starts = crate::statistics::sorted(starts);
+
+        let unindexed = self.other_spans();
+        let mut budget = u64::midpoint(spans_since(period.start), unindexed);
+        let mut windows = Vec::new();
+        while let Some(&start) = starts[..starts.partition_point(|start| spans_since(*start) >= spans)].last()
+            && let Some(rest) = budget.checked_sub(spans_since(start) + unindexed)
+        {
+            windows.push(start);
+            budget = rest;
+            spans = GROWTH * spans_since(start).max(1);
+        }
+        windows
     }
 
     /// About how many spans there are, if they do not fit into memory.

@@ -43,7 +43,7 @@ impl TraceOrder {
 }
 
 /// The column of a [`TraceOrder`], in either direction.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct TraceSort {
     column: TraceOrder,
     ascends: bool,

@@ -3,6 +3,7 @@
 mod access;
 mod accounting;
 mod damage;
+mod indexes;
 mod integrations;
 mod live;
 mod logs;

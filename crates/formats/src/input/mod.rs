@@ -25,6 +25,8 @@ pub use crate::stream::hits::HitsPage;
 use crate::stream::source::PageShape;
 use crate::stream::source::Watch;
 use crate::text::hive::HivePartition;
+use crate::traces::otlp::logs_index::IndexedLogs;
+use crate::traces::otlp::proto_file;
 use crate::traces::otlp::segment;
 use crate::traces::otlp::segment::{FileKind, StoreName};
 use crate::traces::parquet;
@@ -277,6 +279,13 @@ fn open_place(
         && let Some(account) = wanted.read(path, &name, &mut watch, reading)
     {
         stream.format = Some(&parquet::FORMAT);
+        return Ok(Opened::File(Box::new(account.into())));
+    }
+    let wanted = how.options.traces.as_ref().filter(|_| how.may_be(&proto_file::FORMAT));
+    if let Some((path, wanted)) = path.zip(wanted)
+        && let Some(account) = IndexedLogs::open(path).and_then(|logs| logs.read(wanted, &name, &mut watch, reading))
+    {
+        stream.format = Some(&proto_file::FORMAT);
         return Ok(Opened::File(Box::new(account.into())));
     }
     let Some(source) = open(place, stream).map_err(io)? else {

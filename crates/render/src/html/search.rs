@@ -67,17 +67,29 @@ pub fn report(form: &SearchForm, report: &Report) -> String {
 
 /// The traces that a search has found.
 pub fn results(form: &SearchForm, report: &Report) -> String {
+    found_traces(form, report, Some(report.filtered.as_ref().map_or(0, |filtered| filtered.matching.traces as usize)))
+}
+
+/// The latest traces of a search that has not counted the earlier ones.
+pub fn latest(form: &SearchForm, report: &Report) -> String {
+    found_traces(form, report, None)
+}
+
+fn found_traces(form: &SearchForm, report: &Report, matching: Option<usize>) -> String {
     let traces = report.traces.as_deref().unwrap_or_default();
-    let matching = report.filtered.as_ref().map_or(0, |filtered| filtered.matching.traces);
 
     let mut page = Page::default();
     page.part("warnings", "Warnings", Fold::Never, |out| gaps(out, report));
     if !traces.is_empty() {
-        page.part("found", "Traces", Fold::Never, |out| trace_list(out, form, traces, matching as usize));
+        page.part("found", "Traces", Fold::Never, |out| trace_list(out, form, traces, matching));
     }
 
     let is_complete = report.cause.is_none() && report.errors.is_empty();
-    let title = if is_complete { counted(matching, "matching trace") } else { "The search is incomplete".to_owned() };
+    let title = match matching {
+        _ if !is_complete => "The search is incomplete".to_owned(),
+        Some(matching) => counted(matching as u64, "matching trace"),
+        None => format!("The latest {}", counted(traces.len() as u64, "matching trace")),
+    };
     document(&form.markup(true), &title, &page.finish(&heading(form, &title)))
 }
 
@@ -157,7 +169,7 @@ fn gaps(out: &mut String, report: &Report) {
     omitted(out, MAX_WARNINGS, lines.len());
 }
 
-fn trace_list(out: &mut String, form: &SearchForm, traces: &[MatchingTrace], matching: usize) {
+fn trace_list(out: &mut String, form: &SearchForm, traces: &[MatchingTrace], matching: Option<usize>) {
     let columns = ["root span", "trace", "start (UTC)", "duration", "spans", "errors", "matches"];
     let current = form.sort.as_deref().unwrap_or("duration").replace("slowest", "duration").replace("latest", "start");
     let head = |label: &str| {
@@ -168,10 +180,10 @@ fn trace_list(out: &mut String, form: &SearchForm, traces: &[MatchingTrace], mat
 
     out.push_str("<form action=\"/compare\">\n");
     table_with_heads(out, &columns, head, 3, MAX_TRACES, traces.iter().map(trace_row).collect());
-    omitted(out, traces.len(), matching);
+    omitted(out, traces.len(), matching.unwrap_or(0));
 
     out.push_str("<p class=\"tools\"><button>Compare two selected traces</button>");
-    let longer = matching.min(MAX_TRACES).min(5 * traces.len());
+    let longer = matching.unwrap_or(MAX_TRACES).min(MAX_TRACES).min(5 * traces.len());
     if longer > traces.len() {
         let more = [["sort", form.sort.as_deref().unwrap_or_default()], ["limit", &longer.to_string()]];
         out.push_str(&form.link("/search", &more, &format!("List {longer}")));

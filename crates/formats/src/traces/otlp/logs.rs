@@ -19,6 +19,14 @@ const MESSAGE_FIELDS: [&str; 3] = ["message", "msg", "event"];
 /// A message has room for no more items of a list or a map.
 const MAX_ITEMS: usize = 50;
 
+/// The field of a group that holds a part of the index in `logs_index.rs`. OTLP does not define it.
+pub(super) const INDEX: u32 = 100_000;
+
+pub(super) fn is_index(group: &[u8]) -> bool {
+    let mut rest = group;
+    decode_key(&mut rest).is_ok_and(|(tag, _)| tag == INDEX) && decode_varint(&mut rest) == Ok(rest.len() as u64)
+}
+
 /// Whether a group is a `ResourceLogs`, by its first item. Spans and metrics begin with field 1 as bytes; in a log
 /// record, that field is a time.
 pub(super) fn is_group(group: &[u8]) -> bool {

@@ -15,6 +15,8 @@ mod json_wrapped;
 pub mod json_write;
 #[doc(hidden)]
 pub mod logs;
+#[doc(hidden)]
+pub mod logs_index;
 mod logs_json;
 #[doc(hidden)]
 pub mod logs_request;

@@ -274,6 +274,9 @@ pub(crate) fn decode_request(bytes: &[u8], into: &mut Reading, proceed: Proceed<
 
 /// One group: spans of a resource, or logs, or metrics.
 pub(super) fn group(offset: u64, bytes: &[u8], into: &mut Reading) {
+    if logs::is_index(bytes) {
+        return;
+    }
     if logs::is_group(bytes) {
         return logs::read_group(offset, bytes, into);
     }

@@ -18,7 +18,7 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use memchr::memmem;
 use std::fs::{DirEntry, File, TryLockError};
-use std::io::{self, Read};
+use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 
 /// The format version that is written, and the newest that is read. Segments without records are version 0.
@@ -174,6 +174,17 @@ pub fn stamp(file: impl Read) -> io::Result<Option<Stamp>> {
             header => return Ok(header.map(|header| header.stamp)),
         }
     }
+}
+
+/// The message of the record at an offset, if that record is intact. Unlike [`Records`], this reads nothing ahead.
+pub(super) fn message_at(mut file: &File, offset: u64) -> Option<Vec<u8>> {
+    let mut bytes = [0; HEADER];
+    file.seek(SeekFrom::Start(offset)).and_then(|_| file.read_exact(&mut bytes)).ok()?;
+    let header = Header::parse(&bytes).filter(|header| header.stamp.version <= VERSION)?;
+
+    let mut message = Vec::with_capacity(header.length.min(1 << 20));
+    file.take(header.length as u64).read_to_end(&mut message).ok()?;
+    (crc32c(&message) == header.checksum).then_some(message)
 }
 
 /// A stretch of a segment.

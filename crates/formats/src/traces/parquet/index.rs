@@ -188,6 +188,12 @@ impl IndexedFile {
         self.groups().map(|group| u64::from(group.rows)).sum()
     }
 
+    /// The start of the earliest span of each row group.
+    #[doc(hidden)]
+    pub fn group_starts(&self) -> impl Iterator<Item = u64> {
+        self.groups().filter_map(|group| Some(group.starts?.0))
+    }
+
     /// At least the number of spans that start in one of the windows.
     #[doc(hidden)]
     pub fn spans_near(&self, windows: &[Range<u64>]) -> u64 {
