@@ -6,6 +6,7 @@ use crate::config::FailOn;
 use crate::extract::{self, Doubt, Extraction};
 use crate::formats::json_value;
 use crate::pipeline::Context;
+use crate::pipeline::context::memory;
 use crate::pipeline::inputs::undecided::Proviso;
 use crate::store::SpanStore;
 use causet_checkers::Shrink;
@@ -43,13 +44,16 @@ impl CheckOptions {
         if let Some(selected) = source.selected {
             extraction.select(selected);
         }
+        // Extraction leaves many small blocks free, which the arrays of the history can't use.
+        memory::release_freed();
+
         let id = |span: usize| format!("span {:016x}", spans.span(span).id());
         if let Some((span, first, second)) = &extraction.conflict {
             let message = conflict(first, second);
             report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
             return;
         }
-        let history = extraction.history().beginning_late().sampled(extraction.is_sampled && !self.lenient);
+        let history = extraction.take_history().beginning_late().sampled(extraction.is_sampled && !self.lenient);
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
         let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));

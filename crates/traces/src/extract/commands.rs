@@ -8,27 +8,79 @@ use crate::statements::CommandLine;
 use crate::store::{Any, StatusCode, StoredSpan};
 use causet_checkers::history::{Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Deref, DerefMut};
+use std::sync::Arc;
+
+/// The names of servers, databases and commands. Millions of calls share a few.
+#[derive(Default)]
+pub(super) struct Names(BTreeSet<Arc<str>>);
+
+impl Names {
+    pub(super) fn intern(&mut self, name: &str) -> Arc<str> {
+        self.0.get(name).cloned().unwrap_or_else(|| {
+            let name = Arc::from(name);
+            self.0.insert(Arc::clone(&name));
+            name
+        })
+    }
+
+    /// The server of a call, as a name that outlives the call.
+    pub(super) fn server(&self, call: &ClientCall) -> &str {
+        self.0.get(&call.server).expect("the names of a call are interned")
+    }
+
+    /// The database of a call, which is 0 unless it is recorded.
+    pub(super) fn database(&self, call: &ClientCall) -> &str {
+        call.database.as_ref().map_or("0", |name| self.0.get(name).expect("the names of a call are interned"))
+    }
+}
 
 /// A call of a client.
 pub(super) struct ClientCall {
     pub span: usize,
     /// Empty if it is not recorded.
-    pub server: String,
+    pub server: Arc<str>,
     /// The index of the database, if it is recorded.
-    pub database: Option<String>,
+    pub database: Option<Arc<str>>,
     pub status: Status,
     /// Whether the span has the status error although it records a response.
     pub is_disputed: bool,
-    pub steps: Vec<CommandEffect>,
+    pub steps: Steps,
     /// Whether the span is for a whole pipeline or transaction.
     is_batch: bool,
     /// Whether the span says that it belongs to a transaction.
     is_in_transaction: bool,
 }
 
+/// Most calls have one effect. A block of its own for each would leave the heap fragmented.
+pub(super) enum Steps {
+    One([CommandEffect; 1]),
+    Many(Vec<CommandEffect>),
+}
+
+impl Deref for Steps {
+    type Target = [CommandEffect];
+
+    fn deref(&self) -> &[CommandEffect] {
+        match self {
+            Self::One(step) => step,
+            Self::Many(steps) => steps,
+        }
+    }
+}
+
+impl DerefMut for Steps {
+    fn deref_mut(&mut self) -> &mut [CommandEffect] {
+        match self {
+            Self::One(step) => step,
+            Self::Many(steps) => steps,
+        }
+    }
+}
+
 /// An effect of a command, and the response to the command.
 pub(super) struct CommandEffect {
-    pub command: String,
+    pub command: Arc<str>,
     pub effect: Effect,
     pub response: Option<Value>,
 }
@@ -41,7 +93,7 @@ const MISSES: [&str; 5] =
 
 impl Reader<'_> {
     /// The call that a span records.
-    pub(super) fn client_call(&self, span: StoredSpan<'_>) -> Result<ClientCall, String> {
+    pub(super) fn client_call(&self, span: StoredSpan<'_>, names: &mut Names) -> Result<ClientCall, String> {
         let operation = self.attribute_text(span, &["db.operation.name", "db.operation"]).unwrap_or_default();
         let prefix = operation.split(' ').next().unwrap_or_default().to_ascii_uppercase();
         let size = self.attribute_text(span, &BATCH_SIZE).and_then(|size| size.parse::<usize>().ok());
@@ -63,7 +115,7 @@ impl Reader<'_> {
         };
         let is_disputed = status == Status::Info && stated.is_none() && output.is_some() && span.end() != 0;
         let system = self.attribute_text(span, &["db.system.name", "db.system"]).unwrap_or_default();
-        let mut steps = steps(&lines, output, is_batch, system == "memcached");
+        let mut steps = steps(&lines, output, is_batch, system == "memcached", names);
         if steps.len() > 1 && status == Status::Ok {
             self.doubt_order(&mut steps);
         }
@@ -73,15 +125,17 @@ impl Reader<'_> {
         }
         if size.is_some_and(|size| size > lines.len()) {
             let effect = Effect::anything("has commands that are not recorded");
-            steps.push(CommandEffect { command: "PIPELINE".to_owned(), effect, response: None });
+            steps.push(CommandEffect { command: names.intern("PIPELINE"), effect, response: None });
         }
         Ok(ClientCall {
             span: span.index(),
-            server: self.server(span, &system),
-            database: self.attribute_text(span, &["db.namespace", "db.redis.database_index", "db.name"]),
+            server: names.intern(&self.server(span, &system)),
+            database: self
+                .attribute_text(span, &["db.namespace", "db.redis.database_index", "db.name"])
+                .map(|name| names.intern(&name)),
             status,
             is_disputed,
-            steps,
+            steps: steps.try_into().map_or_else(Steps::Many, Steps::One),
             is_batch,
             is_in_transaction: prefix == "MULTI",
         })
@@ -209,7 +263,13 @@ fn unrecorded(span: StoredSpan<'_>, operation: &str, is_grouped: bool) -> Option
 }
 
 /// The effects of some commands. The output of a batch is the list of its responses.
-fn steps(lines: &[CommandLine], output: Option<Value>, is_batch: bool, is_memcached: bool) -> Vec<CommandEffect> {
+fn steps(
+    lines: &[CommandLine],
+    output: Option<Value>,
+    is_batch: bool,
+    is_memcached: bool,
+    names: &mut Names,
+) -> Vec<CommandEffect> {
     let is_wrapper = |line: &&CommandLine| is_batch && ["MULTI", "EXEC"].contains(&&*line.name);
     let lines: Vec<&CommandLine> = lines.iter().filter(|line| !is_wrapper(line)).collect();
     let responses = match output {
@@ -218,7 +278,7 @@ fn steps(lines: &[CommandLine], output: Option<Value>, is_batch: bool, is_memcac
         }
         output => output.into_iter().collect(),
     };
-    let mut steps = Vec::new();
+    let mut steps = Vec::with_capacity(lines.len());
     for (at, line) in lines.iter().enumerate() {
         let step = |effect: Effect| {
             let response = match (&effect, responses.get(at)) {
@@ -227,7 +287,7 @@ fn steps(lines: &[CommandLine], output: Option<Value>, is_batch: bool, is_memcac
                 }
                 (_, response) => response.cloned(),
             };
-            CommandEffect { command: line.name.clone(), effect, response }
+            CommandEffect { command: names.intern(&line.name), effect, response }
         };
         steps.extend(line.effects(is_memcached).into_iter().map(step));
     }
@@ -253,7 +313,7 @@ pub(super) struct Connections(BTreeMap<String, ConnectionState>);
 struct ConnectionState {
     selected: BTreeSet<String>,
     /// The databases that its spans record.
-    recorded: BTreeSet<String>,
+    recorded: BTreeSet<Arc<str>>,
     watches: bool,
     /// The starts of `MULTI`.
     begins: BTreeSet<u64>,
@@ -270,7 +330,7 @@ impl Connections {
         }
         let Some(state) = self.0.get_mut(process) else { return };
         state.recorded.extend(call.database.clone());
-        for step in &call.steps {
+        for step in &*call.steps {
             match &step.effect {
                 Effect::Select(database) => drop(state.selected.insert(database.clone())),
                 Effect::Watch => state.watches = true,
@@ -294,12 +354,12 @@ impl Connections {
         let is_unconfirmed = |step: &CommandEffect| step.response.as_ref().map_or(needs_response, is_queued);
         doubt_steps(&mut call.steps, is_unconfirmed, "is in a transaction whose outcome is not recorded");
         let is_tracked = |selected: &String| match &call.database {
-            Some(_) => state.recorded.contains(selected),
+            Some(_) => state.recorded.contains(&**selected),
             None => selected == "0",
         };
         if !state.selected.iter().all(is_tracked) {
             doubt_steps(&mut call.steps, |_| true, "follows a `SELECT` that `db.namespace` does not reflect");
-            for step in &mut call.steps {
+            for step in &mut *call.steps {
                 if let Effect::Opaque { reach, .. } = &mut step.effect {
                     reach.any_database = true;
                 }

@@ -3,13 +3,14 @@
 //! An object is a key in one database of one group of servers ([`Servers`]). It has the name of its key, unless several
 //! objects share the key.
 
-use super::commands::{ClientCall, CommandEffect};
+use super::commands::{ClientCall, CommandEffect, Names};
 use super::expiry::{Lifetime, explain_misses};
 use super::redis::{Deadline, Effect, Reach};
 use super::servers::{Servers, is_acknowledged_write};
-use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream};
+use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
 use causet_checkers::history::{Completion, OPEN, Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The most deletions into which flushes are turned; each has one for every key.
 const MAX_FLUSH_DELETIONS: usize = 1_000_000;
@@ -25,9 +26,10 @@ type Home<'a> = (&'a str, &'a str);
 
 struct Keyspace<'a> {
     reader: &'a Reader<'a>,
+    names: &'a Names,
     servers: Servers<'a>,
-    /// By key: where it is used.
-    homes: BTreeMap<&'a str, BTreeSet<Home<'a>>>,
+    /// By key: where it is used, in order.
+    homes: BTreeMap<Arc<str>, Vec<Home<'a>>>,
     /// Whether more spans will come, so that other homes of a key may not be known yet.
     is_partial: bool,
     lifetimes: BTreeMap<Value, Vec<Lifetime>>,
@@ -45,9 +47,10 @@ pub(super) fn extract(
     out: &mut Extraction,
 ) {
     let is_partial = stream.is_some();
-    let mut calls = Vec::new();
+    let mut names = Names::default();
+    let mut calls = Vec::with_capacity(spans.len());
     for &span in spans {
-        match reader.client_call(reader.store.span(span)) {
+        match reader.client_call(reader.store.span(span), &mut names) {
             Ok(call) => calls.push(call),
             Err(reason) => out.refused.push((span, reason)),
         }
@@ -62,26 +65,24 @@ pub(super) fn extract(
         let span = reader.store.span(call.span);
         connections.review(reader.processes.identity(span), span, call);
         if is_replicated {
-            call.server.clear();
+            call.server = names.intern("");
         }
     }
     calls.retain(|call| call.status != Status::Fail);
-    let mut keyspace = Keyspace::new(reader, &calls, is_partial);
-    for call in &calls {
-        call.steps.iter().for_each(|step| keyspace.add(call, step, out));
+    let mut keyspace = Keyspace::new(reader, &names, &calls, is_partial);
+    let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
+    for call in releasing(calls) {
+        call.steps.iter().for_each(|step| keyspace.add(&call, step, out));
     }
     if is_partial {
         out.expiring.extend(keyspace.lifetimes.into_keys());
         return;
     }
-    keyspace.doubt_unrecorded(&calls, out);
+    out.doubts.extend(unrecorded);
+    drop(keyspace.homes);
     for span in explain_misses(&mut out.drafts, &keyspace.lifetimes) {
         out.assume(span, "a read that found the key missing after it could expire counts as `delete`");
     }
-}
-
-fn database(call: &ClientCall) -> &str {
-    call.database.as_deref().unwrap_or("0")
 }
 
 /// The key of an operation.
@@ -100,32 +101,35 @@ fn named_keys(effect: &Effect) -> impl Iterator<Item = &str> {
 }
 
 /// Only integers become numbers: `1.0` and `1.00` are different keys.
-fn key_value(key: &str) -> Value {
-    key.parse().ok().filter(|number: &i64| number.to_string() == key).map_or_else(|| Value::str(key), Value::Int)
+fn key_value(key: Arc<str>) -> Value {
+    key.parse().ok().filter(|number: &i64| number.to_string() == *key).map_or(Value::Str(key), Value::Int)
 }
 
 impl<'a> Keyspace<'a> {
-    fn new(reader: &'a Reader<'a>, calls: &'a [ClientCall], is_partial: bool) -> Self {
-        let servers = if is_partial { Servers::default() } else { Servers::new(reader, calls) };
-        let mut homes: BTreeMap<&str, BTreeSet<Home<'_>>> = BTreeMap::new();
+    fn new(reader: &'a Reader<'a>, names: &'a Names, calls: &[ClientCall], is_partial: bool) -> Self {
+        let servers = if is_partial { Servers::default() } else { Servers::new(reader, calls, names) };
+        let mut homes: BTreeMap<Arc<str>, Vec<Home<'_>>> = BTreeMap::new();
         for call in calls {
             for key in call.steps.iter().flat_map(|step| named_keys(&step.effect)) {
-                homes
-                    .entry(key)
-                    .or_default()
-                    .extend(servers.home(&call.server, key).map(|group| (group, database(call))));
+                let known = homes.entry(key.into()).or_insert_with(|| Vec::with_capacity(1));
+                if let Some(home) = servers.home(names.server(call), key).map(|group| (group, names.database(call)))
+                    && let Err(at) = known.binary_search(&home)
+                {
+                    known.insert(at, home);
+                }
             }
         }
         let (lifetimes, doubted) = Default::default();
-        Self { reader, servers, homes, is_partial, lifetimes, doubted, flush_deletions: 0 }
+        Self { reader, names, servers, homes, is_partial, lifetimes, doubted, flush_deletions: 0 }
     }
 
     fn name(&self, key: &str, home: Home<'_>) -> Value {
-        let homes = self.homes.get(key).filter(|_| !self.is_partial).into_iter().flatten();
+        let (shared_key, homes) = self.homes.get_key_value(key).unzip();
+        let homes = homes.filter(|_| !self.is_partial).into_iter().flatten();
         let has_servers = homes.clone().any(|other| other.0 != home.0) && !home.0.is_empty();
         let has_databases = homes.clone().any(|other| other.1 != home.1) && home.1 != "0";
         match (has_servers, has_databases) {
-            (false, false) => key_value(key),
+            (false, false) => key_value(shared_key.map_or_else(|| key.into(), Arc::clone)),
             (true, false) => Value::str(&format!("{key} (at {})", home.0)),
             (false, true) => Value::str(&format!("{key} (database {})", home.1)),
             (true, true) => Value::str(&format!("{key} (database {} at {})", home.1, home.0)),
@@ -133,8 +137,8 @@ impl<'a> Keyspace<'a> {
     }
 
     /// The object that a call uses; `None` if several servers may hold it.
-    fn object(&self, call: &'a ClientCall, key: &str) -> Option<Value> {
-        Some(self.name(key, (self.servers.home(&call.server, key)?, database(call))))
+    fn object(&self, call: &ClientCall, key: &str) -> Option<Value> {
+        Some(self.name(key, (self.servers.home(self.names.server(call), key)?, self.names.database(call))))
     }
 
     /// The objects of a key, in one database or in all. Other servers count too: a write that is not
@@ -147,7 +151,7 @@ impl<'a> Keyspace<'a> {
             .collect()
     }
 
-    fn add(&mut self, call: &'a ClientCall, step: &CommandEffect, out: &mut Extraction) {
+    fn add(&mut self, call: &ClientCall, step: &CommandEffect, out: &mut Extraction) {
         let reason = |why: &str| format!("`{}` {why}", step.command);
         match &step.effect {
             Effect::Get { key, .. } | Effect::Put { key, .. } | Effect::Delete { key } | Effect::Expire { key, .. } => {
@@ -166,7 +170,7 @@ impl<'a> Keyspace<'a> {
             Effect::Flush { all_databases } => self.flush(call, step, *all_databases, out),
             Effect::Opaque { reach, why } => self.opaque(call, reach, reason(why), out),
             Effect::Unjudged { key, why } => {
-                let known = key.iter().flat_map(|key| self.objects(key, Some(database(call))));
+                let known = key.iter().flat_map(|key| self.objects(key, Some(self.names.database(call))));
                 out.doubts.push(Doubt::unverified(call.span, known.collect(), reason(why)));
             }
             Effect::Select(_) | Effect::Watch | Effect::Multi | Effect::EndOfTransaction => {}
@@ -188,8 +192,9 @@ impl<'a> Keyspace<'a> {
             out.doubts.push(Doubt::unverified(call.span, vec![key.clone()], reason));
         }
         if self.is_partial {
-            let (server, is_writable) = (call.server.clone(), is_acknowledged_write(call));
-            out.origins.push((key.clone(), Origin { domain: database(call).to_owned(), server, is_writable }));
+            let (server, is_writable) = (call.server.to_string(), is_acknowledged_write(call));
+            out.origins
+                .push((key.clone(), Origin { domain: self.names.database(call).to_owned(), server, is_writable }));
         } else if function == "get" && self.servers.is_assumed_replica(&call.server) {
             let text = format!("{} acknowledged no write, so it is taken for a replica", call.server);
             out.assume(call.span, text);
@@ -216,15 +221,15 @@ impl<'a> Keyspace<'a> {
         self.lifetimes.entry(object).or_default().push(Lifetime { call: start, ret, earliest, replaces });
     }
 
-    fn flush(&mut self, call: &'a ClientCall, step: &CommandEffect, all_databases: bool, out: &mut Extraction) {
+    fn flush(&mut self, call: &ClientCall, step: &CommandEffect, all_databases: bool, out: &mut Extraction) {
         self.flush_deletions += self.homes.len();
         if self.is_partial || self.flush_deletions > MAX_FLUSH_DELETIONS {
             let reach = Reach { any_key: true, any_database: all_databases, ..Reach::default() };
             return self.opaque(call, &reach, format!("`{}` removes every key", step.command), out);
         }
         for (key, homes) in &self.homes {
-            let group = self.servers.home(&call.server, key);
-            for home in homes.iter().filter(|home| all_databases || home.1 == database(call)) {
+            let group = self.servers.home(self.names.server(call), key);
+            for home in homes.iter().filter(|home| all_databases || home.1 == self.names.database(call)) {
                 if group == Some(home.0) {
                     self.operation(call, step, self.name(key, *home), out);
                 } else if group.is_none() {
@@ -235,12 +240,12 @@ impl<'a> Keyspace<'a> {
         }
     }
 
-    fn opaque(&mut self, call: &'a ClientCall, reach: &Reach, reason: String, out: &mut Extraction) {
+    fn opaque(&mut self, call: &ClientCall, reach: &Reach, reason: String, out: &mut Extraction) {
         // Without an index, the call may have used any database.
-        let database = call.database.as_deref().filter(|_| !reach.any_database);
+        let database = (call.database.is_some() && !reach.any_database).then(|| self.names.database(call));
         let mut keys = Vec::new();
         if self.is_partial {
-            keys.extend(reach.keys.iter().chain(&reach.guesses).map(|key| key_value(key)));
+            keys.extend(reach.keys.iter().chain(&reach.guesses).map(|key| key_value(key.as_str().into())));
         } else if reach.any_key && self.doubted.insert(database) {
             keys.extend(self.homes.keys().flat_map(|key| self.objects(key, database)));
         }
@@ -249,31 +254,43 @@ impl<'a> Keyspace<'a> {
     }
 
     /// Doubts the keys whose reads all lack a response, and those that are used with and without the index of a database.
-    fn doubt_unrecorded(&self, calls: &'a [ClientCall], out: &mut Extraction) {
-        let mut first_unanswered: BTreeMap<Value, Option<usize>> = BTreeMap::new();
-        let mut first_unindexed: BTreeMap<&str, usize> = BTreeMap::new();
-        for call in calls {
-            for (key, step) in call.steps.iter().filter_map(|step| Some((operation_key(&step.effect)?, step))) {
-                if call.database.is_none() {
-                    first_unindexed.entry(key).or_insert(call.span);
-                }
-                if let (Effect::Get { .. }, Status::Ok, Some(object)) =
-                    (&step.effect, call.status, self.object(call, key))
-                {
-                    let first = first_unanswered.entry(object).or_insert(Some(call.span));
-                    *first = first.filter(|_| step.response.is_none());
-                }
+    fn unrecorded(&self, calls: &[ClientCall]) -> Vec<Doubt> {
+        let steps = calls.iter().flat_map(|call| call.steps.iter().map(move |step| (call, step)));
+        let operations = steps.filter_map(|(call, step)| Some((call, step, operation_key(&step.effect)?)));
+        let reads = operations
+            .clone()
+            .filter(|(call, step, _)| call.status == Status::Ok && matches!(step.effect, Effect::Get { .. }));
+
+        let mut first_unanswered: BTreeMap<Value, usize> = BTreeMap::new();
+        for (call, _, key) in reads.clone().filter(|(_, step, _)| step.response.is_none()) {
+            if let Some(object) = self.object(call, key) {
+                first_unanswered.entry(object).or_insert(call.span);
             }
         }
+        for (call, _, key) in reads.filter(|(_, step, _)| step.response.is_some()) {
+            if !first_unanswered.is_empty()
+                && let Some(object) = self.object(call, key)
+            {
+                first_unanswered.remove(&object);
+            }
+        }
+
+        let mut first_unindexed: BTreeMap<&str, usize> = BTreeMap::new();
+        for (call, _, key) in operations {
+            if call.database.is_none() && self.homes[key].iter().any(|home| home.1 != "0") {
+                first_unindexed.entry(key).or_insert(call.span);
+            }
+        }
+
+        let mut doubts = Vec::new();
         for (object, span) in first_unanswered {
             let reason = "no read of the key records its response in `causet.op.output`";
-            out.doubts.extend(span.map(|span| Doubt::unverified(span, vec![object], reason.to_owned())));
+            doubts.push(Doubt::unverified(span, vec![object], reason.to_owned()));
         }
-        for (key, span) in
-            first_unindexed.into_iter().filter(|(key, _)| self.homes[key].iter().any(|home| home.1 != "0"))
-        {
+        for (key, span) in first_unindexed {
             let reason = "it has no `db.namespace`, and other spans use the key in a database other than 0";
-            out.doubts.push(Doubt::unknown_state(span, self.objects(key, None), reason.to_owned()));
+            doubts.push(Doubt::unknown_state(span, self.objects(key, None), reason.to_owned()));
         }
+        doubts
     }
 }

@@ -5,7 +5,7 @@ use super::{Extracted, Reader, SpanOperation};
 use crate::store::StoredSpan;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
 use causet_checkers::order::Sort;
-use std::borrow::Cow;
+use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation with its span and its interval.
@@ -124,13 +124,13 @@ impl Extraction {
     /// The history. Its positions are those of the spans.
     #[doc(hidden)]
     pub fn history(&self) -> History {
-        self.build(false)
+        Self::build(self.drafts.iter(), false)
     }
 
     /// The history if the outputs of spans with the status error are real responses.
     #[doc(hidden)]
     pub fn history_with_disputed_outputs(&self) -> History {
-        self.build(true)
+        Self::build(self.drafts.iter(), true)
     }
 
     /// The spans and keys of the operations that have the status error and an output.
@@ -140,9 +140,19 @@ impl Extraction {
         disputed.map(|draft| (draft.span, &draft.operation.key))
     }
 
-    fn build(&self, trusts_outputs: bool) -> History {
+    /// Like [`Self::history`], but frees the operations as it goes, unless some are disputed and so need a second history.
+    #[doc(hidden)]
+    pub fn take_history(&mut self) -> History {
+        if self.disputed().next().is_some() {
+            return self.history();
+        }
+        Self::build(super::releasing(std::mem::take(&mut self.drafts)), false)
+    }
+
+    fn build(drafts: impl Iterator<Item = impl Borrow<Draft>>, trusts_outputs: bool) -> History {
         let mut builder = HistoryBuilder::new();
-        for Draft { span, call, ret, operation } in &self.drafts {
+        for draft in drafts {
+            let Draft { span, call, ret, operation } = draft.borrow();
             let SpanOperation { process, function, key, input, completion, disputed_output } = operation;
             let trusted = disputed_output.clone().filter(|_| trusts_outputs);
             let completion = trusted.map_or_else(|| completion.clone(), Completion::Ok);

@@ -105,6 +105,17 @@ pub fn extraction(
     out
 }
 
+/// Frees the memory of items as they are taken, so that they and what they become are not all in memory together.
+fn releasing<T>(mut items: Vec<T>) -> impl Iterator<Item = T> {
+    items.reverse();
+    std::iter::from_fn(move || {
+        if items.len() < items.capacity() / 8 * 7 {
+            items.shrink_to_fit();
+        }
+        items.pop()
+    })
+}
+
 /// How a span becomes operations.
 enum SpanReading {
     Operation(Result<SpanOperation, String>),

@@ -4,7 +4,7 @@
 //! server, as after a failover or with two names for one server. A server that acknowledged none is a replica.
 
 use super::Reader;
-use super::commands::ClientCall;
+use super::commands::{ClientCall, Names};
 use super::redis::Effect;
 use causet_checkers::history::{Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,8 +18,8 @@ pub(super) struct Servers<'a> {
     writable: BTreeSet<&'a str>,
     /// The groups of these servers.
     primaries: BTreeSet<&'a str>,
-    /// By key: the groups that acknowledged a write of it.
-    writers: BTreeMap<&'a str, BTreeSet<&'a str>>,
+    /// By key: the group that acknowledged a write of it; `None` if several did.
+    writers: BTreeMap<Box<str>, Option<&'a str>>,
 }
 
 /// Whether a call shows that its server accepts writes.
@@ -30,41 +30,42 @@ pub(super) fn is_acknowledged_write(call: &ClientCall) -> bool {
 }
 
 impl<'a> Servers<'a> {
-    pub(super) fn new(reader: &Reader<'_>, calls: &'a [ClientCall]) -> Self {
+    pub(super) fn new(reader: &Reader<'_>, calls: &[ClientCall], names: &'a Names) -> Self {
         let writes = || calls.iter().filter(|call| !call.server.is_empty() && is_acknowledged_write(call));
-        let mut servers = Self { writable: writes().map(|call| &*call.server).collect(), ..Self::default() };
+        let mut servers = Self { writable: writes().map(|call| names.server(call)).collect(), ..Self::default() };
         if servers.writable.len() > 1 {
-            servers.join_replicas(reader, calls);
+            servers.join_replicas(reader, calls, names);
         }
         servers.primaries = servers.writable.iter().map(|server| servers.group(server)).collect();
         for call in writes().filter(|_| servers.primaries.len() > 1) {
-            let group = servers.group(&call.server);
+            let group = servers.group(names.server(call));
             for key in call.steps.iter().filter_map(|step| step.effect.written_key()) {
-                servers.writers.entry(key).or_default().insert(group);
+                servers.writers.entry(key.into()).or_insert(Some(group)).take_if(|earlier| *earlier != group);
             }
         }
         servers
     }
 
-    fn join_replicas(&mut self, reader: &Reader<'_>, calls: &'a [ClientCall]) {
+    fn join_replicas(&mut self, reader: &Reader<'_>, calls: &[ClientCall], names: &'a Names) {
         let calls = || calls.iter().filter(|call| !call.server.is_empty() && call.status != Status::Fail);
         let steps = || calls().flat_map(|call| call.steps.iter().map(move |step| (call, step)));
-        // By key and value: the servers that were asked to write it, and when first.
-        let mut written: BTreeMap<(&str, Value), BTreeMap<&str, u64>> = BTreeMap::new();
+        // By key and value: the server that was asked to write it, and when first; `None` if several were.
+        let mut written: BTreeMap<(&str, Value), Option<(&str, u64)>> = BTreeMap::new();
         for (call, step) in steps() {
             if let Effect::Put { key, value } = &step.effect {
                 let start = reader.store.span(call.span).start();
-                let servers = written.entry((key, reader.stored_value(Value::str(value)))).or_default();
-                let first = servers.entry(&call.server).or_insert(start);
-                *first = start.min(*first);
+                let server = names.server(call);
+                let only =
+                    written.entry((key, reader.stored_value(Value::str(value)))).or_insert(Some((server, start)));
+                *only = only.filter(|(earlier, _)| *earlier == server).map(|(_, first)| (server, first.min(start)));
             }
         }
         for (call, step) in steps().filter(|(call, _)| call.status == Status::Ok) {
             let (Effect::Get { key, .. }, Some(value)) = (&step.effect, &step.response) else { continue };
-            let Some(servers) = written.get(&(&**key, reader.stored_value(value.clone()))) else { continue };
-            let only = servers.first_key_value().filter(|_| servers.len() == 1 && !value.is_nil());
-            if let Some((writer, _)) = only.filter(|(_, start)| **start <= reader.store.span(call.span).end()) {
-                let (one, other) = (self.group(writer), self.group(&call.server));
+            let Some(only) = written.get(&(&**key, reader.stored_value(value.clone()))) else { continue };
+            let only = only.filter(|_| !value.is_nil());
+            if let Some((writer, _)) = only.filter(|(_, start)| *start <= reader.store.span(call.span).end()) {
+                let (one, other) = (self.group(writer), self.group(names.server(call)));
                 if one != other {
                     self.joined.insert(one.max(other), one.min(other));
                 }
@@ -85,8 +86,7 @@ impl<'a> Servers<'a> {
         match self.writers.get(key) {
             _ if self.primaries.len() < 2 => Some(""),
             _ if self.primaries.contains(group) => Some(group),
-            Some(writers) if writers.len() > 1 => None,
-            Some(writers) => writers.first().copied(),
+            Some(writer) => *writer,
             None => Some(group),
         }
     }
