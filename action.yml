@@ -5,7 +5,7 @@ branding:
   color: blue
 inputs:
   run:
-    description: A command for bash, such as pytest. The gate runs it, and checks the spans that it exports.
+    description: A command for bash, such as pytest. The gate runs it, and checks the spans and histories that it produces.
     default: ""
   listen:
     description: With `run`, the [ADDRESS:]PORT to which services that were started earlier send their spans.

@@ -21,7 +21,11 @@ type TestingT interface {
 // that holds.
 func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 	t.Helper()
-	warnings, err := r.check(flags)
+	test := "test"
+	if named, ok := t.(interface{ Name() string }); ok {
+		test = named.Name()
+	}
+	warnings, err := r.check(test, flags)
 	if err != nil {
 		t.Fatalf("%v", err)
 	} else if log, ok := t.(interface{ Logf(string, ...any) }); ok && warnings != "" {
@@ -38,12 +42,12 @@ func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 // with the counterexample or the model's traceback, and names the file of the history, which is kept. The warnings of a
 // history that holds go to standard error.
 func (r *Recorder) Check(flags ...string) error {
-	warnings, err := r.check(flags)
+	warnings, err := r.check("test", flags)
 	fmt.Fprint(os.Stderr, warnings)
 	return err
 }
 
-func (r *Recorder) check(flags []string) (warnings string, err error) {
+func (r *Recorder) check(test string, flags []string) (warnings string, err error) {
 	folder, err := os.MkdirTemp("", "causet-")
 	if err != nil {
 		return "", err
@@ -66,8 +70,28 @@ func (r *Recorder) check(flags []string) (warnings string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("%w; the history is in %s\n%s", err, history, text)
 	}
+	tellGate(test, report)
 	os.RemoveAll(folder)
 	return warnings, nil
+}
+
+// tellGate leaves the results of a passed check for `causet gate --run`. If that fails, the gate says that it saw no history.
+func tellGate(test, report string) {
+	directory := os.Getenv("CAUSET_RECORDER_ASSERTIONS")
+	if directory == "" {
+		return
+	}
+	assertion := struct {
+		Test    string          `json:"test"`
+		Results json.RawMessage `json:"results"`
+	}{Test: test}
+	if text, err := os.ReadFile(report); err != nil || json.Unmarshal(text, &assertion) != nil {
+		return
+	}
+	if file, err := os.CreateTemp(directory, ""); err == nil {
+		json.NewEncoder(file).Encode(assertion)
+		file.Close()
+	}
 }
 
 // judge reads the verdict and the warnings from a JSON report, since flags can change the exit code.

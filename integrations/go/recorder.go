@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -103,6 +104,9 @@ func (r *Recorder) Write(to io.Writer) error {
 
 // WriteFile is Write to a new file, which it removes after an error.
 func (r *Recorder) WriteFile(path string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
 	file, err := os.Create(path)
 	if err != nil {
 		return err

@@ -279,6 +279,7 @@ impl Suppress {
             input: self.input,
             reason: self.reason,
             until: self.until,
+            anomaly: original.as_ref().and_then(|original| original.anomaly.clone()),
             object: original.and_then(|original| original.object),
         }
     }

@@ -236,7 +236,7 @@ pub mod outcome {
         ViolatingOperation, Violation, Warning, Waterfall, WaterfallLink, WaterfallRow, Why, WhyBasis, WhyStep,
         distinct, fingerprint, nearest_to_marks, path_from,
     };
-    pub use causet_report::outcome::{DiskChange, LogLine, ViolationPeriod};
+    pub use causet_report::outcome::{Conclusion, DiskChange, LogLine, ViolationPeriod};
     pub use causet_report::outcome::{MatchingTrace, SelectionValue};
     pub use causet_report::outcome::{
         PairCoverage, PairOutcome, ProvokedLine, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference,

@@ -58,6 +58,7 @@ impl Plan {
             thresholds: self.thresholds.clone(),
             fail_on: self.fail_on,
             ignore: self.ignore.clone(),
+            command: Default::default(),
         }
     }
 

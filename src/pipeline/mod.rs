@@ -57,8 +57,8 @@ pub(crate) use context::search::has_comparison;
 pub(crate) use context::shell::{input_again, quoted};
 pub use context::{Context, Done, Limits, Progress};
 pub use gate::baseline::BaselineUpdate;
-pub(crate) use gate::plan;
 pub use gate::plan::{PlannedExpectation, key_mode};
+pub(crate) use gate::{plan, presence};
 pub(crate) use inputs::kept;
 #[cfg(feature = "collect")]
 pub(crate) use inputs::merged::FILES_PER_MERGE;

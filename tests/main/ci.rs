@@ -114,9 +114,16 @@ fn the_action_runs_a_command_without_a_configuration() {
     }
     let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
     let folder = crate::gate_run::project("action");
-    for (command, inputs, code) in
-        [("./send good", "", 0), ("./send good\n./send 'bad'", "", 1), ("false | ./send good", "", 1), ("true", "a", 2)]
-    {
+    fs::copy("testdata/cli/input/register.jsonl", folder.join("stale")).unwrap();
+    for (command, inputs, code) in [
+        ("mkdir histories; head -6 stale > histories/a.jsonl", "", 0),
+        ("true", "", 4),
+        ("cp stale histories/a.jsonl", "", 1),
+        ("./send good", "", 0),
+        ("./send good\n./send 'bad'", "", 1),
+        ("false | ./send good", "", 1),
+        ("true", "a", 2),
+    ] {
         let environment = [
             ("CAUSET_RUN", command),
             ("CAUSET_INPUTS", inputs),

@@ -352,7 +352,8 @@ fn hidden_spans() -> Vec<Case> {
     let via = via.replace(r#""attributes":["#, r#""attributes":[{"key":"via","value":{"stringValue":"b"}},"#);
     let anonymous = span(2, 2, 0, "r", &operation("read", "output", 7)).replace("causet.op.f", "x");
     let operations = lines(&[&span(1, 1, 0, "w", &operation("write", "input", 1)), &anonymous]);
-    let written = lines(&[&span(1, 1, 0, "w", &operation("write", "input", 1))]);
+    let read = span(2, 2, 0, "r", &operation("read", "output", 1));
+    let written = lines(&[&span(1, 1, 0, "w", &operation("write", "input", 1)), &read]);
     let misspelled = format!("{OPERATIONS}[[extract.rule]]\nspan = \"raed\"\nf = \"read\"\noutput = \"{{v}}\"\n");
     let optional = format!("{misspelled}optional = true\n");
     let tagged = span(1, 1, 0, "op", r#""attributes":[{"key":"http.request.method","value":{"stringValue":"GET"}}],"#);

@@ -83,7 +83,7 @@ fn the_demo_tells_its_story_in_40_lines_of_100_columns() {
         "critical path",
         "known bug",
         "✗ violated",
-        "`get` returned null",
+        "stale read: get returned null",
         "why: unconfirmed-read",
         "fault: partition of",
         "(on disk)",

@@ -323,7 +323,8 @@ fn a_known_violation_is_known_by_its_input_and_key_wherever_the_checkout_is() {
     fs::write(moved.join("histories/keys.jsonl"), stale(&["x", "y"])).unwrap();
     let (code, text) = gate(&moved, HISTORIES);
     assert_eq!(code, 1, "{text}");
-    assert!(text.contains("key \"x\"  baseline\n") && text.contains("key \"y\"\n"), "{text}");
+    assert!(text.contains("~ lost write to \"x\"") && text.contains("✗ lost write to \"y\""), "{text}");
+    assert_eq!(text.matches("  baseline\n").count(), 1, "{text}");
     fs::write(moved.join("histories/keys.jsonl"), stale(&["x"])).unwrap();
     fs::write(moved.join("histories/other.jsonl"), stale(&["x"])).unwrap();
     let (code, text) = gate(&moved, HISTORIES);
@@ -343,7 +344,9 @@ fn a_known_violation_is_known_by_its_input_and_key_wherever_the_checkout_is() {
     let (code, text) = gate(&moved, HISTORIES);
     assert_eq!(code, 0, "{text}");
     assert!(
-        text.contains("violation linearizable: register in histories/keys.jsonl, key \"x\" no longer occurs"),
+        text.contains(
+            "violation linearizable: register in histories/keys.jsonl, key \"x\" (lost-write) no longer occurs"
+        ),
         "{text}"
     );
 }
@@ -379,7 +382,7 @@ fn what_is_known_of_some_keys_excuses_none_that_could_not_be_decided() {
     assert_eq!(code, 3, "{text}");
     assert!(text.lines().last().unwrap().starts_with("? unknown"), "{text}");
     let junit = said(&run(&folder, &["gate", "--report", "junit"])).1;
-    assert!(junit.contains("undecided keys") && !junit.contains("the other keys"), "{junit}");
+    assert!(junit.contains("tests=\"1\" failures=\"0\" errors=\"1\""), "{junit}");
     assert!(junit.contains("1 key could not be decided: &quot;hard&quot;"), "{junit}");
     assert_eq!(gate(&folder, &format!("{config}fail-on = \"violated\"\n")).0, 0);
 }

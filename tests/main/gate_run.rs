@@ -37,7 +37,7 @@ pub(crate) fn project(name: &str) -> PathBuf {
     folder
 }
 
-fn causet(folder: &Path) -> Command {
+pub(crate) fn causet(folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
     command.current_dir(folder).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
@@ -51,7 +51,7 @@ fn gate(folder: &Path, options: &[&str], script: &str) -> Command {
 
 /// Asserts the exit code, and returns all that was printed.
 #[track_caller]
-fn ends_with(code: i32, process: Child) -> String {
+pub(crate) fn ends_with(code: i32, process: Child) -> String {
     let output = process.wait_with_output().unwrap();
     let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     assert_eq!(output.status.code(), Some(code), "{text}");
@@ -59,7 +59,7 @@ fn ends_with(code: i32, process: Child) -> String {
 }
 
 #[track_caller]
-fn expect(code: i32, folder: &Path, options: &[&str], script: &str) -> String {
+pub(crate) fn expect(code: i32, folder: &Path, options: &[&str], script: &str) -> String {
     ends_with(code, gate(folder, options, script).spawn().unwrap())
 }
 

@@ -28,6 +28,8 @@ mod fuzzing;
 mod gate;
 mod gate_coverage;
 #[cfg(all(target_os = "linux", feature = "collect"))]
+mod gate_histories;
+#[cfg(all(target_os = "linux", feature = "collect"))]
 mod gate_run;
 mod incidents;
 mod inputs;

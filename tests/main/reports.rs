@@ -96,8 +96,8 @@ fn junit_is_what_its_schema_says() {
         "{text}"
     );
     let text = report(&["check", "testdata/histories/kv/violated.txt", "--model", "kv"], "junit");
-    assert!(text.contains("linearizable kv, key "), "{text}");
-    assert!(text.contains("the other keys"), "{text}");
+    assert!(text.contains("violated.txt linearizable kv\" time="), "{text}");
+    assert!(text.contains("message=\"lost write to &quot;fig&quot;: "), "{text}");
 }
 
 #[test]

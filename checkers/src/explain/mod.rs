@@ -3,11 +3,14 @@
 //! The explanation itself is data, in [`crate::verdict::Counterexample`]; the engines in
 //! [`crate::properties::linearizability`] create it.
 
+mod conclusion;
 pub(crate) mod etcd;
 mod timeline;
 
 #[doc(hidden)]
 pub use crate::query::assert_linearizable;
+#[doc(hidden)]
+pub use conclusion::{AnomalyName, ConcludingStep, StepWords};
 pub use etcd::etcd_words;
 pub use timeline::{Style, timeline};
 
@@ -75,12 +78,31 @@ pub(crate) fn brief(value: &Value) -> String {
     }
 }
 
-/// A counterexample as text: the explanation and the timeline.
+/// Shortens a text to the length of a line.
+pub(crate) fn shorten(text: String) -> String {
+    const LONGEST: usize = 80;
+    match text.chars().count() > LONGEST {
+        true => text.chars().take(LONGEST - 1).chain(['…']).collect(),
+        false => text,
+    }
+}
+
+/// The step of a counterexample that says what went wrong.
+pub(crate) fn concluding_step(counterexample: &Counterexample) -> Option<ConcludingStep<'_>> {
+    ConcludingStep::among(counterexample.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text }))
+}
+
+/// A counterexample as text: the conclusion, the explanation and the timeline.
 pub fn text(history: &History, counterexample: &Counterexample, style: Style) -> String {
-    let mut text = String::new();
+    let conclusion = concluding_step(counterexample);
+    let mut text = conclusion.map(|step| step.line(&counterexample.partition, "", "") + "\n").unwrap_or_default();
+
+    let headline = conclusion.filter(|step| step.is_headline).map(|step| step.position);
     let steps = &counterexample.because;
-    for (step, depth) in steps.iter().zip(case_depths(steps.iter().map(|step| step.kind))) {
-        text.push_str(&format!("{}- {}\n", "  ".repeat(depth), step.text));
+    for (position, depth) in case_depths(steps.iter().map(|step| step.kind)).enumerate() {
+        if Some(position) != headline {
+            text.push_str(&format!("{}- {}\n", "  ".repeat(depth), steps[position].text));
+        }
     }
     text.push_str(&timeline(history, counterexample, style));
     text

@@ -198,6 +198,16 @@ impl History {
         self.slack.iter().any(|&slack| slack > 0)
     }
 
+    /// Whether one operation returned before another was called; those of one process may touch.
+    pub(crate) fn returned_before(&self, earlier: u32, later: u32) -> bool {
+        let (first, then) = (self.operation(earlier), self.operation(later));
+        let is_own_next = first.process == then.process
+            && first.ret != OPEN
+            && first.ret.saturating_sub(self.slack(first.process)) <= then.call
+            && (first.call, earlier) < (then.call, later);
+        first.status == Status::Ok && (first.ret < then.call || is_own_next)
+    }
+
     /// Function names (`read`, `write`, …).
     pub fn functions(&self) -> &Names {
         &self.functions

@@ -58,6 +58,14 @@ pub enum TimeUse {
     Duration,
 }
 
+impl PropertyEntry {
+    /// Whether it is about what operations returned. Availability only asks whether they did.
+    #[doc(hidden)]
+    pub fn needs_results(&self) -> bool {
+        !matches!(self.decide, Decide::History(_))
+    }
+}
+
 /// How a property is decided. If the history lacks necessary information, the verdict is unknown, with that as its
 /// cause.
 #[derive(Clone, Copy, Debug)]

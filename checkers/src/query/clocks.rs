@@ -345,7 +345,7 @@ fn gaps(history: &History, outcome: &Outcome) -> Vec<i64> {
 }
 
 /// Three significant digits and a unit.
-fn duration(nanos: i64) -> String {
+pub(super) fn duration(nanos: i64) -> String {
     let units = [(1e9, "s"), (1e6, "ms"), (1e3, "µs")];
     let value = nanos as f64;
     let Some((size, unit)) = units.into_iter().find(|(size, _)| value >= *size) else { return format!("{nanos} ns") };

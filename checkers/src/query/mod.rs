@@ -5,6 +5,7 @@
 //! ([`initial`], [`partial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
 //! ([`lattice`]).
 
+mod anomalies;
 mod clocks;
 mod custom;
 mod documents;
@@ -237,7 +238,7 @@ impl Prepared<'_> {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
         })?;
-        Ok(self.unless_sampled(property, self.settle(property)))
+        Ok(self.with_anomalies(property, self.unless_sampled(property, self.settle(property))))
     }
 
     /// The id of the model.

@@ -7,6 +7,10 @@ use crate::properties::{self, Subject, TimeUse, invariants};
 use crate::vocabulary::is_unset;
 
 impl Prepared<'_> {
+    /// The warning about a history in which no result could be checked.
+    #[doc(hidden)]
+    pub const NOTHING_TESTED: &'static str = "no read returned, so nothing was tested";
+
     /// What a reader of the verdict on a property should know, one sentence each.
     pub fn warnings(&self, property: &str) -> Vec<String> {
         let Some(property) = properties::find(property) else { return Vec::new() };
@@ -16,7 +20,7 @@ impl Prepared<'_> {
             warnings.push("the traces are sampled, so only a part of the operations was checked".to_owned());
         }
         if self.observes_nothing() {
-            warnings.push("no read returned, so nothing was tested".to_owned());
+            warnings.push(Self::NOTHING_TESTED.to_owned());
         }
         if (property.time != TimeUse::None || property.id == "strongest") && self.has_one_time() {
             warnings.push(

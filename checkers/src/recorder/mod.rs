@@ -165,15 +165,12 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
     let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
     let subject = format!("{} {}", outcome.property, outcome.model);
     match outcome.verdict {
-        Verdict::Holds(_) if prepared.observes_nothing() => Err("no read returned, so nothing was tested".to_owned()),
+        Verdict::Holds(_) if prepared.observes_nothing() => Err(crate::Prepared::NOTHING_TESTED.to_owned()),
         Verdict::Holds(_) => Ok(()),
         Verdict::Unknown(cause) => Err(format!("unknown: {subject}: {cause}")),
         Verdict::Violated(counterexamples) => {
             let mut message = format!("violated: {subject}");
             for counterexample in &counterexamples {
-                if !counterexample.partition.is_nil() {
-                    message += &format!("\nkey {}:", counterexample.partition);
-                }
                 message += &format!("\n{}", text(history, counterexample, Style::default()));
             }
             Err(message)

@@ -39,6 +39,8 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
     let says = |part: &str| step.text.contains(part);
     let about_value = judge_move(history, found, step);
     let is_true = match (step.kind, to) {
+        // `conclusions` compares it with the definition of its anomaly.
+        ("anomaly", _) => to.is_none_or(|to| !precedes(from, to)),
         _ if about_value.is_some() => about_value == Some(true),
         ("core", None) => {
             // The context of a lone operation is not counted.

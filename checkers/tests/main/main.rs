@@ -3,6 +3,7 @@
 mod agree;
 mod clocks;
 mod coarse;
+mod conclusions;
 mod despite_timeouts;
 mod etcd;
 mod exact;

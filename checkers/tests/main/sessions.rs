@@ -235,6 +235,7 @@ fn told(rows: &[(&str, &str, &str, i64)], guarantee: &str) -> String {
 fn violations_are_explained() {
     let own = told(&[("a", "put", "x", 1), ("a", "put", "x", 2), ("a", "get", "x", 1)], "read-your-writes");
     let expected = "\
+stale read of \"x\": get returned 1, but put 2 had completed earlier
 - no order of the writes fits these 3 operations
 - process a called `put 2` after `put 1`, so its value is newer
 - process a called `get → 1` after `put 2`, so it had to see that value or a newer one

@@ -1,5 +1,8 @@
 //! `causet-baseline.json`: known violations and findings. They are still shown but do not fail the gate, unless their
 //! severity rises.
+//!
+//! The entry of a violation has its anomaly after the fingerprint, as in `3f2a…/stale-read`, and accepts no other anomaly. Entries of
+//! 0.1.5 and earlier have only the fingerprint, and accept any.
 
 use crate::outcome::{Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
 use causet_report::compat;
@@ -45,6 +48,28 @@ impl KnownIssues {
         serde_json::to_string_pretty(self).expect("texts alone") + "\n"
     }
 
+    /// The problems of a report as entries of this baseline.
+    #[doc(hidden)]
+    pub fn entries_for(&self, report: &Report) -> Vec<Issue> {
+        let mut anomalies = report.anomalies();
+        for entry in &self.entries {
+            anomalies.remove(entry.fingerprint.as_str());
+        }
+
+        let mut entries = Vec::new();
+        for issue in report.issues() {
+            match anomalies.get(issue.fingerprint.as_str()) {
+                None => entries.push(issue),
+                Some(found) => entries.extend(found.iter().map(|anomaly| Issue {
+                    place: format!("{} ({anomaly})", issue.place),
+                    fingerprint: format!("{}/{anomaly}", issue.fingerprint),
+                    ..issue.clone()
+                })),
+            }
+        }
+        entries
+    }
+
     /// Excuses known problems in a report. Returns the entries that match nothing in it.
     pub fn excuse(&self, report: &mut compat::Report) -> Vec<Issue> {
         compat::edit(report, |report| self.excuse_in(report))
@@ -53,17 +78,22 @@ impl KnownIssues {
     /// [`Self::excuse`] for the inner form of a report.
     #[doc(hidden)]
     pub fn excuse_in(&self, report: &mut Report) -> Vec<Issue> {
-        let now = report.issues();
+        let now = self.entries_for(report);
         let difference = Difference::between(&self.entries, &now);
-        let worse: BTreeSet<&str> = difference.worse().map(|issue| issue.fingerprint.as_str()).collect();
+        let worse: BTreeSet<&str> = difference.worse().map(problem_of).collect();
         if let Some(gate) = &mut report.gate {
-            for known in now.iter().filter(|issue| !worse.contains(issue.fingerprint.as_str())) {
-                let (key, reason) = (known.fingerprint.clone(), "known problem".to_owned());
+            for known in now.iter().filter(|issue| !worse.contains(problem_of(issue))) {
+                let (key, reason) = (problem_of(known).to_owned(), "known problem".to_owned());
                 gate.accept(Excuse { key, kind: ExcuseKind::Baseline, reason });
             }
         }
         difference.gone.into_iter().cloned().collect()
     }
+}
+
+/// The fingerprint that the problem of an entry has in reports.
+fn problem_of(entry: &Issue) -> &str {
+    entry.fingerprint.split_once('/').map_or(&entry.fingerprint, |(fingerprint, _)| fingerprint)
 }
 
 /// Warnings about entries that match nothing.

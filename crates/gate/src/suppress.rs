@@ -7,6 +7,8 @@ use crate::outcome::{
     Warning,
 };
 use crate::registry::suggest;
+use causet_checkers::explain::AnomalyName;
+use causet_checkers::properties;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;
 use toml::Value;
@@ -19,6 +21,7 @@ pub struct Suppression {
     operation: Option<GlobMatcher>,
     input: Option<GlobMatcher>,
     object: Option<GlobMatcher>,
+    anomaly: Option<String>,
     reason: String,
     until: Option<Date>,
     /// `line 3, column 1`.
@@ -41,12 +44,24 @@ pub fn suppressions(loaded: &Loaded, rules: &[&str]) -> Result<Vec<Suppression>,
 fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppression, InputError> {
     let span = each.rule.span();
     if !rules.contains(&each.rule.as_ref().as_str()) {
-        let known = suggest(each.rule.as_ref(), rules.iter().copied());
+        let known = match AnomalyName::find(each.rule.as_ref()) {
+            Some(anomaly) => format!("; {}", anomaly_advice(anomaly.id())),
+            None => suggest(each.rule.as_ref(), rules.iter().copied()),
+        };
         let message = format!("no detector, property or expectation `{}`{known}", each.rule.as_ref());
         return Err(loaded.error(&span, message));
     }
     if each.object.is_some() && !is_race(each.rule.as_ref()) {
         return Err(loaded.error(&span, "only a race has an `object`; use `service`, `operation` or `input`"));
+    }
+    if let Some(anomaly) = &each.anomaly {
+        let id = anomaly.as_ref();
+        if properties::find(each.rule.as_ref()).is_none() {
+            return Err(loaded.error(&span, "with `anomaly`, the rule must be a property, such as `linearizable`"));
+        }
+        if AnomalyName::find(id).is_none() {
+            return Err(loaded.error(&anomaly.span(), format!("no anomaly `{id}`{}", suggest(id, AnomalyName::ids()))));
+        }
     }
     if each.reason.as_ref().trim().is_empty() {
         return Err(loaded.error(&each.reason.span(), "a suppression needs a reason"));
@@ -78,10 +93,15 @@ fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppr
         operation: glob(&each.operation)?,
         input: glob(&each.input)?,
         object: glob(&each.object)?,
+        anomaly: each.anomaly.as_ref().map(|anomaly| anomaly.as_ref().clone()),
         reason: each.reason.as_ref().clone(),
         until,
         position: loaded.position(&span),
     })
+}
+
+fn anomaly_advice(id: &str) -> String {
+    format!("to accept this anomaly in histories, set `rule` to the property, and add `anomaly = \"{id}\"`")
 }
 
 fn is_race(rule: &str) -> bool {
@@ -135,7 +155,13 @@ impl Suppression {
             expectation.name == self.rule && expectation.is_excusable() && is_selected && self.input.is_none()
         });
         let findings = findings.map(|finding| finding.fingerprint.clone());
-        let results = results.flat_map(crate::outcome::CheckResult::fingerprints).map(str::to_owned);
+        let anomalies = report.anomalies();
+        let has_anomaly = |fingerprint: &&str| match &self.anomaly {
+            Some(accepted) => anomalies.get(fingerprint).is_some_and(|found| found.iter().all(|id| id == accepted)),
+            None => true,
+        };
+        let results =
+            results.flat_map(crate::outcome::CheckResult::fingerprints).filter(has_anomaly).map(str::to_owned);
         findings.chain(results).chain(expectations.map(|expectation| expectation.fingerprint.clone())).collect()
     }
 }
@@ -144,6 +170,9 @@ impl Suppression {
 pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut Report) {
     for suppression in suppressions {
         let matches = suppression.matches(report);
+        // Some races have the names of anomalies.
+        let means_anomaly =
+            matches.is_empty() && report.anomalies().values().any(|ids| ids.contains(&suppression.rule));
         let Some(gate) = &mut report.gate else { return };
         let expired = suppression.until.filter(|until| *until < today);
         // A race does not strike in every run, and the verbs for races check nothing else.
@@ -153,6 +182,7 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
             (Some(until), _) => {
                 Some(format!("the suppression of `{}` expired on {until} and has no effect", suppression.rule))
             }
+            _ if means_anomaly => Some(anomaly_advice(&suppression.rule)),
             (None, true) => {
                 let hint = if suppression.has_single_star() {
                     ", or write `/**` for a whole path, since `*` stops at `/`"

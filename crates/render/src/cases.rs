@@ -22,6 +22,8 @@ pub(super) struct Case<'a> {
     pub rule: &'a str,
     /// Unique within the group, and the same across runs.
     pub name: String,
+    /// If the case is about some keys of a check: the name of that check, which does not depend on its verdict.
+    pub part_of: Option<String>,
     pub answer: Answer,
     pub weight: Weight<'a>,
     pub severity: Severity,
@@ -35,8 +37,6 @@ pub(super) struct Case<'a> {
     pub text: String,
     /// The details without the severity and the example spans, for a page that shows those itself. `None`: all of the text.
     pub facts: Option<String>,
-    /// The headline of a counterexample without its reason.
-    pub claim: Option<String>,
     /// The file, and the line in it.
     pub path: String,
     pub line: u64,
@@ -234,6 +234,7 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         group: group.to_owned(),
         rule,
         name,
+        part_of: None,
         answer,
         weight: Weight::Counts,
         severity: Severity::High,
@@ -242,7 +243,6 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         condition: None,
         text: String::new(),
         facts: None,
-        claim: None,
         path: String::new(),
         line: 1,
         spans: Vec::new(),
@@ -272,6 +272,7 @@ fn of_result<'a>(all: &mut Vec<Case<'a>>, report: &'a Report, result: &'a CheckR
         ..plain(&group, &result.property, format!("{} {what}", result.input), result.answer, String::new())
     };
     if result.answer == Answer::Violated && !result.counterexamples.is_empty() {
+        let whole = Case { part_of: Some(whole.name.clone()), ..whole };
         all.extend(result.counterexamples.iter().map(|example| of_example(report, result, &what, &whole, example)));
         if result.undecided > 0 {
             let (name, why) = (format!("{}, undecided keys", whole.name), undecided(result));
@@ -313,15 +314,14 @@ fn of_example<'a>(
     example: &'a Violation,
 ) -> Case<'a> {
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-    let why = example.conclusion().map_or(String::new(), |step| step.text.clone());
+    let why = example.conclusion().text;
     let span = |operation: &ViolatingOperation| {
         let span_id = operation.span_id.clone()?;
         Some(SpanRef { span_id, operation: operation.function.clone(), ..SpanRef::default() })
     };
     let mut case = Case {
         name: format!("{}{key}", whole.name),
-        headline: format!("{what} is violated in {}{key}: {why}", result.input),
-        claim: Some(format!("{what} is violated in {}{key}", result.input)),
+        headline: format!("{why}; {what} is violated in {}", result.input),
         why,
         weight: match report.excuse(&example.fingerprint) {
             _ if whole.weight == Weight::Tolerated => Weight::Tolerated,

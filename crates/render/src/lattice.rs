@@ -4,6 +4,7 @@ use super::markup::escape;
 use super::numbers::{count, duration};
 use super::style::{DIM, mark};
 use crate::outcome::{Answer, CheckResult, LevelAnswer, Measured, Report};
+use causet_checkers::explain::AnomalyName;
 use std::collections::BTreeSet;
 
 /// The word for a history that has some levels, but not all.
@@ -46,7 +47,9 @@ pub(super) fn guarantees(report: &Report, result: &CheckResult) -> Option<String
 
     let examples =
         report.results.iter().filter(|other| is_limit(result, other)).flat_map(|other| &other.counterexamples);
-    let anomalies: BTreeSet<&str> = examples.filter_map(|example| example.anomaly()).collect();
+    let examples = examples.filter(|example| example.is_of_transactions());
+    let mut anomalies: BTreeSet<String> = examples.map(|example| example.conclusion().anomaly).collect();
+    anomalies.remove(AnomalyName::NoValidOrder.id());
 
     let anomalies = Vec::from_iter(anomalies).join(" and ");
     (!anomalies.is_empty())

@@ -64,7 +64,7 @@ fn stale_read() -> Result<Vec<String>, String> {
     report.results.retain(|result| !result.counterexamples.is_empty());
     for example in report.results.iter_mut().flat_map(|result| &mut result.counterexamples) {
         example.partition = None;
-        example.because.retain(|step| step.kind == "refused");
+        example.because.retain(|step| step.kind == "anomaly");
         example.faults.clear();
     }
     report.why_invariants.clear();

@@ -1,12 +1,18 @@
 //! `causet init`: a commented causet.toml.
 
 use crate::cli::output::print;
+use crate::formats::input::IgnoreRules;
 use crate::formats::proposed_mapping;
 use crate::pipeline::plan::Plan;
+use crate::pipeline::{kept, presence};
 use causet_gate::config::{self, FILE_NAME, TEMPLATE};
 use causet_report::outcome::{Gate, InputError};
 use std::io::{ErrorKind, Write};
 use std::path::Path;
+
+/// The kinds of data, which are also their default folders.
+const TRACES: &str = "traces";
+const HISTORIES: &str = "histories";
 
 const REVIEW: &str =
     "# Proposed from the first records. Review it: `causet convert FILE --to jsonl` shows the operations.";
@@ -14,7 +20,7 @@ const REVIEW_SPANS: &str = "# Proposed from the first records. Review it: `cause
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
-  causet init
+  causet init && causet gate --run -- pytest
   causet init --traces 'target/traces/*.jsonl' && causet gate
   causet init --histories store/ && causet gate
   causet init --from recorded.jsonl && causet check recorded.jsonl")]
@@ -53,34 +59,66 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     Ok(print(&format!("wrote {FILE_NAME}; `causet gate` runs its checks\n{mapping}")))
 }
 
+/// What the template is filled with.
+#[derive(Default)]
+struct Layout<'a> {
+    /// Without an input, the sections for that kind of data are commented out.
+    traces: Option<&'a str>,
+    histories: Option<&'a str>,
+    optional: Vec<&'a str>,
+}
+
 fn text(args: &Arguments, has_spans: bool) -> String {
-    // After `gate --run`, the file begins as the defaults of that run.
-    let last_run = crate::pipeline::kept::last_run().filter(|_| args.histories.is_none() && args.from.is_none());
-    let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans)).or(last_run.as_deref());
+    let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans));
     let histories = args.histories.as_deref().or(args.from.as_deref().filter(|_| !has_spans));
-    template(traces, histories)
+    if traces.is_some() || histories.is_some() {
+        return template(&Layout { traces, histories, ..Layout::default() });
+    }
+
+    // The tests may not have run yet, so only the data that is already there is required.
+    let last_run = kept::last_run().filter(|store| has_files(store));
+    let traces = last_run.as_deref().unwrap_or(TRACES);
+    let optional = [traces, HISTORIES].into_iter().filter(|path| !has_files(path)).collect();
+    template(&Layout { traces: Some(traces), histories: Some(HISTORIES), optional })
 }
 
-/// The plan of a gate without a configuration.
+fn has_files(path: &str) -> bool {
+    !presence::existing(&[path.to_owned()], &IgnoreRules::default()).is_empty()
+}
+
+/// The plan of a gate for these traces without a configuration.
 pub(super) fn default_plan(traces: &str) -> Result<Plan, Vec<InputError>> {
-    Plan::new(config::parse(Path::new(Gate::DEFAULTS), template(Some(traces), None)).map_err(|error| vec![error])?)
+    plan(&Layout { traces: Some(traces), ..Layout::default() })
 }
 
-/// The template with the given inputs; sections that are not needed are commented out.
-fn template(traces: Option<&str>, histories: Option<&str>) -> String {
+/// The plan for a command without a configuration, which may produce either kind of data.
+#[cfg(feature = "collect")]
+pub(super) fn plan_for_any_data() -> Result<Plan, Vec<InputError>> {
+    plan(&Layout { traces: Some(TRACES), histories: Some(HISTORIES), optional: vec![TRACES, HISTORIES] })
+}
+
+fn plan(layout: &Layout<'_>) -> Result<Plan, Vec<InputError>> {
+    Plan::new(config::parse(Path::new(Gate::DEFAULTS), template(layout)).map_err(|error| vec![error])?)
+}
+
+fn template(Layout { traces, histories, optional }: &Layout<'_>) -> String {
     let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
     let mut out = String::new();
     let mut wanted = true;
     for line in TEMPLATE.lines() {
         if line.starts_with("# ----") {
             wanted = match line {
-                _ if line.contains("Traces") => traces.is_some() || histories.is_none(),
-                _ if line.contains("Histories") => histories.is_some() || traces.is_none(),
+                _ if line.contains("Traces") => traces.is_some(),
+                _ if line.contains("Histories") => histories.is_some(),
                 _ => true,
             };
         }
-        let line = line.replace("\"traces\"", &quoted(traces.unwrap_or("traces")));
-        let line = line.replace("\"histories\"", &quoted(histories.unwrap_or("histories")));
+        let line = match line {
+            r#"inputs = ["traces"]"# => format!("inputs = [{}]", quoted(traces.unwrap_or(TRACES))),
+            r#"inputs = ["histories"]"# => format!("inputs = [{}]", quoted(histories.unwrap_or(HISTORIES))),
+            _ if line.starts_with("# optional = [") && !optional.is_empty() => format!("optional = {optional:?}"),
+            _ => line.to_owned(),
+        };
         if !wanted && !line.is_empty() && !line.starts_with('#') {
             out.push_str("# ");
         }

@@ -6,7 +6,7 @@ use super::merge::{SingleClients, runs_backwards};
 use super::request::{CheckOptions, CheckRequest, Source, known_as};
 use super::results::{STRONGEST, explain, has_nothing_for, judge};
 use super::suggest::renamed;
-use super::unread::obstacle;
+use super::unread::{deny_untested, obstacle};
 use super::why::{Checked, Surroundings};
 use super::workload::Workload;
 use crate::config::FailOn;
@@ -95,6 +95,7 @@ impl CheckRequest {
         if report.results.iter().all(|result| result.answer != Answer::Unknown) {
             report.cause = context.stopped().or(report.cause.take());
         }
+        deny_untested(&mut report, context);
         report
     }
 

@@ -41,6 +41,13 @@ pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Unkn
     Some(Unknown::new("missing-data", detail))
 }
 
+/// Whoever denies unknown fields does not accept a pass without any checked result either.
+pub(crate) fn deny_untested(report: &mut Report, context: &Context) {
+    if context.reading().unknown_fields == UnknownFields::Deny {
+        report.withhold_untested();
+    }
+}
+
 impl CheckOptions {
     /// Why a built-in model can give no verdict: `cause`, or else what is unread. Adds the unread fields to the report.
     pub(crate) fn unless_unread(

@@ -20,8 +20,9 @@ impl Plan {
     /// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
     /// `accept`, adds new problems.
     pub(crate) fn update_baseline(&self, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
-        let mut now = report.issues();
-        let known = self.baseline.as_ref().map_or(&[][..], |baseline| &baseline.entries);
+        let baseline = self.baseline.clone().unwrap_or_default();
+        let known = &baseline.entries;
+        let mut now = baseline.entries_for(report);
         if accept {
             now = distinct(now.into_iter().chain(known.iter().filter(|issue| issue.is_race()).cloned()).collect());
         }

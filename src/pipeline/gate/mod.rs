@@ -3,8 +3,10 @@
 //! A `survey` has what groups of whole traces show. Surveys merge, so that one evaluation serves memory and partitions.
 
 pub(super) mod baseline;
+mod command;
 mod earlier_names;
 pub(crate) mod plan;
+pub(crate) mod presence;
 mod selection;
 mod structure;
 mod survey;
@@ -21,10 +23,12 @@ use crate::config::Incomplete;
 use crate::formats::input::{self, InputPlace};
 use crate::store::SpanStore;
 use causet_checkers::history::History;
+use causet_gate::config::DataKind;
 use causet_report::outcome::{
     Answer, Coverage, Gap, Gate, InputAccount, InputError, InputState, Judge, OmissionEffect, Report, Skip, Warning,
 };
 use plan::{Plan, beside, key_mode};
+use presence::{Presence, exists};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
@@ -58,9 +62,11 @@ fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) 
     let config = plan.loaded.path.display().to_string();
     let mut report = Report { fail_on: plan.fail_on, ..Report::new("gate") };
     report.gate = Some(Gate { config, ..Gate::default() });
+    report.results.clone_from(&plan.command.asserted);
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
     let context = &context.clone().configured(&plan.loaded);
-    let mut run = Run { plan, inputs, context, report, checked: BTreeSet::new(), spill, partitions: None };
+    let mut run =
+        Run { plan, inputs, context, report, checked: BTreeSet::new(), spill, partitions: None, waived: Vec::new() };
     run.warn_of_weak_checks();
     let data = if inputs.paths.is_empty() { run.configured() } else { run.given() };
     if context.stopped().is_none() {
@@ -93,6 +99,8 @@ struct Run<'a> {
     spill: (Scale, &'a Path),
     /// The spans of the data that was last read, if they do not fit into memory.
     partitions: Option<Partitions>,
+    /// The optional data that is absent.
+    waived: Vec<DataKind>,
 }
 
 impl Run<'_> {
@@ -153,15 +161,15 @@ impl Run<'_> {
         for input in inputs {
             let name = beside(self.plan.loaded.folder(), input.as_ref());
             let go_on = || self.context.stopped().is_none();
-            let (found, errors) = input::expand(std::slice::from_ref(&name), &self.inputs.ignore, &go_on);
-            let exists = |place: &InputPlace| match place {
-                InputPlace::File { path, .. } => path.exists() || path.is_symlink() || place.backend().is_some(),
-                InputPlace::Stdin | InputPlace::Memory { .. } | InputPlace::Ignored { .. } => true,
-            };
+            let (mut found, errors) = input::expand(std::slice::from_ref(&name), &self.inputs.ignore, &go_on);
+            let leftovers = found.extract_if(.., |place| self.plan.command.is_leftover(place)).count();
             if found.is_empty() || !found.iter().all(exists) {
                 let place = format!("{}, {}", self.config(), self.plan.loaded.position(&input.span()));
-                let why =
-                    errors.first().map_or("no such file or folder, or the folder is empty", |error| &error.message);
+                let why = match errors.first() {
+                    Some(error) => &error.message,
+                    None if leftovers > 0 => "left from an earlier run; the command wrote nothing there",
+                    None => "no such file or folder, or the folder is empty",
+                };
                 let gap = Gap::new(Answer::Empty, place, format!("`{}`: {why}", input.as_ref()));
                 let line = Some(self.plan.loaded.line(&input.span()));
                 self.report.gate.get_or_insert_default().gaps.push(Gap { line, ..gap });
@@ -240,7 +248,12 @@ impl Run<'_> {
     fn configured(&mut self) -> Data {
         let (plan, context) = (self.plan, self.context);
         let config = &plan.loaded.config;
-        for (check, request) in plan.requests().filter(|(check, _)| !check.inputs.is_empty()) {
+        if !config.optional.is_empty() {
+            self.waive_absent(self.configured_presence());
+        }
+
+        let wants_histories = !self.waived.contains(&DataKind::Histories);
+        for (check, request) in plan.requests().filter(|(check, _)| wants_histories && !check.inputs.is_empty()) {
             let context = &context.clone().with_reading(|reading| reading.merges = check.merges());
             let places = self.places(&check.inputs);
             let how = Inputs { keys: key_mode(check.key), paths: Vec::new(), format: None, ..self.inputs.clone() };
@@ -260,7 +273,7 @@ impl Run<'_> {
                 self.gap(Answer::Empty, self.config(), message);
             }
         }
-        if !plan.wants_traces() {
+        if !self.wants_traces() {
             self.unused_traces();
             return Data::default();
         }
@@ -347,7 +360,8 @@ impl Run<'_> {
         if checks.is_empty() {
             self.unchecked_histories(&data, "this history is not checked; add a [[check]] to the configuration");
         }
-        if any_has_inputs && !found && self.report.errors.is_empty() {
+        self.waive_absent(Presence { traces: data.inputs.iter().any(|input| input.spans > 0), histories: found });
+        if any_has_inputs && !found && !self.waived.contains(&DataKind::Histories) && self.report.errors.is_empty() {
             let message = "the checks need a history, but no input has one".to_owned();
             self.gap(Answer::Empty, "command line".to_owned(), message);
         }

@@ -1,5 +1,6 @@
 //! A validated `causet.toml`: all ids and expressions are resolved before any input is read.
 
+use super::command::CommandHistories;
 use crate::extract::Rule;
 use crate::formats::input::{self, IgnoreRules};
 use crate::formats::{KeyMode, json_value};
@@ -37,6 +38,8 @@ pub(crate) struct Plan {
     pub fail_on: Option<Severity>,
     /// Files and folders that are not inputs.
     pub ignore: IgnoreRules,
+    /// Empty unless the gate has run a command.
+    pub command: CommandHistories,
 }
 
 /// A parsed expectation.
@@ -73,7 +76,8 @@ impl Plan {
             errors.push(loaded.error(&(0..0), message));
         }
         let fail_on = config.analyze.as_ref().and_then(|analyze| analyze.fail_on);
-        let plan = Self { fail_on, loaded, checks, expectations, suppressions, baseline, thresholds, ignore };
+        let command = CommandHistories::default();
+        let plan = Self { fail_on, loaded, checks, expectations, suppressions, baseline, thresholds, ignore, command };
         if errors.is_empty() { Ok(plan) } else { Err(errors) }
     }
 

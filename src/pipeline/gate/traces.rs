@@ -67,7 +67,7 @@ impl Run<'_> {
             let graph = excused_graph.as_ref().unwrap_or(graph);
             tests_have_errors |= store.key(TestRuns::NAME_KEY).is_some() && store.iter().any(|span| span.has_failed());
 
-            if run.plan.wants_traces() {
+            if run.wants_traces() {
                 repairs.extend(repairs_of(&repaired));
                 match &mut totals {
                     Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
@@ -93,7 +93,7 @@ impl Run<'_> {
             }
         });
         let Some(survey) = survey.filter(|_| is_whole) else { return };
-        if self.plan.wants_traces() {
+        if self.wants_traces() {
             self.report.analysis = overview.unwrap_or_default();
             totals.into_iter().for_each(|totals| totals.replace_in(&mut self.report));
             self.report.add_repairs(repairs);
@@ -101,6 +101,7 @@ impl Run<'_> {
         }
         self.unchecked_operations(carriers);
         self.operations(data);
+        self.report.withhold_untested();
         if let Some(options) = race_options {
             options.search(recording, context, &mut self.report);
         } else if may_have_races {
@@ -381,6 +382,7 @@ impl Run<'_> {
                 )
             };
             match with(&findings) {
+                Ok(judged) if judged.answer == Answer::Empty && !self.wants_traces() => {}
                 Ok(mut judged) => {
                     let worst = worst.and_then(|findings| with(findings).ok());
                     if worst.is_some_and(|worst| worst.answer != judged.answer) {

@@ -20,7 +20,7 @@ const WRITTEN: [(&str, &str); 18] = [
     ("checkers/src/properties/invariants/kafka.rs", r#""([a-z]+-[a-z]+)""#),
     ("crates/traces/src/causal/diagnose.rs", r#"\[\s*"([a-z-]+)",\s*""#),
     ("src/pipeline/inputs/repair.rs", r#"\(\s*"([a-z-]+)",\s*""#),
-    ("testdata/cli", r"(?m)(?:• |why: |^ +|(?:low|medium|high|critical) +)(G\d\w*|[A-Za-z]\w*(?:-[a-z]+)+): "),
+    ("testdata/cli", r"(?m)(?:• |✗ |why: |^ +|(?:low|medium|high|critical) +)(G\d\w*|[A-Za-z]\w*(?:-[a-z]+)+): "),
     // The kinds of steps in `because`.
     ("checkers/src", r#"(?:Because \{\s*kind: |\b(?:blame|and|step|finding|premised)\(\s*)"([a-z-]+)""#),
     ("checkers/src/properties", r#"(?m)(?:=> |^ +)\("([a-z-]+)", (?:\w+, )?(?:Some\(|None, |format!)"#),

@@ -251,6 +251,7 @@ fn the_fields_of_jepsen_and_of_our_recorders_need_no_entry() {
     };
     let edn =
         [event(0, "invoke", ""), event(1, "fail", ":error :busy"), event(2, "invoke", ""), event(3, "ok", "")].concat();
+    let edn = edn + &[event(4, "invoke", ""), event(5, "ok", "")].concat().replace(":write", ":read");
     let nemesis = format!("{edn}{{:process :nemesis :type :info :f :kill :targets [1]}}");
     let further = edn.replace(":index 2", ":index 2 :cf 1");
     let files = [("a.edn", nemesis.as_bytes()), ("b.edn", further.as_bytes()), ("run/history.edn", further.as_bytes())];

@@ -18,8 +18,8 @@
 //! | `written-later` | `to` was the first operation to write what `from` saw, but was called after `from` had returned |
 //! | `never-written` | no operation wrote what `from` saw |
 
-use crate::explain::words;
-use crate::history::{History, Status, Value};
+use crate::explain::{shorten, words};
+use crate::history::{History, OPEN, Value};
 use crate::models::{Access, AnyModel, Transitions};
 use crate::order::Sort;
 use crate::search::STATES;
@@ -143,9 +143,7 @@ impl Scene<'_> {
 
     /// Whether one operation returned before another was called; those of one process may touch.
     pub(super) fn precedes(&self, a: u32, b: u32) -> bool {
-        let (first, then) = (self.history.operation(a), self.history.operation(b));
-        let touch = first.process == then.process && first.ret == then.call && (first.call, a) < (then.call, b);
-        first.status == Status::Ok && (first.ret < then.call || touch)
+        self.history.returned_before(a, b)
     }
 
     /// The first few states that were possible when the failing operation returned, if they are those of the whole object.
@@ -177,9 +175,12 @@ impl Scene<'_> {
             };
             let to = self.indices.iter().copied().rfind(writes)?;
             let (write, process) = (self.quote(to), self.process(to));
-            let text = match self.history.operation(to).ret > self.history.operation(from).ret {
-                true => format!("{write} of process {process} was still pending, and may have taken effect"),
-                false => format!("{state} was written by process {process}"),
+            let text = match self.history.operation(to).ret {
+                OPEN => format!("{write} of process {process} never returned, and may have taken effect"),
+                ret if ret > self.history.operation(from).ret => {
+                    format!("{write} of process {process} was concurrent, and may have taken effect")
+                }
+                _ => format!("{state} was written by process {process}"),
             };
             Some(Because { kind: "state-written-by", from, to: Some(to), text })
         };
@@ -330,15 +331,6 @@ pub(crate) fn core(from: u32, operations: &mut Vec<u32>, all: usize) -> Because 
         _ => format!("no valid order exists for these {core} operations{rest}"),
     };
     Because { kind: "core", from, to: None, text }
-}
-
-/// Shortens a text to the length of a line.
-pub(super) fn shorten(text: String) -> String {
-    const LONGEST: usize = 80;
-    match text.chars().count() > LONGEST {
-        true => text.chars().take(LONGEST - 1).chain(['…']).collect(),
-        false => text,
-    }
 }
 
 /// The first few items, as alternatives.

@@ -1,6 +1,7 @@
 //! Why an operation was not possible: the values that prevented it, who inserted them, and who removed them.
 
-use super::because::{Scene, list, refused, shorten};
+use super::because::{Scene, list, refused};
+use crate::explain::shorten;
 use crate::history::{Operation, Value};
 use crate::models::{Access, Transitions};
 use crate::order::Sort;

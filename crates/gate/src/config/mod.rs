@@ -47,6 +47,9 @@ pub struct Config {
     /// Globs for files and folders that are not inputs.
     #[serde(deserialize_with = "lists::spanned")]
     pub ignore: Vec<Spanned<String>>,
+    /// The kinds of data that may be absent, as long as there is some data.
+    #[serde(deserialize_with = "lists::list", skip_serializing_if = "Vec::is_empty")]
+    pub optional: Vec<DataKind>,
     /// `[traces]`.
     pub traces: Traces,
     /// `[analyze]`; without it, no finding fails the gate.
@@ -78,6 +81,21 @@ pub struct Config {
     /// `[run]`.
     #[serde(skip_serializing_if = "is_default")]
     pub run: run::RunSection,
+}
+
+/// A kind of input.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[doc(hidden)]
+pub enum DataKind {
+    /// The inputs of `[traces]`.
+    Traces,
+    /// The inputs of all `[[check]]`.
+    Histories,
+}
+
+impl lists::Item<'_> for DataKind {
+    const EXPECTED: &'static str = "a string or a list";
 }
 
 fn is_default<T: Default + PartialEq>(section: &T) -> bool {
@@ -375,4 +393,6 @@ pub struct Suppress {
     pub until: Option<Spanned<toml::Value>>,
     /// The object of a race, as a glob.
     pub object: Option<String>,
+    /// The anomaly of a violation, such as `stale-read`.
+    pub anomaly: Option<Spanned<String>>,
 }

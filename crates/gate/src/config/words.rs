@@ -22,8 +22,10 @@ pub(super) fn normalize(document: &mut DeTable<'_>) {
             lower(section.get_mut(), keys, false);
         }
     }
-    if let Some(word) = document.get_mut("unknown-fields") {
-        lower(word.get_mut(), &[], true);
+    for key in ["unknown-fields", "optional"] {
+        if let Some(word) = document.get_mut(key) {
+            lower(word.get_mut(), &[], true);
+        }
     }
 }
 

@@ -5,13 +5,17 @@ use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::markup::{escape, shorten};
 use crate::outcome::{Answer, Report};
 use crate::{Look, Renderer, Syntax};
+use causet_checkers::order::Sort;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 pub(crate) const RENDERER: Renderer = Renderer::new("junit", include_str!("../docs/junit.md"), Syntax::Markup, render);
 
 fn render(report: &Report, _: &Look) -> String {
-    let all = cases(report);
+    let parts = cases(report);
+    let checks = parts.chunk_by(|a, b| a.part_of.is_some() && (&a.group, &a.part_of) == (&b.group, &b.part_of));
+    let all: Vec<Case<'_>> = checks.map(joined).collect();
     let most = story_length(all.len());
     let mut suites: BTreeMap<&str, Vec<&Case<'_>>> = BTreeMap::new();
     all.iter().for_each(|case| suites.entry(&case.group).or_default().push(case));
@@ -34,6 +38,21 @@ fn render(report: &Report, _: &Look) -> String {
     }
     out.push_str("</testsuites>\n");
     out
+}
+
+/// One case for all keys of a check, the worst first. CI systems follow a test by its name, so that must be the same whether it
+/// passes or fails.
+fn joined<'a>(parts: &[Case<'a>]) -> Case<'a> {
+    let mut parts = Vec::from_iter(parts);
+    parts.order_by_key(|part| Reverse((part.fails(), part.answer)));
+    let mut case = parts[0].clone();
+    case.name = case.part_of.take().unwrap_or(case.name);
+
+    for other in parts[1..].iter().filter(|other| other.answer != Answer::Holds) {
+        let note = Some(other.note()).filter(|note| !note.is_empty()).map(|note| note + ": ");
+        case.text += &format!("\n{}{}\n{}", note.unwrap_or_default(), other.headline, other.text);
+    }
+    case
 }
 
 /// The element for a case that does not hold.

@@ -4,14 +4,10 @@
 
 use super::parts::{omitted, prose};
 use crate::markup::escape;
-use crate::outcome::{Reason, Violation};
+use crate::outcome::Reason;
 
 /// The kinds of steps that are edges between transactions.
 const EDGES: [&str; 6] = ["ww", "wr", "rw", "seen", "session", "realtime"];
-
-pub(super) fn is_of_transactions(example: &Violation) -> bool {
-    example.because.iter().any(|step| step.kind == "transaction")
-}
 
 /// At most `most` steps.
 pub(super) fn argument(out: &mut String, because: &[Reason], most: usize) {
@@ -23,10 +19,7 @@ pub(super) fn argument(out: &mut String, because: &[Reason], most: usize) {
         cast.iter().for_each(|step| put!(out, "<li data-from=\"{}\">{}</li>", step.from, prose(&step.text)));
         out.push_str("</ul>\n");
     }
-    // The summary of the card has the anomaly.
-    let steps =
-        if !cast.is_empty() && steps.first().is_some_and(|step| step.kind == "anomaly") { &steps[1..] } else { &steps };
-    tree(out, steps);
+    tree(out, &steps);
     out.push_str("</div>\n");
     omitted(out, most.min(because.len()), because.len());
 }

@@ -120,8 +120,6 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
     out.push_str("<div class=\"cards\">\n");
     for (at, Card { id, case, .. }) in cards.iter().take(most.cases).enumerate() {
         let (class, word) = (case.level().id(), case.word());
-        let refusal =
-            case.counterexample.and_then(|example| example.because.iter().find(|step| step.kind == "refused"));
         let is_unfolded =
             at < UNFOLDED && (case.counterexample.is_some() || case.race.is_some() || cards.len() <= UNFOLDED);
         put!(
@@ -130,7 +128,7 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
              <p>{}</p></summary>",
             if is_unfolded { " open" } else { "" },
             name(&case.name),
-            prose(refusal.map_or(&case.why, |step| &step.text))
+            prose(&case.why)
         );
         match (case.counterexample, case.race) {
             (_, Some(race)) => super::race::race(out, race, links),
@@ -153,7 +151,7 @@ fn facts(out: &mut String, case: &Case<'_>, most: usize) {
 }
 
 fn counterexample(out: &mut String, title: &str, example: &Violation, most: usize, has_room: bool) {
-    argument::argument(out, &example.because, most);
+    argument::argument(out, &Vec::from_iter(example.steps().map(|(step, _)| step.clone())), most);
     let faults: String = meanwhile(example).iter().map(|line| format!("<li>{}</li>", name(line))).collect();
     if !faults.is_empty() {
         put!(out, "<ul class=\"faults\">{faults}</ul>");
@@ -163,7 +161,7 @@ fn counterexample(out: &mut String, title: &str, example: &Violation, most: usiz
         put!(out, "<p class=\"examples\">{}</p>", sources.join("<br>"));
     }
     // Transactions are drawn as a graph.
-    if has_room && !argument::is_of_transactions(example) {
+    if has_room && !example.is_of_transactions() {
         let svg::Picture { height, body, .. } = svg::draw("", example);
         let title = escape(&shorten(title, NAME));
         put!(

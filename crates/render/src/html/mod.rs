@@ -241,7 +241,7 @@ fn what_is_wrong(report: &Report, cards: &[Card<'_>], setting: &Setting<'_>) -> 
             .map(|card| card.case)
             .filter(|case| case.answer == Answer::Violated && case.weight == Weight::Counts)
     };
-    let title = |case: &Case<'_>| case.claim.as_ref().unwrap_or(&case.headline).clone();
+    let title = |case: &Case<'_>| if case.counterexample.is_some() { &case.why } else { &case.headline }.clone();
     let is_aside = |case: &Case<'_>| {
         ["findings", "changes"].contains(&&*case.group) || case.race.is_some() && report.gate.is_none()
     };

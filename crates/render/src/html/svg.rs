@@ -24,12 +24,14 @@ const BAR: usize = 22;
 const HEAD: usize = 26;
 const FAULT: usize = 20;
 
+const MAX_TITLE_CHARS: usize = 180;
+
 fn render(report: &Report, _: &Look) -> String {
     let mut parts = Vec::new();
     for result in &report.results {
         for example in &result.counterexamples {
-            let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-            parts.push((format!("{}: {}{key}", crate::lattice::question(result), result.input), example));
+            let question = crate::lattice::question(result);
+            parts.push((format!("{}; {question}: {}", example.conclusion().text, result.input), example));
         }
     }
     let all = parts.len();
@@ -131,10 +133,11 @@ pub(crate) fn draw(title: &str, example: &Violation) -> Picture {
         ((label(op).chars().count() + 2) * 8 + 14) as f64 / (to - from).max(1.0)
     };
     let step = shown.iter().map(needed).fold(12.0, f64::max).min(160.0);
-    let width = (step * axis.steps).max(title.chars().count().min(90) as f64 * 8.0) as usize + 16;
+    let width = (step * axis.steps).max(title.chars().count().min(MAX_TITLE_CHARS) as f64 * 8.0) as usize + 16;
     let (mut body, mut top) = (String::new(), 4);
     if !title.is_empty() {
-        let _ = write!(body, "<text class=\"t h\" x=\"0\" y=\"18\">{}</text>", escape(&shorten(title, 90)));
+        let _ =
+            write!(body, "<text class=\"t h\" x=\"0\" y=\"18\">{}</text>", escape(&shorten(title, MAX_TITLE_CHARS)));
         top = HEAD;
     }
     let rows = rows(&shown);

@@ -38,11 +38,7 @@ fn result(result: &CheckResult) -> String {
     let Some(example) = result.counterexamples.first() else {
         return format!("corrected  {}, {}: late spans explain the violation", result.property, result.input);
     };
-    let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-    // What the model has refused says more than the details around it.
-    let refusal = example.because.iter().find(|step| step.kind == "refused");
-    let why = refusal.or(example.conclusion()).map_or_else(String::new, |why| format!(": {}", why.text));
-    format!("violated   {}{key}{why}", result.property)
+    format!("violated   {}: {}", result.property, example.conclusion().text)
 }
 
 fn lines(lines: impl Iterator<Item = String>) -> String {

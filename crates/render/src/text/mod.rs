@@ -251,6 +251,9 @@ fn results(out: &mut String, report: &Report, look: &Look) {
         if told < TOLD || look.verbosity > 0 || lattice::is_explanation(report, result) {
             told += 1;
             explain(out, report, result, look);
+        } else if let Some(new) = result.counterexamples.iter().find(|each| report.excuse(&each.fingerprint).is_none())
+        {
+            put!(out, "    {style}{sign}{style:#} {}", new.conclusion().text);
         }
     }
     totals(out, report, look, told);
@@ -338,11 +341,11 @@ fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look)
 
 /// Explains the violation of one key. `whole`: the line of the result already says why it does not fail the gate.
 fn explain_one(out: &mut String, report: &Report, example: &Violation, whole: bool, look: &Look) {
-    if let Some(key) = &example.partition {
-        let excuse = report.excuse(&example.fingerprint).filter(|_| !whole);
-        let known = excuse.map_or_else(String::new, |excuse| format!("  {DIM}{}{DIM:#}", excuse.kind.id()));
-        put!(out, "    key {key}{known}");
-    }
+    let excuse = report.excuse(&example.fingerprint);
+    let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(Answer::Violated) };
+    let known = excuse.filter(|_| !whole).map(|excuse| format!("  {DIM}{}{DIM:#}", excuse.kind.id()));
+    put!(out, "    {style}{sign}{style:#} {}{}", example.conclusion().text, known.unwrap_or_default());
+
     for (step, depth) in example.steps() {
         put!(out, "    {}• {}", "  ".repeat(depth), step.text);
     }

@@ -1,16 +1,7 @@
 //! The facts that released types without an inner form keep in their texts. Programs fill these types too, as the authors of
 //! models and detectors do, so the texts are their only source.
 
-use crate::outcome::{Finding, RootCause, Violation};
-
-impl Violation {
-    /// The name of its anomaly of transactions, such as `lost-update`.
-    #[doc(hidden)]
-    pub fn anomaly(&self) -> Option<&str> {
-        let headline = self.because.first().filter(|step| step.kind == "anomaly")?;
-        Some(headline.text.split_once(": ")?.0)
-    }
-}
+use crate::outcome::{Finding, RootCause};
 
 impl RootCause {
     /// Whether its instance is a whole zone.

@@ -10,7 +10,7 @@ use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::{self, Verdict};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 /// The verdict on one property of one history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -51,6 +51,8 @@ pub struct CheckResult {
     /// Why the verdict is unknown; otherwise null.
     pub cause: Option<Unknown>,
     /// One counterexample for each key that violates the property.
+    #[serde(serialize_with = "with_conclusions")]
+    #[schemars(with = "Vec<Concluded<'static>>")]
     pub counterexamples: Vec<Violation>,
     /// How far the property holds, if it is a matter of degree.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -125,22 +127,30 @@ pub struct Violation {
     pub faults: Vec<FaultDuring>,
 }
 
-/// The kinds of steps that state a violation by themselves, although others follow them.
-const NAMED_ANOMALIES: [&str; 7] =
-    ["anomaly", "lost", "stale", "non-monotonic", "out-of-bounds", "wrong-sum", "wrong-total"];
+/// What went wrong in a violation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Conclusion {
+    /// The id of the anomaly, such as `stale-read` or `G1c`; `no-valid-order` if no name fits.
+    pub anomaly: String,
+    /// The anomaly, the key and the evidence in one line.
+    pub text: String,
+}
 
-impl Violation {
-    /// The step that says most by itself. An invariant is stated first, and a search ends with its conclusion.
-    #[doc(hidden)]
-    pub fn conclusion(&self) -> Option<&Reason> {
-        self.because.iter().find(|step| NAMED_ANOMALIES.contains(&&*step.kind)).or(self.because.last())
-    }
+/// A counterexample: what went wrong, the operations that violate the property, and the argument.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Violation")]
+struct Concluded<'a> {
+    /// What went wrong.
+    conclusion: Conclusion,
+    #[serde(flatten)]
+    violation: &'a Violation,
+}
 
-    /// The steps of the argument, each with the number of cases that it is nested in.
-    #[doc(hidden)]
-    pub fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {
-        self.because.iter().zip(verdict::case_depths(self.because.iter().map(|step| &*step.kind)))
-    }
+/// Writes each violation with its conclusion, for which the released struct has no field. Reading ignores it.
+fn with_conclusions<S: Serializer>(violations: &[Violation], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer
+        .collect_seq(violations.iter().map(|violation| Concluded { conclusion: violation.conclusion(), violation }))
 }
 
 /// One operation of a counterexample.

@@ -84,6 +84,9 @@ impl Report {
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
         coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
+        if let Some(untested) = self.untested_histories() {
+            coverage.note(untested, Named);
+        }
         if let Some(fields) = self.condition(decided) {
             coverage.note(format!("only {fields}"), Named);
         }

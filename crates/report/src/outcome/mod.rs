@@ -8,6 +8,7 @@ mod annotate;
 mod change;
 mod check;
 mod completeness;
+mod conclusion;
 mod coverage;
 mod covered;
 mod exhibit;
@@ -36,6 +37,7 @@ mod span;
 mod test_change;
 mod test_verdict;
 mod unread;
+mod untested;
 mod value;
 mod waterfall;
 mod why;
@@ -47,7 +49,8 @@ pub use analysis::{
 pub(crate) use analysis::{Numbered, numbered};
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
 pub use check::{
-    CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,
+    CheckResult, Circumstances, Conclusion, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation,
+    Violation,
 };
 #[doc(hidden)]
 pub use completeness::Completeness;

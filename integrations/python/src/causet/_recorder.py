@@ -5,6 +5,7 @@ read concurrent with a write that had returned before it.
 """
 
 import contextlib
+import json
 import os
 import tempfile
 import threading
@@ -69,6 +70,7 @@ class Recorder:
             if self._first_error is not None:
                 raise RecordingError(f"the recording is incomplete: {self._first_error}") from self._first_error
             lines = [f"{{{line.call},{line.outcome}}}\n" for line in self._lines]
+        Path(path).parent.mkdir(parents=True, exist_ok=True)
         with open(path, "w", encoding="utf-8", newline="\n") as file:
             file.writelines(lines)
 
@@ -121,6 +123,7 @@ class Recorder:
         )
         self._asserted_ns = last_ns
         report.assert_holds()
+        _tell_gate(report)
 
     def _is_asserted(self) -> bool:
         """Whether nothing happened since the last `assert_holds`. The result of a `check` may have been ignored."""
@@ -254,3 +257,14 @@ class Call:
             else:
                 line.outcome = f'"return":{self._recorder._tick()},{outcome}'
             self._client._has_open_call = self._is_open = False
+
+
+def _tell_gate(report: Report) -> None:
+    """Under `causet gate --run`, leaves the results of a passed assertion for the gate."""
+    directory = os.environ.get("CAUSET_RECORDER_ASSERTIONS")
+    if not directory:
+        return
+    test = os.environ.get("PYTEST_CURRENT_TEST", "test").removesuffix(" (call)")
+    # A container may have the variable without the directory. The gate then says that it saw no history.
+    with contextlib.suppress(OSError), tempfile.NamedTemporaryFile("w", dir=directory, delete=False) as file:
+        json.dump({"test": test, "results": report.json["results"]}, file)

@@ -52,6 +52,14 @@ class Reason:
 
 
 @dataclass(frozen=True)
+class Conclusion:
+    """What went wrong: the id of the anomaly, such as `stale-read`, and the evidence in one line."""
+
+    anomaly: str
+    text: str
+
+
+@dataclass(frozen=True)
 class Counterexample:
     """Operations that violate the property together. `partition` is their key."""
 
@@ -61,6 +69,7 @@ class Counterexample:
     operations: tuple[Operation, ...]
     because: tuple[Reason, ...]
     fingerprint: str
+    conclusion: Conclusion | None = None
 
 
 @dataclass(frozen=True)

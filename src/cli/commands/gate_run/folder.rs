@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 /// A folder without traces that no other run can claim.
 pub(super) struct RunFolder {
     pub store: PathBuf,
+    /// An empty folder for the assertions of recorders, as an absolute path.
+    pub assertions: PathBuf,
     _lock: File,
 }
 
@@ -41,7 +43,15 @@ impl RunFolder {
         if folder.join(SET_ASIDE).exists() {
             fs::remove_file(folder.join(SET_ASIDE))?;
         }
-        Ok(Self { store, _lock: lock })
+
+        let all_assertions = std::path::absolute(folder.join(".assertions"))?;
+        if all_assertions.exists() {
+            fs::remove_dir_all(&all_assertions)?;
+        }
+        // `go test` skips a test whose variables have the same values as before, so each run has another name.
+        let assertions = all_assertions.join(jiff::Timestamp::now().as_nanosecond().to_string());
+        fs::create_dir_all(&assertions)?;
+        Ok(Self { store, assertions, _lock: lock })
     }
 }
 

@@ -1,7 +1,8 @@
-//! `causet gate --run`: runs a command, receives its spans, and gates them.
+//! `causet gate --run`: runs a command, and gates the spans and histories that it produces.
 
 mod environment;
 mod folder;
+mod histories;
 mod recorder;
 mod recording;
 
@@ -16,6 +17,7 @@ use crate::units::duration;
 use causet_analyses::compare::structure::{MergedFile, StructureFile};
 use causet_report::outcome::{Answer, Gap, Gate, InputError, Report};
 use folder::RunFolder;
+use histories::HistoryFiles;
 use recorder::{Recorder, Requests};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -31,7 +33,7 @@ const USE_AN_SDK: &str = "Otherwise switch on OpenTelemetry with its OTLP export
 #[derive(Clone, Debug, clap::Args)]
 #[command(next_help_heading = "Running a command")]
 pub(super) struct RunArguments {
-    /// Run the command after --, and gate its requests, which Python and Node.js record without any setup; if the command fails, so does the gate
+    /// Run the command after --, and gate its histories and its requests, which Python and Node.js record without any setup; if the command fails, so does the gate
     #[arg(long, conflicts_with_all = ["since", "until"])]
     pub run: bool,
     /// Receive OTLP (HTTP and gRPC) on this port, for services that were started elsewhere [default: a free port of 127.0.0.1]
@@ -62,9 +64,8 @@ impl RunArguments {
             return Plan::new(loaded);
         }
 
-        let store = self.store();
-        context.note(&format!("no causet.toml; using what `causet init --traces {}` would write", quoted(&store)));
-        init::default_plan(&store)
+        context.note("no causet.toml; using the default checks, which `causet init` would write");
+        init::plan_for_any_data()
     }
 
     /// Runs the command, which is in the paths of `inputs`, and then the plan.
@@ -77,7 +78,8 @@ impl RunArguments {
         // The folder stays locked until the gate has read it.
         let folder = RunFolder::claim(&self.out).map_err(|error| format!("{}: {error}", self.out.display()))?;
         let recorder = plan.loaded.config.run.recorder.then(Recorder::install).transpose().map_err(recorder_error)?;
-        let recording = recording::record(&command, &folder.store, recorder.as_ref(), self, context)?;
+        let earlier_files = HistoryFiles::now(&plan, &inputs);
+        let recording = recording::record(&command, &folder, recorder.as_ref(), self, context)?;
 
         let has_lost_variables = recorder.as_ref().is_some_and(|recorder| !recorder.was_loaded());
         let recorded = match recorder {
@@ -104,6 +106,12 @@ impl RunArguments {
             kept::add_loss(&self.out, reason).map_err(|error| format!("{}: {error}", self.out.display()))?;
         }
 
+        plan.command.asserted = histories::take_assertions(&folder.assertions)
+            .map_err(|error| format!("{}: {error}", folder.assertions.display()))?;
+        let changes = HistoryFiles::now(&plan, &inputs).since(&earlier_files);
+        let has_history = changes.has_new_files || !plan.command.asserted.is_empty();
+        let coverage = changes.apply(&mut plan, spans > 0, context);
+
         plan.use_traces(&self.store());
         let mut report = plan.run(&inputs, context);
 
@@ -120,10 +128,21 @@ impl RunArguments {
             gaps.extend(kept::losses_in(&self.out).into_iter().map(|reason| gap(Answer::Unknown, reason)));
         }
 
-        let gate = report.gate.get_or_insert_default();
         if spans == 0 && context.stopped().is_none() {
-            let cause = if has_lost_variables { NOT_LOADED } else { NO_REQUESTS };
-            gaps.push(gap(Answer::Empty, format!("no span arrived{cause} {USE_AN_SDK}")));
+            let paths = plan.history_paths();
+            if !has_history && !paths.is_empty() {
+                gaps.push(gap(Answer::Empty, format!("the command wrote no history to {}", paths.join(", "))));
+            }
+            // The report has a summary of the traces if it has judged them.
+            if report.analysis.summary.is_some() || !has_history && paths.is_empty() {
+                let cause = if has_lost_variables { NOT_LOADED } else { NO_REQUESTS };
+                gaps.push(gap(Answer::Empty, format!("no span arrived{cause} {USE_AN_SDK}")));
+            }
+        }
+
+        let gate = report.gate.get_or_insert_default();
+        if !coverage.omissions().is_empty() {
+            gate.cover(program, coverage);
         }
         gate.gaps.splice(0..0, gaps);
         Ok(GatedCommand { report, has_failed: recording.failure.is_some() })

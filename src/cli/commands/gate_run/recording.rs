@@ -1,5 +1,7 @@
 //! Runs the command, and receives spans until the last batches have arrived.
 
+use super::folder::RunFolder;
+use super::histories::ASSERTIONS_VARIABLE;
 use super::recorder::Recorder;
 use super::{RunArguments, environment};
 use crate::cli::job::{self, POLL_PERIOD, WaitedJob};
@@ -9,7 +11,6 @@ use crate::collect::{Addresses, Arrivals, BackgroundCollector};
 use crate::pipeline::Context;
 use causet_platform::job::ShellJob;
 use std::net::{Ipv4Addr, SocketAddr};
-use std::path::Path;
 use std::process::{Command, ExitStatus};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -30,7 +31,7 @@ pub(super) struct CommandRecording {
 /// Runs a program with its arguments. When this returns, its processes are gone and the store is closed.
 pub(super) fn record(
     words: &[String],
-    store: &Path,
+    folder: &RunFolder,
     recorder: Option<&Recorder>,
     args: &RunArguments,
     context: &Context,
@@ -46,9 +47,10 @@ pub(super) fn record(
         let warnings = Context::default().with_progress(Display::start(true));
         let free = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
         let addresses = Addresses { http: args.listen.unwrap_or(free), grpc: free, page: free };
-        let mut collector = BackgroundCollector::start(addresses, store, warnings)?;
+        let mut collector = BackgroundCollector::start(addresses, &folder.store, warnings)?;
 
         let mut command = Command::new(&words[0]);
+        command.env(ASSERTIONS_VARIABLE, &folder.assertions);
         environment::export_to(collector.addresses.http, recorder.is_some(), command.args(&words[1..]));
         recorder.map_or(Ok(()), |recorder| recorder.load_into(&mut command)).map_err(super::recorder_error)?;
         let WaitedJob { mut job, failure } = job::run(&mut command, &|| context.stopped().is_some())?;

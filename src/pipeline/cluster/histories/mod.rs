@@ -100,6 +100,7 @@ pub(crate) fn check(
     let numbers: std::collections::BTreeMap<&String, usize> = inputs.iter().map(|input| &input.path).zip(0..).collect();
     results.order_by_number(|result| numbers.get(&result.input).copied());
     crate::pipeline::check::faults::note(&mut report, context);
+    crate::pipeline::check::unread::deny_untested(&mut report, context);
     Ok(report)
 }
 

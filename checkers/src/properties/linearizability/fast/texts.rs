@@ -3,9 +3,9 @@
 //! Appends only extend a text. So a `get` returns a text that begins with what an earlier `get` or `put` saw or wrote, or with
 //! the text of a `put` that may have come between them. Each `get` is compared with the last few that returned before its call.
 
-use super::super::because::{refused, shorten};
+use super::super::because::refused;
 use super::{Found, Watch};
-use crate::explain::words;
+use crate::explain::{shorten, words};
 use crate::history::{History, Value};
 use crate::intern::HASHER;
 use crate::models::{Kv, KvOp, Model, RegisterOp};

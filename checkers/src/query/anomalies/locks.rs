@@ -1,0 +1,44 @@
+//! Two lock holders: when an acquisition returned, another process had acquired the lock more often than it had begun to release it.
+
+use super::{Occurrence, Violated};
+use crate::explain::AnomalyName;
+use crate::properties::TimeUse;
+use std::collections::BTreeMap;
+
+/// What one process had done by then.
+#[derive(Default)]
+struct Holder {
+    acquisitions: Vec<u32>,
+    releases: usize,
+}
+
+pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Occurrence> {
+    let history = object.history;
+    let acquisition = history.operation(suspect);
+    if history.function(suspect as usize) != "acquire" || object.property.time == TimeUse::None {
+        return None;
+    }
+
+    let mut holders: BTreeMap<u32, Holder> = BTreeMap::new();
+    for index in object.not_after(suspect).chain([suspect]) {
+        let operation = history.operation(index);
+        let holder = holders.entry(operation.process).or_default();
+        if history.function(index as usize) == "release" {
+            holder.releases += 1;
+        } else if object.is_ok(index) && operation.ret <= acquisition.ret {
+            holder.acquisitions.push(index);
+        }
+    }
+
+    // Some locks let one process release for another, so the total must show it too.
+    let acquisitions: usize = holders.values().map(|holder| holder.acquisitions.len()).sum();
+    let releases: usize = holders.values().map(|holder| holder.releases).sum();
+    holders.retain(|_, holder| holder.acquisitions.len() > holder.releases);
+    holders.remove(&acquisition.process).filter(|_| acquisitions >= releases + 2)?;
+
+    let others = holders.into_values().flat_map(|holder| holder.acquisitions);
+    let other = others.max_by_key(|&index| history.operation(index).ret)?;
+    let (second, first) = (history.process(suspect as usize), history.process(other as usize));
+    let sentence = format!("process {second} acquired the lock, but process {first} had not released it");
+    Some(Occurrence { anomaly: AnomalyName::TwoLockHolders, operation: suspect, other: Some(other), sentence })
+}

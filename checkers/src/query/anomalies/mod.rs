@@ -1,0 +1,221 @@
+//! Names the anomaly behind a counterexample, in a last step of the kind `anomaly`.
+//!
+//! ```text
+//! put 1 ├──┤
+//! put 2      ├──┤
+//! get → 1         ├──┤      stale-read: get returned 1, but put 2 had completed 3 ms earlier
+//! ```
+//!
+//! Each name has a definition over all operations of the object, which does not depend on the engine that found the violation. The
+//! counterexample only says which operations to examine. If no definition fits, no step is added. Transactions and most
+//! invariants are named where they are found.
+//!
+//! [`reads`] has the definitions for values and sets, [`deliveries`] for queues and stacks, and [`locks`] for locks. [`legal`]
+//! finds the results that a read could have returned.
+
+mod deliveries;
+mod ids;
+mod legal;
+mod locks;
+mod reads;
+
+use super::Prepared;
+use super::clocks::duration;
+use crate::budget::{Shrink, Stop};
+use crate::explain::{AnomalyName, brief, concluding_step, shorten, words};
+use crate::history::{History, Status, Value};
+use crate::models::{AnyModel, Options};
+use crate::order::Sort;
+use crate::properties::{PropertyEntry, TimeUse};
+use crate::verdict::{Because, Counterexample, Outcome, Verdict};
+use std::cell::Cell;
+use std::cmp::Reverse;
+
+/// The maximum number of passes over an object. Each operation and place that is examined costs one.
+const MAX_PASSES: usize = 24;
+
+/// A violated object.
+struct Violated<'a> {
+    history: &'a History,
+    model: &'a dyn AnyModel,
+    options: Options<'a>,
+    /// All operations of the object.
+    indices: &'a [u32],
+    example: &'a Counterexample,
+    property: &'static PropertyEntry,
+    /// Whether unrecorded operations may have run earlier.
+    begins_late: bool,
+    passes: Cell<usize>,
+    stop: &'a Stop,
+}
+
+/// An operation that meets the definition of an anomaly.
+struct Occurrence {
+    anomaly: AnomalyName<'static>,
+    operation: u32,
+    /// The operation that contradicts it.
+    other: Option<u32>,
+    /// It has the form that [`crate::explain::ConcludingStep::line`] describes.
+    sentence: String,
+}
+
+impl Prepared<'_> {
+    /// The outcome with the anomaly of each counterexample.
+    pub(super) fn with_anomalies(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
+        if let Verdict::Violated(examples) = &mut outcome.verdict {
+            for example in examples.iter_mut().filter(|example| !is_named(self.history, example)) {
+                self.name_anomaly(property, example);
+            }
+        }
+        outcome
+    }
+
+    fn name_anomaly(&self, property: &'static PropertyEntry, example: &mut Counterexample) {
+        let Ok(at) = self.objects.binary_search_by(|(key, _)| key.cmp(&example.partition)) else { return };
+        let object = Violated {
+            history: self.history,
+            model: &*self.model,
+            options: Options(&self.options),
+            indices: &self.objects[at].1,
+            example,
+            property,
+            begins_late: self.history.begins_late() && !self.query.start_is_known,
+            passes: Cell::new(0),
+            stop: &self.query.budget.stop,
+        };
+        let definition = match self.entry.family {
+            "register" | "kv" | "map" | "versioned-kv" | "multi-register" | "set" | "list" => reads::anomaly,
+            "fifo-queue" | "stack" | "priority-queue" => deliveries::anomaly,
+            "mutex" | "owner-mutex" | "reentrant-mutex" | "fenced-lock" => locks::anomaly,
+            _ => return,
+        };
+        let occurrence = object
+            .suspects()
+            .into_iter()
+            .take_while(|_| object.allows_pass())
+            .find_map(|suspect| definition(&object, suspect));
+
+        let lists_results = matches!(self.entry.family, "register" | "kv") && self.query.shrink != Shrink::Off;
+        let failed = example.failed_at.filter(|_| lists_results && property.id == "linearizable");
+        let legal = failed.and_then(|failed| legal::results(&object, failed, &self.query.budget));
+        if let Some(legal) = &legal {
+            legal.state_in(example, self.history);
+        }
+
+        let Some(Occurrence { anomaly, operation, other, sentence }) = occurrence else { return };
+        let mut text = format!("{}: {sentence}", anomaly.id());
+        if let Some(legal) = legal.filter(|_| Some(operation) == failed) {
+            text += &format!("; it could have returned {legal}");
+        }
+        example.because.push(Because { kind: "anomaly", from: operation, to: other, text });
+    }
+}
+
+/// Whether the method that found the violation has said all that the definitions here could say.
+fn is_named(history: &History, example: &Counterexample) -> bool {
+    concluding_step(example).is_some_and(|step| match example.because[step.position].kind {
+        "anomaly" => true,
+        "duplicate" | "future-read" | "read-before-write" | "replaced" => false,
+        // The invariant of sets looks only at whole reads, so it can't tell whether an element came back.
+        "lost" => history.functions().find("contains").is_none(),
+        _ => step.anomaly != AnomalyName::NoValidOrder,
+    })
+}
+
+impl Violated<'_> {
+    /// The completed operations of the counterexample: the one that failed, and then the others from the last to the first.
+    fn suspects(&self) -> Vec<u32> {
+        let mut suspects = self.example.operations.clone();
+        suspects.retain(|&index| self.is_ok(index) && self.indices.binary_search(&index).is_ok());
+        suspects.order_by_key(|&index| (!self.is_blamed(index), Reverse(self.history.operation(index).ret)));
+        suspects
+    }
+
+    /// Counts a pass. The failed operation and its first place get theirs even after a timeout, since baselines need the name.
+    fn allows_pass(&self) -> bool {
+        let passes = self.passes.replace(self.passes.get() + 1);
+        passes < 2 || passes < MAX_PASSES && self.stop.raised().is_none()
+    }
+
+    fn is_blamed(&self, index: u32) -> bool {
+        self.example.failed_at == Some(index)
+    }
+
+    fn is_shown(&self, index: u32) -> bool {
+        self.example.operations.contains(&index)
+    }
+
+    fn is_ok(&self, index: u32) -> bool {
+        self.history.operation(index).status == Status::Ok
+    }
+
+    fn precedes(&self, earlier: u32, later: u32) -> bool {
+        self.history.returned_before(earlier, later)
+    }
+
+    /// Whether the property holds it against `later` that it missed `earlier`. Weaker ones allow stale reads of some kinds.
+    fn must_see(&self, earlier: u32, later: u32) -> bool {
+        let is_same_process = self.history.operation(earlier).process == self.history.operation(later).process;
+        self.precedes(earlier, later)
+            && match self.property.time {
+                _ if self.property.id == "linearizable" => true,
+                TimeUse::None => is_same_process && self.is_shown(earlier),
+                TimeUse::Order | TimeUse::Duration => self.is_shown(earlier),
+            }
+    }
+
+    /// The operations of the object that may have taken effect before this one.
+    fn not_after(&self, operation: u32) -> impl Iterator<Item = u32> + Clone {
+        self.indices.iter().copied().filter(move |&index| index != operation && !self.precedes(operation, index))
+    }
+
+    /// A result with a value that no operation had produced, unless a failed one did.
+    fn unexplained(&self, operation: u32, claim: &str, verb: &str, produces: impl Fn(u32) -> bool) -> Occurrence {
+        let key = &self.history.operation(operation).key;
+        let failures = (self.history.len() as u32..).zip(self.history.failures());
+        let mut failures = failures.filter(|(_, failure)| failure.key == *key).map(|(index, _)| index);
+        let other = failures.find(|&index| !self.precedes(operation, index) && produces(index));
+
+        let (anomaly, objection) = match other {
+            Some(failure) => {
+                let call = self.words(failure);
+                (AnomalyName::AbortedRead, format!("{} had failed", call.trim_end_matches(" → failed")))
+            }
+            None => (AnomalyName::UnwrittenRead, format!("no operation had {verb} that value")),
+        };
+        Occurrence { anomaly, operation, other, sentence: format!("{claim}, but {objection}") }
+    }
+
+    fn words(&self, index: u32) -> String {
+        shorten(words(self.history, index))
+    }
+
+    /// "get returned 1", or "cas [1, 2] succeeded".
+    fn result(&self, index: u32) -> String {
+        let operation = self.history.operation(index);
+        let mut call = self.history.function(index as usize).to_owned();
+        if !operation.key.is_nil() && self.history.joins_keys() {
+            call += &format!(" {}", short(&operation.key));
+        }
+        if !operation.input.is_nil() && operation.input != operation.output || call == "cas" {
+            call += &format!(" {}", short(&operation.input));
+        }
+
+        match self.history.function(index as usize) {
+            "cas" if operation.output != Value::Bool(false) => format!("{call} succeeded"),
+            _ => format!("{call} returned {}", short(&operation.output)),
+        }
+    }
+
+    /// "put 2 had completed 3 ms earlier".
+    fn had_completed(&self, earlier: u32, later: u32) -> String {
+        let times = self.history.time_ns(earlier as usize).zip(self.history.time_ns(later as usize));
+        let gap = times.map(|((_, ret), (call, _))| call.saturating_sub(ret)).filter(|&gap| gap > 0);
+        let gap = gap.map(|gap| duration(gap).replace(".00 ", " ").replace(".0 ", " ") + " ");
+        format!("{} had completed {}earlier", self.words(earlier), gap.unwrap_or_default())
+    }
+}
+
+fn short(value: &Value) -> String {
+    shorten(brief(value))
+}

@@ -1,0 +1,383 @@
+//! The name of each anomaly is compared with its definition on random violated histories. The definitions here use only the
+//! names and values of operations, and legal results come from the enumeration of all orders.
+
+use crate::generate::{self, Random, Shape, Use};
+use crate::{oracle, sized};
+use causet_checkers::explain::{ConcludingStep, StepWords};
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
+use causet_checkers::models::{CasRegister, FifoQueue, Kv, Model, Mutex, Set, Stack};
+use causet_checkers::verdict::{Counterexample, Verdict};
+use causet_checkers::{Query, check};
+use std::collections::BTreeMap;
+
+const NIL: Value = Value::Nil;
+
+/// A violated history with its conclusion.
+struct Concluded {
+    history: History,
+    example: Counterexample,
+    anomaly: String,
+    line: String,
+    /// The operations that the conclusion cites.
+    from: u32,
+    to: Option<u32>,
+}
+
+impl Concluded {
+    fn of(history: History, query: &Query<'_>) -> Option<Self> {
+        let Verdict::Violated(mut examples) = check(&history, query).unwrap().verdict else { return None };
+        let example = examples.remove(0);
+        let steps = example.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text });
+        let step = ConcludingStep::among(steps).unwrap();
+        let (anomaly, line) = (step.anomaly.id().to_owned(), step.line(&example.partition, "", ""));
+        let (from, to) = (example.because[step.position].from, example.because[step.position].to);
+        Some(Self { history, example, anomaly, line, from, to })
+    }
+
+    fn op(&self, index: u32) -> &Operation {
+        self.history.operation(index)
+    }
+
+    fn function(&self, index: u32) -> &str {
+        self.history.function(index as usize)
+    }
+
+    fn all(&self, wanted: impl Fn(u32) -> bool) -> Vec<u32> {
+        (0..self.history.len() as u32).filter(|&index| wanted(index)).collect()
+    }
+
+    fn any(&self, wanted: impl Fn(u32) -> bool) -> bool {
+        !self.all(wanted).is_empty()
+    }
+
+    fn before(&self, a: u32, b: u32) -> bool {
+        oracle::precedes((a as usize, self.op(a)), (b as usize, self.op(b)))
+    }
+
+    fn is_ok(&self, index: u32) -> bool {
+        self.op(index).status == Status::Ok
+    }
+
+    fn written(&self, index: u32) -> Option<&Value> {
+        let op = self.op(index);
+        match self.function(index) {
+            "write" | "put" | "delete" => Some(&op.input),
+            "cas" if op.output != Value::Bool(false) => Some(op.input.as_pair().filter(|(old, new)| old != new)?.1),
+            _ => None,
+        }
+    }
+
+    fn seen(&self, index: u32) -> Option<&Value> {
+        let op = self.op(index);
+        match self.function(index) {
+            "read" | "get" if self.is_ok(index) => Some(&op.output),
+            "cas" if op.output == Value::Bool(true) => Some(op.input.as_pair()?.0),
+            _ => None,
+        }
+    }
+
+    fn sources(&self, read: u32) -> Vec<u32> {
+        self.all(|it| it != read && self.written(it) == self.seen(read) && !self.before(read, it))
+    }
+
+    /// Whether `newer` shows that the value of the read was gone for good when the read was called.
+    fn is_replaced(&self, read: u32, newer: u32) -> bool {
+        let Some(value) = self.seen(read) else { return false };
+        let sources = self.sources(read);
+        let is_seen_before = |later| self.any(|it| self.seen(it) == Some(value) && self.before(it, later));
+        let is_spent = !value.is_nil() && sources.len() == 1 && sources != [newer] && is_seen_before(newer);
+
+        (value.is_nil() || !sources.is_empty() || is_seen_before(read))
+            && self.written(newer).into_iter().chain(self.seen(newer)).any(|other| other != value)
+            && self.before(newer, read)
+            && (is_spent || sources.iter().all(|&source| self.before(source, newer)))
+    }
+}
+
+/// The same operations, each with the outcome that `outcome` gives it, or left out.
+fn rewritten(history: &History, mut outcome: impl FnMut(u32, Completion) -> Option<Completion>) -> History {
+    let mut builder = HistoryBuilder::new();
+    for (index, op) in history.operations().iter().enumerate() {
+        let recorded = if op.status == Status::Ok { Completion::Ok(op.output.clone()) } else { Completion::Info };
+        let Some(completion) = outcome(index as u32, recorded) else { continue };
+        let (process, function, ret) =
+            (history.process(index), history.function(index), (op.ret != OPEN).then_some(op.ret));
+        builder
+            .operation(Complete {
+                process,
+                function,
+                key: NIL,
+                input: op.input.clone(),
+                call: op.call,
+                ret,
+                completion,
+            })
+            .unwrap();
+    }
+    builder.finish()
+}
+
+/// Random violations of linearizability, among which each of the `anomalies` is frequent.
+fn violations<M: Model>(id: &str, model: &M, uses: &[Use], anomalies: &[&str]) -> Vec<Concluded> {
+    let query = Query { model: Some(id), start_is_known: true, ..Query::default() };
+    let mut all = Vec::new();
+    for seed in 0..sized(3_000, 60_000) {
+        let random = &mut Random(seed);
+        let shape = Shape { operations: 8, moments: [6, 40][seed as usize % 2], crash: 8, open: 0, wrong: 25 };
+        let history = generate::history(random, model, shape, &|_, _| uses.to_vec());
+        let history =
+            rewritten(&history, |_, recorded| Some(if random.chance(4) { Completion::Fail } else { recorded }));
+        all.extend(Concluded::of(history, &query));
+    }
+
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for found in &all {
+        *counts.entry(&found.anomaly).or_default() += 1;
+        assert_true(found, found.to.is_none_or(|to| !found.before(found.from, to)));
+        let mut pending = found
+            .example
+            .because
+            .iter()
+            .filter(|step| step.text.contains("pending") || step.text.contains("never returned"));
+        assert_true(found, pending.all(|step| !found.is_ok(step.to.unwrap())));
+    }
+    println!("{id}: {counts:?}");
+    assert!(anomalies.iter().all(|anomaly| counts.get(anomaly) >= Some(&3)), "{id}: {counts:?}");
+    all
+}
+
+#[track_caller]
+fn assert_true(found: &Concluded, is_true: bool) {
+    let history = &found.history;
+    let rows =
+        history.by_call().map(|index| format!("{index} {} {:?}\n", history.function(index), found.op(index as u32)));
+    assert!(is_true, "{}\n{}{:#?}", found.line, rows.collect::<String>(), found.example);
+}
+
+fn register_uses() -> Vec<Use> {
+    let mut uses = vec![("read", NIL, NIL), ("cas", Value::list([1.into(), 1.into()]), true.into())];
+    for value in 1..4 {
+        let swap = Value::list([value.into(), (value % 3 + 1).into()]);
+        uses.extend([("write", value.into(), NIL), ("read", NIL, value.into()), ("cas", swap, (value != 2).into())]);
+    }
+    uses
+}
+
+#[test]
+fn names_of_registers_meet_their_definitions() {
+    let names = ["stale-read", "lost-write", "unwritten-read", "aborted-read", "no-valid-order"];
+    for found in violations("cas-register", &CasRegister::default(), &register_uses(), &names) {
+        let Concluded { from, to, .. } = found;
+        let has_value = |read| found.seen(read).is_some_and(|value| !value.is_nil());
+        let is_unwritten = |read| has_value(read) && found.sources(read).is_empty();
+        let is_lost = !found.any(|it| has_value(it) && !found.before(it, from))
+            && found.any(|it| found.written(it).is_some() && found.is_ok(it) && !found.before(from, it));
+
+        assert_true(
+            &found,
+            match &*found.anomaly {
+                "stale-read" => found.is_replaced(from, to.unwrap()) && !is_lost,
+                "lost-write" => found.is_replaced(from, to.unwrap()) && is_lost,
+                "unwritten-read" => is_unwritten(from),
+                "aborted-read" => {
+                    is_unwritten(from)
+                        && to.is_some_and(|to| {
+                            found.op(to).status == Status::Fail && found.written(to) == found.seen(from)
+                        })
+                }
+                _ => !is_unwritten(from) && !found.any(|newer| found.is_replaced(from, newer)),
+            },
+        );
+    }
+}
+
+#[test]
+fn all_legal_results_are_listed() {
+    let mut listed = 0;
+    for found in violations("cas-register", &CasRegister::default(), &register_uses(), &[]) {
+        let read = found.example.failed_at.unwrap();
+        let is_legal = |result: &Value| {
+            let history = rewritten(&found.history, |index, recorded| match found.op(index).ret > found.op(read).ret {
+                _ if index == read => Some(Completion::Ok(result.clone())),
+                _ if found.before(read, index) => None,
+                true => found.written(index).map(|_| Completion::Info),
+                false => Some(recorded),
+            });
+            oracle::holds(&history, &CasRegister::default())
+        };
+        if found.function(read) != "read" || found.from != read || is_legal(&found.op(read).output) {
+            continue;
+        }
+
+        let legal: Vec<String> =
+            [NIL, 1.into(), 2.into(), 3.into()].into_iter().filter(is_legal).map(|it| it.to_string()).collect();
+        match legal.split_last() {
+            Some((last, others @ [_, ..])) => {
+                let list = format!("{} or {last}", others.join(", "));
+                assert_true(
+                    &found,
+                    ["could have returned", "the value was"]
+                        .iter()
+                        .any(|it| found.line.ends_with(&format!("{it} {list}"))),
+                );
+                listed += 1;
+            }
+            _ => assert_true(&found, !found.line.contains("could have")),
+        }
+    }
+    assert!(listed > 50, "{listed}");
+}
+
+#[test]
+fn a_missed_append_is_lost_unless_a_later_read_has_it() {
+    let mut uses = Vec::from(["a", "b"].map(|text| ("append", text.into(), NIL)));
+    uses.extend([NIL, "a".into(), "b".into(), "ab".into(), "ba".into()].map(|text| ("get", NIL, text)));
+    uses.push(("append", "b".into(), NIL));
+
+    for found in violations("kv", &Kv::default(), &uses, &["stale-read", "lost-write", "unwritten-read"]) {
+        let Concluded { from, to, .. } = found;
+        let text = |index| found.op(index).output.as_str().or(found.op(index).input.as_str()).unwrap_or("");
+        let is_read_later =
+            |part| found.any(|it| found.seen(it).is_some() && !found.before(it, from) && text(it).contains(part));
+        assert_true(
+            &found,
+            match (&*found.anomaly, to) {
+                ("lost-write", Some(to)) => found.before(to, from) && !is_read_later(text(to)),
+                ("stale-read", Some(to)) => {
+                    found.before(to, from)
+                        && !text(from).contains(text(to))
+                        && (found.function(to) == "get" || is_read_later(text(to)))
+                }
+                ("unwritten-read" | "aborted-read", _) => !found.any(|it| {
+                    found.function(it) == "append" && !found.before(from, it) && text(from).ends_with(text(it))
+                }),
+                (other, _) => other == "no-valid-order",
+            },
+        );
+    }
+}
+
+#[test]
+fn names_of_sets_meet_their_definitions() {
+    let one = || Value::Int(1);
+    let uses = [
+        ("add", one(), NIL),
+        ("contains", one(), false.into()),
+        ("read", NIL, Value::list([one()])),
+        ("remove", one(), NIL),
+        ("read", NIL, Value::list([])),
+        ("contains", one(), true.into()),
+    ];
+    for found in violations("set", &Set::default(), &uses, &["stale-read", "lost-write", "unwritten-read"]) {
+        let read = found.from;
+        let shows = |it| found.op(it).output == true.into() || found.op(it).output == Value::list([one()]);
+        let has = |it| shows(it) || found.function(it) == "add";
+        let sources =
+            found.all(|it| found.function(it) == if has(read) { "add" } else { "remove" } && !found.before(read, it));
+        let is_contradicted = found.any(|it| {
+            let is_spent = sources.len() == 1 && found.any(|seen| has(read) && has(seen) && found.before(seen, it));
+            has(it) != has(read)
+                && found.before(it, read)
+                && (is_spent || sources.iter().all(|&source| found.before(source, it)))
+        });
+
+        assert_true(
+            &found,
+            match &*found.anomaly {
+                "stale-read" => is_contradicted,
+                "lost-write" => is_contradicted && !has(read) && !found.any(|it| shows(it) && found.before(read, it)),
+                "unwritten-read" | "aborted-read" => has(read) && sources.is_empty(),
+                other => other == "no-valid-order",
+            },
+        );
+    }
+}
+
+#[test]
+fn names_of_queues_and_stacks_meet_their_definitions() {
+    let uses = |put, take| -> Vec<Use> {
+        (1..3)
+            .flat_map(|value| [(put, value.into(), NIL), (take, NIL, value.into())])
+            .chain([(take, NIL, NIL)])
+            .collect()
+    };
+    let names = ["duplicate-delivery", "lost-write", "unwritten-read", "aborted-read", "no-valid-order"];
+    let mut all = violations("fifo-queue", &FifoQueue, &uses("enqueue", "dequeue"), &names);
+    all.extend(violations("stack", &Stack, &uses("push", "pop"), &names));
+
+    for found in all {
+        let Concluded { from, to, .. } = found;
+        let value = &found.op(from).output;
+        let insertions = found.all(|it| found.op(it).input == *value);
+        let is_unwritten = insertions.iter().all(|&it| found.before(from, it));
+        assert_true(
+            &found,
+            match &*found.anomaly {
+                "duplicate-delivery" => found.all(|it| found.op(it).output == *value).len() > insertions.len().max(1),
+                "unwritten-read" => is_unwritten,
+                "aborted-read" => is_unwritten && found.history.failures().iter().any(|op| op.input == *value),
+                "lost-write" => {
+                    let may_remove = |it| !found.is_ok(it) && found.op(it).input.is_nil() && !found.before(from, it);
+                    value.is_nil()
+                        && found.before(to.unwrap(), from)
+                        && !found.any(|it| may_remove(it) || found.op(it).output == found.op(to.unwrap()).input)
+                }
+                other => other == "no-valid-order",
+            },
+        );
+    }
+}
+
+#[test]
+fn two_holders_held_the_lock_at_one_time() {
+    let uses = [("acquire", NIL, NIL), ("release", NIL, NIL)];
+    for id in ["mutex", "owner-mutex", "reentrant-mutex"] {
+        for found in violations(id, &Mutex::default(), &uses, &["two-lock-holders", "no-valid-order"]) {
+            let Some(other) = found.to.filter(|_| found.anomaly == "two-lock-holders") else { continue };
+            let holds = |acquisition| {
+                let is_own = |it, function| {
+                    found.function(it) == function && found.op(it).process == found.op(acquisition).process
+                };
+                found.all(|it| is_own(it, "acquire") && found.op(it).ret <= found.op(found.from).ret).len()
+                    > found.all(|it| is_own(it, "release") && !found.before(found.from, it)).len()
+            };
+            assert_true(
+                &found,
+                holds(found.from) && holds(other) && found.op(other).process != found.op(found.from).process,
+            );
+        }
+    }
+}
+
+/// Operations of one client on the key "a", 3 ms apart.
+fn serial(operations: &[(&str, i64)]) -> History {
+    let mut builder = HistoryBuilder::new();
+    for (&(function, value), call) in operations.iter().zip((0..).step_by(4_000_000)) {
+        let (input, output) = if function == "put" { (value.into(), NIL) } else { (NIL, value.into()) };
+        let (ret, completion) = (Some(call + 1_000_000), Completion::Ok(output));
+        builder
+            .operation(Complete { process: "ann", function, key: "a".into(), input, call, ret, completion })
+            .unwrap();
+    }
+    builder.finish()
+}
+
+#[test]
+fn a_value_from_before_the_recording_can_be_stale() {
+    let operations = [("get", 1), ("put", 2), ("get", 1), ("put", 1)];
+    for history in [serial(&operations[..3]), serial(&operations)] {
+        for history in [history.clone().beginning_late(), history] {
+            let found = Concluded::of(history, &Query::default()).unwrap();
+            assert_eq!(found.line, r#"stale read of "a": get returned 1, but put 2 had completed 3 ms earlier"#);
+        }
+    }
+}
+
+#[test]
+fn weaker_levels_name_a_stale_read_too() {
+    for property in ["sequential", "causal", "read-your-writes", "regular"] {
+        let found =
+            Concluded::of(serial(&[("put", 1), ("put", 2), ("get", 1)]), &Query { property, ..Query::default() });
+        assert_eq!(found.unwrap().anomaly, "stale-read", "{property}");
+    }
+}
