@@ -134,6 +134,11 @@ impl Budget {
         Self { steps, bytes: Some(bytes), ..self.clone() }
     }
 
+    /// The same budget with no more than so many steps.
+    pub(crate) fn at_most(&self, steps: u64) -> Self {
+        Self { steps: Some(steps.min(self.steps.unwrap_or(u64::MAX))), ..self.clone() }
+    }
+
     /// The memory limit in bytes.
     pub fn bytes(&self) -> u64 {
         self.bytes.unwrap_or(2 << 30)

@@ -21,7 +21,8 @@ pub enum Verdict {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Witness {
     /// An order of operations (indices into the history) that satisfies the model. Pending operations that did not take
-    /// effect are absent. Empty if the engine proves the property without an order.
+    /// effect are absent. Empty if the engine proves the property without an order. For linearizability, the orders of
+    /// the keys follow each other; [`Prepared::linearization`](crate::Prepared::linearization) gives one of all keys.
     pub order: Vec<u32>,
     /// The engine that decided.
     pub engine: &'static str,
@@ -73,6 +74,38 @@ pub struct Because {
     pub to: Option<u32>,
     /// The step in words.
     pub text: String,
+}
+
+impl Because {
+    /// Says that minimizing the counterexample of the operation `from` was cut short.
+    pub(crate) fn limit(from: u32) -> Self {
+        let text = "minimizing stopped at its limit, so fewer operations may suffice".to_owned();
+        Self { kind: "limit", from, to: None, text }
+    }
+}
+
+impl Counterexample {
+    /// Whether it states that its operations have no valid order.
+    pub(crate) fn claims_core(&self) -> bool {
+        self.because.iter().any(|step| step.kind == "core")
+    }
+
+    /// Takes that statement back, because a recheck has refuted it.
+    pub(crate) fn withdraw_core(&mut self) {
+        self.minimal = false;
+        for step in self.because.iter_mut().filter(|step| step.kind == "core") {
+            step.kind = "excerpt";
+            step.text = "the violation also depends on operations that are not shown".to_owned();
+        }
+    }
+
+    /// Adds, after the first step, whether minimizing was cut short.
+    pub(crate) fn limited(mut self, is_limited: bool) -> Self {
+        if let Some(first) = self.because.first().filter(|_| is_limited) {
+            self.because.insert(1, Because::limit(first.from));
+        }
+        self
+    }
 }
 
 /// How deeply each step of an argument is nested, given the kinds of the steps: a `case` assumes something for the steps

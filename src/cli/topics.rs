@@ -43,6 +43,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("etcd-robustness"),
     topic!("extract"),
     topic!("gate-run"),
+    topic!("certificates"),
     topic!("hard-histories"),
     topic!("html-limits" in "docs/report.md", "What the report omits"),
     topic!("jepsen"),

@@ -42,6 +42,7 @@ pub(crate) use any_size::{analyze_paths, diff_paths, read_or_convert};
 pub use check::acknowledgments::early_acknowledgment;
 pub use check::clocks::{OperationOrder, clocks_within};
 pub use check::request::{CheckOptions, CheckRequest};
+pub(crate) use check::witness::WitnessFile;
 #[doc(hidden)]
 pub use cluster::analyze_in_partitions;
 #[doc(hidden)]

@@ -64,6 +64,11 @@ fn spans_that_follow_the_conventions() {
 }
 
 #[test]
+fn histories_with_equal_timestamps() {
+    run("certificates");
+}
+
+#[test]
 fn outcomes_of_requests() {
     run("outcomes");
 }

@@ -5,6 +5,7 @@ mod blame;
 mod bounded_reads;
 mod by_test;
 mod calls;
+mod certificates;
 mod ci;
 mod circles;
 mod claims;

@@ -9,12 +9,14 @@ mod numbers;
 mod operation;
 mod ordering;
 mod steps;
+mod ties;
 mod value;
 
 pub use builder::{Complete, Completion, HistoryBuilder, Malformed};
 pub(crate) use numbers::Numbers;
 pub use operation::{OPEN, Operation, Status};
 pub(crate) use steps::{Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, steps, without_commit};
+pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
 
 use std::sync::Arc;
@@ -78,6 +80,9 @@ pub struct History {
     pending: usize,
     /// By process; empty if clocks are exact.
     slack: Vec<i64>,
+    /// By process: whether it orders no ties. Empty if all do.
+    inferred: Vec<bool>,
+    line_order: ties::LineOrderCache,
     steps: Arc<Steps>,
 }
 
@@ -201,9 +206,10 @@ impl History {
     /// Whether one operation returned before another was called; those of one process may touch.
     pub(crate) fn returned_before(&self, earlier: u32, later: u32) -> bool {
         let (first, then) = (self.operation(earlier), self.operation(later));
+        let own_ret = first.ret.saturating_sub(self.slack(first.process));
         let is_own_next = first.process == then.process
             && first.ret != OPEN
-            && first.ret.saturating_sub(self.slack(first.process)) <= then.call
+            && (own_ret < then.call || (own_ret == then.call && self.orders_ties(first.process)))
             && (first.call, earlier) < (then.call, later);
         first.status == Status::Ok && (first.ret < then.call || is_own_next)
     }

@@ -52,7 +52,7 @@ impl<'h> IsolationAnalysis<'h> {
             _ => small.tell_cases(level, budget),
         };
         told.minimal &= minimal;
-        told
+        told.limited(!minimal)
     }
 
     /// If a part violates a level: that part, or a smaller one that its proof rests on.

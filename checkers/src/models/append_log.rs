@@ -89,6 +89,20 @@ impl Model for AppendLog {
         (self.first, Vec::new())
     }
 
+    fn surely_allows(&self, ops: &[Op]) -> bool {
+        let mut log: Vec<(i64, Value)> = Vec::new();
+        ops.iter().all(|op| match op {
+            Op::Append(value, offset) => {
+                let end = self.first.saturating_add_unsigned(log.len() as u64);
+                log.push((end, value.clone()));
+                offset.is_none_or(|offset| offset == end)
+            }
+            Op::Read(from, seen) => {
+                seen.as_ref().is_none_or(|seen| seen[..] == log[log.partition_point(|(offset, _)| offset < from)..])
+            }
+        })
+    }
+
     fn step(&self, state: &Self::State, op: &Op, next: &mut Vec<Self::State>) {
         let (start, log) = state;
         let end = start.saturating_add_unsigned(log.len() as u64);

@@ -3,7 +3,8 @@
 use crate::budget::Stop;
 use crate::history::{History, Value};
 use crate::search::{AnyStream, Stream};
-use crate::specification::{Access, Call, Model, Refused, Transitions, Unsupported, call, prepare};
+use crate::specification::{Access, Call, Model, Refused, Replayed, Transitions, Unsupported, call, execute, prepare};
+use crate::verdict::CauseKind;
 use std::any::Any;
 
 /// A type-erased model.
@@ -18,6 +19,12 @@ pub trait AnyModel: Send + Sync {
         indices: &[u32],
         stop: &Stop,
     ) -> Result<(Vec<u32>, Transitions<'m>), Refused>;
+
+    /// Applies the operations on one object in this order.
+    #[doc(hidden)]
+    fn execute(&self, _history: &History, _order: &[u32], _is_exhaustive: bool, _stop: &Stop) -> Replayed {
+        Replayed::Undecided(CauseKind::Unsupported)
+    }
 
     /// What an operation read and wrote ([`Model::accesses`]).
     ///
@@ -66,6 +73,10 @@ impl<M: Model> AnyModel for M {
         stop: &Stop,
     ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
         prepare(self, history, indices, stop)
+    }
+
+    fn execute(&self, history: &History, order: &[u32], is_exhaustive: bool, stop: &Stop) -> Replayed {
+        execute(self, history, order, is_exhaustive, stop)
     }
 
     fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported> {

@@ -7,6 +7,7 @@
 use super::values::{bad_input, member, unknown_function};
 use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, Unsupported, erase};
 use crate::history::Value;
+use std::collections::VecDeque;
 
 /// Values, first in, first out.
 #[derive(Clone, Copy, Debug, Default)]
@@ -50,6 +51,22 @@ impl Op {
             }
             (Self::Take(_) | Self::Drain(_), _) => None,
         }
+    }
+
+    /// Replays operations on a collection from which `remove` takes the next value.
+    pub(super) fn are_allowed<'a>(ops: &'a [Self], remove: fn(&mut VecDeque<&'a Value>) -> Option<&'a Value>) -> bool {
+        let mut values = VecDeque::new();
+        ops.iter().all(|op| match op {
+            Self::Put(value) => {
+                values.push_back(value);
+                true
+            }
+            Self::Take(taken) => {
+                let next = remove(&mut values).unwrap_or(&Value::Nil);
+                taken.as_ref().is_none_or(|taken| taken == next)
+            }
+            Self::Drain(_) => false,
+        })
     }
 
     pub(super) fn is_pure(&self) -> bool {
@@ -122,6 +139,10 @@ impl Model for FifoQueue {
 
     fn initial(&self) -> Vec<Value> {
         Vec::new()
+    }
+
+    fn surely_allows(&self, ops: &[Op]) -> bool {
+        Op::are_allowed(ops, VecDeque::pop_front)
     }
 
     fn step(&self, queue: &Vec<Value>, op: &Op, next: &mut Vec<Vec<Value>>) {

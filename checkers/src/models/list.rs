@@ -107,6 +107,17 @@ impl Model for List {
         self.initial.clone()
     }
 
+    fn surely_allows(&self, ops: &[Op]) -> bool {
+        let mut list = self.initial();
+        ops.iter().all(|op| match op {
+            Op::Append(value) => {
+                list.push(value.clone());
+                true
+            }
+            Op::Read(seen) => seen.as_ref().is_none_or(|seen| elements(seen) == Some(&list)),
+        })
+    }
+
     fn step(&self, list: &Vec<Value>, op: &Op, next: &mut Vec<Vec<Value>>) {
         match op {
             Op::Append(value) => next.push([list, std::slice::from_ref(value)].concat()),

@@ -156,6 +156,16 @@ impl Model for Set {
         Members::default()
     }
 
+    fn surely_allows(&self, ops: &[Op]) -> bool {
+        let mut set = std::collections::BTreeSet::new();
+        ops.iter().all(|op| match op {
+            Op::Add(value, is_new) => *is_new != Some(!set.insert(value)),
+            Op::Remove(value, was_there) => *was_there != Some(!set.remove(value)),
+            Op::Contains(value, is_there) => *is_there != Some(!set.contains(value)),
+            Op::Read(seen) => seen.as_ref().is_none_or(|seen| seen.iter().eq(set.iter().copied())),
+        })
+    }
+
     fn step(&self, set: &Members, op: &Op, next: &mut Vec<Members>) {
         let (value, before, after) = match op {
             Op::Add(value, new) => (value, new.map(|new| !new), true),

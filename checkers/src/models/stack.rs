@@ -51,6 +51,10 @@ impl Model for Stack {
         Vec::new()
     }
 
+    fn surely_allows(&self, ops: &[Op]) -> bool {
+        Op::are_allowed(ops, std::collections::VecDeque::pop_back)
+    }
+
     fn step(&self, stack: &Vec<Value>, op: &Op, next: &mut Vec<Vec<Value>>) {
         match op {
             Op::Take(_) if stack[..] == [UNKNOWN] => next.push(stack.clone()),

@@ -47,6 +47,11 @@ impl Model for UniqueIds {
         Vec::new()
     }
 
+    fn surely_allows(&self, ops: &[Option<Value>]) -> bool {
+        let mut given = std::collections::BTreeSet::new();
+        ops.iter().flatten().all(|id| given.insert(id))
+    }
+
     fn step(&self, given: &Vec<Value>, op: &Option<Value>, next: &mut Vec<Vec<Value>>) {
         let Some(id) = op else { return next.push(given.clone()) };
         if let Err(at) = given.binary_search(id) {

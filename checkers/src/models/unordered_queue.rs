@@ -49,6 +49,32 @@ impl Model for UnorderedQueue {
         Vec::new()
     }
 
+    fn surely_allows(&self, ops: &[Op]) -> bool {
+        let mut wanted: Vec<&Value> = Vec::new();
+        for op in ops {
+            if let Op::Take(Some(value)) = op {
+                wanted.push(value);
+            }
+        }
+        wanted.sort_unstable();
+
+        // A removal with an unknown outcome takes a value that no other one returned.
+        let mut bag: Vec<&Value> = Vec::new();
+        ops.iter().all(|op| {
+            let taken = match op {
+                Op::Put(value) => {
+                    bag.push(value);
+                    return true;
+                }
+                Op::Take(None | Some(Value::Nil)) if bag.is_empty() => return true,
+                Op::Take(Some(value)) => bag.iter().position(|known| *known == value),
+                Op::Take(None) => bag.iter().position(|known| wanted.binary_search(known).is_err()),
+                Op::Drain(_) => None,
+            };
+            taken.map(|at| bag.swap_remove(at)).is_some()
+        })
+    }
+
     fn step(&self, bag: &Bag, op: &Op, next: &mut Vec<Bag>) {
         // A certain copy sorts before a doubtful one, and taking it leaves more possibilities.
         let without = |bag: &Bag, value: &Value| {

@@ -11,7 +11,7 @@ use super::precedence::{Demand, Precedence, START, Step, Why};
 use super::real_time::by_real_time;
 use super::schedule::Schedule;
 use super::sessions::{Coverage, Sessions, in_order};
-use super::{Decide, PropertyEntry, Subject, TimeUse, choices};
+use super::{Decide, Object, PropertyEntry, Subject, TimeUse, choices};
 use crate::budget::{Budget, Meter};
 use crate::explain::words;
 use crate::order::Sort;
@@ -70,12 +70,8 @@ pub(super) static PRAM: PropertyEntry = PropertyEntry {
     decide: Decide::AllObjects(|subject, budget| decide(subject, budget, Demand::Session)),
 };
 
-/// Operations may need a clock with a counter for each process. With more than this, linearizability is tried first.
-const MANY_PROCESSES: usize = 64;
-
 fn decide(subject: &Subject<'_>, budget: &Budget, demand: Demand) -> Verdict {
-    if subject.history.processes().len() > MANY_PROCESSES
-        && let Ok(ops) = in_order(subject, budget)
+    if let Ok(ops) = in_order(subject, budget)
         && let Some(holds) = by_real_time(subject, &ops, budget)
     {
         return holds;
@@ -164,7 +160,14 @@ fn explain(
     let part = Precedence::new(&sessions.only(&ops), atomic);
     let found = part.contradiction(demand, &mut Budget::default().meter()).ok().flatten();
     let (part, proof) = found.as_ref().map_or((precedence, proof), |found| (&part, &found[..]));
-    let because = tell(subject, part, proof, ops.len());
+    let evidence = if atomic { evidence(subject, &ops, budget) } else { Vec::new() };
+    ops.extend(&evidence);
+    let mut because = tell(subject, part, proof, ops.len());
+    let shows = evidence.into_iter().map(|from| {
+        let text = format!("`{}` shows in which order the changes were applied", words(subject.history, from));
+        Because { kind: "order-by-answers", from, to: None, text }
+    });
+    because.splice(1..1, shows);
     let failed = because[0].from;
     let history = subject.history;
     let failed_touch = sessions.touches.iter().find(|touch| touch.op == failed).expect("it read or wrote something");
@@ -179,6 +182,36 @@ fn explain(
         engine: ENGINE,
         ..Counterexample::default()
     }
+    .limited(subject.is_limited(minimal))
+}
+
+/// The further reads that a contradiction among `ops`, in ascending order, rests on. An append does not say which value it
+/// extended; only reads do.
+fn evidence(subject: &Subject<'_>, ops: &[u32], budget: &Budget) -> Vec<u32> {
+    let Subject { history, model, objects, .. } = *subject;
+    let is_shown = |op: &u32| ops.binary_search(op).is_ok();
+    let involved: Vec<&Object> = objects.iter().filter(|(_, indices)| indices.iter().any(is_shown)).collect();
+    if ops.iter().all(|&op| matches!(model.footprint(history, op), Ok(Some(_)))) {
+        return Vec::new();
+    }
+
+    let is_further_read = |op: &u32| !is_shown(op) && model.only_reads(history, *op) == Ok(true);
+    let suffice = |reads: &[u32]| {
+        let is_kept = |op: &u32| reads.binary_search(op).is_ok() || !is_further_read(op);
+        let objects: Vec<Object> =
+            involved.iter().map(|(key, all)| (key.clone(), all.iter().copied().filter(is_kept).collect())).collect();
+        let sessions = Sessions::new(&Subject { objects: &objects, ..*subject }, Coverage::Clear, budget).ok()?;
+        let found = Precedence::new(&sessions.only(ops), true).contradiction(Demand::All, &mut budget.meter());
+        Some(found.ok()?.is_some())
+    };
+    if suffice(&[]) != Some(false) {
+        return Vec::new();
+    }
+
+    let mut reads: Vec<u32> = involved.iter().flat_map(|(_, all)| all).copied().filter(is_further_read).collect();
+    reads.sort_unstable();
+    crate::isolation::shrink(&mut reads, suffice);
+    reads
 }
 
 /// The steps of a proof in words: first what is known, then what follows from it.

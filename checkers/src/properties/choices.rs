@@ -117,4 +117,5 @@ fn smallest(
         engine,
         ..Counterexample::default()
     }
+    .limited(subject.is_limited(minimal))
 }

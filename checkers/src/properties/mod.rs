@@ -98,6 +98,11 @@ pub(crate) struct Subject<'a> {
 }
 
 impl Subject<'_> {
+    /// Whether [`Subject::minimize`] was cut short, given its result.
+    fn is_limited(&self, is_minimal: bool) -> bool {
+        !is_minimal && self.shrink != Shrink::Off
+    }
+
     /// Removes operations while the rest still `fails`, for up to `steps` unless a minimal result is asked for. Returns
     /// whether the result is minimal.
     fn minimize(

@@ -19,8 +19,9 @@
 //! O(n · sessions), unless the version order of a [`Schedule`] fits: only its stale reads have to be checked against it.
 
 use super::choices;
+use super::real_time::by_real_time;
 use super::schedule::{Order, Schedule};
-use super::sessions::{Coverage, ENGINE, Sessions, Touch, Version};
+use super::sessions::{Coverage, ENGINE, Sessions, Touch, Version, in_order};
 use super::{Decide, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, Meter};
 use crate::explain::words;
@@ -106,6 +107,13 @@ fn decide(subject: &Subject<'_>, budget: &Budget, guarantee: Guarantee) -> Verdi
     };
     let rules = Rules::new(&sessions, guarantee);
     let by_choices = || {
+        // Only values that repeat need a search, and real time usually spares it.
+        if !sessions.unclear.is_empty()
+            && let Ok(ops) = in_order(subject, budget)
+            && let Some(holds) = by_real_time(subject, &ops, budget)
+        {
+            return holds;
+        }
         choices::decide(subject, &sessions, budget, ENGINE, &mut |sessions, meter| {
             contradicts(sessions, guarantee, meter)
         })

@@ -205,15 +205,14 @@ pub(crate) fn in_order(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<InS
     Ok(ops)
 }
 
-/// Whether it is enough for the order of sessions that each object is linearizable. It is not if a process calls one object
-/// at the very time at which another one returned, as with a coarse clock: each object alone takes the two for concurrent.
-pub(crate) fn follows_from_objects(history: &History, ops: &[InSession]) -> bool {
+/// Whether every linearization keeps the order of the sessions. It need not if a process that orders no ties has one.
+pub(crate) fn follows_real_time(history: &History, ops: &[InSession]) -> bool {
     let keeps_order = |session: &[InSession]| {
-        let mut last: Option<(i64, u32)> = None;
-        session.iter().all(|&(_, call, op, object)| {
-            let touches = last.is_some_and(|(ret, other)| ret == call && other != object);
-            last = Some((history.operation(op).ret, object)).filter(|_| returned(history.operation(op))).or(last);
-            !touches
+        let mut last: Option<u32> = None;
+        session.iter().all(|&(_, _, op, _)| {
+            let is_ordered = last.is_none_or(|last| history.returned_before(last, op));
+            last = returned(history.operation(op)).then_some(op).or(last);
+            is_ordered
         })
     };
     ops.chunk_by(|a, b| a.0 == b.0).all(keeps_order)

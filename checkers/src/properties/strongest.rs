@@ -2,6 +2,7 @@
 //!
 //! Each property names the next weaker ones; [`Level::implies`] relates the isolation levels.
 
+use super::linearizability::is_per_key;
 use super::{Decide, PropertyEntry, TimeUse, all, find};
 use crate::history::History;
 use crate::isolation::{LEVELS, Level, has_predicates};
@@ -76,7 +77,7 @@ pub(crate) fn walk(
             continue;
         }
         let known = |wanted: bool, other: usize| found[other].0 == Some(wanted);
-        if (0..levels.len()).any(|other| above(other, at) && known(true, other)) {
+        if (0..levels.len()).any(|other| above(other, at) && carries_over(&found[other], levels[at])) {
             found[at].0 = Some(true);
         } else if (0..levels.len()).any(|other| above(at, other) && known(false, other)) {
             found[at].0 = Some(false);
@@ -92,8 +93,15 @@ pub(crate) fn walk(
     }
     // A level that was undecided may follow from one that was checked after it.
     for at in 0..levels.len() {
-        if found[at].0.is_none() && (0..levels.len()).any(|other| above(other, at) && found[other].0 == Some(true)) {
+        if found[at].0.is_none()
+            && (0..levels.len()).any(|other| above(other, at) && carries_over(&found[other], levels[at]))
+        {
             found[at] = (Some(true), None);
+        }
+        // What holds for each key may still be refuted for all of them together.
+        let is_per_key = found[at].1.as_ref().is_some_and(|outcome| is_per_key(&outcome.verdict));
+        if is_per_key && (0..levels.len()).any(|other| above(at, other) && found[other].0 == Some(false)) {
+            found[at] = (Some(false), None);
         }
     }
     let standing = |at: usize| {
@@ -114,6 +122,17 @@ pub(crate) fn walk(
         }
     };
     (0..levels.len()).map(standing).collect()
+}
+
+/// Whether a level that holds by this verdict says anything about a weaker one. Per key, it implies no level that joins keys.
+pub(crate) fn extends_to(verdict: &Verdict, weaker: &str) -> bool {
+    let is_local = find(weaker).is_some_and(|entry| matches!(entry.decide, Decide::EachObject(_)));
+    matches!(verdict, Verdict::Holds(_)) && (is_local || !is_per_key(verdict))
+}
+
+/// Whether what is known of a level shows that a weaker one holds.
+fn carries_over((holds, outcome): &(Option<bool>, Option<Outcome>), weaker: &str) -> bool {
+    *holds == Some(true) && outcome.as_ref().is_none_or(|outcome| extends_to(&outcome.verdict, weaker))
 }
 
 /// The verdict of all levels together.

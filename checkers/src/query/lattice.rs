@@ -57,10 +57,12 @@ impl Prepared<'_> {
             let (history, model, shrink) = (self.history, &*self.model, self.query.shrink);
             let ops =
                 sessions::in_order(&Subject { history, model, objects: &self.objects, shrink }, &self.query.budget);
-            ops.ok().filter(|ops| sessions::follows_from_objects(history, ops))?;
+            ops.ok().filter(|ops| sessions::follows_real_time(history, ops))?;
         }
         let stronger = self.relatives(property).filter(|level| self.implies(level.id, property.id) && wanted(level));
-        let found = stronger.map(|level| self.trial(level)).find(|found| matches!(found.verdict, Verdict::Holds(_)))?;
+        let found = stronger
+            .map(|level| self.trial(level))
+            .find(|found| properties::strongest::extends_to(&found.verdict, property.id))?;
         let witness = Witness { engine: properties::strongest::ENGINE, ..Witness::default() };
         Some(Outcome { property: property.id, verdict: Verdict::Holds(witness), ..found })
     }

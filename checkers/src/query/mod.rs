@@ -291,9 +291,15 @@ impl Prepared<'_> {
             return self.outcome(property.id, vec![verdict]);
         }
         let verdicts = match property.decide {
-            Decide::EachObject(decide) => decide_all(&self.objects, budget, fail_fast, |object, share| {
-                broken(object).unwrap_or_else(|| decide(&subject, object, share))
-            }),
+            Decide::EachObject(decide) => {
+                let decide =
+                    |object: &Object, share: &Budget| broken(object).unwrap_or_else(|| decide(&subject, object, share));
+                let separately = || decide_all(&self.objects, budget, fail_fast, decide);
+                match property.id == linearizability::ENTRY.id {
+                    true => linearizability::decide_together(&subject, budget, separately),
+                    false => separately(),
+                }
+            }
             Decide::AllObjects(decide) => {
                 let broken = self.objects.iter().filter_map(broken).reduce(Verdict::and);
                 self.of_each(&broken.unwrap_or_else(|| decide(&subject, budget)))
@@ -373,7 +379,7 @@ pub(crate) fn run_model(model: &dyn AnyModel, history: &History, budget: &Budget
     let objects = by_key(history);
     let subject = Subject { history, model, objects: &objects, shrink: Shrink::Auto };
     let decide = |object: &Object, share: &Budget| linearizability::decide(&subject, object, share);
-    let verdicts = decide_all(&objects, budget, false, decide);
+    let verdicts = linearizability::decide_together(&subject, budget, || decide_all(&objects, budget, false, decide));
     let all = verdicts.into_iter().reduce(Verdict::and);
     all.unwrap_or(Verdict::Holds(Witness::default()))
 }

@@ -123,7 +123,7 @@ impl Prepared<'_> {
             let keys = outcome.violated.clone();
             return outcome.excusing(&keys, &doubt.detail);
         }
-        let mut outcome = outcome.doubting(&self.recorded.doubts);
+        let mut outcome = self.doubting_tied_keys(outcome).doubting(&self.recorded.doubts);
         if !outcome.is_by_invariants() {
             outcome = outcome.doubting(&self.recorded.order_doubts);
         }
@@ -139,17 +139,34 @@ impl Prepared<'_> {
         }
     }
 
+    /// Asks something of the history under one of the stricter readings.
+    pub(super) fn reading<T>(&self, trial: &Trial, value: &str, ask: impl FnOnce(&Prepared<'_>) -> T) -> Option<T> {
+        let entry = models::find(trial.model)?;
+        let kept = self.query.options.iter().filter(|option| entry.id == self.entry.id || entry.has_option(&option.0));
+        let options: Vec<_> = kept.cloned().chain([(trial.option.to_owned(), Value::str(value))]).collect();
+        let query = Query { model: Some(entry.id), options: &options, ..self.query.clone() };
+        Some(ask(&prepare(self.history, &query).ok()?))
+    }
+
+    /// A violation of several keys together is in doubt if any of them is.
+    fn doubting_tied_keys(&self, outcome: Outcome) -> Outcome {
+        let Verdict::Violated(examples) = &outcome.verdict else { return outcome };
+        let mut doubts = Vec::new();
+        for example in examples.iter().filter(|example| example.engine == properties::linearizability::TIED_KEYS) {
+            let is_involved =
+                |key: &Value| example.operations.iter().any(|&index| self.history.operation(index).key == *key);
+            let doubt =
+                self.recorded.doubts.iter().chain(&self.recorded.order_doubts).find(|(key, _)| is_involved(key));
+            doubts.extend(doubt.map(|(_, detail)| (example.partition.clone(), detail.clone())));
+        }
+        outcome.doubting(&doubts)
+    }
+
     /// The outcome under a stricter reading, given one that holds.
     fn tried(&self, trial: &Trial, outcome: Outcome, budget: &Budget) -> Outcome {
-        let with = |value: &&str| {
-            let entry = models::find(trial.model)?;
-            let kept =
-                self.query.options.iter().filter(|option| entry.id == self.entry.id || entry.has_option(&option.0));
-            let options: Vec<_> = kept.cloned().chain([(trial.option.to_owned(), Value::str(value))]).collect();
-            let query = Query { model: Some(entry.id), options: &options, ..self.query.clone() };
-            Some(prepare(self.history, &query).ok()?.decide(properties::find(outcome.property)?, budget))
-        };
-        let others: Vec<Outcome> = trial.values.iter().filter_map(with).collect();
+        let decide = |stricter: &Prepared<'_>| Some(stricter.decide(properties::find(outcome.property)?, budget));
+        let others: Vec<Outcome> =
+            trial.values.iter().filter_map(|value| self.reading(trial, value, decide)?).collect();
         let undecided = others.iter().filter(|other| !matches!(other.verdict, Verdict::Violated(_)));
         match undecided.min_by_key(|other| matches!(other.verdict, Verdict::Unknown(_))) {
             // The property is not about such results.

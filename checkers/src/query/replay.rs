@@ -1,11 +1,14 @@
-//! Replays an object: an order of its operations with the state after each, as far as a linearization gets.
+//! The linearization of a history, and the replay of an object: its operations with the state after each, as far as a
+//! linearization gets.
 
 use super::Prepared;
-use crate::budget::Meter;
+use crate::budget::{Budget, Meter, Shrink};
 use crate::history::Value;
 use crate::models::{Transitions, prefixes};
+use crate::properties::{Subject, linearizability};
 use crate::search::problem::{Problem, Ties};
 use crate::search::{Answer, Engine, race, until};
+use crate::verdict::Verdict;
 
 /// How often the search is repeated with an earlier end. An engine may name a later return than the first that no order
 /// passes.
@@ -31,6 +34,28 @@ impl Prepared<'_> {
         self.objects.iter().map(|(key, _)| key)
     }
 
+    /// A linearization of all keys together, as indices into the history. Operations that did not take effect are absent.
+    /// It is validated against the recorded times, the order of each process, and the model.
+    ///
+    /// Ask for it once [`Prepared::check`] has found the history linearizable. It can take longer than that check, because
+    /// many methods prove that an order exists without finding one.
+    ///
+    /// # Errors
+    /// The verdict of the search: unknown at a limit of the budget, or violated.
+    pub fn linearization(&self, budget: &Budget) -> Result<Vec<u32>, Verdict> {
+        // The order must also explain the results that the check has tried to read.
+        if let Some(trial) = &self.recorded.readings.trial {
+            let found =
+                trial.values.iter().filter_map(|value| self.reading(trial, value, |it| it.linearization(budget)));
+            if let Some(best) = found.min_by_key(|it| (it.is_err(), matches!(it, Err(Verdict::Violated(_))))) {
+                return best;
+            }
+        }
+        let subject =
+            Subject { history: self.history, model: &*self.model, objects: &self.objects, shrink: Shrink::Off };
+        linearizability::linearize(&subject, budget)
+    }
+
     /// Replays an object from the model's initial state, with exact clocks. This is for display and is no verdict:
     /// [`Prepared::check`] also allows for other initial states. `None` if there is no such key, if the model does not
     /// support an operation, or if the meter runs out.
@@ -42,8 +67,15 @@ impl Prepared<'_> {
             longest(Problem::new(self.history, indices, &classes, &table, Ties::Exact), &mut table, meter)?
         };
         // The states of the search may be abstractions.
-        let (classes, mut table) = self.model.prepare(self.history, &order, stop).ok()?;
-        let mut replay = Replay { initial: table.describe(0), steps: Vec::with_capacity(order.len()), stuck };
+        Some(Replay { stuck, ..self.replay_order(key, order, meter)? })
+    }
+
+    /// Replays the operations of one object in a given order.
+    #[doc(hidden)]
+    pub fn replay_order(&self, key: &Value, order: Vec<u32>, meter: &mut Meter<'_>) -> Option<Replay> {
+        self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?;
+        let (classes, mut table) = self.model.prepare(self.history, &order, &self.query.budget.stop).ok()?;
+        let mut replay = Replay { initial: table.describe(0), steps: Vec::with_capacity(order.len()), stuck: None };
         let mut states = vec![0];
         for (index, class) in order.into_iter().zip(classes) {
             states = successors(&mut table, &states, class);

@@ -71,14 +71,16 @@ impl Prepared<'_> {
     pub(super) fn single_operations(&self, level: &Level, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
         let each = |subject: &Subject<'_>| {
             let decide = |object: &Object, share: &Budget| linearizability::decide(subject, object, share);
-            decide_all(&self.objects, budget, self.query.fail_fast, decide)
+            linearizability::decide_together(subject, budget, || {
+                decide_all(&self.objects, budget, self.query.fail_fast, decide)
+            })
         };
         let mut verdicts = each(subject);
-        let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_));
+        let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_)) && !linearizability::is_per_key(verdict);
         let mut stronger = "strict-serializable";
         let is_implied = || {
             let ops = (level.scope == LevelScope::Session).then(|| sessions::in_order(subject, budget).ok()).flatten();
-            ops.is_none_or(|ops| sessions::follows_from_objects(self.history, &ops))
+            ops.is_none_or(|ops| sessions::follows_real_time(self.history, &ops))
         };
         if level.scope != LevelScope::Time && !(verdicts.iter().all(holds) && is_implied()) {
             (stronger, verdicts) = match level.scope {

@@ -29,6 +29,8 @@ pub(crate) struct Minimal {
     pub(crate) problem: Problem,
     /// Whether the result is minimal.
     pub(crate) minimal: bool,
+    /// Whether the budget ran out.
+    pub(crate) is_limited: bool,
 }
 
 /// Relaxes as many operations as it can within a budget; `None` if it made no progress.
@@ -47,21 +49,26 @@ pub(crate) fn minimise(
     if let findings @ [_, ..] = trials.table.findings() {
         let problem = leave_out(&prefix, trials.table, |_, item| !findings[item.class as usize].is_core);
         let minimal = findings.iter().any(|finding| finding.is_minimal);
-        return findings.iter().any(|finding| finding.is_core).then_some(Minimal { problem, minimal });
+        return findings.iter().any(|finding| finding.is_core).then_some(Minimal {
+            problem,
+            minimal,
+            is_limited: !minimal,
+        });
     }
     // An engine that fails at a return has not used any later operation, so there is no need to search again.
     if !problem.is_interval_order() && !trials.is_violated(&prefix) {
-        return None;
+        let called = problem.select(|_, item| (item.call < last).then_some(*item));
+        return trials.limited.then_some(Minimal { problem: called, minimal: false, is_limited: true });
     }
     let Some(window) = trials.cut(&prefix, last) else {
         let problem = trials.thin_out(prefix);
-        return Some(Minimal { problem, minimal: exact && !trials.limited });
+        return Some(Minimal { problem, minimal: exact && !trials.limited, is_limited: trials.limited });
     };
     let window = trials.thin_out(window);
     let core: Vec<u32> = must(&window).iter().map(|&i| window.items[i as usize].index).collect();
     let whole = leave_out(&prefix, trials.table, |_, item| !core.contains(&item.index));
     let problem = if trials.is_violated(&whole) { trials.thin_out(whole) } else { window };
-    Some(Minimal { problem, minimal: exact && !trials.limited })
+    Some(Minimal { problem, minimal: exact && !trials.limited, is_limited: trials.limited })
 }
 
 /// The failure with the states that were possible there, if the search stays within a budget. First tries the

@@ -7,9 +7,11 @@
 //! interval order (it contains two parallel chains), and the additional constraints are listed in `before`.
 //!
 //! Many methods need an interval order. There are two that enclose the real one: ranks alone, without `before`, have fewer
-//! constraints, so a violation of them is a violation; [`Ties::Strict`] has more, so an order that satisfies them is valid.
+//! constraints, so a violation of them is a violation; [`Ties::Strict`] and [`Ties::Lines`] have more, so an order
+//! that satisfies them is valid.
 
-use crate::history::{History, OPEN, Status};
+use crate::history::{History, LineOrder, OPEN, Status};
+use crate::order::Sort;
 use crate::specification::Transitions;
 
 /// The rank of the return of an operation that never returned.
@@ -23,6 +25,8 @@ pub(crate) enum Ties {
     /// Express more than that, in ranks: what such a process called at that time comes after everything that such
     /// processes did before.
     Strict,
+    /// Express more than that, as the order of the lines suggests ([`LineOrder`]).
+    Lines,
 }
 
 /// One operation. It takes effect exactly once between its call and its return; without `must`, it may also never take
@@ -84,6 +88,11 @@ impl Problem {
             let must = ops[index as usize].status == Status::Ok;
             (must || !is_pure(class)).then_some(Item { index, class, call: 0, ret: NEVER, must })
         }));
+        if ties == Ties::Lines
+            && let Some(lines) = history.line_order()
+        {
+            return Self::by_lines(history, lines, items);
+        }
         if !items.is_sorted_by_key(|item| ops[item.index as usize].call) {
             items.sort_by_key(|item| ops[item.index as usize].call);
         }
@@ -94,7 +103,7 @@ impl Problem {
         let order = returns.iter().map(|&(_, item)| item).collect();
         let mut problem = Self { returns: order, items, before: Vec::new(), starts: vec![0], is_loose: false };
         if history.has_plain_times() {
-            problem.rank_plain(history, &returns);
+            problem.rank_plain(|item| ops[item.index as usize].call, &returns);
             problem.assert_ranks();
             return problem;
         }
@@ -111,6 +120,21 @@ impl Problem {
         problem
     }
 
+    /// Ranks items by their times, and at equal times as the lines suggest.
+    fn by_lines(history: &History, lines: &LineOrder, mut items: Vec<Item>) -> Self {
+        let call = |item: &Item| (history.operation(item.index).call, lines.calls[item.index as usize]);
+        let ret = |item: &Item| (history.operation(item.index).ret, lines.returns[item.index as usize]);
+        items.order_by_number(call);
+        let mut returns: Vec<_> = (0..).zip(&items).filter(|(_, it)| it.must).map(|(at, it)| (ret(it), at)).collect();
+        returns.order_by_number(|&(time, _)| time);
+
+        let order = returns.iter().map(|&(_, item)| item).collect();
+        let mut problem = Self { items, returns: order, starts: vec![0], ..Self::default() };
+        problem.rank_plain(call, &returns);
+        problem.assert_ranks();
+        problem
+    }
+
     /// Adds the order of operations of one process that overlap only because clocks are uncertain.
     fn keep_processes(&mut self, history: &History) {
         let op = |item: &Item| &history.operations()[item.index as usize];
@@ -122,7 +146,8 @@ impl Problem {
         for (process, call, _, then) in by_process {
             if let Some((_, first)) = last.filter(|last| last.0 == process) {
                 let item = &self.items[first as usize];
-                let is_before = op(item).ret - history.slack(process) <= call;
+                let ret = op(item).ret - history.slack(process);
+                let is_before = ret < call || (ret == call && history.orders_ties(process));
                 if is_before && item.ret > self.items[then as usize].call {
                     self.before.push((first, then));
                 }
@@ -149,8 +174,7 @@ impl Problem {
     }
 
     /// Ranks for times at which no operations of one process touch: calls come before returns.
-    fn rank_plain(&mut self, history: &History, returns: &[(i64, u32)]) {
-        let time = |item: &Item| history.operations()[item.index as usize].call;
+    fn rank_plain<T: Copy + Ord>(&mut self, time: impl Fn(&Item) -> T, returns: &[(T, u32)]) {
         let (mut rank, mut calls) = (0, 0);
         for &(ret, item) in returns {
             while calls < self.items.len() && time(&self.items[calls]) <= ret {
@@ -195,7 +219,25 @@ impl Problem {
         }
         let kept = self.returns.iter().map(|&old| new[old as usize]).filter(|&item| item != NEVER);
         let returns = kept.filter(|&item| items[item as usize].ret != NEVER).collect();
-        let pairs = self.before.iter().map(|pair| (new[pair.0 as usize], new[pair.1 as usize]));
+
+        // The order of a process also leads through items that are omitted or need not take effect.
+        let is_certain = |old: u32| items.get(new[old as usize] as usize).is_some_and(|item| item.must);
+        let mut pairs: Vec<(u32, u32)> = Vec::with_capacity(self.before.len());
+        for group in self.before.chunk_by(|a, b| a.1 == b.1) {
+            let start = pairs.len();
+            pairs.extend_from_slice(group);
+            for &(middle, then) in group.iter().filter(|pair| !is_certain(pair.0)) {
+                for at in pairs.partition_point(|pair| pair.1 < middle)..pairs.partition_point(|pair| pair.1 <= middle)
+                {
+                    let first = pairs[at].0;
+                    if is_certain(first) && !pairs[start..].contains(&(first, then)) {
+                        pairs.push((first, then));
+                    }
+                }
+            }
+        }
+
+        let pairs = pairs.into_iter().map(|pair| (new[pair.0 as usize], new[pair.1 as usize]));
         let before = pairs.filter(|&(a, b)| a != NEVER && b != NEVER).collect();
         Self { items, returns, before, starts: self.starts.clone(), is_loose: self.is_loose }
     }
@@ -301,7 +343,7 @@ impl Ranker<'_> {
         let mut by_process: Vec<(u32, u32)> = ended.iter().map(|&item| (self.process(item), item)).collect();
         by_process.sort_unstable();
         let mut pairs = Vec::new();
-        for then in calls.clone() {
+        for then in calls.clone().filter(|&then| self.history.orders_ties(self.process(then))) {
             let process = self.process(then);
             let start = by_process.partition_point(|pair| pair.0 < process);
             let same = by_process[start..].iter().take_while(|pair| pair.0 == process && pair.1 < then);

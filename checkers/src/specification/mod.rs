@@ -1,8 +1,10 @@
 //! The sequential specification of an object: the [`Model`] trait, and the state space that engines search.
 
+mod replay;
 mod space;
 mod weight;
 
+pub(crate) use replay::{Replayed, execute};
 pub use space::Transitions;
 pub(crate) use space::{Next, Refused, call, prepare};
 pub(crate) use weight::weight;
@@ -152,6 +154,14 @@ pub trait Model: Send + Sync + 'static {
     /// Pushes every state that `op`, with its output, can lead to; none if `op` is impossible in `state`. An operation
     /// with an unknown output may happen with any output.
     fn step(&self, state: &Self::State, op: &Self::Op, next: &mut Vec<Self::State>);
+
+    /// Whether these operations are possible in this order from the initial state, found with one state that is changed in
+    /// place. A collection needs this, because each [`Model::step`] copies it. If false, the steps decide.
+    #[doc(hidden)]
+    fn surely_allows(&self, ops: &[Self::Op]) -> bool {
+        let _ = ops;
+        false
+    }
 
     /// The states that `op` can lead to if the state before it is unknown, so that a history can be checked from the middle
     /// on; `None` if it shows too little. A state may stand for others that allow less.

@@ -147,6 +147,69 @@ impl<M: Model, R: Deref<Target = M> + Send> Space for Interned<M, R> {
     }
 }
 
+/// Several objects as one. A state lists the state of each.
+struct Product<'m> {
+    objects: Vec<Transitions<'m>>,
+    /// By class: the object, and its own class.
+    classes: Vec<(usize, u32)>,
+    states: Vec<Box<[u32]>>,
+    state_ids: Ids,
+    /// By how much the tables of the objects have grown.
+    object_bytes: u64,
+}
+
+impl Space for Product<'_> {
+    fn classes(&self) -> usize {
+        self.classes.len()
+    }
+
+    fn is_pure(&self, class: u32) -> bool {
+        let (object, class) = self.classes[class as usize];
+        self.objects[object].is_pure(class)
+    }
+
+    fn step(&mut self, state: u32, class: u32, next: &mut Vec<u32>) {
+        let (object, class) = self.classes[class as usize];
+        let table = &mut self.objects[object];
+        let held = table.bytes();
+        let successors = table.next(self.states[state as usize][object], class);
+        self.object_bytes += table.bytes() - held;
+
+        for own in (0..).map_while(|n| table.nth(successors, n)) {
+            let mut all = self.states[state as usize].clone();
+            all[object] = own;
+            next.push(intern(&mut self.states, &mut self.state_ids, all));
+        }
+    }
+
+    fn any_state(&mut self) -> Option<u32> {
+        let all = self.objects.iter_mut().map(Transitions::any_state).collect::<Option<_>>()?;
+        Some(intern(&mut self.states, &mut self.state_ids, all))
+    }
+
+    fn noun(&self) -> &'static str {
+        "state"
+    }
+
+    fn describe(&self, state: u32) -> String {
+        let each = self.objects.iter().zip(&self.states[state as usize]).map(|(table, own)| table.describe(*own));
+        each.collect::<Vec<_>>().join(", ")
+    }
+
+    fn obstacles(&self, state: u32, class: u32) -> Vec<(Value, String)> {
+        let (object, class) = self.classes[class as usize];
+        self.objects[object].obstacles(self.states[state as usize][object], class)
+    }
+
+    fn states(&self) -> usize {
+        self.states.len()
+    }
+
+    fn state_bytes(&self) -> u64 {
+        self.object_bytes + (self.states.len() * (ENTRY + size_of::<Box<[u32]>>() + 4 * self.objects.len())) as u64
+    }
+}
+
 /// The states that follow a step: none, one, or a list in [`Transitions`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Next(u32);
@@ -185,6 +248,20 @@ impl<'m> Transitions<'m> {
         let sparse = HashMap::with_hasher(HASHER);
         let (dense, many, scratch, findings) = Default::default();
         Self { space, classes, pure, dense, sparse, many, scratch, findings }
+    }
+
+    /// The transitions of several objects together. The classes of each object follow those of the one before it.
+    pub(crate) fn product(objects: Vec<Self>) -> Self {
+        let numbered = objects.iter().enumerate();
+        let classes = numbered.flat_map(|(at, table)| (0..table.classes()).map(move |class| (at, class))).collect();
+        let (mut states, mut state_ids) = (Vec::new(), Ids::new());
+        intern(&mut states, &mut state_ids, vec![0; objects.len()].into_boxed_slice());
+        Self::new(Box::new(Product { objects, classes, states, state_ids, object_bytes: 0 }))
+    }
+
+    /// The number of classes.
+    pub(crate) fn classes(&self) -> u32 {
+        self.classes as u32
     }
 
     /// By class, what the model's own search has found; empty if it has made none.
@@ -242,13 +319,6 @@ impl<'m> Transitions<'m> {
             self.sparse.insert(key, next);
         }
         next
-    }
-
-    /// A state that a step can lead to, without storing the step: for one that is taken only once.
-    pub(crate) fn step_once(&mut self, state: u32, class: u32) -> Option<u32> {
-        self.scratch.clear();
-        self.space.step(state, class, &mut self.scratch);
-        self.scratch.first().copied()
     }
 
     /// The `n`-th of the states that follow.

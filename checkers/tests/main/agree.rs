@@ -28,7 +28,7 @@ pub const SHAPES: [Shape; 4] = [
 ];
 
 /// Checks one history with all engines.
-pub fn judge<M: Model>(name: &str, model: &M, history: &History, seed: u64) -> bool {
+pub fn judge<M: Model + Clone>(name: &str, model: &M, history: &History, seed: u64) -> bool {
     let expected = oracle::holds(history, model);
     let every: Vec<u32> = (0..history.len() as u32).collect();
     for engine in ENGINES {
@@ -57,6 +57,9 @@ pub fn judge<M: Model>(name: &str, model: &M, history: &History, seed: u64) -> b
         };
         assert!(agrees, "{name}, case {seed}: the oracle says {expected}, {engine:?} says {verdict:?}\n{history:#?}");
     }
+    if expected {
+        crate::together::assert_witness(model, history);
+    }
     expected
 }
 
@@ -82,12 +85,15 @@ pub fn judge_counterexample<M: Model>(name: &str, model: &M, history: &History, 
 }
 
 /// Random histories of one model, some of which hold and some of which do not.
-pub fn agree<M: Model>(name: &str, share: usize, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
+pub fn agree<M: Model + Clone>(name: &str, share: usize, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
     let (mut held, count) = (0, cases() / share);
     for seed in 0..count as u64 {
         let mut random = Random(seed.wrapping_mul(0x5851_F42D_4C95_7F2D) ^ name.len() as u64);
         let history = history(&mut random, model, SHAPES[seed as usize % SHAPES.len()], domain);
         held += usize::from(judge(name, model, &history, seed));
+        if seed.is_multiple_of(4) {
+            crate::together::agree_on_two_keys(&mut random, model, domain);
+        }
     }
     assert!(held > count / 10 && held < count - count / 20, "{name}: {held} of {count} hold, which tests too little");
 }

@@ -147,7 +147,7 @@ fn engine(verdict: &Verdict) -> &'static str {
 }
 
 /// The method must find some histories valid and some violated.
-fn compare<M: Model>(name: &'static str, method: &str, model: &M, decide: &dyn Fn(&History) -> Verdict) {
+fn compare<M: Model + Clone>(name: &'static str, method: &str, model: &M, decide: &dyn Fn(&History) -> Verdict) {
     let (count, mut found) = (cases() as u64 / 40, BTreeMap::<(&str, bool), u64>::new());
     for seed in 0..count {
         let is_long = seed % 5 > 2;
@@ -178,7 +178,7 @@ fn compare<M: Model>(name: &'static str, method: &str, model: &M, decide: &dyn F
     }
 }
 
-fn compare_model<M: Model>(name: &'static str, method: &str, model: &M) {
+fn compare_model<M: Model + Clone>(name: &'static str, method: &str, model: &M) {
     compare(name, method, model, &|history| {
         let every: Vec<u32> = (0..history.len() as u32).collect();
         decide_with(model, history, &NIL, &every, Engine::Auto, &Budget::default())
@@ -206,6 +206,7 @@ fn sets_follow_their_differences() {
 }
 
 /// An unordered queue of which the engines know only its rule.
+#[derive(Clone)]
 struct Bag;
 
 impl Model for Bag {

@@ -100,7 +100,7 @@ fn run<M: Model>(random: &mut Random, model: &M, run: Run, domain: &dyn Fn(usize
 
 /// Compares small runs with the oracle and longer ones with both searches. The exact method must be used, and must be
 /// right.
-fn exact<M: Model>(name: &str, method: &str, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
+fn exact<M: Model + Clone>(name: &str, method: &str, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
     let count = cases() as u64 / 40;
     let (mut used, mut held) = (0, 0);
     for seed in 0..count {
@@ -117,6 +117,9 @@ fn exact<M: Model>(name: &str, method: &str, model: &M, domain: &dyn Fn(usize, u
         if long {
             let searched = decide([Engine::DepthFirst, Engine::Frontier, Engine::Impatient][seed as usize / 4 % 3]);
             assert_eq!(verdict.id(), searched.id(), "{name}, case {seed}: {verdict:?}\n{searched:?}\n{history:#?}");
+            if verdict.id() == "holds" {
+                crate::together::assert_witness(model, &history);
+            }
         } else {
             judge(name, model, &history, seed);
         }
@@ -217,6 +220,7 @@ fn queues_and_stacks_in_which_values_repeat() {
 }
 
 /// A key of which the engines know only its rule, so that they search every text.
+#[derive(Clone)]
 struct EveryText(Kv);
 
 impl Model for EveryText {

@@ -52,6 +52,11 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
                 && (others != 1 || says("the other one"));
             counts && !oracle::holds_for(history, model, &shown)
         }
+        ("limit", None) => !found.minimal,
+        ("context", None) => {
+            let is_context = |i: usize| found.because.iter().any(|it| it.kind == "context" && it.from as usize == i);
+            shown(found, from.0) && !oracle::holds_for(history, model, &|i| shown(found, i) && !is_context(i))
+        }
         ("returned-before", Some(to)) => {
             precedes(from, to) && says(&quote(step.from)) && says(&quote(to.0 as u32)) && shown(found, to.0)
         }
@@ -77,7 +82,7 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
         }
         ("also-written-by", Some(to)) => {
             writers(model, history, from).contains(&(to.0 as u32))
-                && precedes(to, op(found.failed_at.unwrap()))
+                && !precedes(from, to)
                 && says(history.process(to.0))
                 && shown(found, from.0)
                 && shown(found, to.0)

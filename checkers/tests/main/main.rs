@@ -27,6 +27,7 @@ mod start;
 mod stores;
 mod stream;
 mod timeouts;
+mod together;
 mod weak;
 
 /// How many cases a test takes: a sample, or all of them if `CAUSET_EXHAUSTIVE` is set, as in `.ci/full exhaustive`.

@@ -32,7 +32,7 @@ fn decide<M: Model>(model: &M, history: &History, engine: Engine, steps: u64) ->
 }
 
 /// Small histories agree with the oracle, and each method finds some of them valid and some violated.
-fn small<M: Model>(name: &str, methods: &[&str], model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
+fn small<M: Model + Clone>(name: &str, methods: &[&str], model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
     let (count, mut found) = ((cases() / 50).max(300), BTreeMap::<(&str, bool), usize>::new());
     for seed in 0..count {
         let shape = Shape { wrong: [15, 30, 45][seed % 3], ..crate::agree::SHAPES[[1, 2, 2, 0][seed % 4]] };

@@ -367,8 +367,8 @@ fn explanation(example: &Violation) -> String {
     for line in meanwhile(example) {
         put!(text, "⚡ {line}");
     }
-    text += &timeline(&example.operations, example.failed_at, 110);
-    for source in sources(&example.operations, MAX_OPERATIONS) {
+    text += &timeline(example, 110);
+    for source in sources(example, MAX_OPERATIONS) {
         put!(text, "{source}");
     }
     text

@@ -31,6 +31,7 @@ pub(super) fn name(property: &str) -> &str {
 /// The property and the model of a verdict. A name of several words would run into that of the model.
 pub(super) fn question(result: &CheckResult) -> String {
     match (name(&result.property), &result.model) {
+        (property, model) if result.is_per_key() => format!("{model}, {property} per key"),
         (property, model) if model.is_empty() => property.to_owned(),
         (property, model) if property.contains(' ') => format!("{model}, {property}"),
         (property, model) => format!("{property} {model}"),
@@ -104,6 +105,9 @@ pub(super) fn measures(measures: &[Measured]) -> String {
             (unit, Ok(number)) => format!("{} {unit}", count(number)),
             (unit, Err(_)) => format!("{} {unit}", measure.value),
         };
+        if measure.name == causet_checkers::properties::linearizability::PER_KEY {
+            return format!("only per key: equal timestamps connect {value}, which are undecided together");
+        }
         format!("{} = {value}", measure.name)
     };
     measures.iter().map(text).collect::<Vec<_>>().join(", ")

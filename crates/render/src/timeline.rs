@@ -4,7 +4,7 @@
 //! overlap in the picture if and only if they overlap in the history.
 
 use super::markup::shorten;
-use crate::outcome::{OperationStatus, Place, Position, ViolatingOperation};
+use crate::outcome::{OperationStatus, Place, Position, ViolatingOperation, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With more operations, neither a timeline nor a list is readable.
@@ -13,8 +13,9 @@ pub(super) const MAX_OPERATIONS: usize = 24;
 /// The width without a terminal. Names and labels are not shortened then, but bars need not be as long as they can be.
 const PIPED: usize = 200;
 
-/// Draws the operations in at most `width` columns and marks the one with index `mark`.
-pub(crate) fn timeline(operations: &[ViolatingOperation], mark: Option<u64>, width: usize) -> String {
+/// Draws the operations in at most `width` columns. The one that failed is marked, and those for context are dotted.
+pub(crate) fn timeline(example: &Violation, width: usize) -> String {
+    let operations = &example.operations;
     let moments: BTreeSet<i64> = operations.iter().flat_map(|op| [Some(op.call), op.ret]).flatten().collect();
     let moments: BTreeMap<i64, usize> = moments.into_iter().zip(0..).collect();
     let mut lanes: BTreeMap<&str, Vec<&ViolatingOperation>> = BTreeMap::new();
@@ -32,8 +33,8 @@ pub(crate) fn timeline(operations: &[ViolatingOperation], mark: Option<u64>, wid
         for operation in lane {
             let from = moments[&operation.call] * step;
             let to = operation.ret.map_or(moments.len() * step, |ret| moments[&ret] * step);
-            let mark = if Some(operation.index) == mark { " ✗" } else { "" };
-            let bar = bar(operation, to - from + 1) + mark;
+            let mark = if Some(operation.index) == example.failed_at { " ✗" } else { "" };
+            let bar = bar(operation, if example.is_context(operation) { "┄" } else { "─" }, to - from + 1) + mark;
             let used = line.chars().count();
             if used > from {
                 // Concurrent operations of one process get separate lines.
@@ -53,9 +54,9 @@ pub(crate) fn timeline(operations: &[ViolatingOperation], mark: Option<u64>, wid
 }
 
 /// Where the first `limit` operations are recorded, a line each: `history.jsonl:263  read → 1`.
-pub(super) fn sources(operations: &[ViolatingOperation], limit: usize) -> Vec<String> {
+pub(super) fn sources(example: &Violation, limit: usize) -> Vec<String> {
     let mut lines = Vec::new();
-    for operation in operations {
+    for operation in &example.operations {
         let Some(Place { input, position }) = &operation.place else { continue };
         let place = match position {
             Position::Line(line) => format!("{input}:{line}"),
@@ -65,7 +66,8 @@ pub(super) fn sources(operations: &[ViolatingOperation], limit: usize) -> Vec<St
 
         // One line of OTLP has many spans.
         let span = operation.span_id.as_ref().map(|id| format!(", span {id}")).unwrap_or_default();
-        lines.push(format!("{place}{span}  {}", label(operation)));
+        let role = if example.is_context(operation) { "  (context)" } else { "" };
+        lines.push(format!("{place}{span}  {}{role}", label(operation)));
     }
 
     if lines.len() > limit {
@@ -94,13 +96,13 @@ pub(crate) fn label(operation: &ViolatingOperation) -> String {
     shorten(&text, 40)
 }
 
-fn bar(operation: &ViolatingOperation, width: usize) -> String {
+fn bar(operation: &ViolatingOperation, line: &str, width: usize) -> String {
     let label = label(operation);
     let inner = width.saturating_sub(2);
     let pad = inner.saturating_sub(label.chars().count() + 2);
     let (left, right) = (pad / 2, pad - pad / 2);
     let end = if operation.ret.is_some() { '┤' } else { '…' };
-    format!("├{} {label} {}{end}", "─".repeat(left), "─".repeat(right))
+    format!("├{} {label} {}{end}", line.repeat(left), line.repeat(right))
 }
 
 /// The number of columns of each step, such that each label fits its bar if the width allows.
@@ -139,6 +141,10 @@ mod tests {
         }
     }
 
+    fn draw(operations: &[ViolatingOperation]) -> String {
+        timeline(&Violation { operations: operations.to_vec(), failed_at: Some(1), ..Violation::default() }, 80)
+    }
+
     #[test]
     fn bars_overlap_as_operations_do() {
         let operations = [
@@ -148,9 +154,9 @@ mod tests {
         ];
         let expected =
             "  c1  ├─── write 1 ───┤\n  c2          ├── read → 2 ───┤ ✗\n  c3                  ├─ write 1 → ? ─…\n";
-        assert_eq!(timeline(&operations, Some(1), 80), expected);
+        assert_eq!(draw(&operations), expected);
         // An operation that is concurrent with another one of its process has a line of its own.
         let operations = operations.map(|operation| ViolatingOperation { process: "c".into(), ..operation });
-        assert!(timeline(&operations, Some(1), 80).contains("read → 2 ───┤ ✗\n"));
+        assert!(draw(&operations).contains("read → 2 ───┤ ✗\n"));
     }
 }

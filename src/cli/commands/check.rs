@@ -4,13 +4,14 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, clocks_within};
+use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, WitnessFile, clocks_within};
 use crate::units::ClockDifference;
 use causet_checkers::{Clocks, Shrink};
 use causet_gate::config::{KeyOption, Loaded};
 use causet_gate::rules;
 use causet_report::outcome::{Answer, InputError, Report};
 use clap::ValueEnum;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -48,6 +49,9 @@ pub(in crate::cli) struct Arguments {
     /// How long to look for a minimal counterexample: auto takes about a second
     #[arg(long, value_enum, default_value_t = ShrinkArgument::Auto, value_name = "HOW")]
     shrink: ShrinkArgument,
+    /// Write the linearization of one history to this file, with a JSON line for each operation
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["at_least", "clock_uncertainty"])]
+    pub(super) witness: Option<PathBuf>,
     /// Stop at the first key that violates the property, in the order of the keys
     #[arg(long)]
     fail_fast: bool,
@@ -92,13 +96,16 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
             Ok(request) => request,
             Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
         };
-        let request = CheckRequest { always_explains: command == "why", ..request };
+        let request = CheckRequest { always_explains: command == "why", witness: args.witness_file()?, ..request };
         // Standard input can't be read again when a violation is to be explained.
         let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
             true => request.judge(&pipeline::read(&inputs, &context), &context),
             false => request.judge_each(&inputs, &context, |part| known.keep(part.clone())),
         };
         command.clone_into(&mut report.command);
+        if let Some(witness) = &request.witness {
+            witness.finish(&mut report);
+        }
 
         // Ordinary traces have no operations to check, but other verbs have something to say about them.
         if report.answer() == Some(Answer::Empty)
@@ -115,6 +122,20 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
 pub(super) type Request = Result<(Inputs, CheckRequest, Context), Vec<InputError>>;
 
 impl Arguments {
+    fn witness_file(&self) -> Result<Option<Arc<WitnessFile>>, String> {
+        let Some(path) = &self.witness else { return Ok(None) };
+        if properties(self) != CheckOptions::default().properties || matches!(self.order, Some(OrderArgument::Causal)) {
+            return Err("--witness is only for the property `linearizable`, with the recorded times".to_owned());
+        }
+
+        let existing = path.canonicalize().ok();
+        if existing.is_some() && self.inputs.inputs.iter().any(|input| Path::new(input).canonicalize().ok() == existing)
+        {
+            return Err(format!("--witness would overwrite the input {}; choose another file", path.display()));
+        }
+        Ok(Some(Arc::new(WitnessFile::new(path.clone()))))
+    }
+
     pub(super) fn request(&self, context: &Context) -> Result<Request, String> {
         let mut inputs = self.inputs.inputs(pipeline::key_mode(self.key))?;
         // Of the configuration, only the extraction rules, the ignored files, and what fields mean are used.
@@ -150,9 +171,11 @@ impl Arguments {
                 _ => self.clock_uncertainty.clone().unwrap_or_default(),
             },
             rules: Arc::new(rules),
+            // A verdict per key gives no witness, so the search of all keys together goes on.
+            steps: self.witness.as_ref().map(|_| u64::MAX),
             ..CheckOptions::default()
         };
-        let follows_workload = self.property.is_empty() && self.at_least.is_none();
+        let follows_workload = self.property.is_empty() && self.at_least.is_none() && self.witness.is_none();
         let request = self.model.apply(CheckRequest { follows_workload, ..options.into() }, &self.reporting)?;
         if self.model.model_command.as_deref() == Some("-") && inputs.paths.iter().any(|path| path == "-") {
             return Err("standard input can't be both the history and the model".to_owned());

@@ -76,6 +76,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let partitions = args.partitions.map(|number| number as usize);
     let division = Division { partitions, split_bytes: args.split_size, sample_spans: 0, is_local: false };
     match &args.verb {
+        Verb::Check(args) if args.witness.is_some() => {
+            Err("--witness needs all keys on one machine; use `causet check`".to_owned())
+        }
         Verb::Check(args) => limits::report("check", &args.reporting, global, |context, _| {
             let (inputs, request, context) = match args.request(context)? {
                 Ok(request) => request,

@@ -54,6 +54,7 @@ impl CheckRequest {
                     ..Surroundings::default()
                 },
                 program: self.program.as_ref(),
+                witness: self.witness.as_deref(),
                 ..Source::default()
             };
             let recorded = match &data.traces[..] {
@@ -92,7 +93,13 @@ impl CheckRequest {
             report.append(part);
         });
         // If the limit was reached before the format of any input was recognized, no result has it as its cause.
-        if report.results.iter().all(|result| result.answer != Answer::Unknown) {
+        // A limit that only kept the keys of the last input from being checked together has cost no verdict.
+        let is_complete = report.results.last().is_some_and(|last| {
+            last.is_per_key()
+                && report.inputs.len() >= places.len()
+                && (context.reading().merges || report.inputs.last().is_some_and(|input| input.path == last.input))
+        });
+        if !is_complete && report.results.iter().all(|result| result.answer != Answer::Unknown) {
             report.cause = context.stopped().or(report.cause.take());
         }
         deny_untested(&mut report, context);
@@ -183,6 +190,7 @@ impl CheckRequest {
                 only_traces: None,
             },
             program: self.program.as_ref(),
+            witness: self.witness.as_deref(),
             model_options: &workload.options,
             start_is_known: workload.start_is_known || recorded.is_some(),
         };
@@ -294,7 +302,7 @@ impl CheckOptions {
         self.explain(session, (&checked, prepared.as_ref()), source, context, report);
     }
 
-    /// Says why the violations happened, and keeps what the page shows.
+    /// Says why the violations happened, and keeps the witness and what the page shows.
     fn explain(
         &self,
         session: Option<&ModelSession>,
@@ -311,9 +319,16 @@ impl CheckOptions {
 
         // The whole history would have every key and value that the application stored.
         let is_private = source.spans.is_some() && self.rules.iter().any(crate::extract::Rule::reads_statements);
-        if !is_private || context.privacy().shows_values() {
-            context.exhibit_check(checked, &source.surroundings, prepared, report);
+        if is_private && !context.privacy().shows_values() {
+            source.witness.inspect(|witness| witness.withhold());
+            return;
         }
+
+        let holds = report.results[checked.first_result..].iter().all(|result| result.answer == Answer::Holds);
+        let wanted = source.witness.zip(prepared).filter(|_| holds);
+        let order = wanted
+            .and_then(|(witness, prepared)| witness.find(checked.history, prepared, source, &checked.how.query.budget));
+        context.exhibit_check(checked, &source.surroundings, prepared, order, report);
     }
 
     fn query<'a>(

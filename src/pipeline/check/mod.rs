@@ -19,4 +19,5 @@ pub(super) mod spans;
 pub(super) mod suggest;
 pub(super) mod unread;
 pub(super) mod why;
+pub(super) mod witness;
 pub(super) mod workload;

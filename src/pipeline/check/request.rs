@@ -1,6 +1,7 @@
 //! What a check is asked, and about which input.
 
 use super::why::Surroundings;
+use super::witness::WitnessFile;
 use crate::config::FailOn;
 use crate::external::ModelProgram;
 use crate::extract::Rule;
@@ -62,6 +63,7 @@ pub struct CheckRequest {
     pub traces: Vec<String>,
     /// See [`CheckRequest::with_program`].
     pub(crate) program: Option<ModelProgram>,
+    pub(crate) witness: Option<Arc<WitnessFile>>,
 }
 
 #[derive(Default)]
@@ -89,6 +91,8 @@ pub(crate) struct Source<'a> {
     pub surroundings: Surroundings<'a>,
     /// The model, if it is in another process.
     pub program: Option<&'a ModelProgram>,
+    /// Takes the linearization, if one is asked for.
+    pub witness: Option<&'a WitnessFile>,
     /// Options of the model that the input implies. Unlike those of the user, they are not part of fingerprints.
     pub model_options: &'a [(String, Value)],
     /// Whether the model's initial state is the one that the input began with.

@@ -13,7 +13,7 @@ use causet_checkers::history::History;
 use causet_checkers::properties::{Standing, overall};
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Outcome, Prepared, Query, QueryError, models};
-use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured, ViolatingOperation};
 use std::time::Duration;
 
 /// The property whose result lists all levels.
@@ -123,17 +123,7 @@ fn result_of(
     let mut result = CheckResult::new(history, &outcome.verdict, &about);
     unless_silent(&mut result);
     for operation in result.counterexamples.iter_mut().flat_map(|example| &mut example.operations) {
-        let Some(position) = history.position(operation.index as usize) else { continue };
-        if let Some(spans) = source.spans {
-            let span = span_ref(spans, position as usize);
-            (operation.span_id, operation.place) = (Some(span.span_id), span.place);
-            continue;
-        }
-        let position = ReadPosition::from_bits(position);
-        if let Some((unit, number)) = position.get() {
-            let file = position.input().and_then(|at| source.files.get(at));
-            operation.place = Some(place(file.map_or(source.input, |file| file), unit, number));
-        }
+        source.locate(history, operation);
     }
     log::debug!(
         "checked {} for {} with the model `{}`: {}",
@@ -150,6 +140,23 @@ fn result_of(
         cause.detail = format!("{detail}; {}; {ADVICE}", renaming_advice(history, Some(outcome.model)));
     }
     result
+}
+
+impl Source<'_> {
+    /// Gives an operation its span, or its place in a file.
+    pub(super) fn locate(&self, history: &History, operation: &mut ViolatingOperation) {
+        let Some(position) = history.position(operation.index as usize) else { return };
+        if let Some(spans) = self.spans {
+            let span = span_ref(spans, position as usize);
+            (operation.span_id, operation.place) = (Some(span.span_id), span.place);
+            return;
+        }
+        let position = ReadPosition::from_bits(position);
+        if let Some((unit, number)) = position.get() {
+            let file = position.input().and_then(|at| self.files.get(at));
+            operation.place = Some(place(file.map_or(self.input, |file| file), unit, number));
+        }
+    }
 }
 
 /// If no model knows the operations, they may only have other names.

@@ -85,13 +85,16 @@ impl Context {
         checked: &Checked<'_>,
         surroundings: &Surroundings<'_>,
         prepared: Option<&Prepared<'_>>,
+        witness: Option<Vec<u32>>,
         report: &Report,
     ) {
         let results = &report.results[checked.first_result..];
         // An archive is not decompressed again for each history that holds.
         let is_cheap = surroundings.file.is_some_and(|(path, _)| path.is_file());
         let is_violated = results.iter().any(|result| result.answer == Answer::Violated);
-        if self.exhibit_history(checked.history, checked.carrier, results, prepared) && (is_cheap || is_violated) {
+        if self.exhibit_history(checked.history, checked.carrier, results, prepared, witness)
+            && (is_cheap || is_violated)
+        {
             // An explanation warns of what is unreadable.
             let notes = surroundings.sidenotes(self, &mut Vec::new());
             self.exhibit_faults(&results[0].input, &notes.faults, |_, operation| operation.times());
@@ -119,7 +122,13 @@ impl Context {
         for (_, history) in data().histories {
             let model = results.iter().find(|result| result.property == LINEARIZABLE).map(|result| &*result.model);
             let query = Query { model, ..Query::default() };
-            self.exhibit_history(&history, None, results, model.and_then(|_| prepare(&history, &query).ok()).as_ref());
+            self.exhibit_history(
+                &history,
+                None,
+                results,
+                model.and_then(|_| prepare(&history, &query).ok()).as_ref(),
+                None,
+            );
             self.exhibit_faults(&first.input, faults, |_, operation| operation.times());
         }
     }
@@ -132,6 +141,7 @@ impl Context {
         spans: Option<&SpanStore>,
         results: &[CheckResult],
         prepared: Option<&Prepared<'_>>,
+        witness: Option<Vec<u32>>,
     ) -> bool {
         let (Some(mut exhibits), Some(CheckResult { check, input, .. })) = (self.exhibits(), results.first()) else {
             return false;
@@ -150,15 +160,36 @@ impl Context {
         }
         let (mut shown, keys) = copy(history, spans, &marked, room, prepared.and_then(Prepared::groups).as_ref());
         if let Some((prepared, result)) = prepared.zip(results.iter().find(|one| one.property == LINEARIZABLE)) {
-            self.linearize(&mut shown, &keys, prepared, result);
+            let witness = witness.or_else(|| self.witness(prepared, result));
+            let groups = prepared.groups();
+            let mut orders: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
+            for index in witness.into_iter().flatten() {
+                let group = groups.as_ref().and_then(|groups| groups.get(&index).copied());
+                orders.entry(group.unwrap_or(&history.operation(index).key)).or_default().push(index);
+            }
+            self.linearize(&mut shown, &keys, orders, prepared, result);
         }
         exhibits.histories.push(ShownHistory { check: check.clone(), input: input.clone(), indices, ..shown });
         true
     }
 
+    /// The linearization that `--witness` would write, if it is found quickly.
+    fn witness(&self, prepared: &Prepared<'_>, result: &CheckResult) -> Option<Vec<u32>> {
+        let steps = Some(STEPS / result.partitions.max(1));
+        let budget = Budget { stop: self.stop().clone(), steps, bytes: Some(BYTES), ..Budget::default() };
+        (result.answer == Answer::Holds && !result.is_per_key()).then(|| prepared.linearization(&budget).ok())?
+    }
+
     /// Adds the order and the states of each key, the violated ones first, unless they disagree with the verdict: that may
-    /// allow for clocks, or for another initial state.
-    fn linearize(&self, shown: &mut ShownHistory, keys: &[&Value], prepared: &Prepared<'_>, result: &CheckResult) {
+    /// allow for clocks, or for another initial state. `orders` are those of the witness; other keys are searched.
+    fn linearize(
+        &self,
+        shown: &mut ShownHistory,
+        keys: &[&Value],
+        mut orders: BTreeMap<&Value, Vec<u32>>,
+        prepared: &Prepared<'_>,
+        result: &CheckResult,
+    ) {
         let violated: BTreeSet<&Value> =
             result.counterexamples.iter().map(|example| example.partition.as_deref().unwrap_or(&Value::Nil)).collect();
         if prepared.keys().eq([&Value::Nil]) && keys != [&Value::Nil] || result.answer == Answer::Unknown {
@@ -172,7 +203,10 @@ impl Context {
             let budget =
                 Budget { stop: self.stop().clone(), steps: Some(left), bytes: Some(BYTES), ..Budget::default() };
             let mut meter = budget.meter();
-            let replay = prepared.replay(key, &mut meter);
+            let replay = match orders.remove(key) {
+                Some(order) => prepared.replay_order(key, order, &mut meter),
+                None => prepared.replay(key, &mut meter),
+            };
             left = left.saturating_sub(meter.steps());
             if let Some(replay) = replay.filter(|replay| replay.stuck.is_some() == violated.contains(key)) {
                 (shown.keys[at].initial, shown.keys[at].stuck) = (Some(cut(replay.initial)), replay.stuck);

@@ -39,12 +39,18 @@ pub(super) fn monotonic(ops: Operations<'_>, in_real_time: bool) -> Checked {
     // The farthest sum that was returned so far, and by which operation: by process, or under `None` for all of them.
     let mut farthest: BTreeMap<Option<u32>, (i128, u32)> = BTreeMap::new();
     let observer = |read: &Operation| (!in_real_time).then_some(read.process);
+    // By process: its last sum, which precedes its next one even at equal times.
+    let mut latest: BTreeMap<u32, (i128, u32)> = BTreeMap::new();
     for (index, read, sum) in by_call {
         while let Some((earlier, op, sum)) = returned.next_if(|(_, op, _)| op.ret < read.call) {
             let known = farthest.entry(observer(op)).or_insert((sum * sign, earlier));
             *known = (*known).max((sum * sign, earlier));
         }
-        if let Some(&(before, earlier)) = farthest.get(&observer(read)).filter(|known| known.0 > sum * sign) {
+        let own =
+            latest.insert(read.process, (sum * sign, index)).filter(|own| ops.history.returned_before(own.1, index));
+        if let Some((before, earlier)) =
+            farthest.get(&observer(read)).copied().into_iter().chain(own).find(|known| known.0 > sum * sign)
+        {
             let (moved, amounts) = if sign > 0 { ("fell", "positive") } else { ("rose", "negative") };
             let text = format!("the counter {moved} from {} to {sum}, but all additions are {amounts}", before * sign);
             let order = format!("{} returned before {} was called", ops.name(earlier), ops.name(index));

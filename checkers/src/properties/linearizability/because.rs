@@ -7,13 +7,15 @@
 //! |---|---|
 //! | `core` | no valid order exists for the operations shown, whether or not the others took effect |
 //! | `excerpt` | the violation was not reduced to a few operations; some of them are shown |
+//! | `limit` | minimizing was cut short |
+//! | `context` | the other operations that are shown have no valid order, whenever `from` took effect |
 //! | `returned-before` | `from` returned before `to` was called |
 //! | `refused` | what prevented `from` in all states that were possible when it returned |
 //! | `removed-by` | `to` was the last operation to remove a value that is mentioned |
 //! | `removed-later` | `to` was the first operation to remove such a value, but was called after `from` had returned |
 //! | `never-removed` | no operation returned such a value |
 //! | `state-written-by` | `to` wrote one of these states; it is shown although the violation does not depend on it |
-//! | `also-written-by` | `to` wrote what `from`, another operation that is shown, saw; it had returned before the failure |
+//! | `also-written-by` | `to` wrote what `from`, another operation that is shown, saw; the argument needs it |
 //! | `written-by` | `to` was the last operation to write what `from` saw, or to insert a value that prevented `from` |
 //! | `written-later` | `to` was the first operation to write what `from` saw, but was called after `from` had returned |
 //! | `never-written` | no operation wrote what `from` saw |
@@ -73,10 +75,16 @@ impl Scene<'_> {
         let rival = self.rival();
         let context = source.iter().chain(&writers).chain(&fates).chain(&rival).filter_map(|step| step.to);
         operations.extend(context.chain([failed]));
-        let other_sources = if is_reduced { self.other_sources(&operations) } else { Vec::new() };
+        let mut other_sources = if is_reduced { self.other_sources(&operations) } else { Vec::new() };
         operations.extend(other_sources.iter().filter_map(|step| step.to));
         operations.order_by_number(|&index| (self.history.operation(index).call, index));
         operations.dedup();
+        let mut asides = self.asides(&operations, &other_sources);
+        for unneeded in
+            other_sources.extract_if(.., |step| step.to.is_some_and(|to| asides.contains(&to))).collect::<Vec<_>>()
+        {
+            operations.retain(|&index| Some(index) != unneeded.to);
+        }
         let mut because = Vec::new();
         if is_reduced || operations.len() > SHOWN {
             because.push(core(failed, &mut operations, self.all));
@@ -95,7 +103,23 @@ impl Scene<'_> {
         let context = if operations.len() == 1 { self.context(table) } else { None };
         operations.extend(context);
         operations.order_by_number(|&index| (self.history.operation(index).call, index));
+        asides.retain(|index| operations.contains(index));
+        let marks = asides.into_iter().chain(context).map(|from| {
+            let text = format!("{} of process {} is shown only for context", self.quote(from), self.process(from));
+            Because { kind: "context", from, to: None, text }
+        });
+        let after_core = because.len().min(1);
+        because.splice(after_core..after_core, marks);
         Argument { operations, because, has_context: context.is_some() }
+    }
+
+    /// The operations beside the core that the argument does not need. `sources` are the first to go.
+    fn asides(&self, shown: &[u32], sources: &[Because]) -> Vec<u32> {
+        let Some(core) = self.core.as_ref().filter(|core| core.len() <= SHOWN) else { return Vec::new() };
+        let mut added: Vec<u32> =
+            shown.iter().copied().filter(|it| *it != self.failed.index && !core.contains(it)).collect();
+        added.order_by_number(|&index| sources.iter().all(|step| step.to != Some(index)));
+        super::recheck::context(self.model, self.history, shown, &added)
     }
 
     pub(super) fn quote(&self, index: u32) -> String {
@@ -187,14 +211,13 @@ impl Scene<'_> {
         self.states.iter().filter_map(|&state| step(table.describe(state))).collect()
     }
 
-    /// Who wrote what the reads beside the failing operation saw, unless such a write is shown already. The argument needs
-    /// these writes: had one of them still been pending, the failing operation could have come before it and its read.
+    /// Who wrote what the reads beside the failing operation saw, unless such a write is shown already. The argument may
+    /// need these writes: at another time, one of them could have allowed a valid order.
     fn other_sources(&self, shown: &[u32]) -> Vec<Because> {
         let failed = self.failed.index;
         let accesses = |index: u32| self.model.footprint(self.history, index).ok().flatten().unwrap_or_default();
-        let is_concurrent = |&&index: &&u32| index != failed && !self.precedes(index, failed) && shown.len() < SHOWN;
         let mut steps: Vec<Because> = Vec::new();
-        for &from in shown.iter().filter(is_concurrent) {
+        for &from in shown.iter().filter(|&&index| index != failed && shown.len() < SHOWN) {
             let Some(Access::Read { place: Value::Nil, value }) = accesses(from).into_iter().next() else { continue };
             let text = format!("{} was written by process ", shorten(value.to_string()));
             let write = Access::Write { place: Value::Nil, value };
@@ -203,7 +226,7 @@ impl Scene<'_> {
             if shown.iter().chain(steps.iter().filter_map(|step| step.to.as_ref())).any(writes) {
                 continue;
             }
-            if let Some(to) = self.indices.iter().copied().rfind(writes).filter(|&to| self.precedes(to, failed)) {
+            if let Some(to) = self.indices.iter().copied().rfind(writes) {
                 steps.push(Because { kind: "also-written-by", from, to: Some(to), text: text + self.process(to) });
             }
         }

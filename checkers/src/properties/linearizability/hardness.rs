@@ -10,8 +10,10 @@ use std::collections::BinaryHeap;
 pub(super) const CROWD: usize = 12;
 
 /// Whether intervals express the order of some operations, that of each process included.
-pub(super) fn is_interval_order(history: &History, indices: &[u32]) -> bool {
-    history.has_plain_times() || Problem::order(history, indices, indices, |_| false, Ties::Exact).is_interval_order()
+pub(super) fn is_interval_order(history: &History, indices: &[u32], ties: Ties) -> bool {
+    ties != Ties::Exact
+        || history.has_plain_times()
+        || Problem::order(history, indices, indices, |_| false, Ties::Exact).is_interval_order()
 }
 
 /// The largest number of operations that returned and overlap at one time.

@@ -3,15 +3,20 @@
 //!
 //! M. Herlihy and J. Wing, "Linearizability: a correctness condition for concurrent objects" (1990).
 //! It is compositional: a history is linearizable if and only if the history of each object is, so keys are checked
-//! separately.
+//! separately. `together` handles the exception, which equal timestamps cause.
 
 mod because;
 mod etcd;
 mod fast;
 mod hardness;
+mod joint;
+mod lines;
+mod merge;
 mod obstacles;
+mod recheck;
 mod split;
 mod store;
+mod together;
 mod values;
 mod verify;
 
@@ -22,13 +27,19 @@ pub use crate::search::Engine;
 #[doc(hidden)]
 pub use crate::search::{AnyStream, Settled, Stream, Ticket};
 pub use because::refused;
+pub(crate) use joint::TIED_KEYS;
+#[doc(hidden)]
+pub use together::PER_KEY;
+pub(crate) use together::{decide_together, is_per_key, linearize};
+pub(crate) use verify::Validator;
 pub use verify::verify;
 
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
-use crate::budget::{Budget, CheckStage, Meter, Shrink};
+use crate::budget::{Budget, CheckStage, Meter, Shrink, Stop};
 use crate::history::{History, OPEN, Value};
 use crate::models::store::Store;
 use crate::models::{Etcd, Transitions, prefixes};
+use crate::order::Sort;
 use crate::search::problem::{self, Problem, Ties};
 use crate::search::{Answer, Failure, Rival, Stopped, minimise, race, ties};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
@@ -38,24 +49,28 @@ use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness
 #[deprecated = "use `causet_checkers::models::Transitions`"]
 pub type Table<'m> = Transitions<'m>;
 
-pub(super) static ENTRY: PropertyEntry = PropertyEntry {
+pub(crate) static ENTRY: PropertyEntry = PropertyEntry {
     id: "linearizable",
     summary: "every operation takes effect at one moment between its call and its return",
     documentation: "There is an order of all operations in which each output is what the model returns, and in \
         which an operation that returned before another one was called comes first. Pending operations may have taken \
         effect at any time after their call, or never. Intervals are closed: a call at the time of a return is \
-        concurrent with it; operations of one process are ordered even then. Each key is checked separately.",
+        concurrent with it; operations of one process are ordered even then. Each key is checked separately, and \
+        keys that such ties connect are also checked together.",
     time: TimeUse::Order,
     weaker: Some(&["sequential", "regular"]),
     decide: Decide::EachObject(decide),
 };
 
 /// Decides one object.
-pub(crate) fn decide(subject: &Subject<'_>, (key, indices): &Object, budget: &Budget) -> Verdict {
-    let &Subject { model, history, objects, shrink } = subject;
-    let word_steps = (AUTO_STEPS / objects.len() as u64).max(LEAST_STEPS);
-    let all = indices.len();
-    Partition { model, history, key, indices, all, shrink, word_steps }.decide(Engine::Auto, budget)
+pub(crate) fn decide(subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
+    let mut verdict = Partition::new(subject, object).decide_in_turns(budget);
+    if let Verdict::Violated(examples) = &mut verdict {
+        for found in examples.iter_mut().filter(|_| subject.shrink != Shrink::Off) {
+            recheck::confirm(subject.model, subject.history, &[&object.1], found, &budget.stop);
+        }
+    }
+    verdict
 }
 
 /// Decides one partition with a given engine: the operations at `indices` (in ascending order), all on the object
@@ -69,7 +84,9 @@ pub fn decide_with(
     budget: &Budget,
 ) -> Verdict {
     let (all, shrink, word_steps) = (indices.len(), Shrink::Off, AUTO_STEPS);
-    Partition { model, history, key, indices, all, shrink, word_steps }.decide(engine, budget)
+    let partition =
+        Partition { model, history, key, indices, all, shrink, word_steps, ties: Ties::Exact, needs_order: false };
+    if engine == Engine::Auto { partition.decide_in_turns(budget) } else { partition.decide(engine, budget) }
 }
 
 /// The maximum number of steps for minimizing in all partitions together, for a limit of about a second; a step of a
@@ -88,6 +105,10 @@ struct Partition<'a> {
     shrink: Shrink,
     /// The maximum number of steps for improving an explanation.
     word_steps: u64,
+    /// [`Ties::Lines`] for a proposal, whose violations prove nothing and are not explained.
+    ties: Ties,
+    /// Whether "holds" must come with a linearization.
+    needs_order: bool,
 }
 
 /// If an exact method found a violation among more operations than this, only the core is used to explain it. The
@@ -101,7 +122,38 @@ const AMONG_TRANSFERS: usize = 16;
 /// The memory in bytes for ordering the operations, for each operation.
 const BYTES: u64 = 64;
 
-impl Partition<'_> {
+impl<'a> Partition<'a> {
+    fn new(subject: &Subject<'a>, (key, indices): &'a Object) -> Self {
+        let &Subject { model, history, objects, shrink } = subject;
+        let word_steps = (AUTO_STEPS / objects.len() as u64).max(LEAST_STEPS);
+        Self {
+            model,
+            history,
+            key,
+            indices,
+            all: indices.len(),
+            shrink,
+            word_steps,
+            ties: Ties::Exact,
+            needs_order: false,
+        }
+    }
+
+    fn watch<'s>(&self, stop: &'s Stop) -> fast::Watch<'s> {
+        fast::Watch { stop, ties: self.ties, needs_order: self.needs_order }
+    }
+
+    /// "Holds" by an order that a method has found, unless the validator refutes it.
+    fn holds_by(&self, order: Vec<u32>, engine: &'static str, budget: &Budget) -> Verdict {
+        match Validator::new(self.history, self.model, &budget.stop).validate(&[self.indices], &order) {
+            // Only the general engine orders models with too many states to replay, and it has taken the model's steps itself.
+            Err(verify::OrderFlaw::Undecided(_)) if budget.stop.raised().is_none() => {}
+            Err(flaw) => return together::rejected(flaw),
+            Ok(()) => {}
+        }
+        Verdict::Holds(Witness { order, engine, ..Witness::default() })
+    }
+
     fn decide(&self, engine: Engine, budget: &Budget) -> Verdict {
         let mut meter = budget.meter();
         if let Err(kind) = meter.step(0).and_then(|()| meter.hold(BYTES * self.indices.len() as u64)) {
@@ -109,7 +161,8 @@ impl Partition<'_> {
         }
         // With uncertain clocks, the order of a process is not that of its intervals, which only the general engines know.
         if engine == Engine::Auto && self.model.as_any().is::<Etcd>() && !self.history.has_slack() {
-            return etcd::decide(self.history, self.indices, budget);
+            // Revisions say more than lines do.
+            return if self.ties == Ties::Lines { refuted() } else { etcd::decide(self.history, self.indices, budget) };
         }
         if let Some(store) = self.model.as_any().downcast_ref::<Store>().filter(|_| engine == Engine::Auto)
             && let Some(verdict) = self.decide_store(store, budget)
@@ -125,7 +178,9 @@ impl Partition<'_> {
             && let Some(parts) = split::parts(self.model.as_any(), self.history, self.indices)
         {
             let verdict = self.decide_parts(&parts, budget);
-            if !matches!(verdict, Verdict::Holds(_)) || hardness::is_interval_order(self.history, self.indices) {
+            if !matches!(verdict, Verdict::Holds(_))
+                || hardness::is_interval_order(self.history, self.indices, self.ties)
+            {
                 return verdict;
             }
         }
@@ -134,8 +189,13 @@ impl Partition<'_> {
             Err(_) if let Some(kind) = budget.stop.raised() => return Verdict::Unknown(self.interrupted(&meter, kind)),
             Err((index, refusal)) => return unsupported(self.history, index, &refusal.0),
         };
+        // A model that has searched by itself has ignored the lines, and is not asked for each step again.
+        let is_given = !table.findings().is_empty();
+        if is_given && self.ties == Ties::Lines {
+            return refuted();
+        }
         let mut meter = budget.meter();
-        let repairs = fast::Repairs::new(self.model.as_any(), self.history, self.indices);
+        let repairs = fast::Repairs::new(self.model.as_any(), self.history, self.indices, self.ties);
         let (mut repair, mut repaired) = (repairs.in_turns(budget), None);
         let mut rival = |steps| {
             let found = if engine == Engine::Auto { repair(steps) } else { None };
@@ -147,7 +207,11 @@ impl Partition<'_> {
             return verdict;
         }
         match decided {
-            Ok((Answer::Holds(order), engine)) => Verdict::Holds(Witness { order, engine, ..Witness::default() }),
+            Ok((Answer::Holds(order), engine)) if is_given => {
+                Verdict::Holds(Witness { order, engine, ..Witness::default() })
+            }
+            Ok((Answer::Holds(order), engine)) => self.holds_by(order, engine, budget),
+            Ok((Answer::Violated(_), _)) if self.ties == Ties::Lines => refuted(),
             Ok((Answer::Violated(failure), engine)) => {
                 let last = failure.item.map_or(problem::NEVER, |item| problem.items[item as usize].ret);
                 let before = problem.items.iter().filter(|item| item.call < last).map(|item| item.index);
@@ -176,7 +240,7 @@ impl Partition<'_> {
         engine: Engine,
         rival: Rival<'_>,
     ) -> (Problem, Result<(Answer, &'static str), Stopped>) {
-        let mut problem = Problem::new(self.history, part, &classes, table, Ties::Exact);
+        let mut problem = Problem::new(self.history, part, &classes, table, self.ties);
         let decided = if problem.is_interval_order() || engine != Engine::Auto {
             drop(classes);
             race::decide_beside(&problem, table, meter, engine, rival)
@@ -190,7 +254,8 @@ impl Partition<'_> {
     /// Uses an exact method, if one fits.
     fn decide_fast(&self, budget: &Budget) -> Option<Verdict> {
         let mut meter = budget.meter();
-        let found = fast::decide(self.model.as_any(), self.history, self.indices, &mut meter);
+        let found =
+            fast::decide(self.model.as_any(), self.history, self.indices, &self.watch(&budget.stop), &mut meter);
         let Some((found, engine)) = found else {
             let kind = budget.stop.raised()?;
             return Some(Verdict::Unknown(self.interrupted(&meter, kind)));
@@ -201,7 +266,8 @@ impl Partition<'_> {
     fn verdict(&self, found: fast::Found, engine: &'static str, budget: &Budget) -> Option<Verdict> {
         match found {
             fast::Found::Holds => Some(Verdict::Holds(Witness { engine, ..Witness::default() })),
-            fast::Found::Ordered(order) => Some(Verdict::Holds(Witness { order, engine, ..Witness::default() })),
+            fast::Found::Ordered(order) => Some(self.holds_by(order, engine, budget)),
+            _ if self.ties == Ties::Lines => Some(refuted()),
             fast::Found::Violated { core, because } => self.explain_found(core, because, engine, budget),
             fast::Found::Minimal { core, because } => {
                 let searched = self.explain_found(core.clone(), because.clone(), engine, budget)?;
@@ -261,7 +327,9 @@ impl Partition<'_> {
         }
         let found = self.as_found(core, because, engine);
         let is_bare = engine == fast::REPAIR && self.shrink != Shrink::Off;
-        violated(is_bare.then(|| self.with_context(&found, budget)).flatten().unwrap_or(found))
+        let found = is_bare.then(|| self.with_context(&found, budget)).flatten().unwrap_or(found);
+        let is_limited = self.shrink == Shrink::Auto && !found.claims_core();
+        violated(found.limited(is_limited))
     }
 
     /// Adds to a core which of its operations returned before which, and who wrote what they saw.
@@ -290,13 +358,13 @@ impl Partition<'_> {
         Counterexample { partition, operations, failed_at, because, engine, ..Default::default() }
     }
 
-    /// Checks independent parts. The first violated part decides, or else the first unknown one. The witnesses of parts
-    /// cannot simply be concatenated, so none is returned.
+    /// Checks independent parts. The first violated part decides, or else the first unknown one.
     fn decide_parts(&self, parts: &[Vec<u32>], budget: &Budget) -> Verdict {
         let mut unknown = None;
+        let mut orders = Vec::new();
         for indices in parts {
             match (Partition { indices, ..*self }).decide(Engine::Auto, budget) {
-                Verdict::Holds(_) => {}
+                Verdict::Holds(witness) => orders.extend(self.needs_order.then_some(witness.order)),
                 Verdict::Violated(mut found) => {
                     found.iter_mut().for_each(|found| found.engine = "by-value");
                     return Verdict::Violated(found);
@@ -305,9 +373,29 @@ impl Partition<'_> {
             }
         }
         match unknown {
-            None => Verdict::Holds(Witness { engine: "by-value", ..Witness::default() }),
+            None => {
+                let order = if self.needs_order { self.interleaved(&orders) } else { Vec::new() };
+                Verdict::Holds(Witness { order, engine: "by-value", ..Witness::default() })
+            }
             Some(cause) => Verdict::Unknown(cause),
         }
+    }
+
+    /// The orders of independent parts as one, by the earliest rank at which each operation can take effect.
+    fn interleaved(&self, orders: &[Vec<u32>]) -> Vec<u32> {
+        let mut items = Problem::order(self.history, self.indices, self.indices, |_| false, self.ties).items;
+        items.order_by_number(|item| item.index);
+
+        let mut moments = Vec::with_capacity(items.len());
+        for order in orders {
+            let mut moment = 0;
+            for &index in order {
+                moment = items[items.partition_point(|item| item.index < index)].call.max(moment);
+                moments.push((moment, index));
+            }
+        }
+        moments.order_by_number(|&(moment, _)| moment);
+        moments.into_iter().map(|(_, index)| index).collect()
     }
 
     /// The general engine's explanation of a violation among some operations, out of `all` that were called before the
@@ -377,6 +465,7 @@ impl Partition<'_> {
             core: minimal.as_ref().map(musts),
         };
         let because::Argument { operations, because, has_context } = scene.argue(table);
+        let is_limited = minimal.as_ref().is_some_and(|minimal| minimal.is_limited);
         Counterexample {
             partition: self.key.clone(),
             minimal: minimal.is_some_and(|minimal| minimal.minimal) && !has_context,
@@ -386,7 +475,13 @@ impl Partition<'_> {
             states: scene.states(table),
             engine,
         }
+        .limited(is_limited)
     }
+}
+
+/// The verdict of a proposal that fails.
+fn refuted() -> Verdict {
+    Verdict::Violated(vec![Counterexample::default()])
 }
 
 fn stopped(meter: &Meter<'_>, kind: CauseKind, key: &Value, passed: usize, problem: &Problem) -> Cause {

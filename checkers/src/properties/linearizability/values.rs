@@ -85,7 +85,9 @@ impl Partition<'_> {
     }
 
     fn is_violated(&self, part: &[u32], meter: &mut Meter<'_>) -> bool {
-        if let Some((found, _)) = fast::decide(self.model.as_any(), self.history, part, meter) {
+        if let Some((found, _)) =
+            fast::decide(self.model.as_any(), self.history, part, &self.watch(meter.stop()), meter)
+        {
             return matches!(found, Found::Violated { .. } | Found::Minimal { .. });
         }
         let Ok((classes, mut table)) = self.model.prepare(self.history, part, meter.stop()) else { return false };

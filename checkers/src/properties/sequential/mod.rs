@@ -12,6 +12,7 @@ mod nearly;
 mod search;
 
 use super::causal::Refuter;
+use super::linearizability::Validator;
 use super::precedence::Demand;
 use super::real_time::{attempt, by_real_time};
 use super::schedule::Schedule;
@@ -87,19 +88,9 @@ pub(crate) fn decide(subject: &Subject<'_>, budget: &Budget) -> Verdict {
 
 /// Whether an order has all operations that happened, and the model allows it. Reads and writes may not be all of its rule.
 fn is_valid(subject: &Subject<'_>, order: &[u32], budget: &Budget) -> bool {
-    let Subject { history, model, objects, .. } = *subject;
-    // By operation: its place in the order, from 1.
-    let mut places = vec![0; history.len()];
-    (1u32..).zip(order).for_each(|(place, &op)| places[op as usize] = place);
-    objects.iter().all(|(_, indices)| {
-        let is_needed = |&op: &u32| places[op as usize] > 0 || history.operation(op).status == Status::Ok;
-        let mut ops: Vec<u32> = indices.iter().copied().filter(is_needed).collect();
-        ops.order_by_number(|&op| places[op as usize]);
-        ops.first().is_none_or(|&op| places[op as usize] > 0)
-            && model.prepare(history, &ops, &budget.stop).is_ok_and(|(classes, mut table)| {
-                classes.into_iter().try_fold(0, |state, class| table.step_once(state, class)).is_some()
-            })
-    })
+    let objects: Vec<&[u32]> = subject.objects.iter().map(|(_, indices)| &indices[..]).collect();
+    let validator = Validator { in_real_time: false, ..Validator::new(subject.history, subject.model, &budget.stop) };
+    validator.validate(&objects, order).is_ok()
 }
 
 /// An order in which the writes that timed out, and whose values nobody read, did not happen. Each of them would be a
@@ -175,6 +166,7 @@ fn smallest(subject: &Subject<'_>, problem: &Problem<'_>, budget: &Budget) -> Co
         engine: ENGINE,
         ..Counterexample::default()
     }
+    .limited(subject.is_limited(minimal))
 }
 
 fn refused(detail: String) -> Cause {

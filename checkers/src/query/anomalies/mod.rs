@@ -26,6 +26,7 @@ use crate::explain::{AnomalyName, brief, concluding_step, shorten, words};
 use crate::history::{History, Status, Value};
 use crate::models::{AnyModel, Options};
 use crate::order::Sort;
+use crate::properties::linearizability::TIED_KEYS;
 use crate::properties::{PropertyEntry, TimeUse};
 use crate::verdict::{Because, Counterexample, Outcome, Verdict};
 use std::cell::Cell;
@@ -63,7 +64,10 @@ impl Prepared<'_> {
     /// The outcome with the anomaly of each counterexample.
     pub(super) fn with_anomalies(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
         if let Verdict::Violated(examples) = &mut outcome.verdict {
-            for example in examples.iter_mut().filter(|example| !is_named(self.history, example)) {
+            // The definitions are about one key, and each of several tied keys is valid alone.
+            for example in
+                examples.iter_mut().filter(|example| !is_named(self.history, example) && example.engine != TIED_KEYS)
+            {
                 self.name_anomaly(property, example);
             }
         }
@@ -107,6 +111,7 @@ impl Prepared<'_> {
         if let Some(legal) = legal.filter(|_| Some(operation) == failed) {
             text += &format!("; it could have returned {legal}");
         }
+        example.because.retain(|step| step.kind != "context" || (step.from != operation && Some(step.from) != other));
         example.because.push(Because { kind: "anomaly", from: operation, to: other, text });
     }
 }

@@ -156,7 +156,7 @@ fn counterexample(out: &mut String, title: &str, example: &Violation, most: usiz
     if !faults.is_empty() {
         put!(out, "<ul class=\"faults\">{faults}</ul>");
     }
-    let sources: Vec<String> = sources(&example.operations, MAX_OPERATIONS).iter().map(|line| name(line)).collect();
+    let sources: Vec<String> = sources(example, MAX_OPERATIONS).iter().map(|line| name(line)).collect();
     if !sources.is_empty() {
         put!(out, "<p class=\"examples\">{}</p>", sources.join("<br>"));
     }

@@ -75,7 +75,8 @@ pub(crate) struct Picture {
 /// The style sheet, for light and dark mode.
 pub(crate) const STYLE: &str = "\
 .t{font:13px system-ui,sans-serif;fill:#222}.h{font-weight:600}.b{fill:#d6e4f5;stroke:#4a7ab5;stroke-width:2}\
-.o{fill:#f3ead2;stroke:#a8842c;stroke-width:2;stroke-dasharray:4 3}.x{fill:#f9d5d2;stroke:#c0392b;stroke-width:4}\
+.o{fill:#f3ead2;stroke:#a8842c;stroke-width:2;stroke-dasharray:4 3}.b.c{fill-opacity:.3;stroke-dasharray:1 3}\
+.x{fill:#f9d5d2;stroke:#c0392b;stroke-width:4}\
 .l{stroke:#8884}.p{font-size:12px;fill:#666}.f{fill:#8a63d21c}.e{fill:#8a63d2}.n{font-size:12px;fill:#6b46b8}\
 @media(prefers-color-scheme:dark){.t{fill:#ddd}.p{fill:#9a9a9a}.b{fill:#23364d;stroke:#6b9bd6}.o{fill:#40371f;stroke:#c9a44a}\
 .x{fill:#5a2320;stroke:#ef6b5e}.n{fill:#bda2f0}}";
@@ -164,7 +165,7 @@ pub(crate) fn draw(title: &str, example: &Violation) -> Picture {
         let failed = |op: &&&ViolatingOperation| Some(op.index) == example.failed_at;
         for operation in operations.iter().filter(|op| !failed(op)).chain(operations.iter().filter(failed)) {
             let place = axis.share(axis.span(operation));
-            bar(&mut body, operation, Some(operation.index) == example.failed_at, place, middle - BAR / 2);
+            bar(&mut body, operation, example, place, middle - BAR / 2);
         }
         top += LANE;
     }
@@ -221,9 +222,11 @@ fn rows<'a>(operations: &[&'a ViolatingOperation]) -> Vec<(&'a str, Vec<&'a Viol
 }
 
 /// Draws an operation in a nested `svg`, which clips long labels; the label of the failed operation is not clipped.
-fn bar(body: &mut String, operation: &ViolatingOperation, failed: bool, (x, width): (f64, f64), top: usize) {
+fn bar(body: &mut String, operation: &ViolatingOperation, example: &Violation, (x, width): (f64, f64), top: usize) {
+    let failed = Some(operation.index) == example.failed_at;
     let (class, overflow, mark) = match (failed, operation.ret) {
         (true, _) => ("x", "visible", " ✗"),
+        _ if example.is_context(operation) => ("b c", "hidden", " (context)"),
         (false, None) => ("o", "hidden", ""),
         (false, Some(_)) => ("b", "hidden", ""),
     };

@@ -354,9 +354,9 @@ fn explain_one(out: &mut String, report: &Report, example: &Violation, whole: bo
         put!(out, "    {ODD}⚡{ODD:#} {line}");
     }
     if example.operations.len() <= MAX_OPERATIONS {
-        out.push_str(&timeline(&example.operations, example.failed_at, look.width));
+        out.push_str(&timeline(example, look.width));
     }
-    for source in sources(&example.operations, if look.verbosity > 0 { usize::MAX } else { MAX_OPERATIONS }) {
+    for source in sources(example, if look.verbosity > 0 { usize::MAX } else { MAX_OPERATIONS }) {
         put!(out, "    {DIM}{source}{DIM:#}");
     }
 }

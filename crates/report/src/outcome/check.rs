@@ -8,6 +8,7 @@ use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
 use causet_checkers::explain::{description, etcd_words};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::order::Sort;
+use causet_checkers::properties::linearizability::PER_KEY;
 use causet_checkers::verdict::{self, Verdict};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
@@ -54,7 +55,8 @@ pub struct CheckResult {
     #[serde(serialize_with = "with_conclusions")]
     #[schemars(with = "Vec<Concluded<'static>>")]
     pub counterexamples: Vec<Violation>,
-    /// How far the property holds, if it is a matter of degree.
+    /// How far the property holds, if it is a matter of degree. `per-key` counts keys that are linearizable one by one, and
+    /// undecided together.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measures: Vec<Measured>,
     /// Of the property `strongest`: every level, stronger ones first.
@@ -97,6 +99,12 @@ pub struct LevelAnswer {
 }
 
 impl CheckResult {
+    /// Whether the property holds for each key, while keys that equal timestamps connect are undecided together.
+    #[doc(hidden)]
+    pub fn is_per_key(&self) -> bool {
+        self.measures.iter().any(|measure| measure.name == PER_KEY)
+    }
+
     /// The fingerprints of the violations: one for each counterexample.
     pub fn fingerprints(&self) -> impl Iterator<Item = &str> {
         let own = self.counterexamples.is_empty().then_some(self.fingerprint.as_str());
@@ -143,14 +151,60 @@ pub struct Conclusion {
 struct Concluded<'a> {
     /// What went wrong.
     conclusion: Conclusion,
-    #[serde(flatten)]
-    violation: &'a Violation,
+    /// The key; null if the history has only one object.
+    partition: &'a Option<OperationValue>,
+    /// Whether the violation disappears if any of the operations is removed, apart from those that wrote the values in
+    /// question.
+    minimal: &'a bool,
+    /// Index of the operation for which no valid order exists.
+    failed_at: &'a Option<u64>,
+    /// The possible states of the object just before that operation.
+    states: &'a [String],
+    /// The operations of the counterexample.
+    operations: Vec<MarkedOperation<'a>>,
+    /// The argument, step by step.
+    because: &'a [Reason],
+    /// Identifies the violation across runs. It depends on the property, the model, the input, the key and the function
+    /// of the failed operation.
+    fingerprint: &'a str,
+    /// Faults that were active during the counterexample, if they are known.
+    faults: &'a [FaultDuring],
 }
 
-/// Writes each violation with its conclusion, for which the released struct has no field. Reading ignores it.
+/// One operation of a counterexample.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "ViolatingOperation")]
+struct MarkedOperation<'a> {
+    #[serde(flatten)]
+    operation: &'a ViolatingOperation,
+    /// Present if the operation is shown although the violation does not depend on it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    context: bool,
+}
+
+impl<'a> Concluded<'a> {
+    fn new(violation: &'a Violation) -> Self {
+        let Violation { partition, minimal, failed_at, states, operations, because, fingerprint, faults } = violation;
+        let marked =
+            operations.iter().map(|operation| MarkedOperation { operation, context: violation.is_context(operation) });
+        let conclusion = violation.conclusion();
+        Self {
+            conclusion,
+            partition,
+            minimal,
+            failed_at,
+            states,
+            operations: marked.collect(),
+            because,
+            fingerprint,
+            faults,
+        }
+    }
+}
+
+/// Writes each violation with its conclusion and context marks, for which the released structs have no fields. Reading ignores them.
 fn with_conclusions<S: Serializer>(violations: &[Violation], serializer: S) -> Result<S::Ok, S::Error> {
-    serializer
-        .collect_seq(violations.iter().map(|violation| Concluded { conclusion: violation.conclusion(), violation }))
+    serializer.collect_seq(violations.iter().map(Concluded::new))
 }
 
 /// One operation of a counterexample.
@@ -188,6 +242,32 @@ pub struct ViolatingOperation {
 }
 
 impl ViolatingOperation {
+    /// The operation at an index of a history, without its place.
+    #[doc(hidden)]
+    pub fn of(history: &History, at: usize) -> Self {
+        let op = history.operation(at as u32);
+        let closed = |time: i64| (time != OPEN).then_some(time);
+        let times = history.time_ns(at);
+        Self {
+            index: at as u64,
+            process: history.process(at).to_owned(),
+            function: history.function(at).to_owned(),
+            key: (!op.key.is_nil()).then(|| op.key.clone().into()),
+            input: op.input.clone().into(),
+            output: if op.status == Status::Ok { op.output.clone().into() } else { OperationValue::default() },
+            call: op.call,
+            ret: closed(op.ret),
+            call_ns: times.map(|(call, _)| call),
+            return_ns: times.and_then(|(_, ret)| closed(ret)),
+            status: match op.status {
+                Status::Ok => OperationStatus::Ok,
+                Status::Info => OperationStatus::Info,
+                Status::Fail => OperationStatus::Fail,
+            },
+            ..Self::default()
+        }
+    }
+
     /// The operation as text, if its model has better words than its function and values.
     #[doc(hidden)]
     pub fn own_words(&self) -> Option<String> {
@@ -324,7 +404,7 @@ fn counterexample(history: &History, example: &verdict::Counterexample, about: &
         fingerprint: about.fingerprint(partition.as_deref(), function),
         faults: Vec::new(),
         partition,
-        operations: example.operations.iter().map(|&at| operation(history, at as usize)).collect(),
+        operations: example.operations.iter().map(|&at| ViolatingOperation::of(history, at as usize)).collect(),
         minimal: example.minimal,
         failed_at: example.failed_at.map(u64::from),
         states: example.states.clone(),
@@ -332,31 +412,13 @@ fn counterexample(history: &History, example: &verdict::Counterexample, about: &
     }
 }
 
-fn operation(history: &History, at: usize) -> ViolatingOperation {
-    let op = history.operation(at as u32);
-    let closed = |time: i64| (time != OPEN).then_some(time);
-    let times = history.time_ns(at);
-    ViolatingOperation {
-        index: at as u64,
-        process: history.process(at).to_owned(),
-        function: history.function(at).to_owned(),
-        key: (!op.key.is_nil()).then(|| op.key.clone().into()),
-        input: op.input.clone().into(),
-        output: if op.status == Status::Ok { op.output.clone().into() } else { OperationValue::default() },
-        call: op.call,
-        ret: closed(op.ret),
-        call_ns: times.map(|(call, _)| call),
-        return_ns: times.and_then(|(_, ret)| closed(ret)),
-        status: match op.status {
-            Status::Ok => OperationStatus::Ok,
-            Status::Info => OperationStatus::Info,
-            Status::Fail => OperationStatus::Fail,
-        },
-        ..ViolatingOperation::default()
-    }
-}
-
 impl Violation {
+    /// Whether one of its operations is shown although the violation does not depend on it.
+    #[doc(hidden)]
+    pub fn is_context(&self, operation: &ViolatingOperation) -> bool {
+        self.because.iter().any(|step| step.kind == "context" && step.from == operation.index)
+    }
+
     /// Notes the faults that overlap the counterexample. `times` gives the call and the return of an operation by the
     /// clock of the faults; if it knows none, nothing is noted, because a fault at a wrong place would mislead.
     pub fn note_faults(

@@ -21,12 +21,15 @@ impl Violation {
         Conclusion { anomaly: step.anomaly.id().to_owned(), text: step.line(key, &from, &to) }
     }
 
-    /// The steps to show below the conclusion, each with the number of cases that it is nested in.
+    /// The steps to show below the conclusion, each with the number of cases that it is nested in. Context is marked at its operation.
     #[doc(hidden)]
     pub fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {
         let headline = self.concluding_step().filter(|step| step.is_headline).map(|step| step.position);
         let steps = self.because.iter().zip(case_depths(self.because.iter().map(|step| &*step.kind)));
-        steps.enumerate().filter(move |(position, _)| Some(*position) != headline).map(|(_, step)| step)
+        steps
+            .enumerate()
+            .filter(move |(position, (step, _))| Some(*position) != headline && step.kind != "context")
+            .map(|(_, step)| step)
     }
 
     /// Whether the argument is about transactions.

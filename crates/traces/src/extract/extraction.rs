@@ -65,6 +65,8 @@ pub struct Stream {
 #[doc(hidden)]
 pub struct Extraction {
     pub(super) drafts: Vec<Draft>,
+    /// The processes that are named after a service or its instance, which may serve requests concurrently.
+    pub(super) inferred: BTreeSet<String>,
     /// As in [`Extracted`].
     pub refused: Vec<(usize, String)>,
     pub blind: Vec<String>,
@@ -84,6 +86,12 @@ pub struct Extraction {
 
 impl Extraction {
     pub(super) fn add(&mut self, reader: &Reader<'_>, span: StoredSpan<'_>, operation: SpanOperation) {
+        if operation.process == reader.processes.name(span)
+            && super::find(span, reader.process).is_none()
+            && !self.inferred.contains(&operation.process)
+        {
+            self.inferred.insert(operation.process.clone());
+        }
         match reader.interval(span) {
             Ok((call, ret)) if ret.is_some_and(|ret| ret < call) => {
                 let SpanOperation { function, process, .. } = operation;
@@ -161,7 +169,7 @@ impl Extraction {
             // `add` has checked the interval.
             let _ = builder.operation(Complete { process, function, key, input, call: *call, ret: *ret, completion });
         }
-        builder.finish()
+        builder.finish().with_inferred_processes(|name| self.inferred.contains(name))
     }
 
     /// The spans that did not become operations as they are, each once, with the reason.

@@ -15,6 +15,8 @@ use crate::pipeline::{CheckRequest, Context, Inputs};
 use causet_checkers::history::Value;
 use causet_checkers::models;
 use causet_checkers::order::Sort;
+use causet_checkers::properties::linearizability::PER_KEY;
+use causet_checkers::verdict::Measure;
 use causet_report::outcome::{Answer, CheckResult, Reason, Remark, Report, Unknown, fingerprint};
 use partition::{Checked, Plan};
 use plan::Planned;
@@ -56,7 +58,7 @@ pub(crate) fn check(
     let (mut report, planned) = plan::plan(request, survey, partitions, context)?;
     context.begin("checking on the cluster");
     let (mut results, mut attempts) = (Vec::new(), Vec::new());
-    for (Planned { plan, sent }, parts) in planned.iter().zip(run(engine, &planned)?) {
+    for (Planned { plan, sent, has_ties }, parts) in planned.iter().zip(run(engine, &planned)?) {
         report.errors.extend(parts.iter().find_map(|part| part.errors.first().cloned()));
         if parts.iter().any(|part| !part.errors.is_empty()) {
             continue;
@@ -66,17 +68,21 @@ pub(crate) fn check(
         let start =
             models::find(&plan.model).and_then(|model| model.options.iter().find(|option| option.guess.is_some()));
         let may_start_otherwise = parts.iter().any(|part| part.may_start_otherwise);
-        for (result, guesses) in merged(parts) {
+        for (mut result, guesses) in merged(parts) {
+            if *has_ties && result.answer == Answer::Holds && result.property == "linearizable" {
+                let keys = Measure { name: PER_KEY, value: result.partitions as i64, unit: "keys" };
+                result.measures = vec![(&keys).into()];
+            }
             if may_start_otherwise && result.answer == Answer::Violated {
                 let plan =
                     Plan { properties: vec![result.property.clone()], has_separate_starts: true, ..plan.clone() };
-                attempts.push((results.len(), Planned { plan, sent: sent.clone() }));
+                attempts.push((results.len(), Planned { plan, sent: sent.clone(), has_ties: *has_ties }));
             }
             for guess in
                 start.iter().flat_map(|option| guesses.iter().map(move |value| (option.name.to_owned(), value.clone())))
             {
                 let plan = Plan { properties: vec![result.property.clone()], guess: Some(guess), ..plan.clone() };
-                attempts.push((results.len(), Planned { plan, sent: sent.clone() }));
+                attempts.push((results.len(), Planned { plan, sent: sent.clone(), has_ties: *has_ties }));
             }
             results.push((result, Vec::new()));
         }

@@ -38,6 +38,8 @@ pub(super) struct Planned {
     pub plan: Plan,
     /// By partition: the number of rows.
     pub sent: Vec<u64>,
+    /// Whether equal timestamps may connect keys of different partitions.
+    pub has_ties: bool,
 }
 
 /// Refuses the options that need all keys together.
@@ -137,7 +139,9 @@ pub(super) fn plan(
             // Before the check, which such a key may end.
             hot.iter().for_each(|text| context.warn(&format!("{}: {text}", account.path)));
             report.remark(&account.path, RemarkKind::Warning, hot);
-            planned.push(Planned { plan, sent });
+            let is_divided = sent.iter().filter(|rows| **rows > 0).count() > 1;
+            let has_ties = is_divided && pieces.iter().any(|piece| piece.outline.has_ties);
+            planned.push(Planned { plan, sent, has_ties });
         }
         report.remark(&account.path, RemarkKind::Warning, clients.warning(specimens));
     }

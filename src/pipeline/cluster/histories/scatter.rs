@@ -44,6 +44,8 @@ pub(super) struct Outline {
     pub input: String,
     pub is_of_run: bool,
     pub runs_backwards: bool,
+    /// Whether equal timestamps may connect its keys.
+    pub has_ties: bool,
     pub initial: Option<SentValue>,
     /// Without the failed ones.
     pub operations: u64,
@@ -96,6 +98,7 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
         input: String::new(),
         is_of_run: false,
         runs_backwards: !split.is_range() && runs_backwards(history),
+        has_ties: history.has_ties_between_keys(),
         initial: history.initial().map(SentValue::from),
         operations: 0,
         pending: 0,

@@ -12,14 +12,11 @@
 //! Time O(n log n), to sort the zones.
 
 use super::register::{Cluster, EMPTY, overlapping};
-use super::replay::replayed;
 use super::versions::{INITIAL, Use, Versions};
-use super::{Found, blocks, impossible, violated};
-use crate::budget::Stop;
+use super::{Found, blocks, impossible, ordered, violated};
 use crate::history::History;
 use crate::order::PackedLists;
 use crate::search::problem::{NEVER, Problem};
-use std::any::Any;
 
 /// The core of a violation includes the swaps and writes that its operations follow from, up to this many.
 const MAX_CORE: usize = 256;
@@ -35,17 +32,11 @@ struct Chains<'a> {
 
 /// Decides a problem whose classes are positions in `versions`. `None` if a read could have seen several writes, or if only
 /// refusals or the processes may prevent an order.
-pub(super) fn decide(
-    model: &dyn Any,
-    history: &History,
-    problem: &Problem,
-    versions: &Versions,
-    stop: &Stop,
-) -> Option<Found> {
+pub(super) fn decide(history: &History, problem: &Problem, versions: &Versions) -> Option<Found> {
     let chains = Chains::new(problem, versions)?;
     let items = match chains.blocks() {
         Ok(_) if versions.uses.iter().any(|used| matches!(used, Use::Refused(_))) => return None,
-        Ok(lists) => return replayed(model, history, problem, &blocks::order(problem, &lists)?, stop),
+        Ok(lists) => return Some(ordered(problem, blocks::order(problem, &lists)?)),
         Err(items) => items,
     };
     let index = |item: u32| problem.items[item as usize].index;

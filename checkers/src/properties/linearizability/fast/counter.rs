@@ -24,8 +24,7 @@
 
 use super::deadlines::{self, Job};
 use super::moments::{Moment, place, place_all, verdict};
-use super::replay::replayed;
-use super::{Found, Watch, argued, exhausted, holds_if_intervals, kinds, known};
+use super::{Found, Watch, argued, by_stages, exhausted, holds_if_intervals, holds_in_order, kinds, known, ordered};
 use crate::explain::words;
 use crate::history::{History, Value};
 use crate::models::{Counter, returned_sum};
@@ -49,7 +48,6 @@ enum What {
 }
 
 struct Counted<'h> {
-    model: &'h Counter,
     history: &'h History,
     problem: Problem,
     /// For each class: what it shows, and by how much it changes the sum.
@@ -99,7 +97,7 @@ pub(super) fn decide(model: &Counter, history: &History, indices: &[u32], watch:
     }
     let classes: Vec<u32> = (0..indices.len() as u32).collect();
     let problem = Problem::order(history, indices, &classes, |class| whats[class as usize].1 == 0, watch.ties);
-    let counted = Counted { model, history, problem, whats };
+    let counted = Counted { history, problem, whats };
     if equal { by_counting(&counted, first, watch) } else { by_sums(&counted, first.signum(), watch) }
 }
 
@@ -194,12 +192,12 @@ fn by_counting(counted: &Counted<'_>, amount: i128, watch: &Watch<'_>) -> Option
             return argued(problem, &core, "refused", text);
         }
     }
-    holds_if_intervals(problem).or_else(|| by_deadlines(counted, amount, watch))
+    holds_if_intervals(problem).filter(|_| !watch.needs_order).or_else(|| by_deadlines(counted, amount))
 }
 
 /// Decides with the order of each process, after counting has found that all sums are possible.
-fn by_deadlines(counted: &Counted<'_>, amount: i128, watch: &Watch<'_>) -> Option<Found> {
-    let Counted { model, history, problem, .. } = counted;
+fn by_deadlines(counted: &Counted<'_>, amount: i128) -> Option<Found> {
+    let Counted { history, problem, .. } = counted;
     let job = |item: u32| match counted.what(item).0 {
         What::Idle => Job { count: None, is_change: false },
         What::Change => Job { count: None, is_change: true },
@@ -210,7 +208,7 @@ fn by_deadlines(counted: &Counted<'_>, amount: i128, watch: &Watch<'_>) -> Optio
 
     let index = |&item: &u32| problem.items[item as usize].index;
     match deadlines::order(problem, &jobs) {
-        Ok(order) => replayed(*model, history, problem, &order, watch.stop),
+        Ok(order) => Some(ordered(problem, order)),
         Err(failed) => Some(exhausted(history, index(&failed), problem.returns.iter().map(index).collect())),
     }
 }
@@ -264,7 +262,17 @@ fn by_sums(counted: &Counted<'_>, sign: i128, watch: &Watch<'_>) -> Option<Found
         };
         (sum, before) = (after, Some(item));
     }
-    holds_if_intervals(problem)
+
+    // An addition of 0 has no sum that would say where it belongs.
+    if (0..problem.items.len() as u32).any(|item| counted.what(item).0 == What::Idle) {
+        return holds_if_intervals(problem);
+    }
+    let stage = |item: u32| match counted.what(item).0 {
+        What::ChangeTo(sum) => Some(2 * sum * sign),
+        What::Read(sum) => Some(2 * sum * sign + 1),
+        What::Change | What::Idle => None,
+    };
+    holds_in_order(problem, watch, || by_stages(problem, stage))
 }
 
 /// An operation that needs a sum which the answered changes never make.

@@ -3,8 +3,9 @@
 //! A `generate` is valid if and only if its id was not returned before, in any order. So a valid order exists if and
 //! only if no two known ids are equal; the intervals do not matter.
 
-use super::{Found, Watch, kinds, known, violated};
+use super::{Found, Watch, kinds, known, ordered, violated};
 use crate::history::{History, Numbers};
+use crate::search::problem::Problem;
 
 pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
     kinds(history, indices, &[&["generate"]])?;
@@ -22,5 +23,9 @@ pub(super) fn decide(history: &History, indices: &[u32], watch: &Watch<'_>) -> O
             None => first.push(index),
         }
     }
-    Some(Found::Holds)
+    if !watch.needs_order {
+        return Some(Found::Holds);
+    }
+    let problem = Problem::order(history, &first, &first, |_| false, watch.ties);
+    Some(ordered(&problem, 0..first.len() as u32))
 }

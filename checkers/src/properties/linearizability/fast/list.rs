@@ -4,7 +4,7 @@
 //! them, and the remaining appends follow all reads. The history is linearizable if and only if no operation returned before
 //! one that is earlier in this order was called. Operations at the same place commute. Linear in the size of the history.
 
-use super::{Found, Watch, argued, holds_if_intervals, kinds};
+use super::{Found, Watch, argued, by_stages, holds_in_order, kinds};
 use crate::explain::{brief, words};
 use crate::history::{History, Value};
 use crate::intern::HASHER;
@@ -67,7 +67,10 @@ pub(super) fn decide(model: &List, history: &History, indices: &[u32], watch: &W
         longest = if list.len() > longest.len() { list } else { longest };
         places[read as usize] = 2 * list.len();
     }
+    let stage =
+        |item: u32| Some(places[item as usize]).filter(|&at| at != usize::MAX || problem.items[item as usize].must);
     against_real_time(history, &problem, &places, &shown_by)
+        .or_else(|| holds_in_order(&problem, watch, || by_stages(&problem, stage)))
 }
 
 /// Finds an operation that returned before one with an earlier place was called.
@@ -98,5 +101,5 @@ fn against_real_time(history: &History, problem: &Problem, places: &[usize], sho
         };
         return argued(problem, &core, "refused", text);
     }
-    holds_if_intervals(problem)
+    None
 }

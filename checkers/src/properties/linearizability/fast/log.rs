@@ -19,9 +19,10 @@
 //! Time O(n log n), plus the total length of the outputs of reads.
 
 use super::moments::{Late, Moment, place, place_all, verdict};
-use super::{Found, Watch, argued, holds_if_intervals, kinds, known};
+use super::{Found, Watch, argued, holds_in_order, kinds, known};
 use crate::explain::words;
 use crate::history::{History, Numbers, Value};
+use crate::order::Sort;
 use crate::search::problem::{Item, NEVER, Problem};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -75,7 +76,7 @@ pub(super) fn decide(first: i64, history: &History, indices: &[u32], watch: &Wat
             return found;
         }
     }
-    log.judge(&numbers, &appends)
+    log.judge(&numbers, &appends, watch)
 }
 
 impl<'h> Log<'h> {
@@ -131,7 +132,7 @@ impl<'h> Log<'h> {
         Ok(())
     }
 
-    fn judge(mut self, numbers: &Numbers<&'h Value>, appends: &[u32]) -> Option<Found> {
+    fn judge(mut self, numbers: &Numbers<&'h Value>, appends: &[u32], watch: &Watch<'_>) -> Option<Found> {
         let length = self.said.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
         // The appends in order, with `None` for a gap, and the place of each.
         let mut order = vec![None; length];
@@ -174,7 +175,7 @@ impl<'h> Log<'h> {
         };
         match self.place(&order, &others) {
             Ok(()) if self.empty.iter().any(|&(from, _)| (length..length + others.len()).contains(&from)) => None,
-            Ok(()) => holds_if_intervals(&self.problem),
+            Ok(()) => holds_in_order(&self.problem, watch, || self.linearization(&order, &others)),
             Err(Late { item, .. }) if has_gaps => {
                 let text = format!("{} fits at no offset that the other appends leave free", self.quote(item));
                 let all = (0..self.problem.items.len() as u32).filter(|&other| self.item(other).must);
@@ -236,6 +237,31 @@ impl<'h> Log<'h> {
              to there, even if all that timed out took effect"
         );
         argued(&self.problem, &core, "refused", text)
+    }
+
+    /// The items by their earliest moments, after they have been placed.
+    fn linearization(&self, order: &[Option<u32>], others: &[u32]) -> Vec<u32> {
+        const FULL: u8 = 0;
+        const EMPTY: u8 = 1;
+        const APPENDED: u8 = 2;
+
+        let mut staged: Vec<(usize, u8, u32)> = Vec::new();
+        staged.extend(self.full.iter().map(|&(end, read)| (end, FULL, read)));
+        staged.extend(self.empty.iter().map(|&(start, read)| (start, EMPTY, read)));
+        staged.extend(order.iter().enumerate().filter_map(|(place, append)| Some((place, APPENDED, (*append)?))));
+        staged.extend(others.iter().map(|&append| (order.len(), APPENDED, append)));
+        staged.sort_unstable();
+
+        // Nothing has to precede an empty read.
+        let mut now = 0;
+        let mut moments = Vec::with_capacity(staged.len());
+        for (_, stage, item) in staged {
+            let call = self.item(item).call;
+            now = call.max(now);
+            moments.push((if stage == EMPTY { call } else { now }, item));
+        }
+        moments.order_by_number(|&(moment, _)| moment);
+        moments.into_iter().map(|(_, item)| item).collect()
     }
 
     /// Places the appends in order, the reads between them, and the others at the end.

@@ -4,8 +4,8 @@
 //! except for the searches below, decides in O(n log n). All of them reason about *intervals*. If operations of several processes touch at the same
 //! time, the order of operations is not an interval order ([`crate::search::problem`]). Then a method runs twice: on intervals
 //! that allow more orders than the history does, where a violation is real, and on intervals that allow fewer, where
-//! "holds" is right. [`blocks`], [`deadlines`] and [`repairs`] work on the order itself, and each order that they find is
-//! replayed ([`replay`]). If none decides, the general engine does.
+//! "holds" is right. [`blocks`], [`deadlines`] and [`repairs`] work on the order itself. If none decides, the general
+//! engine does. The caller validates each order that is found.
 //!
 //! Where the methods for queues and stacks do not apply, as when values repeat, each has a search of its own
 //! ([`repeated`]). So have registers, counters, banks and sets ([`timeouts`]), and stacks and priority queues with
@@ -33,7 +33,6 @@ mod queue;
 mod register;
 mod repairs;
 mod repeated;
-mod replay;
 mod set;
 mod sources;
 mod stack;
@@ -57,6 +56,7 @@ use crate::models::{
     AppendLog, CasRegister, Counter, FencedLock, FifoQueue, Kv, List, Mutex, PriorityQueue, Register, Set, Stack,
     UniqueIds, UnorderedQueue,
 };
+use crate::order::Sort;
 use crate::search::problem::{Problem, Ties};
 use crate::verdict::Because;
 use std::any::Any;
@@ -81,9 +81,12 @@ pub(crate) enum Found {
 }
 
 /// Checks from time to time whether the check was canceled, and says how to treat equal times.
+#[derive(Clone, Copy)]
 pub(super) struct Watch<'a> {
-    stop: &'a Stop,
+    pub(super) stop: &'a Stop,
     pub(super) ties: Ties,
+    /// Whether [`Found::Holds`] is not enough.
+    pub(super) needs_order: bool,
 }
 
 impl Watch<'_> {
@@ -95,30 +98,32 @@ impl Watch<'_> {
 }
 
 /// Runs the method that fits, if there is one. `None` also if it was stopped.
-pub(crate) fn decide(
+pub(super) fn decide(
     model: &dyn Any,
     history: &History,
     indices: &[u32],
+    watch: &Watch<'_>,
     meter: &mut Meter<'_>,
 ) -> Option<(Found, &'static str)> {
-    let stop = meter.stop();
-    let (exact, strict) = (Watch { stop, ties: Ties::Exact }, Watch { stop, ties: Ties::Strict });
-    let has_ties = !history.has_plain_times();
+    let strict = Watch { ties: Ties::Strict, ..*watch };
+    let has_ties = !history.has_plain_times() && watch.ties == Ties::Exact;
     let on_intervals = |method: Method, meter: &mut Meter<'_>| {
-        method(model, history, indices, &exact, meter).or_else(|| {
-            (has_ties && stop.raised().is_none()).then_some(())?;
+        let found = method(model, history, indices, watch, meter).or_else(|| {
+            (has_ties && watch.stop.raised().is_none()).then_some(())?;
             let found = method(model, history, indices, &strict, meter);
             found.filter(|(found, _)| !matches!(found, Found::Violated { .. }))
-        })
+        });
+        found.filter(|(found, _)| !watch.needs_order || *found != Found::Holds)
     };
     let repair = |meter: &mut Meter<'_>| {
-        (concurrency(history, indices.iter().copied()) > CROWD || !is_interval_order(history, indices)).then_some(())?;
-        exact.go_on(0)?;
-        Some((Repairs::new(model, history, indices).attempt(meter)?, REPAIR))
+        let is_crowded = concurrency(history, indices.iter().copied()) > CROWD;
+        (is_crowded || !is_interval_order(history, indices, watch.ties)).then_some(())?;
+        watch.go_on(0)?;
+        Some((Repairs::new(model, history, indices, watch.ties).attempt(meter)?, REPAIR))
     };
 
     on_intervals(run, meter)
-        .or_else(|| timeouts::by_chains(model, history, indices, &exact))
+        .or_else(|| timeouts::by_chains(model, history, indices, watch))
         .or_else(|| repair(meter))
         .or_else(|| on_intervals(repeated::decide, meter))
         .or_else(|| on_intervals(timeouts::decide, meter))
@@ -141,7 +146,8 @@ fn run(
     } else {
         model.downcast_ref::<Kv>().map(|model| (&model.initial, ("get", "put")))
     };
-    if let Some((initial, names)) = register {
+    // Zones give no order, but chains do.
+    if let Some((initial, names)) = register.filter(|_| !watch.needs_order) {
         return Some((register::decide(initial, names, history, indices, watch)?, "zones"));
     }
     if model.is::<FifoQueue>() {
@@ -226,4 +232,21 @@ fn known(history: &History, index: u32) -> bool {
 /// "Holds", unless the history has order constraints beyond the intervals.
 fn holds_if_intervals(problem: &Problem) -> Option<Found> {
     problem.is_interval_order().then_some(Found::Holds)
+}
+
+/// "Holds", by an order of items.
+fn ordered(problem: &Problem, items: impl IntoIterator<Item = u32>) -> Found {
+    Found::Ordered(items.into_iter().map(|item| problem.items[item as usize].index).collect())
+}
+
+/// Like [`holds_if_intervals`], with the order of the items if it is needed.
+fn holds_in_order(problem: &Problem, watch: &Watch<'_>, order: impl FnOnce() -> Vec<u32>) -> Option<Found> {
+    holds_if_intervals(problem).map(|holds| if watch.needs_order { ordered(problem, order()) } else { holds })
+}
+
+/// The items that have a stage, by their stages, and within a stage by their calls.
+fn by_stages<K: Ord>(problem: &Problem, stage: impl Fn(u32) -> Option<K>) -> Vec<u32> {
+    let mut items: Vec<u32> = (0..problem.items.len() as u32).filter(|&item| stage(item).is_some()).collect();
+    items.order_by_key(|&item| stage(item));
+    items
 }

@@ -25,7 +25,7 @@
 //! The third pattern is found by a sweep over the enqueues that keeps the latest dequeue among those already returned;
 //! the fourth by merging the intervals in which values are present. Time O(n log n).
 
-use super::{Found, Watch, argued, holds_if_intervals, kinds, known};
+use super::{Found, Watch, argued, holds_if_intervals, holds_in_order, kinds, known};
 use crate::explain::words;
 use crate::history::{History, Numbers, Value};
 use crate::order::Sort;
@@ -70,12 +70,54 @@ type Pattern = fn(&Problem, &[Life]) -> Option<Core>;
 type Repeated = fn(&History, &Problem, usize) -> Option<Found>;
 
 pub(super) fn fifo(history: &History, indices: &[u32], watch: &Watch<'_>, repeated: Repeated) -> Option<Found> {
-    decide(history, indices, watch, pattern, repeated)
+    decide(history, indices, watch, pattern, repeated, |problem, _, _| holds_if_intervals(problem))
 }
 
 pub(super) fn unordered(history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Found> {
     let pattern: Pattern = |problem, lives| never_put(problem, lives).or_else(|| not_empty(problem, lives));
-    decide(history, indices, watch, pattern, |_, _, _| None)
+    decide(
+        history,
+        indices,
+        watch,
+        pattern,
+        |_, _, _| None,
+        |problem, lives, watch| holds_in_order(problem, watch, || shortest_stays(problem, lives)),
+    )
+}
+
+/// A valid order of an unordered queue: each value stays as briefly as it can, and a dequeue that found nothing waits until the
+/// queue is empty.
+fn shortest_stays(problem: &Problem, lives: &[Life]) -> Vec<u32> {
+    let item = |at: u32| &problem.items[at as usize];
+    let found_nothing = |at: u32| item(at).class == EMPTY && item(at).must;
+    let empties = problem.returns.iter().copied().filter(|&at| found_nothing(at));
+    let mut moments: Vec<(u32, u32)> = empties.map(|at| (item(at).call, at)).collect();
+    for life in lives {
+        match (life.put, life.taken) {
+            (Some(put), Some(taken)) => {
+                let leaves = item(put).call.max(item(taken).call);
+                moments.extend([(leaves.min(item(put).ret), put), (leaves, taken)]);
+            }
+            (Some(put), None) if item(put).must => moments.push((item(put).ret, put)),
+            _ => {}
+        }
+    }
+    moments.order_by_number(|&(moment, _)| moment);
+
+    let (mut order, mut waiting) = (Vec::new(), Vec::new());
+    let mut size = 0;
+    for (_, at) in moments {
+        if found_nothing(at) {
+            waiting.push(at);
+        } else {
+            size += if is_put(item(at).class) { 1 } else { -1 };
+            order.push(at);
+        }
+        if size == 0 {
+            order.append(&mut waiting);
+        }
+    }
+    order
 }
 
 fn decide(
@@ -84,6 +126,7 @@ fn decide(
     watch: &Watch<'_>,
     pattern: Pattern,
     repeated: Repeated,
+    holds: fn(&Problem, &[Life], &Watch<'_>) -> Option<Found>,
 ) -> Option<Found> {
     let (problem, values) = classified(history, indices, ("enqueue", "dequeue"), watch, |value| value)?;
     // Until it gets a value, such a dequeue is like one that found none: without a return, that constrains nothing.
@@ -99,7 +142,7 @@ fn decide(
     let puts = problem.returns.iter().copied().filter(|&item| is_put(problem.items[item as usize].class));
     let remaining: Vec<u32> = puts.filter(|&put| lives[value(put)].taken.is_none()).collect();
     remaining.iter().zip(&pending).for_each(|(&put, &dequeue)| lives[value(put)].taken = Some(dequeue));
-    let Some(core) = pattern(&problem, &lives) else { return holds_if_intervals(&problem) };
+    let Some(core) = pattern(&problem, &lives) else { return holds(&problem, &lives, watch) };
     if pending.is_empty() {
         return violated(&problem, &core);
     }

@@ -9,15 +9,11 @@ use crate::budget::Meter;
 use crate::history::History;
 use crate::models::{FifoQueue, Stack};
 use crate::search::problem::Item;
-use crate::verdict::CauseKind;
 use std::any::Any;
 
 /// The steps after which a search gives way to the general engine: a few seconds, and more for a long history.
 const STEPS: u64 = 1 << 26;
 const STEPS_PER_OPERATION: u64 = 1 << 10;
-
-/// The return that no order of some items can pass, if there is one; or the limit that was reached.
-type Search = fn(&[Item], &Surplus, &mut Meter<'_>) -> Result<Option<u32>, CauseKind>;
 
 pub(super) fn decide(
     model: &dyn Any,
@@ -26,9 +22,9 @@ pub(super) fn decide(
     watch: &Watch<'_>,
     meter: &mut Meter<'_>,
 ) -> Option<(Found, &'static str)> {
-    let (names, search, engine): (_, Search, _) = match model {
-        _ if model.is::<FifoQueue>() => (("enqueue", "dequeue"), pairs::search, "queue-pairs"),
-        _ if model.is::<Stack>() => (("push", "pop"), frames::search, "stack-frames"),
+    let (names, engine) = match model {
+        _ if model.is::<FifoQueue>() => (("enqueue", "dequeue"), "queue-pairs"),
+        _ if model.is::<Stack>() && !watch.needs_order => (("push", "pop"), "stack-frames"),
         _ => return None,
     };
     let (problem, values) = classified(history, indices, names, watch, |value| value)?;
@@ -39,8 +35,14 @@ pub(super) fn decide(
     let items: Vec<Item> = problem.items.iter().copied().filter(is_needed).collect();
     let surplus = Surplus(counts.chunks(2).map(|counts| counts[0] > counts[1]).collect());
     let steps = STEPS + STEPS_PER_OPERATION * indices.len() as u64;
-    let Some(last) = meter.part(steps, |meter| search(&items, &surplus, meter)).ok()? else {
-        return Some((holds_if_intervals(&problem)?, engine));
+    let mut trail = pairs::Trail::new(watch.needs_order);
+    let searched = meter.part(steps, |meter| match model.is::<Stack>() {
+        true => frames::search(&items, &surplus, meter),
+        false => pairs::search(&items, &surplus, &mut trail, meter),
+    });
+    let Some(last) = searched.ok()? else {
+        let holds = holds_if_intervals(&problem)?;
+        return Some((if watch.needs_order { Found::Ordered(trail.order(&items)) } else { holds }, engine));
     };
     let failed = items.iter().find(|item| item.ret == last)?.index;
     if items.iter().any(is_pending_removal) {

@@ -47,7 +47,7 @@ pub(super) fn by_chains(
     };
     let problem = ranked(&versions, history, indices, watch)?;
     let engine = if versions.has_appends { APPEND_CHAINS } else { "swap-chains" };
-    Some((chains::decide(model, history, &problem, &versions, watch.stop)?, engine))
+    Some((chains::decide(history, &problem, &versions)?, engine))
 }
 
 fn ranked(versions: &Versions, history: &History, indices: &[u32], watch: &Watch<'_>) -> Option<Problem> {

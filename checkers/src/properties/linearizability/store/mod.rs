@@ -85,6 +85,9 @@ impl Partition<'_> {
         if let Some(model) = store.for_one_key(self.history, self.indices) {
             return Some(Partition { model, ..*self }.decide(Engine::Auto, budget));
         }
+        if self.needs_order {
+            return None;
+        }
         let mut meter = budget.meter();
         let (mut ops, mut parts) = (Vec::with_capacity(self.indices.len()), 0);
         for &index in self.indices {
@@ -100,7 +103,7 @@ impl Partition<'_> {
         let classes: Vec<u32> = (0..ops.len() as u32).collect();
         let is_pure = |class: u32| store.is_pure(&ops[class as usize]);
         // Ranks alone may allow more orders than the history does, and strict ties fewer.
-        for ties in [Ties::Exact, Ties::Strict] {
+        for ties in [self.ties, Ties::Strict] {
             let problem = Problem::order(self.history, self.indices, &classes, is_pure, ties);
             match self.attempts(store, (&problem, &ops), ties, budget, &mut meter) {
                 Ok(Some(found)) => return found.map(|found| Verdict::Violated(vec![found])),
@@ -126,6 +129,9 @@ impl Partition<'_> {
     ) -> Result<Option<Option<Counterexample>>, Stopped> {
         let mut effort = 0;
         while let Some(mut suspicion) = attempt(store, (problem, ops), effort, meter)? {
+            if ties == Ties::Lines && suspicion.is_certain {
+                return Ok(Some(Some(Counterexample::default())));
+            }
             if self.shrink != Shrink::Off || !suspicion.is_certain {
                 suspicion = self.with_fewer_keys(store, (problem, ops), effort, suspicion, budget);
             }
@@ -202,6 +208,7 @@ impl Partition<'_> {
         operations.sort_unstable();
         let (partition, failed_at) = (self.key.clone(), Some(*failed));
         Counterexample { partition, operations, failed_at, because, engine: ENGINE, ..Counterexample::default() }
+            .limited(self.shrink != Shrink::Off)
     }
 }
 

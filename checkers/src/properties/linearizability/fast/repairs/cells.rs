@@ -10,6 +10,7 @@ use crate::models::{Model, Set, SetOp};
 use crate::order::PackedLists;
 use crate::search::problem::{Item, NEVER, Problem};
 use crate::search::repair::{Clause, Order, Pair, Rules};
+use std::any::Any;
 
 /// The values of an element's cell.
 const ABSENT: u32 = INITIAL;
@@ -29,15 +30,35 @@ pub(super) struct Effects {
     /// By operation.
     effects: Vec<Effect>,
     cells: usize,
-    /// The number of values of each cell.
-    values: usize,
+    /// By cell, and once more at the end: the number of values of the cells before it.
+    offsets: Vec<u32>,
     has_appends: bool,
 }
 
 impl Effects {
     pub(super) fn of_register(Versions { uses, values, has_appends }: Versions) -> Self {
         let effects = uses.into_iter().map(|used| Effect::One { cell: 0, used }).collect();
-        Self { effects, cells: 1, values, has_appends }
+        Self { effects, cells: 1, offsets: vec![0, values as u32], has_appends }
+    }
+
+    /// A cell for each of several `objects`, whose operations are those at `indices`.
+    pub(super) fn of_registers(
+        model: &dyn Any,
+        history: &History,
+        indices: &[u32],
+        objects: &[&[u32]],
+    ) -> Option<Self> {
+        let effects = indices.iter().map(|_| Effect::One { cell: 0, used: Use::Idle }).collect();
+        let mut all = Self { effects, cells: objects.len(), offsets: vec![0], has_appends: false };
+        for (cell, object) in (0..).zip(objects) {
+            let Versions { uses, values, has_appends } = Versions::of(model, history, object)?;
+            for (index, used) in object.iter().zip(uses) {
+                all.effects[indices.binary_search(index).ok()?] = Effect::One { cell, used };
+            }
+            all.offsets.push(all.offsets[cell as usize] + values as u32);
+            all.has_appends |= has_appends;
+        }
+        Some(all)
     }
 
     pub(super) fn of_set(set: &Set, history: &History, indices: &[u32]) -> Option<Self> {
@@ -63,7 +84,8 @@ impl Effects {
                 }
             });
         }
-        Some(Self { effects, cells: cells.len(), values: 2, has_appends: false })
+        let offsets = (0..=cells.len() as u32).map(|cell| 2 * cell).collect();
+        Some(Self { effects, cells: cells.len(), offsets, has_appends: false })
     }
 
     /// What the operation at a position leaves in a cell.
@@ -73,7 +95,7 @@ impl Effects {
     }
 
     fn row(&self, content: Content) -> u32 {
-        content.cell * self.values as u32 + content.value
+        self.offsets[content.cell as usize] + content.value
     }
 }
 
@@ -160,7 +182,9 @@ impl<'p> Cells<'p> {
         Self {
             items,
             effects,
-            by_content: Writers::new(items, effects.cells * effects.values, &|it| Some(effects.row(written(it)?))),
+            by_content: Writers::new(items, effects.offsets[effects.cells] as usize, &|it| {
+                Some(effects.row(written(it)?))
+            }),
             by_cell: Writers::new(items, effects.cells, &|it| Some(written(it)?.cell)),
             versions: vec![Vec::new(); effects.cells],
             is_relaxed: vec![false; items.len()],
@@ -194,8 +218,8 @@ impl<'p> Cells<'p> {
         }
 
         let source = |item: u32| {
-            let Effect::One { used, .. } = self.effect(item) else { return None };
-            self.by_content.between(used.reads()?, 0, NEVER).next()
+            let Effect::One { cell, used } = *self.effect(item) else { return None };
+            self.by_content.between(self.effects.row(Content { cell, value: used.reads()? }), 0, NEVER).next()
         };
         let mut witnesses = vec![None; self.items.len()];
         let candidates = core.iter().copied().chain(0..self.items.len() as u32);

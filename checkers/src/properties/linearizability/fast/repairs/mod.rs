@@ -9,9 +9,8 @@ mod collection;
 use super::super::hardness::is_interval_order;
 use super::super::split;
 use super::queue::classified;
-use super::replay::replayed;
 use super::versions::Versions;
-use super::{Found, Watch, exhausted};
+use super::{Found, Watch, exhausted, ordered};
 use crate::budget::{Budget, Meter, Stop};
 use crate::history::History;
 use crate::models::{FifoQueue, Set, Stack};
@@ -40,6 +39,7 @@ pub(crate) struct Repairs<'h> {
     model: &'h dyn Any,
     history: &'h History,
     indices: &'h [u32],
+    ties: Ties,
     prepared: OnceCell<Option<(Problem, Kind)>>,
 }
 
@@ -62,8 +62,25 @@ struct Turns<'p> {
 }
 
 impl<'h> Repairs<'h> {
-    pub(crate) fn new(model: &'h dyn Any, history: &'h History, indices: &'h [u32]) -> Self {
-        Self { model, history, indices, prepared: OnceCell::new() }
+    pub(crate) fn new(model: &'h dyn Any, history: &'h History, indices: &'h [u32], ties: Ties) -> Self {
+        Self { model, history, indices, ties, prepared: OnceCell::new() }
+    }
+
+    /// Several `objects` together, whose operations are those at `indices`; `None` unless they are registers.
+    pub(crate) fn of_registers(
+        model: &'h dyn Any,
+        history: &'h History,
+        indices: &'h [u32],
+        objects: &[&[u32]],
+    ) -> Option<Self> {
+        let repairs = Self::new(model, history, indices, Ties::Exact);
+        let prepared = repairs.with_effects(Effects::of_registers(model, history, indices, objects)?);
+        Some(Self { prepared: Some(prepared).into(), ..repairs })
+    }
+
+    /// Searches up to the limits.
+    pub(crate) fn finish(&self, meter: &mut Meter<'_>) -> Option<Found> {
+        self.begin(meter.stop())?.take(meter, u64::MAX, u64::MAX)
     }
 
     /// Searches while there is progress, with at most half of the steps.
@@ -100,38 +117,44 @@ impl<'h> Repairs<'h> {
     }
 
     fn prepare(&self, stop: &Stop) -> Option<(Problem, Kind)> {
-        let Self { model, history, indices, .. } = *self;
+        let Self { model, history, indices, ties, .. } = *self;
         let is_stack = model.is::<Stack>();
         if is_stack || model.is::<FifoQueue>() {
             let names = if is_stack { ("push", "pop") } else { ("enqueue", "dequeue") };
-            let watch = Watch { stop, ties: Ties::Exact };
+            let watch = Watch { stop, ties, needs_order: true };
             let (problem, values) = classified(history, indices, names, &watch, |value| value)?;
             return Some((problem, Kind::Collection { values, is_stack }));
         }
 
         let effects = match model.downcast_ref::<Set>() {
-            Some(_) if split::parts(model, history, indices).is_some() && is_interval_order(history, indices) => {
+            Some(_) if split::parts(model, history, indices).is_some() && is_interval_order(history, indices, ties) => {
                 return None;
             }
             Some(set) => Effects::of_set(set, history, indices)?,
             None => Effects::of_register(Versions::of(model, history, indices)?),
         };
-        let positions: Vec<u32> = (0..indices.len() as u32).collect();
-        let problem = Problem::order(history, indices, &positions, |at| effects.written(at).is_none(), Ties::Exact);
-        Some((problem, Kind::Cells(effects)))
+        Some(self.with_effects(effects))
+    }
+
+    fn with_effects(&self, effects: Effects) -> (Problem, Kind) {
+        let positions: Vec<u32> = (0..self.indices.len() as u32).collect();
+        let is_pure = |position| effects.written(position).is_none();
+        (Problem::order(self.history, self.indices, &positions, is_pure, self.ties), Kind::Cells(effects))
     }
 }
 
 impl Turns<'_> {
     /// Searches for at most `steps`, of which `patience` in a row may be without progress.
     fn take(&mut self, meter: &mut Meter<'_>, steps: u64, patience: u64) -> Option<Found> {
-        let Repairs { model, history, .. } = *self.object;
+        let Repairs { history, ties, .. } = *self.object;
         let search = self.search.as_mut()?;
         let repaired = meter.part(steps, |meter| search.run(meter, patience))?;
 
         let mut is_minimal = false;
         let core = match (repaired, self.search.take()?) {
-            (Repaired::Ordered(order), _) => return replayed(model, history, self.problem, &order, meter.stop()),
+            (Repaired::Ordered(order), _) => return Some(ordered(self.problem, order)),
+            // Nobody reads why a proposal fails.
+            (Repaired::Refuted(core), Search::Cells(..)) if ties == Ties::Lines => core,
             (Repaired::Refuted(core), Search::Collection(search)) => search.rules.is_certain(&core).then_some(core)?,
             (Repaired::Refuted(mut core), Search::Cells(search, effects)) => {
                 is_minimal = meter.part(THINNING_STEPS, |meter| thin_out(self.problem, effects, &mut core, meter));

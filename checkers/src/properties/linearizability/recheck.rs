@@ -1,0 +1,114 @@
+//! Checks a counterexample as its reader would: from the operations that are shown, without the rest of the history.
+
+use crate::budget::{Budget, Stop};
+use crate::history::History;
+use crate::models::{AnyModel, Transitions, prefixes};
+use crate::search::problem::{Item, NEVER, Problem, Ties};
+use crate::search::{Answer, Engine, race};
+use crate::verdict::Counterexample;
+
+/// The steps for one search of the few operations that are shown.
+const STEPS: u64 = 1 << 15;
+
+/// The classes of the operations at `indices`, and the transitions of the `objects` that they belong to, taken as one. All
+/// lists are ascending. `None` if the model does not support an operation, or if it was stopped.
+pub(super) fn product<'m>(
+    model: &'m dyn AnyModel,
+    history: &History,
+    indices: &[u32],
+    objects: &[&[u32]],
+    stop: &Stop,
+) -> Option<(Vec<u32>, Transitions<'m>)> {
+    let mut classes = vec![0; indices.len()];
+    let mut tables = Vec::new();
+    let mut offset = 0;
+    for object in objects.iter().filter(|object| !object.is_empty()) {
+        let (own, table) = prefixes::prepare(model, history, object, stop).ok()?;
+        for (index, class) in object.iter().zip(own) {
+            classes[indices.binary_search(index).ok()?] = offset + class;
+        }
+        offset += table.classes();
+        tables.push(table);
+    }
+    Some((classes, Transitions::product(tables)))
+}
+
+/// The operations of a counterexample as a history of their own.
+struct Shown<'m> {
+    problem: Problem,
+    table: Transitions<'m>,
+    budget: Budget,
+}
+
+impl<'m> Shown<'m> {
+    fn new(model: &'m dyn AnyModel, history: &History, objects: &[&[u32]], shown: &[u32], stop: &Stop) -> Option<Self> {
+        let mut indices = shown.to_vec();
+        indices.sort_unstable();
+        indices.retain(|index| objects.iter().any(|object| object.binary_search(index).is_ok()));
+        let own =
+            |object: &&[u32]| indices.iter().copied().filter(|index| object.binary_search(index).is_ok()).collect();
+        let parts: Vec<Vec<u32>> = objects.iter().map(own).collect();
+
+        let (classes, table) =
+            product(model, history, &indices, &Vec::from_iter(parts.iter().map(Vec::as_slice)), stop)?;
+        let problem = Problem::new(history, &indices, &classes, &table, Ties::Exact);
+        Some(Self { problem, table, budget: Budget { steps: Some(STEPS), stop: stop.clone(), ..Budget::default() } })
+    }
+
+    /// Whether no valid order exists, even if the `free` operations took effect at any time or never. `None` at a limit.
+    fn is_violated(&mut self, free: &[u32]) -> Option<bool> {
+        let changes = self.problem.items.iter().filter(|it| free.contains(&it.index) && !self.table.is_pure(it.class));
+        let pending: Vec<Item> =
+            (0..).zip(changes).map(|(call, it)| Item { call, ret: NEVER, must: false, ..*it }).collect();
+
+        // They are called before all others, whose ranks and positions move up.
+        let shift = pending.len() as u32;
+        let mut problem = self.problem.select(|_, it| {
+            (!free.contains(&it.index)).then(|| Item {
+                call: it.call + shift,
+                ret: it.ret.saturating_add(shift),
+                ..*it
+            })
+        });
+        problem.items.splice(..0, pending);
+        problem.returns.iter_mut().for_each(|item| *item += shift);
+        problem.before.iter_mut().for_each(|pair| *pair = (pair.0 + shift, pair.1 + shift));
+
+        let (answer, _) = race::decide(&problem, &mut self.table, &mut self.budget.meter(), Engine::DepthFirst).ok()?;
+        Some(matches!(answer, Answer::Violated(_)))
+    }
+}
+
+/// Those of the `candidates` that are only context: the other operations that are shown have no valid order, whenever these
+/// took effect.
+pub(super) fn context(model: &dyn AnyModel, history: &History, shown: &[u32], candidates: &[u32]) -> Vec<u32> {
+    let mut context = Vec::new();
+    let mut object = shown.to_vec();
+    object.sort_unstable();
+    let Some(mut shown) = Shown::new(model, history, &[&object], shown, &Stop::new()) else { return context };
+
+    for &candidate in candidates {
+        context.push(candidate);
+        if shown.is_violated(&context) != Some(true) {
+            context.pop();
+        }
+    }
+    context
+}
+
+/// Withdraws the claim that the operations of a counterexample have no valid order, if they have one.
+pub(super) fn confirm(
+    model: &dyn AnyModel,
+    history: &History,
+    objects: &[&[u32]],
+    found: &mut Counterexample,
+    stop: &Stop,
+) {
+    if !found.claims_core() {
+        return;
+    }
+    let shown = Shown::new(model, history, objects, &found.operations, stop);
+    if shown.and_then(|mut shown| shown.is_violated(&[])) == Some(false) {
+        found.withdraw_core();
+    }
+}
