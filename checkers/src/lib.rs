@@ -49,6 +49,8 @@ pub mod verdict;
 pub mod vocabulary;
 
 pub use budget::Shrink;
+#[doc(hidden)]
+pub use query::separate_starts;
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;

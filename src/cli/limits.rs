@@ -52,7 +52,8 @@ pub(super) fn serve<T>(global: &Global, work: impl FnOnce(&Context) -> T) -> T {
     let stop = context.stop().clone();
     std::thread::spawn(move || {
         while !INTERRUPTED.load(Ordering::Acquire) {
-            std::thread::sleep(PERIOD);
+            // A server may be idle for weeks, and has no deadline to keep here.
+            std::thread::sleep(5 * PERIOD);
         }
         stop.raise(CauseKind::Cancelled);
     });

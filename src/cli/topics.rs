@@ -49,6 +49,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("jepsen"),
     topic!("json-ids"),
     topic!("live-analysis" in "docs/collector.md", "Which traces are analyzed, and when"),
+    topic!("live-check"),
     topic!("logs"),
     topic!("maelstrom-details" in "docs/maelstrom.md", "Services and differences"),
     topic!("mcp"),

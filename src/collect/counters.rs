@@ -1,6 +1,7 @@
 //! What the collector counts about itself, and `/metrics` in the Prometheus text format.
 
 use super::refusal::Refusal;
+use causet_report::outcome::{Answer, Report};
 use std::fmt::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -32,6 +33,11 @@ pub(super) struct Counters {
     /// The closed segments that wait for their conversion; no counter, because it also falls.
     pub backlog_bytes: AtomicU64,
     pub operations: AtomicU64,
+    pub checked_operations: AtomicU64,
+    pub violations: AtomicU64,
+    pub corrections: AtomicU64,
+    pub findings: AtomicU64,
+    pub overflows: AtomicU64,
     pub malformed_operations: AtomicU64,
     pub unchecked_operations: AtomicU64,
     pub late_operations: AtomicU64,
@@ -40,10 +46,23 @@ pub(super) struct Counters {
     pub unjudged_spans: AtomicU64,
 }
 
+/// Whether a report is a violation or a correction; `None` for an error or a finding.
+pub(super) fn is_violation(report: &Report) -> Option<bool> {
+    (!report.results.is_empty()).then(|| report.results.iter().any(|result| result.answer == Answer::Violated))
+}
+
 impl Counters {
     /// Adds to a counter.
     pub(super) fn add(counter: &AtomicU64, more: u64) {
         counter.fetch_add(more, Ordering::Relaxed);
+    }
+
+    /// Counts the violation, the correction or the findings in a report.
+    pub(super) fn count(&self, report: &Report) {
+        if let Some(is_violation) = is_violation(report) {
+            Self::add(if is_violation { &self.violations } else { &self.corrections }, 1);
+        }
+        Self::add(&self.findings, report.analysis.findings.len() as u64);
     }
 
     /// Counts a refused request.
@@ -99,13 +118,18 @@ impl Counters {
             ("delayed_requests_total", "Requests that waited for the conversion to Parquet", &self.delayed_requests),
             ("deleted_files_total", "Files deleted by the limits of the store", &self.deleted_files),
             ("operations_total", "Operations in spans, for consistency checks", &self.operations),
+            ("checked_operations_total", "Operations that got a verdict", &self.checked_operations),
+            ("violations_total", "Consistency violations reported", &self.violations),
+            ("corrected_violations_total", "Violations withdrawn because of late spans", &self.corrections),
+            ("findings_total", "Findings of the live analysis reported", &self.findings),
+            ("overflows_total", "Keys whose state the live check forgot at a limit", &self.overflows),
             ("malformed_operations_total", "Operations that could not be read", &self.malformed_operations),
             (
                 "unchecked_operations_total",
-                "Operations of objects that were too busy to check",
+                "Operations that the live check could not decide",
                 &self.unchecked_operations,
             ),
-            ("late_operations_total", "Operations that arrived too late to be checked", &self.late_operations),
+            ("late_operations_total", "Operations that arrived after their period was judged", &self.late_operations),
             ("late_spans_total", "Spans that arrived after their trace was analyzed", &self.late_spans),
             ("unanalyzed_spans_total", "Spans of traces omitted from the live analysis", &self.unanalyzed_spans),
             ("unjudged_spans_total", "Spans omitted because the live analysis fell behind", &self.unjudged_spans),

@@ -15,6 +15,7 @@
 mod background;
 mod counters;
 mod hashes;
+mod journal;
 mod live;
 mod page;
 mod receive;
@@ -31,10 +32,13 @@ pub use receive::tls::TlsOptions;
 pub use storage::options::{Durability, StoreOptions};
 
 use crate::detect::Settings;
+use crate::pipeline::journal::wall_time;
 use crate::pipeline::{CheckOptions, Context};
+use causet_checkers::verdict::CauseKind;
 use causet_report::outcome::Report;
 use counters::Counters;
-use live::Live;
+use journal::JournalKeeper;
+use live::{Live, Past};
 use page::{Page, Violations};
 use receive::body::Allowance;
 use receive::hosts::Hosts;
@@ -46,6 +50,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use storage::segments::Segments;
+use storage::tail::Tail;
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 
@@ -137,7 +142,9 @@ pub struct Collector {
 
 /// Connections on all ports, and some files.
 const OPEN_FILES: u64 = 1 << 16;
-/// How often the collector looks whether it is to stop.
+/// How often the collector looks whether it is to stop. This is most of what an idle one does.
+const STOP_PERIOD: Duration = Duration::from_millis(100);
+/// How often it looks whether its connections have ended.
 const PERIOD: Duration = Duration::from_millis(20);
 /// Protobuf's limit for a message.
 const MAX_REQUEST_BYTES: usize = (1 << 31) - 1;
@@ -205,8 +212,9 @@ impl Collector {
         let tls = self.options.tls.as_ref().map(receive::tls::acceptor).transpose()?;
         let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
         let violations = Arc::new(Violations::default());
-        let (shown, told) = (Arc::clone(&violations), Arc::clone(publish));
+        let (shown, told, counted) = (Arc::clone(&violations), Arc::clone(publish), Arc::clone(&counters));
         let publish: Announce = Arc::new(move |report| {
+            counted.count(report);
             shown.keep(report);
             told(report);
         });
@@ -220,10 +228,13 @@ impl Collector {
         while Arc::strong_count(&receiver) > 1 {
             std::thread::sleep(PERIOD);
         }
-        let Receiver { segments, live, refusals, .. } = Arc::into_inner(receiver).expect("nothing else has it");
+        let Receiver { segments, live, refusals, journal, .. } =
+            Arc::into_inner(receiver).expect("nothing else has it");
         refusals.summarize(true);
-        let closed = segments.map_or(Ok(()), Segments::close);
+        let ended = wall_time();
         let summaries = live.close();
+        journal.end(ended, summaries.iter().filter_map(|summary| summary.settled_until).min());
+        let closed = segments.map_or(Ok(()), Segments::close);
         result.and(closed).map(|()| summaries)
     }
 
@@ -245,10 +256,20 @@ impl Collector {
             let tls = options.tls.as_ref().map(connector).transpose()?;
             Cluster::new(cluster, options.token.as_deref(), tls.as_ref(), &refusals)
         };
+        let cluster = options.cluster.as_ref().map(join).transpose()?;
+
+        // Once the store is open, its files are converted and merged.
+        let folder = options.store.as_ref().map(|store| &*store.folder);
+        let tail = folder.filter(|_| !options.checks.is_empty()).and_then(Tail::read).map(Arc::new);
+        let journal = Arc::new(JournalKeeper::open(folder, options.delay));
+        let segments = options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?;
+        let past = Past { tail, judged_until: journal.begin(), journal: Arc::clone(&journal) };
+
         Ok(Receiver {
-            cluster: options.cluster.as_ref().map(join).transpose()?,
-            segments: options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?,
-            live: Live::start(options, &counters, publish, latest, context),
+            cluster,
+            segments,
+            live: Live::start(options, &past, &counters, publish, latest, context),
+            journal,
             counters,
             allowance: Allowance::new(options.memory),
             largest: options.largest_request.min(MAX_REQUEST_BYTES),
@@ -309,9 +330,13 @@ async fn serve(
     ports.spawn(receive::server::serve(shown, respond, common, stopped));
     let counting = Arc::clone(page);
     tokio::spawn(async move { counting.count_rates().await });
+    tokio::spawn(Arc::clone(&receiver.journal).show_life());
     while context.stopped().is_none() {
-        tokio::time::sleep(PERIOD).await;
+        tokio::time::sleep(STOP_PERIOD).await;
         receiver.refusals.summarize(false);
+    }
+    if context.stop().raised() == Some(CauseKind::Timeout) {
+        receiver.live.settle_suspicions(context).await;
     }
     let _ = stop.send(());
     while ports.join_next().await.is_some() {}

@@ -41,6 +41,8 @@ pub(crate) use any_size::{analyze_paths, diff_paths, read_or_convert};
 #[doc(hidden)]
 pub use check::acknowledgments::early_acknowledgment;
 pub use check::clocks::{OperationOrder, clocks_within};
+#[cfg(feature = "collect")]
+pub(crate) use check::journal;
 pub use check::request::{CheckOptions, CheckRequest};
 pub(crate) use check::witness::WitnessFile;
 #[doc(hidden)]

@@ -250,9 +250,18 @@ fn a_key_may_be_missing_only_after_its_deadline() {
         (Violated, "SETEX k 2 a | EXPIRE k 600 | PING | GET k -> null"),
         (Violated, "SETEX k 1 a | GET k -> null | GET k -> a"),
         (Violated, "SET k a | EXPIRE k 1 | EXPIRE k 1 | GET k -> null | SET k b | GET k -> null"),
-        (Unknown, "GET k -> old | GET k -> null"),
+        // A TTL from before the recording fires at most once, and a write ends it.
+        (Holds, "GET k -> old | GET k -> null"),
+        (Holds, "GET k -> old | GET k -> null | SET k old | GET k -> old"),
+        (Violated, "GET k -> old | GET k -> null | GET k -> old"),
+        (Holds, "GET k -> old | EXPIRE k 500 -> 0 | GET k -> null"),
+        (Violated, "GET k -> old | EXPIRE k 500 -> 1 | GET k -> null"),
+        (Violated, "GET k -> old | SET k old | GET k -> null"),
+        (Violated, "GET k -> old | SET k b @error=timeout | GET k -> b | GET k -> null"),
+        (Violated, "DEL k | SET k b @error=timeout | GET k -> b | GET k -> null"),
     ];
     expect("database", command, &cases);
+    expect("database", native, &[(Violated, "get 1 | get null")]);
 }
 
 #[test]

@@ -69,6 +69,11 @@ fn histories_with_equal_timestamps() {
 }
 
 #[test]
+fn systems_that_were_already_running() {
+    run("stream");
+}
+
+#[test]
 fn outcomes_of_requests() {
     run("outcomes");
 }

@@ -228,6 +228,28 @@ fn from_servers_to_their_fault_and_a_gate() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn from_a_warm_cache_to_a_lagging_replica() {
+    if std::env::var_os("CAUSET_PYPI").is_none() {
+        return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
+    }
+    if crate::lacks(&["redis-server", "redis-cli"]) {
+        return;
+    }
+
+    // The default port may belong to another collector.
+    let address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let collect = format!("causet collect --listen grpc={address} --listen http=127.0.0.1:0 --listen page=127.0.0.1:0");
+    follow("live", |folder, command| {
+        // If a step fails, the servers still end.
+        let line = command.line.replace("causet collect", &collect).replace("redis-server", "timeout 400 redis-server");
+        let mut shell = folder.shell(&line);
+        shell.env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{address}")).env("no_proxy", "127.0.0.1");
+        command.assert_result(&run(&mut shell));
+    });
+}
+
+#[test]
 fn each_tutorial_has_a_test_and_is_short() {
     let source = fs::read_to_string(file!()).unwrap();
     for path in fs::read_dir("docs/tutorials").unwrap().map(|entry| entry.unwrap().path()) {

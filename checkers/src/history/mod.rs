@@ -5,9 +5,12 @@
 //! read files or clocks; the parser of the input creates the [`Value`]s.
 
 mod builder;
+#[doc(hidden)]
+pub mod expiry;
 mod numbers;
 mod operation;
 mod ordering;
+mod recording;
 mod steps;
 mod ties;
 mod value;
@@ -15,6 +18,8 @@ mod value;
 pub use builder::{Complete, Completion, HistoryBuilder, Malformed};
 pub(crate) use numbers::Numbers;
 pub use operation::{OPEN, Operation, Status};
+#[doc(hidden)]
+pub use recording::{Loss, Period, Placement, Recording};
 pub(crate) use steps::{Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, steps, without_commit};
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
@@ -75,6 +80,7 @@ pub struct History {
     failed: usize,
     initial: Option<Value>,
     begins_late: bool,
+    recording: Recording,
     is_sampled: bool,
     plain: bool,
     pending: usize,
@@ -277,6 +283,17 @@ impl History {
     #[must_use]
     pub fn beginning_late(self) -> Self {
         Self { begins_late: true, ..self }
+    }
+
+    /// [`History::beginning_late`], with what is known about the recording.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn recorded(self, recording: Recording) -> Self {
+        Self { recording, ..self.beginning_late() }
+    }
+
+    pub(crate) fn recording(&self) -> &Recording {
+        &self.recording
     }
 
     /// Marks a history that has only a sample of the operations.

@@ -292,6 +292,11 @@ impl Narrator<'_, '_> {
     }
 
     fn oddity(&self, transaction: u32, other: Option<u32>, oddity: &Oddity) -> String {
+        let times =
+            |transaction: u32| self.made.history.time_ns(self.made.spans[transaction as usize].operation as usize);
+        let is_read_first =
+            times(transaction).zip(other.and_then(times)).is_some_and(|((_, ret), (call, _))| ret < call);
+
         let who = self.name(transaction);
         let other = other.map(|other| self.name(other)).unwrap_or_default();
         let key = |key: u32| bare(self.made.keys[key as usize].name);
@@ -304,6 +309,10 @@ impl Narrator<'_, '_> {
             Oddity::Unrepeatable { first, second } => {
                 format!("{who} read {}, and then {}", read(first), read(second))
             }
+            Oddity::Aborted { version } if is_read_first => format!(
+                "{who} read {} before any write of it began; unless that is an initial value, no committed transaction explains it",
+                read(version)
+            ),
             Oddity::Aborted { version } => {
                 format!("{other} {} and failed, but {who} read it", self.wrote(version))
             }

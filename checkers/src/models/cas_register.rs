@@ -4,8 +4,8 @@
 //! is `old`, else returns false and changes nothing. Unknown outcome: a `write` happened or not; a `cas` happened (and
 //! succeeded or failed, depending on the value) or not. Pure: `read`, and a `cas` that returned false.
 
+use super::first_observations::initial_values;
 use super::results::{RESULTS, with_results};
-use super::start::first_read;
 use super::values::{cas, left, saw, swapped, unknown_function};
 use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
 use crate::history::Value;
@@ -98,8 +98,12 @@ macro_rules! one_value_methods {
 }
 pub(super) use one_value_methods;
 
-pub(super) const INITIAL: OptionDoc =
-    OptionDoc { name: "initial", summary: "the value before all operations", default: "null", guess: Some(first_read) };
+pub(super) const INITIAL: OptionDoc = OptionDoc {
+    name: "initial",
+    summary: "the value before all operations",
+    default: "null",
+    guess: Some(initial_values),
+};
 
 pub(super) const READ: FunctionDoc = FunctionDoc { name: "read", shape: "→ the value, null if it was never written" };
 pub(super) const WRITE: FunctionDoc = FunctionDoc { name: "write", shape: "value" };

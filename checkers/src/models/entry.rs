@@ -118,6 +118,12 @@ impl Options<'_> {
         self.0.iter().rev().find(|(given, _)| given == name).map(|(_, value)| value)
     }
 
+    /// Whether they say what objects hold before the first operation.
+    #[doc(hidden)]
+    pub fn states_start(&self) -> bool {
+        self.get("initial").or(self.get("contents")).is_some()
+    }
+
     /// The option's value, or null.
     pub fn value(&self, name: &str) -> Value {
         self.get(name).cloned().unwrap_or_default()

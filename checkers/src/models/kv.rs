@@ -5,9 +5,9 @@
 //! cas-register. Unknown outcome: a change happened or not. Pure: `get`, and a `cas` that returned false.
 
 use super::cas_register::{Op as Plain, one_value_methods};
+use super::first_observations::initial_values;
 use super::results::{DELETES, RESULTS, with_results};
 use super::several_keys;
-use super::start::first_read;
 use super::values::{appended, bad_input, cas, saw, unknown_function};
 use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
 use crate::history::Value;
@@ -30,7 +30,7 @@ pub enum Op {
 }
 
 impl Op {
-    fn step(&self, state: &Value) -> Option<Value> {
+    pub(super) fn step(&self, state: &Value) -> Option<Value> {
         match self {
             Self::Plain(op) => op.step(state),
             Self::Append(tail) => Some(appended(state, tail)),
@@ -42,15 +42,15 @@ impl Op {
         if let Self::Plain(op) = self { Some(op) } else { None }
     }
 
-    fn after(&self) -> Option<Vec<Value>> {
+    pub(super) fn after(&self) -> Option<Vec<Value>> {
         self.plain()?.after()
     }
 
-    fn is_pure(&self) -> bool {
+    pub(super) fn is_pure(&self) -> bool {
         self.plain().is_some_and(Plain::is_pure)
     }
 
-    fn accesses(&self) -> Option<Vec<Access>> {
+    pub(super) fn accesses(&self) -> Option<Vec<Access>> {
         self.plain()?.accesses()
     }
 
@@ -97,7 +97,12 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         several_keys::MULTI_DELETE,
     ],
     options: &[
-        OptionDoc { name: "initial", summary: "the value of an absent key", default: "null", guess: Some(first_read) },
+        OptionDoc {
+            name: "initial",
+            summary: "the value of an absent key",
+            default: "null",
+            guess: Some(initial_values),
+        },
         RESULTS,
         DELETES,
         several_keys::CONTENTS,

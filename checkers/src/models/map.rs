@@ -3,9 +3,9 @@
 //! Rule: the key is absent or has a value. Each operation sees that, and may change it in the same step. Unknown outcome: it
 //! happened or not. Pure: `get`, `contains`, and a change whose result says that its condition did not hold.
 
+use super::first_observations::initial_values;
 use super::results::{DELETES, RESULTS, with_results};
 use super::several_keys;
-use super::start::first_read;
 use super::values::{appended, bad_input, bad_output, cas, left, saw, unknown_function};
 use super::{
     Access, AnyModel, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported,
@@ -113,7 +113,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
             name: "initial",
             summary: "the value before all operations; null, 0 and \"\" are what an absent key returns",
             default: "null",
-            guess: Some(first_read),
+            guess: Some(initial_values),
         },
         RESULTS,
         DELETES,
@@ -140,7 +140,7 @@ fn deletes(options: &Options<'_>) -> Result<Option<Deletes>, BadOption> {
 /// The model of a `kv` whose deletes have results: they tell an absent key from one that has the value of an absent one.
 pub(super) fn for_kv(options: &Options<'_>) -> Result<Option<Box<dyn AnyModel>>, BadOption> {
     let model = ConcurrentMap::of_kv(options)?;
-    (model.deletes != Deletes::Ignored).then(|| with_results(options, model.clone(), model)).transpose()
+    model.checks_deletes().then(|| with_results(options, model.clone(), model)).transpose()
 }
 
 /// The value, if any, and the flag of a result such as `[3, true]` or `{"value": 3, "loaded": true}`.
@@ -194,6 +194,14 @@ impl ConcurrentMap {
     pub(super) fn of_kv(options: &Options<'_>) -> Result<Self, BadOption> {
         let deletes = deletes(options)?.unwrap_or(Deletes::Ignored);
         Ok(Self { start: None, absent: options.value("initial"), deletes, has_flags: false })
+    }
+
+    pub(super) fn checks_deletes(&self) -> bool {
+        self.deletes != Deletes::Ignored
+    }
+
+    pub(super) fn holding(self, start: Value) -> Self {
+        Self { start: Some(start), ..self }
     }
 
     /// The state after an operation; `None` if it is impossible.

@@ -18,6 +18,7 @@ mod erased;
 pub(crate) mod etcd;
 mod fenced_lock;
 mod fifo_queue;
+mod first_observations;
 mod kafka;
 mod key_range;
 mod kv;
@@ -41,6 +42,7 @@ mod unique_ids;
 mod unordered_queue;
 mod values;
 mod versioned;
+mod warm;
 mod word_count;
 
 #[doc(hidden)]
@@ -61,6 +63,7 @@ use erased::erase;
 pub use etcd::Etcd;
 pub use fenced_lock::FencedLock;
 pub use fifo_queue::FifoQueue;
+pub(crate) use first_observations::{FirstObservations, Start};
 pub(crate) use kafka::{Kafka, LogStep, log_key, log_steps};
 pub use kv::Kv;
 pub(crate) use kv::Op as KvOp;
@@ -86,6 +89,7 @@ pub(crate) use unordered_queue::UnorderedQueue;
 pub(crate) use versioned::VersionSurvey;
 #[doc(hidden)]
 pub use versioned::VersionedKv;
+pub(crate) use warm::{WarmKeys, WarmKv};
 pub use word_count::WordCount;
 
 /// The registry of all models.

@@ -4,14 +4,16 @@ use super::follow::Follower;
 use super::object::{Content, Object};
 use super::operation::{ADDING, LiveOperation, REMOVING, size};
 use super::parts::parts;
-use crate::history::{History, HistoryBuilder, OPEN, Status, Value, is_joint};
-use crate::models::{self, Call, ModelEntry};
+use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
+use super::window::Judging;
+use crate::history::expiry::Lifetime;
+use crate::history::{History, HistoryBuilder, Loss, OPEN, Status, Value, is_joint};
+use crate::models::{self, Call, ModelEntry, Options};
 use crate::query::{Query, prepare};
-use crate::verdict::Verdict;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-/// With more operations and no point at which the state is certain, checking an object starts over.
+/// With more operations, checking a collection starts over.
 const MOST: usize = 20_000;
 /// Bytes of the operations of all objects.
 const ALL: usize = 256 << 20;
@@ -20,53 +22,8 @@ const MAX_RETRACTIONS: usize = 1000;
 /// The only property that can be checked for every model from the middle of a history on.
 const LINEARIZABLE: &str = "linearizable";
 
-/// Makes the reports of a [`Monitor`]. Positions in the histories are the ids of operations.
-pub trait Reporter {
-    /// The verdicts on one object.
-    type Report;
-    /// Checks the operations on a key that can be judged.
-    ///
-    /// # Errors
-    /// Why that is impossible.
-    fn check(&self, key: &Value, history: History) -> Result<Self::Report, String>;
-    /// Reports a violation of linearizability that the monitor found itself.
-    fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Self::Report;
-    /// If a report has a violation: its model, when its last operation ended, and the report that takes it back.
-    fn retraction(&self, report: &Self::Report) -> Option<(&'static ModelEntry, i64, Self::Report)>;
-}
-
-/// What a [`Monitor`] found.
-#[derive(Debug)]
-#[non_exhaustive]
-pub enum MonitorEvent<R> {
-    /// A violation, or its correction.
-    Report(R),
-    /// What can only be checked in a whole history, such as "transactions".
-    Unchecked(String),
-    /// Why an object was not checked. Many objects can have the same error.
-    Error(String),
-}
-
 /// The news about an object; as an error, why its operations are dropped.
 type Judged<R> = Result<Option<MonitorEvent<R>>, MonitorEvent<R>>;
-
-/// Numbers of operations.
-#[derive(Debug, Default)]
-#[non_exhaustive]
-pub struct MonitorCounts {
-    /// Those that were kept to be judged.
-    pub accepted: u64,
-    /// Those that were dropped without a verdict.
-    pub unchecked: u64,
-    /// Those that arrived after their part of the history was judged.
-    pub late: u64,
-    /// Those that are not judged, because operations from before the monitor began could explain them.
-    #[doc(hidden)]
-    pub early: u64,
-    /// Those of the accepted ones that had already been delivered.
-    #[doc(hidden)]
-    pub repeated: u64,
-}
 
 /// The checks of all objects. It reads no clock: `now` is the time since it was created.
 pub struct Monitor<R: Reporter> {
@@ -75,15 +32,29 @@ pub struct Monitor<R: Reporter> {
     options: Vec<(String, Value)>,
     properties: Vec<String>,
     delay: Duration,
-    objects: BTreeMap<Value, Object>,
+    objects: BTreeMap<Value, Box<Object>>,
+    /// The keys that have something to do, by time. Idle keys cost nothing.
+    agenda: BTreeSet<(Duration, Value)>,
+    /// Bytes of all objects.
+    size: usize,
+    /// For each batch that has not settled: its arrival, and the latest time in it.
+    arrivals: VecDeque<(Duration, i64)>,
+    /// The latest time in the batches that have settled.
+    settled: Option<i64>,
+    /// See [`Judging::final_time`].
+    final_time: Option<i64>,
+    /// The losses that the user knows of; `None` if the user does not track them.
+    losses: Option<Vec<Loss>>,
+    /// The periods in which the monitor itself omitted operations.
+    omissions: Vec<Loss>,
+    /// What arrives before this time may have run beside the last omission, and extends it.
+    omitting_until: Duration,
+    /// Whether it has seen each key from the start of the recording.
+    has_seen_start: bool,
     /// When all operations began to be seen.
     began: Duration,
     /// All operations that returned at this time or later are known.
     known_from: Option<i64>,
-    /// Whether a value can be removed, so that finding none proves nothing yet.
-    has_deletions: bool,
-    /// Whether a write of several keys could not be split. The parts of a read would then lack their explanation.
-    has_unsplit_writes: bool,
     may_refuse: bool,
     /// The servers that acknowledged a write.
     writable: BTreeSet<String>,
@@ -110,10 +81,17 @@ impl<R: Reporter> Monitor<R> {
             properties: properties.to_vec(),
             delay,
             objects: BTreeMap::new(),
+            agenda: BTreeSet::new(),
+            size: 0,
+            arrivals: VecDeque::new(),
+            settled: None,
+            final_time: None,
+            losses: None,
+            omissions: Vec::new(),
+            omitting_until: Duration::ZERO,
+            has_seen_start: true,
             began: Duration::ZERO,
             known_from: None,
-            has_deletions: false,
-            has_unsplit_writes: false,
             may_refuse: true,
             writable: BTreeSet::new(),
             retractions: BTreeMap::new(),
@@ -125,7 +103,9 @@ impl<R: Reporter> Monitor<R> {
     /// Adds operations with times in nanoseconds. `id` turns their positions into ids, which tell repeated deliveries.
     pub fn add(&mut self, history: &History, id: impl Fn(u64) -> u64, now: Duration) {
         self.may_refuse &= models::may_refuse(&self.options, history);
+        self.note_arrival(history, now);
         if now < self.began {
+            self.counts.received += (history.len() + history.failed()) as u64;
             self.counts.unchecked += (history.len() + history.failed()) as u64;
             return;
         }
@@ -137,6 +117,37 @@ impl<R: Reporter> Monitor<R> {
             let idle = i64::try_from((now - self.began - 2 * self.delay).as_nanos()).unwrap_or(i64::MAX);
             self.known_from = latest.map(|latest| latest.saturating_sub(idle));
         }
+        self.add_all(history, &id, now, None);
+    }
+
+    /// Continues the keys and registers of an earlier run, which has judged their operations up to a time. Returns whether
+    /// there are any.
+    #[doc(hidden)]
+    pub fn resume(&mut self, history: &History, id: impl Fn(u64) -> u64, judged_until: i64) -> bool {
+        self.may_refuse &= models::may_refuse(&self.options, history);
+        self.has_seen_start = false;
+        self.note_arrival(history, Duration::ZERO);
+        self.add_all(history, &id, Duration::ZERO, Some(judged_until));
+
+        let model = self.model;
+        self.objects.retain(|_, object| object.content(model) == Content::Value);
+        let operations = self.objects.values().flat_map(|object| &object.operations);
+        let unjudged = operations.filter(|operation| !operation.is_resumed).count() as u64;
+        self.counts = MonitorCounts { received: unjudged, accepted: unjudged, ..MonitorCounts::default() };
+        !self.objects.is_empty()
+    }
+
+    fn note_arrival(&mut self, history: &History, now: Duration) {
+        let times = (0..history.len()).filter_map(|index| history.time_ns(index));
+        let Some(latest) = times.map(|(call, ret)| if ret < OPEN { ret } else { call }).max() else { return };
+        self.arrivals.push_back((now, latest));
+
+        if let Some(omission) = self.omissions.last_mut().filter(|_| now < self.omitting_until) {
+            omission.until = omission.until.max(latest);
+        }
+    }
+
+    fn add_all(&mut self, history: &History, id: &dyn Fn(u64) -> u64, now: Duration, judged_until: Option<i64>) {
         for index in 0..history.len() + history.failed() {
             let operation = history.operation(index as u32);
             let (call, ret) = history.time_ns(index).unwrap_or((operation.call, operation.ret));
@@ -146,20 +157,23 @@ impl<R: Reporter> Monitor<R> {
             let is_store = || matches!(function, "write" | "put") || ADDING.contains(&function);
             // The check of one key would take it for a refusal, because it does not see the booleans of the others.
             let is_value = is_false && !self.may_refuse && !models::is_stated(&self.options) && is_store();
+            let is_resumed = Some(if ret < OPEN { ret } else { call }) <= judged_until;
             let arrived = LiveOperation {
                 process: process.to_owned(),
+                is_inferred: !history.orders_ties(operation.process),
                 function: function.to_owned(),
                 input: operation.input.clone(),
                 output: if is_value { Value::Nil } else { operation.output.clone() },
                 status: operation.status,
                 call,
                 ret,
-                id: history.position(index).map_or(0, &id),
+                id: history.position(index).map_or(0, id),
                 size: size_of::<LiveOperation>() + texts,
                 arrived: now,
                 is_refusal: is_false && self.may_refuse && models::all().iter().any(|model| model.can_refuse(function)),
-                is_judged: false,
-                is_early: false,
+                is_counted: is_resumed,
+                is_resumed,
+                is_suspected: false,
             };
             if is_joint(function) {
                 self.add_joint(&operation.key, arrived, now);
@@ -172,8 +186,11 @@ impl<R: Reporter> Monitor<R> {
     /// Adds the parts of an operation on several keys, and the whole, which will count as unchecked.
     fn add_joint(&mut self, key: &Value, whole: LiveOperation, now: Duration) {
         let is_read = matches!(&*whole.function, "multi-get" | "list");
-        let parts = parts(&whole).filter(|_| key.is_nil() && !(is_read && self.has_unsplit_writes));
-        self.has_unsplit_writes |= parts.is_none() && !is_read;
+        let parts = parts(&whole).filter(|_| key.is_nil());
+        if parts.is_none() && !is_read && whole.status != Status::Fail {
+            let reason = "a write of several keys is not checked live".into();
+            Loss { from: whole.call, until: whole.ret, reason }.append_to(&mut self.omissions);
+        }
 
         let is_one_part = parts.is_some() && matches!(whole.input.as_list(), Some([_]));
         for (key, part) in parts.into_iter().flatten() {
@@ -188,10 +205,13 @@ impl<R: Reporter> Monitor<R> {
         // A consumer may have waited for its element since long ago.
         let time =
             if operation.adds() || REMOVING.contains(&&*operation.function) { operation.ret } else { operation.call };
-        let object = self.objects.entry(key.clone()).or_default();
+        self.counts.received += 1;
+        self.touch(key, now);
+        let object = self.objects.get_mut(key).expect("it was just touched");
         let is_forgotten = object.start.is_some_and(|start| time < start);
         // Until then, the operations of a violation are kept and judged again.
-        let is_final = object.reported.is_none_or(|reported| now > reported + 2 * self.delay);
+        let is_final =
+            object.reported.is_none_or(|reported| now > reported + 2 * self.delay) && !object.window.has_violations();
         // An operation is sent when it has ended, so a slow one was missing when others were judged.
         let may_explain = |(model, end, _): &(&ModelEntry, i64, R::Report)| {
             let LiveOperation { function, input, output, call, .. } = &operation;
@@ -204,31 +224,90 @@ impl<R: Reporter> Monitor<R> {
         let is_late = is_forgotten || object.follower.as_ref().is_some_and(|follower| follower.is_late(&operation));
         self.counts.late += u64::from(is_late);
         if !is_forgotten {
-            (object.is_changed, object.latest) = (true, Some(now));
-            self.has_deletions |= operation.function == "delete";
+            object.is_changed = true;
             self.counts.accepted += 1;
             object.operations.push(operation);
-        } else if object.start.is_some_and(|start| operation.ret >= start) {
-            // It may have changed the state that the kept part begins with.
-            object.start_over(now);
+            return;
         }
+
+        self.counts.unchecked += 1;
+        if object.start.is_some_and(|start| operation.ret >= start) {
+            // It may have changed the state that the kept part begins with.
+            self.counts.unchecked += object.start_over(now);
+        }
+    }
+
+    /// The object of a key, which will be judged at the next opportunity.
+    fn touch(&mut self, key: &Value, now: Duration) -> &mut Object {
+        let object = self.objects.entry(key.clone()).or_default();
+        object.latest = Some(now);
+        if object.due.is_none_or(|due| due > now) {
+            object.due.replace(now).map(|due| self.agenda.remove(&(due, key.clone())));
+            self.agenda.insert((now, key.clone()));
+        }
+        object
     }
 
     /// Notes that something unknown may have changed these keys (`None`: any) from a time on.
     pub fn doubt(&mut self, keys: Option<&[Value]>, from: i64, now: Duration) {
         self.retract(keys, from);
-        let Some(keys) = keys else { return self.miss(now) };
-        for key in keys {
-            let object = self.objects.entry(key.clone()).or_default();
-            self.counts.unchecked += object.start_over(now);
-            object.latest = Some(now);
+        let revisable =
+            self.objects.iter().filter(|(_, object)| object.window.has_violations()).map(|(key, _)| key.clone());
+        let doubted: Vec<Value> = keys.map_or_else(|| revisable.collect(), <[Value]>::to_vec);
+
+        let until = from.saturating_add(i64::try_from(self.delay.as_nanos()).unwrap_or(i64::MAX));
+        let doubt = Loss { from, until, reason: "a command is not understood".into() };
+        let model = self.model;
+        for key in &doubted {
+            let object = self.touch(key, now);
+            if object.content(model) == Content::Value {
+                doubt.clone().append_to(&mut object.window.doubts);
+                object.window.note_late(from);
+                // It may still turn out to be a collection.
+                object.cleared = Some(now);
+            } else {
+                self.counts.unchecked += object.start_over(now);
+            }
+        }
+
+        if keys.is_none() {
+            self.miss(now);
+            let omission = self.omissions.last_mut().expect("it was just added");
+            omission.from = omission.from.min(from);
+            omission.until = omission.until.max(from);
         }
     }
 
     /// Notes that a key has a deadline, so that finding no value proves nothing.
     pub fn may_expire(&mut self, key: &Value, now: Duration) {
-        let object = self.objects.entry(key.clone()).or_default();
-        (object.may_expire, object.is_changed, object.latest) = (true, true, Some(now));
+        self.add_lifetimes(
+            key,
+            &[Lifetime { call: OPEN, ret: OPEN, earliest: i64::MIN, replaces: false, is_applied: false }],
+            now,
+        );
+    }
+
+    /// Notes that a key is in a cache, and the deadlines that it got.
+    #[doc(hidden)]
+    pub fn add_lifetimes(&mut self, key: &Value, lifetimes: &[Lifetime], now: Duration) {
+        self.touch(key, now).window.add_lifetimes(lifetimes);
+    }
+
+    /// Replaces the periods in which operations are known to be lost.
+    #[doc(hidden)]
+    pub fn set_losses(&mut self, losses: Vec<Loss>, now: Duration) {
+        let known = self.losses.take().unwrap_or_default();
+        if known != losses && !self.retractions.is_empty() {
+            // A loss may show only after a violation that it explains was reported.
+            let from = losses.iter().filter(|loss| !known.contains(loss)).map(|loss| loss.from).min().unwrap_or(OPEN);
+            let explained = self.retractions.iter().filter(|(_, (_, end, _))| from <= *end).map(|(key, _)| key.clone());
+            for key in explained.collect::<Vec<_>>() {
+                if self.objects.get(&key).is_some_and(|object| object.window.has_violations()) {
+                    self.touch(&key, now).window.note_late(from);
+                }
+            }
+        }
+        self.losses = Some(losses);
     }
 
     /// Notes where a key was used. In several namespaces or on several writable servers, it may name several objects, and is
@@ -236,48 +315,115 @@ impl<R: Reporter> Monitor<R> {
     pub fn used_at(&mut self, key: &Value, namespace: &str, server: &str, is_writable: bool) {
         self.writable.extend((is_writable && !server.is_empty()).then(|| server.to_owned()));
         if let Some(object) = self.objects.get_mut(key) {
-            object.namespaces.insert(namespace.to_owned());
-            object.servers.insert(server.to_owned());
+            for (names, name) in [(&mut object.namespaces, namespace), (&mut object.servers, server)] {
+                if names.iter().all(|known| known != name) {
+                    names.push(name.to_owned());
+                }
+            }
         }
     }
 
     /// Notes that some operations were omitted. Others that belong to them may be late.
     pub fn miss(&mut self, now: Duration) {
-        self.counts.unchecked += self.objects.values().map(|object| object.operations.len() as u64).sum::<u64>();
-        self.objects.clear();
+        if now >= self.began {
+            let model = self.model;
+            self.evict(now, |object| object.content(model) != Content::Value);
+        }
         (self.began, self.known_from) = (now + self.delay, None);
+        self.note_omission();
+    }
+
+    /// Notes that the operations which have not settled may be incomplete.
+    fn note_omission(&mut self) {
+        // A clock that is ahead may have moved the settled time beyond the batches that still wait.
+        let from = self.arrivals.iter().map(|(_, latest)| *latest).fold(self.settled.unwrap_or(i64::MIN), i64::min);
+        let until = self.arrivals.iter().map(|(_, latest)| *latest).fold(from, i64::max);
+        Loss { from, until, reason: "the live check omitted some spans".into() }.append_to(&mut self.omissions);
+        self.omitting_until = self.began + self.delay;
     }
 
     /// Checks what has changed. Returns the events and the counts since the last call.
     pub fn judge(&mut self, now: Duration) -> (Vec<MonitorEvent<R::Report>>, MonitorCounts) {
+        while let Some((_, latest)) = self.arrivals.pop_front_if(|(arrived, _)| now >= *arrived + self.delay) {
+            self.settled = self.settled.max(Some(latest));
+        }
+
+        let mut keys = Vec::new();
+        while self.agenda.first().is_some_and(|(due, _)| *due <= now || self.final_time.is_some()) {
+            keys.extend(self.agenda.pop_first().map(|(_, key)| key));
+        }
+
         let mut objects = std::mem::take(&mut self.objects);
-        for (key, object) in &mut objects {
-            let event = self.judge_object(key, object, now).unwrap_or_else(|refusal| {
+        for key in keys {
+            let Some(object) = objects.get_mut(&key) else { continue };
+            let event = self.judge_object(&key, object, now).unwrap_or_else(|refusal| {
                 self.counts.unchecked += object.start_over(now);
                 Some(refusal)
             });
             self.events.extend(event);
+
+            self.size -= object.size;
+            object.size = object.measure(&key);
+            self.size += object.size;
+            object.due = object.next_due(now, self.delay);
+            self.agenda.extend(object.due.map(|due| (due, key)));
         }
         self.objects = objects;
+
         self.limit(now);
         (std::mem::take(&mut self.events), std::mem::take(&mut self.counts))
     }
 
-    /// The number of operations that still wait for others that may be late.
+    /// The time up to which all operations have arrived, unless they are late.
+    #[doc(hidden)]
+    pub fn settled_time(&self) -> Option<i64> {
+        self.settled
+    }
+
+    /// Whether the operations on keys and registers that still wait would be valid if nothing else arrived.
+    #[doc(hidden)]
+    pub fn would_hold(&mut self, now: Duration) -> bool {
+        let objects = std::mem::take(&mut self.objects);
+        let holds = objects.iter().all(|(key, object)| object.window.would_hold(&self.judging(key, now)));
+        self.objects = objects;
+        holds
+    }
+
+    /// Ends the run: the next [`Monitor::judge`] decides all operations on keys and registers that had ended by a time.
+    #[doc(hidden)]
+    pub fn end_at(&mut self, time: i64) {
+        self.final_time = Some(time);
+    }
+
+    /// The number of operations on keys and registers that have not settled.
+    #[doc(hidden)]
+    pub fn unsettled(&self) -> u64 {
+        let waiting = self.objects.values().flat_map(|object| object.window.waiting());
+        waiting.filter(|operation| !operation.is_counted).count() as u64
+    }
+
+    /// The number of operations on other objects that had arrived by a time, and still wait for others that may be late.
     #[doc(hidden)]
     pub fn waiting(&self, now: Duration) -> u64 {
-        let mut count = 0;
-        for object in self.objects.values() {
-            let content = object.content(self.model);
-            let waiting = object.operations.iter().filter(|operation| match content {
-                _ if operation.is_early => false,
-                Content::Value => !operation.is_judged && now < operation.arrived + self.delay,
-                Content::Elements => now < operation.arrived + self.delay,
-                Content::Other => true,
-            });
-            count += waiting.count() as u64;
+        let waiting = self.objects.values().flat_map(|object| &object.operations);
+        waiting.filter(|operation| operation.arrived <= now && !operation.is_counted).count() as u64
+    }
+
+    fn judging<'a>(&'a mut self, key: &'a Value, now: Duration) -> Judging<'a, R> {
+        let is_stated = Options(&self.options).states_start();
+        Judging {
+            reporter: &self.reporter,
+            key,
+            now,
+            delay: self.delay,
+            final_time: self.final_time,
+            is_strict: self.properties.iter().all(|it| it == LINEARIZABLE) && self.reporter.has_exact_clocks(),
+            is_start_stated: is_stated && self.has_seen_start,
+            losses: self.losses.as_deref(),
+            omissions: &self.omissions,
+            counts: &mut self.counts,
+            events: &mut self.events,
         }
-        count
     }
 
     fn count_early(&mut self, object: &mut Object, content: Content) {
@@ -285,28 +431,37 @@ impl<R: Reporter> Monitor<R> {
             return;
         }
 
-        for operation in object.operations.iter_mut().filter(|operation| !operation.is_early) {
-            operation.is_early = match content {
+        for operation in object.operations.iter_mut().filter(|operation| !operation.is_counted) {
+            operation.is_counted = match content {
                 Content::Value => false,
                 Content::Elements => operation.arrived < self.began + self.delay,
                 Content::Other => self.known_from.is_none_or(|from| operation.call <= from),
             };
-            self.counts.early += u64::from(operation.is_early);
+            self.counts.early += u64::from(operation.is_counted);
         }
     }
 
     fn judge_object(&mut self, key: &Value, object: &mut Object, now: Duration) -> Judged<R::Report> {
         if object.reported.is_some_and(|reported| now > reported + 2 * self.delay) {
             // The violation stands. What comes after it is judged on its own.
-            object.start_over(now);
+            self.counts.unchecked += object.start_over(now);
         }
-        let is_ambiguous = || object.namespaces.len() > 1 || object.servers.intersection(&self.writable).count() > 1;
+        let is_ambiguous = || {
+            object.namespaces.len() > 1 || object.servers.iter().filter(|it| self.writable.contains(*it)).count() > 1
+        };
         if !object.operations.is_empty() && is_ambiguous() {
             self.retract(Some(std::slice::from_ref(key)), i64::MIN);
             return Err(MonitorEvent::Unchecked("keys that several databases, servers or consumer groups have".into()));
         }
-        if object.may_expire {
-            object.operations.retain(|operation| operation.found() != Some(&Value::Nil));
+        if object.content(self.model) == Content::Value {
+            self.judge_value(key, object, now);
+            return Ok(None);
+        }
+        if !std::mem::replace(&mut object.is_no_value, true) {
+            // Its first operations were reads, which may have been taken for those of a register.
+            let window = std::mem::take(&mut object.window);
+            object.cleared = window.has_judged().then_some(now).or(object.cleared);
+            object.operations.extend(window.into_waiting());
         }
         if object.is_changed {
             let delivered = object.operations.len();
@@ -320,28 +475,50 @@ impl<R: Reporter> Monitor<R> {
         if object.is_changed {
             self.count_early(object, content);
         }
-        match content {
-            Content::Value => object.forget(now, self.delay),
-            Content::Elements => {
-                // Only values need an operation that determines them.
-                object.is_broken = false;
-                object.forget_elements(now, self.delay);
-            }
-            Content::Other => return self.follow(key, object, now),
+        if content == Content::Elements { self.judge_elements(key, object, now) } else { self.follow(key, object, now) }
+    }
+
+    fn judge_value(&mut self, key: &Value, object: &mut Object, now: Duration) {
+        for operation in std::mem::take(&mut object.operations) {
+            object.window.add(operation, &mut self.counts);
         }
+
+        let known = self.events.len();
+        object.window.judge(&mut self.judging(key, now));
+        for event in self.events.split_off(known) {
+            if matches!(&event, MonitorEvent::Report(report) if !self.keep(key, report)) {
+                self.retractions.remove(key);
+            }
+            self.events.push(event);
+        }
+    }
+
+    fn judge_elements(&mut self, key: &Value, object: &mut Object, now: Duration) -> Judged<R::Report> {
+        object.forget_elements(now, self.delay);
         if object.operations.len() > MOST {
+            self.counts.overflows += 1;
             self.counts.unchecked += object.start_over(now);
         }
-        if !object.is_changed || object.is_broken {
+        if !object.is_changed {
             return Ok(None);
         }
-        let end = object.choose(content, |operation| now >= operation.arrived + self.delay, self.has_deletions);
-        if object.is_broken {
-            return Ok(None);
+
+        let end = object.settled_end(|operation| now >= operation.arrived + self.delay);
+        let unknown = object.unknown(object.cleared.unwrap_or(self.began) + self.delay, self.delay);
+        let report = self.reporter.check(key, object.history(key, end, &unknown));
+
+        let is_decided = report.as_ref().is_ok_and(|report| self.reporter.undecided(report).is_none());
+        for operation in object.operations.iter_mut().filter(|operation| operation.call <= end) {
+            let count = operation.count();
+            if is_decided && operation.element().is_none_or(|element| !unknown.contains(element)) {
+                self.counts.checked += count;
+                self.counts.tested += count;
+            } else {
+                self.counts.unchecked += count;
+            }
         }
-        let certain = object.cleared.unwrap_or(self.began) + self.delay;
-        let unknown = if content == Content::Elements { object.unknown(certain, self.delay) } else { BTreeSet::new() };
-        let report = match self.reporter.check(key, object.history(key, end, &unknown)) {
+
+        let report = match report {
             Ok(report) => report,
             Err(message) => return Ok(Some(MonitorEvent::Error(message))),
         };
@@ -367,8 +544,8 @@ impl<R: Reporter> Monitor<R> {
         let settled = object.operations.iter().filter(|one| now >= one.arrived + wait && one.has_returned());
         let Some(end) = settled.map(|operation| operation.ret).max() else { return Ok(None) };
         if object.start.take().is_some() {
-            // It was a value until now, of which a part was forgotten.
-            object.start_over(now);
+            // It was a collection until now, of which a part was forgotten.
+            self.counts.unchecked += object.start_over(now);
         }
         if object.follower.is_none() {
             let begin = object.cleared.map_or(self.known_from, |cleared| {
@@ -382,13 +559,22 @@ impl<R: Reporter> Monitor<R> {
             }
         }
         let Some(follower) = &mut object.follower else { return Ok(None) };
-        let called = object.operations.extract_if(.., |operation| operation.call <= end).collect();
-        let violation = follower.follow(key, called, end).map_err(|unsupported| MonitorEvent::Error(unsupported.0))?;
-        self.counts.unchecked += follower.skipped();
+        let mut called: Vec<_> = object.operations.extract_if(.., |operation| operation.call <= end).collect();
+        let late = called.iter_mut().filter(|operation| follower.is_late(operation));
+        self.counts.unchecked += late.map(LiveOperation::count).sum::<u64>();
+        let given: u64 = called.iter_mut().map(LiveOperation::count).sum();
+
+        let violation = follower.follow(key, called, end);
+        let skipped = if violation.is_ok() { follower.skipped().min(given) } else { given };
+        self.counts.unchecked += skipped;
+        self.counts.checked += given - skipped;
+        self.counts.tested += given - skipped;
+
+        let violation = violation.map_err(|unsupported| MonitorEvent::Error(unsupported.0))?;
         let Some((history, verdict)) = violation else { return Ok(None) };
         let report = self.reporter.report(key, follower.model.id, &history, &verdict);
         self.keep(key, &report);
-        object.start_over(now);
+        self.counts.unchecked += object.start_over(now);
         Ok(Some(MonitorEvent::Report(report)))
     }
 
@@ -422,26 +608,51 @@ impl<R: Reporter> Monitor<R> {
 
     /// Takes back the violations of these keys (`None`: of all) that were not over at a time.
     fn retract(&mut self, keys: Option<&[Value]>, from: i64) {
-        let doubted = self
-            .retractions
-            .extract_if(.., |key, (_, end, _)| from <= *end && keys.is_none_or(|keys| keys.contains(key)));
+        // A window corrects its own violations.
+        let is_final = |key: &Value| self.objects.get(key).is_none_or(|object| !object.window.has_violations());
+        let doubted = self.retractions.extract_if(.., |key, (_, end, _)| {
+            from <= *end && keys.is_none_or(|keys| keys.contains(key)) && is_final(key)
+        });
         self.events.extend(doubted.map(|(_, (.., report))| MonitorEvent::Report(report)));
     }
 
-    /// Forgets the half of the objects that was not used for the longest time, if they need too much memory. An object that
-    /// is used again has an unknown state, which the checker allows for.
+    /// Bounds the memory: first by giving up the revision of verdicts, then by forgetting the half of the objects that was not used
+    /// for the longest time. An object that is used again has an unknown state, which the checker allows for.
     fn limit(&mut self, now: Duration) {
-        let size = |(key, object): (&Value, &Object)| {
-            let operations: usize = object.operations.iter().map(|operation| operation.size).sum();
-            operations + size(key) + size_of::<Object>() + object.follower.as_ref().map_or(0, |follower| follower.size)
-        };
-        if self.objects.iter().map(size).sum::<usize>() > ALL {
-            let mut used: Vec<Option<Duration>> = self.objects.values().map(|object| object.latest).collect();
-            used.sort_unstable();
-            let middle = used[used.len() / 2];
-            self.objects.retain(|_, object| object.latest > middle);
-            // What arrives soon may belong to what was forgotten.
-            (self.began, self.known_from) = (now, None);
+        if self.size <= ALL {
+            return;
         }
+        for (key, object) in &mut self.objects {
+            object.window.forget(now);
+            object.size = object.measure(key);
+        }
+        self.size = self.objects.values().map(|object| object.size).sum();
+        if self.size <= ALL / 2 {
+            return;
+        }
+
+        let mut used: Vec<Option<Duration>> = self.objects.values().map(|object| object.latest).collect();
+        used.sort_unstable();
+        let middle = used[used.len() / 2];
+        self.counts.overflows += self.evict(now, |object| object.latest <= middle);
+        self.has_seen_start = false;
+
+        // What arrives soon may belong to what was forgotten.
+        (self.began, self.known_from) = (now, None);
+        if middle.is_some_and(|middle| now < middle + self.delay) {
+            self.note_omission();
+        }
+    }
+
+    /// Forgets some objects, and returns their number.
+    fn evict(&mut self, now: Duration, is_evicted: impl Fn(&Object) -> bool) -> u64 {
+        let mut count = 0;
+        for (key, mut object) in self.objects.extract_if(.., |_, object| is_evicted(object)) {
+            object.due.map(|due| self.agenda.remove(&(due, key)));
+            self.size -= object.size;
+            self.counts.unchecked += object.start_over(now);
+            count += 1;
+        }
+        count
     }
 }

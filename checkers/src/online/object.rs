@@ -1,8 +1,9 @@
 //! The operations on one key: which can be judged, and which can be forgotten.
 
 use super::follow::Follower;
-use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS};
-use crate::history::{History, HistoryBuilder, OPEN, Status, Value, is_joint};
+use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS, size};
+use super::window::Window;
+use crate::history::{History, HistoryBuilder, Status, Value, is_joint};
 use crate::models::ModelEntry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -17,10 +18,15 @@ pub(super) struct Object {
     pub is_changed: bool,
     /// When its last operation arrived.
     pub latest: Option<Duration>,
-    /// Whether operations before these are missing, so that nothing can be judged until the state is certain again.
-    pub is_broken: bool,
-    /// What was called before this time is forgotten, and the first operation after it determines the value. For elements:
-    /// what returned before this time may be forgotten.
+    /// When it is judged next, unless an operation arrives before.
+    pub due: Option<Duration>,
+    /// Its bytes in memory when it was last judged.
+    pub size: usize,
+    /// Checks it while it is a value; `operations` then has only those that have just arrived.
+    pub window: Window,
+    /// Whether it had an operation that values lack. The reads of a counter alone look like those of a register.
+    pub is_no_value: bool,
+    /// What returned before this time may be forgotten.
     pub start: Option<i64>,
     /// When a violation was reported.
     pub reported: Option<Duration>,
@@ -29,10 +35,8 @@ pub(super) struct Object {
     /// Checks it, if it is neither a value nor made of elements.
     pub follower: Option<Follower>,
     /// The namespaces and the servers in which its key was used.
-    pub namespaces: BTreeSet<String>,
-    pub servers: BTreeSet<String>,
-    /// Whether it ever had a deadline, so that finding no value proves nothing.
-    pub may_expire: bool,
+    pub namespaces: Vec<String>,
+    pub servers: Vec<String>,
 }
 
 /// What an object holds, according to its operations and the model.
@@ -58,9 +62,11 @@ impl Object {
                 .all(|function| functions.contains(&function.name) || matches!(function.name, "append" | "drain"))
         };
         let is = |functions: &[&str]| self.has_only(functions) && model.is_none_or(|model| knows(model, functions));
+        let is_kv =
+            model.is_some_and(|model| model.id == "kv") && self.has_only(&[&VALUE_FUNCTIONS[..], &["append"]].concat());
         if self.follower.is_some() {
             Content::Other
-        } else if is(&VALUE_FUNCTIONS) {
+        } else if !self.is_no_value && (is_kv || is(&VALUE_FUNCTIONS)) {
             Content::Value
         } else if is(&[ADDING, REMOVING].concat()) {
             Content::Elements
@@ -86,77 +92,44 @@ impl Object {
         unknown.map(|(element, _)| element.clone()).collect()
     }
 
-    /// Marks the operations that can be judged. Returns the time up to which the history is certain: an operation that
-    /// returned later is still running for the check.
-    pub(super) fn choose(
-        &mut self,
-        content: Content,
-        is_settled: impl Fn(&LiveOperation) -> bool,
-        has_deletions: bool,
-    ) -> i64 {
-        if content != Content::Value {
-            let settled = self.operations.iter().filter(|operation| is_settled(operation));
-            let end = settled.map(|operation| operation.call).max().unwrap_or(i64::MIN);
-            self.is_changed = self.operations.iter().any(|operation| operation.call > end);
-            self.operations.iter_mut().for_each(|operation| operation.is_judged = true);
-            return end;
-        }
-        // How often a value was written, and when first.
-        let mut writes: BTreeMap<Value, (u32, i64)> = BTreeMap::new();
-        for operation in &self.operations {
-            if let Some(value) = operation.written() {
-                let (count, first) = writes.entry(value.clone()).or_insert((0, operation.call));
-                // A refused write may have been tried again.
-                (*count, *first) = (*count + 1 + u32::from(operation.is_refusal), operation.call.min(*first));
-            }
-        }
-        let mut end = i64::MAX;
-        self.is_changed = false;
-        for operation in &mut self.operations {
-            // Whether its result can be judged now, and whether it can be judged when no more operations are expected.
-            let (now, later) = match operation.found() {
-                None => (true, true),
-                // The deletion may be late.
-                Some(Value::Nil) => (!has_deletions && operation.function == "read", true),
-                // Without the write, nothing can be said: it may still come, or was before the start.
-                Some(value) => match writes.get(value).filter(|(_, first)| *first <= operation.ret) {
-                    Some((count, _)) => (*count == 1, true),
-                    None => (false, false),
-                },
-            };
-            let is_final = is_settled(operation);
-            operation.is_judged |= now || later && is_final;
-            if !operation.is_judged {
-                self.is_changed |= !is_final;
-                if !operation.is_read() {
-                    end = end.min(operation.ret);
-                    self.is_broken |= is_final;
-                }
-            }
-        }
+    /// The time up to which the history of a collection is certain: an operation that returned later is still running for the
+    /// check.
+    pub(super) fn settled_end(&mut self, is_settled: impl Fn(&LiveOperation) -> bool) -> i64 {
+        let settled = self.operations.iter().filter(|operation| is_settled(operation));
+        let end = settled.map(|operation| operation.call).max().unwrap_or(i64::MIN);
+        self.is_changed = self.operations.iter().any(|operation| operation.call > end);
         end
     }
 
-    /// The operations that can be judged.
+    /// The operations on a collection that can be judged.
     pub(super) fn history(&self, key: &Value, end: i64, unknown: &BTreeSet<Value>) -> History {
         let mut builder = HistoryBuilder::new();
         let is_known = |operation: &&LiveOperation| !operation.element().is_some_and(|one| unknown.contains(one));
         for operation in self.operations.iter().filter(|operation| operation.call <= end).filter(is_known) {
-            let is_running = operation.ret >= end && end < i64::MAX;
-            // A read that is still running says nothing.
-            if operation.is_read() && (is_running || !operation.is_judged) {
-                continue;
-            }
-            operation.record(&mut builder, key, is_running);
+            operation.record(&mut builder, key, operation.ret >= end);
         }
         builder.finish()
     }
 
-    /// Forgets all operations, and returns their number. The next one that determines the state is the new beginning.
+    /// Forgets all operations, and returns the number of those that were not counted yet.
     pub(super) fn start_over(&mut self, now: Duration) -> u64 {
-        self.is_broken = self.has_only(&VALUE_FUNCTIONS);
         (self.follower, self.is_changed, self.reported, self.cleared) = (None, false, None, Some(now));
-        self.operations.drain(..).len() as u64
+        let waiting = std::mem::take(&mut self.window).into_waiting();
+        self.operations.drain(..).chain(waiting).map(|mut operation| operation.count()).sum()
+    }
+
+    /// When there is something to do, unless an operation arrives before.
+    pub(super) fn next_due(&self, now: Duration, delay: Duration) -> Option<Duration> {
+        // Other objects than values wait for at most twice the delay, after an operation or after a violation.
+        let is_active = self.latest.max(self.reported).is_some_and(|latest| now <= latest + 2 * delay);
+        if is_active && !self.operations.is_empty() { Some(now) } else { self.window.due(delay) }
+    }
+
+    /// Bytes in memory.
+    pub(super) fn measure(&self, key: &Value) -> usize {
+        let operations: usize = self.operations.iter().map(|operation| operation.size).sum();
+        let follower = self.follower.as_ref().map_or(0, |follower| follower.size);
+        size_of::<Self>() + size(key) + operations + follower + self.window.size()
     }
 
     /// Forgets elements that were removed long ago.
@@ -167,7 +140,9 @@ impl Object {
         self.operations.sort_by_key(|operation| operation.call);
         let recent = self.operations.len() - FEW / 2;
         // By then, it was judged.
-        let is_old = |at: usize, operation: &LiveOperation| at < recent && now >= operation.arrived + 2 * delay;
+        let is_old = |at: usize, operation: &LiveOperation| {
+            at < recent && operation.is_counted && now >= operation.arrived + 2 * delay
+        };
         // How often each element was added and removed, and whether all of that was long ago.
         let mut elements: BTreeMap<&Value, (usize, usize, bool)> = BTreeMap::new();
         for (at, operation) in self.operations.iter().enumerate() {
@@ -196,52 +171,5 @@ impl Object {
         let identity = |one: &LiveOperation| (one.call, one.id, one.input.clone(), one.output.clone());
         self.operations.sort_by_key(identity);
         self.operations.dedup_by_key(|operation| identity(operation));
-    }
-
-    /// Forgets what can't matter any more.
-    pub(super) fn forget(&mut self, now: Duration, delay: Duration) {
-        let is_needed = self.is_broken || self.operations.len() > FEW;
-        if !is_needed || self.reported.is_some() {
-            return;
-        }
-        self.operations.sort_by_key(|operation| operation.call);
-        let (mut latest, mut certain) = (i64::MIN, Vec::new());
-        for (at, operation) in self.operations.iter().enumerate() {
-            let next = self.operations.get(at + 1).map_or(i64::MAX, |next| next.call);
-            let is_alone = latest < operation.call && operation.ret < next;
-            // Those that were forgotten returned before they arrived, so it begins after them.
-            let is_later = self.cleared.is_none_or(|cleared| operation.arrived >= cleared + 2 * delay);
-            if is_alone
-                && is_later
-                && !operation.is_slow(delay)
-                && operation.determines()
-                && now >= operation.arrived + delay
-            {
-                certain.push(at);
-            }
-            // A pending operation may take effect later, and is kept.
-            if operation.ret < OPEN {
-                latest = latest.max(operation.ret);
-            }
-        }
-        // The kept part begins with the write of the value that is certain.
-        let begins = |at: &usize| {
-            let operation = &self.operations[*at];
-            if !operation.is_read() {
-                return Some((*at, *at));
-            }
-            let wrote = |earlier: &LiveOperation| earlier.determines() && earlier.written() == Some(&operation.output);
-            self.operations[..*at].iter().rposition(wrote).map(|write| (*at, write))
-        };
-        let begin = certain.iter().rev().take(3).find_map(begins);
-        if let Some((cut, write)) = begin {
-            self.start = Some(self.operations[cut].call);
-            let mut at = 0..;
-            self.operations.retain(|operation| {
-                let at = at.next().unwrap_or(usize::MAX);
-                at >= cut || at == write || operation.ret == OPEN
-            });
-            self.is_changed |= std::mem::replace(&mut self.is_broken, false);
-        }
     }
 }

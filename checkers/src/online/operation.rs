@@ -1,11 +1,15 @@
 //! An operation that has arrived.
 
+use crate::history::expiry::Command;
 use crate::history::{Complete, Completion, HistoryBuilder, OPEN, Status, Value};
 use crate::models::ModelEntry;
 use std::time::Duration;
 
+#[derive(Clone)]
 pub(super) struct LiveOperation {
     pub process: String,
+    /// Whether its process is only inferred from a service, and so orders no ties.
+    pub is_inferred: bool,
     pub function: String,
     pub input: Value,
     pub output: Value,
@@ -19,10 +23,12 @@ pub(super) struct LiveOperation {
     pub arrived: Duration,
     /// Whether it is a change that returned `false`, and was refused unless its model has such a result.
     pub is_refusal: bool,
-    /// Whether it was judged before, and is from then on.
-    pub is_judged: bool,
-    /// Whether it was counted as too early to be judged.
-    pub is_early: bool,
+    /// Whether it was counted as checked, or as one that will not be.
+    pub is_counted: bool,
+    /// Whether an earlier run has judged it, so that it only provides the state.
+    pub is_resumed: bool,
+    /// Whether it read a value that nobody wrote, and waits longer for that write.
+    pub is_suspected: bool,
 }
 
 /// The bytes of a value beyond its own size.
@@ -75,6 +81,7 @@ impl LiveOperation {
     pub(super) fn written(&self) -> Option<&Value> {
         match &*self.function {
             "write" | "put" => Some(&self.input),
+            "delete" => Some(&Value::Nil),
             "cas" => self.input.as_pair().map(|(_, new)| new),
             _ => None,
         }
@@ -103,10 +110,39 @@ impl LiveOperation {
         (!element.is_nil()).then_some(element)
     }
 
-    /// Whether the state after it is certain, if no other operation is concurrent with it.
+    /// Whether it replaces the value without looking at it.
+    pub(super) fn overwrites(&self) -> bool {
+        matches!(&*self.function, "write" | "put" | "delete") && !self.is_refusal
+    }
+
+    /// Whether it may have changed a value.
+    pub(super) fn may_change(&self) -> bool {
+        let is_failed_cas = self.function == "cas" && self.output == Value::Bool(false);
+        !self.is_read() && !is_failed_cas && !self.is_refusal && self.status != Status::Fail
+    }
+
+    /// Whether it tells the value that it leaves.
     pub(super) fn determines(&self) -> bool {
-        let is_certain =
-            if self.is_read() { !self.output.is_nil() } else { matches!(&*self.function, "write" | "put") };
-        is_certain && self.has_returned() && !self.is_refusal
+        self.has_returned() && (self.overwrites() || self.found().is_some())
+    }
+
+    /// Its return, or its call if it has none.
+    pub(super) fn last_time(&self) -> i64 {
+        if self.ret < OPEN { self.ret } else { self.call }
+    }
+
+    /// The same operation with an unknown outcome.
+    pub(super) fn as_pending(&self) -> Self {
+        Self { status: Status::Info, ret: OPEN, output: Value::Nil, ..self.clone() }
+    }
+
+    pub(super) fn as_command(&self) -> Option<Command<'_>> {
+        let Self { function, output, call, ret, .. } = self;
+        (self.status == Status::Ok).then_some(Command { function, output, call: *call, ret: *ret })
+    }
+
+    /// Marks it as counted. Returns 1, or 0 if it already was.
+    pub(super) fn count(&mut self) -> u64 {
+        u64::from(!std::mem::replace(&mut self.is_counted, true))
     }
 }

@@ -98,6 +98,11 @@ pub(crate) struct Subject<'a> {
 }
 
 impl Subject<'_> {
+    /// The same with the model of one key, which may have a start of its own.
+    pub(crate) fn of_key(self, key: &Value) -> Self {
+        Self { model: self.model.of_key(key), ..self }
+    }
+
     /// Whether [`Subject::minimize`] was cut short, given its result.
     fn is_limited(&self, is_minimal: bool) -> bool {
         !is_minimal && self.shrink != Shrink::Off

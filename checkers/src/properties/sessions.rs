@@ -350,7 +350,7 @@ impl<'s> Matcher<'s> {
 
     fn read(&mut self, raw: &Raw, place: u32, value: &Value) -> Result<(), Verdict> {
         let history = self.subject.history;
-        let is_blank = *value == self.blank;
+        let is_blank = *value == self.subject.model.of_key(&history.operation(raw.op).key).blank();
         match self.sources.get_mut(&(place, value.clone())) {
             None if is_blank => self.push(raw.op, place, place, false),
             None => return Err(self.unwritten(raw, place, value)),

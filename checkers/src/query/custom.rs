@@ -66,7 +66,19 @@ impl CustomModel {
         assert_eq!(covered, history.len(), "every operation has a partition");
         let (options, recorded, transactions, trials) = Default::default();
         let (model, custom) = ((self.build)(), Some(self.clone()));
-        Prepared { history, query, entry: &ENTRY, options, model, custom, objects, recorded, transactions, trials }
+        Prepared {
+            history,
+            query,
+            entry: &ENTRY,
+            options,
+            model,
+            custom,
+            objects,
+            recorded,
+            starts: None,
+            transactions,
+            trials,
+        }
     }
 }
 

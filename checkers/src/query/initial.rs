@@ -2,14 +2,15 @@
 //!
 //! A read of a value that nobody wrote may have seen what was there before the recording began. So a violation is only
 //! excused, as unknown, if an initial value explains its key. Each model proposes the values that are legal
-//! for it; a value that stands for a lost or a failed update is not.
+//! for it; a value that stands for a lost or a failed update is not. Keys and registers in traces need no excuse: see [`super::starts`].
 
 use super::rounds::AFTER_VIOLATION;
 use super::{Prepared, build};
 use crate::budget::{Budget, Shrink, Stop};
 use crate::history::Value;
 use crate::models::store::{CONTENTS, Store, first_contents};
-use crate::models::{AnyModel, Guess, Options};
+use crate::models::{AnyModel, Guess, ModelEntry, Options};
+use crate::order::Sort;
 use crate::properties::{self, Decide, PropertyEntry};
 use crate::verdict::{Because, Cause, CauseKind, Outcome, Verdict};
 use crate::vocabulary::is_unset;
@@ -20,12 +21,32 @@ const MAX_SEPARATE_KEYS: usize = 64;
 /// The name of the model option that sets the initial state, and how to guess its value.
 type StartOption = (&'static str, Guess);
 
+/// Whether an option only describes the state before the first operation.
+pub(super) fn is_void_in_excerpt(model: &ModelEntry, name: &str, value: &Value) -> bool {
+    // `initial=""` says what a read of an absent key returns, which stays true.
+    let is_absent_value =
+        name == "initial" && is_unset(value) && !value.is_nil() && matches!(model.family, "kv" | "map");
+    let sets_state = model.options.iter().any(|option| option.name == name && option.guess.is_some());
+    name == CONTENTS.name || sets_state && !is_absent_value
+}
+
 impl Prepared<'_> {
     /// The initial values that the first reads of the keys suggest, if the initial state is not known.
     pub fn initial_values(&self) -> Vec<Value> {
         let Some((_, guess)) = self.unstated() else { return Vec::new() };
         let objects = self.objects.iter().filter(|(_, indices)| !indices.is_empty()).take(MAX_SEPARATE_KEYS);
-        objects.flat_map(|(_, indices)| guess(&*self.model, self.history, indices)).collect()
+        let objects = objects.filter(|object| !self.has_single_values() || !self.may_start_absent(object));
+        objects.flat_map(|(_, indices)| self.proposals(guess, indices)).collect()
+    }
+
+    /// The values of an option that may explain the operations of one object.
+    fn proposals(&self, guess: Guess, indices: &[u32]) -> Vec<Value> {
+        let mut values = guess(&*self.model, self.history, indices);
+        // In `kv`, a `delete` restores `initial`, so an ordinary value would excuse reading it after its deletion.
+        if self.has_single_values() && self.has_deletes(indices) {
+            values.retain(is_unset);
+        }
+        values
     }
 
     /// The outcome if the initial state is unknown, given the one for the model's default.
@@ -47,6 +68,10 @@ impl Prepared<'_> {
         let with_one = self.with_one_start(property, option, outcome.clone());
         if with_one.violated.is_empty() {
             return with_one;
+        }
+        if self.has_single_values() {
+            let separate = self.with_resolved_starts(property, outcome);
+            return if self.explains_more(&separate, &with_one) { separate } else { with_one };
         }
         if self.history.begins_late() {
             return self.with_separate_starts(property, option, outcome);
@@ -122,7 +147,7 @@ impl Prepared<'_> {
         key: &Value,
     ) -> impl Iterator<Item = (Value, Outcome)> {
         let object = self.objects.iter().find(|object| object.0 == *key && !object.1.is_empty());
-        let starts = object.map(|(_, indices)| guess(&*self.model, self.history, indices)).unwrap_or_default();
+        let starts = object.map(|(_, indices)| self.proposals(guess, indices)).unwrap_or_default();
         let budget = self.budget_of_guess();
         let default = self.entry.options.iter().find(|option| option.name == name).map(|option| option.default);
         // Any other value would be that of every key in a range.
@@ -165,7 +190,7 @@ impl Prepared<'_> {
     ) -> bool {
         let budget = Budget { stop: Stop::new(), ..budget.for_explanation(budget.steps, 0) };
         let outcome = match property.decide {
-            Decide::EachObject(_) => self.only(key).judge_with(property, model, Shrink::Off, &budget),
+            Decide::EachObject(_) => self.only([key]).judge_with(property, model, Shrink::Off, &budget),
             _ => self.judge_with(property, model, Shrink::Off, &budget),
         };
         outcome.violated.contains(key)
@@ -181,6 +206,39 @@ impl Prepared<'_> {
         one.violated.len() < other.violated.len() || (one.violated == other.violated && reach(one) > reach(other))
     }
 
+    /// The outcome for keys or registers in a history file. A key that is only valid if the store was not empty is unknown.
+    fn with_resolved_starts(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+        let is_local = matches!(property.decide, Decide::EachObject(_)) && !self.history.has_concurrent_ties();
+        let is_violated = |key: &Value| outcome.violated.binary_search(key).is_ok();
+        // Explaining the violation may have used up the time, and that must not cost the verdict.
+        let budget = Budget { stop: Stop::new(), ..self.budget_of_guess() };
+
+        let (starts, model) = self.resolve_starts(&|key| !is_local || is_violated(key), &budget);
+        if model.warm.is_empty() {
+            return outcome;
+        }
+
+        let mut warm = self.only(self.keys().filter(|key| !is_local || model.warm.contains_key(key)));
+        warm.model = Box::new(model);
+        let resolved = warm.for_all_starts(&starts, warm.judge(property, &*warm.model, &budget));
+        let mut examples = if let Verdict::Violated(found) = resolved.verdict { found } else { Vec::new() };
+        if let Verdict::Violated(found) = &outcome.verdict {
+            let is_cold = |key: &Value| warm.objects.binary_search_by(|object| object.0.cmp(key)).is_err();
+            examples.extend(found.iter().filter(|example| is_cold(&example.partition)).cloned());
+        }
+        examples.order_by(|a, b| a.partition.cmp(&b.partition));
+
+        let violated: Vec<Value> = examples.iter().map(|example| example.partition.clone()).collect();
+        let mut excused = outcome.violated.clone();
+        excused.retain(|key| violated.binary_search(key).is_err());
+        let outcome = outcome.excusing(&excused, &separate_starts(self.entry.id));
+        if examples.is_empty() {
+            outcome
+        } else {
+            Outcome { verdict: Verdict::Violated(examples), violated, ..outcome }
+        }
+    }
+
     /// The outcome if each key may have had a value of its own.
     fn with_separate_starts(
         &self,
@@ -193,7 +251,7 @@ impl Prepared<'_> {
         for (number, example) in examples.iter_mut().enumerate() {
             let key = example.partition.clone();
             let is_excused = if matches!(property.decide, Decide::EachObject(_)) {
-                let alone = self.only(&key);
+                let alone = self.only([&key]);
                 let violated = alone.outcome(property.id, vec![Verdict::Violated(vec![example.clone()])]);
                 match alone.with_one_start(property, option, violated).verdict {
                     Verdict::Violated(mut found) => {
@@ -209,14 +267,17 @@ impl Prepared<'_> {
             };
             excused.extend(is_excused.then_some(key));
         }
-        let began = if self.history.begins_late() { "when the traces began" } else { "if the store was not emptied" };
-        let detail = format!("the initial values are not recorded; the keys may have had different ones {began}");
+        let detail = match self.history.begins_late() {
+            true => "the initial values are not recorded; the keys may have had different ones when the traces began"
+                .to_owned(),
+            false => separate_starts(self.entry.id),
+        };
         outcome.excusing(&excused, &detail)
     }
 
-    /// The same query on a single key.
-    fn only(&self, key: &Value) -> Prepared<'_> {
-        let at = self.objects.binary_search_by(|object| object.0.cmp(key));
+    /// The same query on some of the keys, in ascending order.
+    fn only<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Prepared<'_> {
+        let places = keys.into_iter().filter_map(|key| self.objects.binary_search_by(|object| object.0.cmp(key)).ok());
         Prepared {
             history: self.history,
             query: self.query,
@@ -224,12 +285,22 @@ impl Prepared<'_> {
             options: self.options.clone(),
             model: build(self.entry, Options(&self.options), self.history).expect("these options were accepted"),
             custom: None,
-            objects: at.map(|at| self.objects[at].clone()).into_iter().collect(),
+            objects: places.map(|at| self.objects[at].clone()).collect(),
             recorded: Default::default(),
+            starts: None,
             transactions: Default::default(),
             trials: Default::default(),
         }
     }
+}
+
+/// Why a history file is unknown if its keys are valid from different starts.
+pub fn separate_starts(model: &str) -> String {
+    let has_contents = crate::models::find(model).is_some_and(|model| model.has_option(CONTENTS.name));
+    let advice = if has_contents { "; state them with the model option `contents`" } else { "" };
+    format!(
+        "the initial values are not recorded; the keys may have had different ones if the store was not emptied{advice}"
+    )
 }
 
 impl Outcome {

@@ -2,7 +2,7 @@
 //! the verdicts in order of the keys.
 //!
 //! A check has four layers, from the inside: the property's own method (`judge`), initial values that were not recorded
-//! ([`initial`], [`partial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
+//! ([`starts`], [`initial`], [`partial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
 //! ([`lattice`]).
 
 mod anomalies;
@@ -13,6 +13,7 @@ mod happens_before;
 mod infer;
 mod initial;
 mod lattice;
+mod losses;
 mod partial;
 mod recorded;
 mod replay;
@@ -20,12 +21,14 @@ mod results;
 mod rounds;
 mod shapes;
 mod spelling;
+mod starts;
 mod transactions;
 mod warnings;
 
 pub use clocks::{ClockBounds, Clocks};
 pub use custom::CustomModel;
 pub use happens_before::HappensBefore;
+pub use initial::separate_starts;
 pub use replay::Replay;
 
 use crate::budget::{Budget, Shrink};
@@ -192,6 +195,8 @@ pub struct Prepared<'a> {
     custom: Option<CustomModel>,
     objects: Vec<Object>,
     recorded: Recorded,
+    /// How the keys of a running system started. The model starts them so.
+    starts: Option<starts::Starts>,
     /// Shared by all isolation levels; computed when the first of them is checked.
     transactions: OnceLock<Result<IsolationAnalysis<'a>, Unsupported>>,
     /// By level: the result of a short search, made because it could settle another level.
@@ -215,6 +220,9 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
     {
         options.push(("initial".into(), initial.clone()));
     }
+    if history.recording().is_excerpt {
+        options.retain(|(name, value)| !initial::is_void_in_excerpt(entry, name, value));
+    }
     let is_joined = history.joins_keys() && entry.has_option(CONTENTS.name);
     let mut objects =
         if query.per_key && entry.per_key && !is_joined { by_key(history) } else { vec![everything(history)] };
@@ -225,7 +233,26 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         recorded.spread_doubts(&objects);
     }
     let (transactions, trials) = Default::default();
-    Ok(Prepared { history, query, entry, options, model, custom: None, objects, recorded, transactions, trials })
+    let mut prepared = Prepared {
+        history,
+        query,
+        entry,
+        options,
+        model,
+        custom: None,
+        objects,
+        recorded,
+        starts: None,
+        transactions,
+        trials,
+    };
+
+    if history.begins_late() && prepared.has_unknown_starts() {
+        let (starts, model) = prepared.resolve_starts(&|_| true, &query.budget);
+        prepared.starts = Some(starts);
+        prepared.model = if model.warm.is_empty() { model.cold } else { Box::new(model) };
+    }
+    Ok(prepared)
 }
 
 impl Prepared<'_> {
@@ -238,7 +265,8 @@ impl Prepared<'_> {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
         })?;
-        Ok(self.with_anomalies(property, self.unless_sampled(property, self.settle(property))))
+        let outcome = self.unless_lost(property, self.settle(property));
+        Ok(self.with_anomalies(property, self.unless_sampled(property, outcome)))
     }
 
     /// The id of the model.
@@ -270,7 +298,11 @@ impl Prepared<'_> {
         if matches!(property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_)) {
             return outcome;
         }
-        self.as_recorded(self.with_preludes(property, self.with_another_start(property, outcome)), budget)
+        let outcome = match &self.starts {
+            Some(starts) => self.for_all_starts(starts, self.unless_valid_if_empty(property, outcome, budget)),
+            None => self.with_preludes(property, self.with_another_start(property, outcome)),
+        };
+        self.as_recorded(outcome, budget)
     }
 
     fn judge(&self, property: &'static PropertyEntry, model: &dyn AnyModel, budget: &Budget) -> Outcome {
@@ -292,8 +324,9 @@ impl Prepared<'_> {
         }
         let verdicts = match property.decide {
             Decide::EachObject(decide) => {
-                let decide =
-                    |object: &Object, share: &Budget| broken(object).unwrap_or_else(|| decide(&subject, object, share));
+                let decide = |object: &Object, share: &Budget| {
+                    broken(object).unwrap_or_else(|| decide(&subject.of_key(&object.0), object, share))
+                };
                 let separately = || decide_all(&self.objects, budget, fail_fast, decide);
                 match property.id == linearizability::ENTRY.id {
                     true => linearizability::decide_together(&subject, budget, separately),

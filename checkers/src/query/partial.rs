@@ -5,10 +5,12 @@
 //! that its results presuppose. [`super::initial`] covers the states that a model has an option for.
 
 use super::rounds::AFTER_VIOLATION;
+use super::starts::{UNOBSERVED, remove_stand_in};
 use super::{Prepared, Query};
 use crate::budget::Budget;
-use crate::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
-use crate::models::store::CONTENTS;
+use crate::history::{
+    Complete, Completion, History, HistoryBuilder, OPEN, Operation, Period, Placement, Status, Value,
+};
 use crate::models::{ModelEntry, Options};
 use crate::order::Sort;
 use crate::properties::{Decide, PropertyEntry};
@@ -24,7 +26,7 @@ const LATE: &str =
 const MONOTONIC_MODELS: [&str; 2] = ["unique-ids", "echo"];
 
 /// A change before the recording.
-struct Presupposed {
+pub(super) struct Presupposed {
     process: String,
     function: &'static str,
     input: Value,
@@ -44,7 +46,7 @@ impl Prepared<'_> {
 
     /// The outcome if operations may have run before the recording began.
     pub(super) fn with_preludes(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
-        let is_stated = ["initial", CONTENTS.name].iter().any(|name| Options(&self.options).get(name).is_some());
+        let is_stated = Options(&self.options).states_start();
         if !self.history.begins_late() || self.query.start_is_known || is_stated || self.custom.is_some() {
             return outcome;
         }
@@ -70,6 +72,7 @@ impl Prepared<'_> {
                 // The first counterexample may blame an operation that the prelude explains.
                 Some(Verdict::Violated(mut found)) if found[0].failed_at != example.failed_at => {
                     *example = found.swap_remove(0);
+                    remove_stand_in(example);
                 }
                 Some(Verdict::Violated(_)) => {}
                 Some(_) => excused.push(example.partition.clone()),
@@ -81,7 +84,7 @@ impl Prepared<'_> {
 
     /// The verdict on the operations of one key after a prelude. Counterexamples refer to the whole history.
     fn after(&self, prelude: &[Presupposed], indices: &[u32], property: &'static PropertyEntry) -> Option<Verdict> {
-        let history = extended(self.history, prelude, indices)?;
+        let history = extended(self.history, prelude, indices, Period::default())?;
         let steps = self.query.budget.steps.map_or(AFTER_VIOLATION, |steps| steps.min(AFTER_VIOLATION));
         let budget = Budget { steps: Some(steps), ..self.query.budget.clone() };
         let query = Query { model: Some(self.entry.id), options: &self.options, budget, ..self.query.clone() };
@@ -106,7 +109,7 @@ fn prelude(history: &History, model: &ModelEntry, indices: &[u32]) -> Vec<Presup
         "acquire" => return first_holders(history, &operations),
         // A refusal shows that the key was present, but not its value. A value that is read is an initial value.
         "put" if operations.iter().any(|op| !matches!(name(history, op), "get" | "put")) => {
-            vec![Value::str("an earlier value")]
+            vec![Value::str(UNOBSERVED)]
         }
         "put" => Vec::new(),
         "add" if model.function("contains").is_none() => Vec::new(),
@@ -154,8 +157,8 @@ fn old_elements(history: &History, insertion: &str, by_call: &[&Operation]) -> V
     old.into_iter().cloned().collect()
 }
 
-/// Some operations after a prelude, whose changes are concurrent. Positions are places in `indices`, or beyond it.
-fn extended(history: &History, prelude: &[Presupposed], indices: &[u32]) -> Option<History> {
+/// Some operations within a period after a prelude, whose changes are concurrent. Positions are places in `indices`, or beyond it.
+pub(super) fn extended(history: &History, prelude: &[Presupposed], indices: &[u32], period: Period) -> Option<History> {
     let first = indices.iter().map(|&index| history.operation(index)).min_by_key(|op| op.call)?;
     let mut builder = HistoryBuilder::new();
     for Presupposed { process, function, input } in prelude {
@@ -177,6 +180,12 @@ fn extended(history: &History, prelude: &[Presupposed], indices: &[u32]) -> Opti
 
     for (position, &index) in (0..).zip(indices) {
         let op = history.operation(index);
+        let (call, ret) = history.time_ns(index as usize).unwrap_or((op.call, op.ret));
+        let placement = period.place(call, ret);
+        if placement == Placement::Outside {
+            continue;
+        }
+
         let operation = Complete {
             process: history.processes().get(op.process),
             function: name(history, op),
@@ -185,6 +194,7 @@ fn extended(history: &History, prelude: &[Presupposed], indices: &[u32]) -> Opti
             call: op.call,
             ret: (op.ret != OPEN).then_some(op.ret),
             completion: match op.status {
+                Status::Ok if placement == Placement::Straddling => Completion::Info,
                 Status::Ok => Completion::Ok(op.output.clone()),
                 Status::Fail => Completion::Fail,
                 Status::Info => Completion::Info,
@@ -193,11 +203,12 @@ fn extended(history: &History, prelude: &[Presupposed], indices: &[u32]) -> Opti
         builder.set_position(position);
         builder.operation(operation).ok()?;
     }
-    Some(builder.finish())
+    let is_inferred = |name: &str| history.processes().find(name).is_some_and(|process| !history.orders_ties(process));
+    Some(builder.finish().with_inferred_processes(is_inferred))
 }
 
 /// Gives the operations of a counterexample their original indices, and removes those of the prelude.
-fn renumber(example: &mut Counterexample, extended: &History, indices: &[u32]) {
+pub(super) fn renumber(example: &mut Counterexample, extended: &History, indices: &[u32]) {
     example.operations = example.operations.iter().filter_map(|&index| original(index, extended, indices)).collect();
     example.failed_at = example.failed_at.and_then(|index| original(index, extended, indices));
 

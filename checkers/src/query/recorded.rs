@@ -187,9 +187,10 @@ impl Prepared<'_> {
         let find = || {
             let stores_results = readings.stores_results || readings.checks_results;
             let initial = Options(&self.options).value("initial");
-            (!readings.is_tolerant).then(|| {
-                shapes::mismatch(self.history, self.entry.id, &initial, stores_results)
-                    .or_else(|| self.ambiguous_count())
+            let start =
+                |key: &Value| self.resolving_read(key).map_or(&initial, |read| &self.history.operation(read).output);
+            (!readings.is_tolerant && !self.history.recording().is_cache).then(|| {
+                shapes::mismatch(self.history, self.entry.id, &start, stores_results).or_else(|| self.ambiguous_count())
             })?
         };
         self.recorded.mismatch.get_or_init(find).as_ref()

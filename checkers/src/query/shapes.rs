@@ -46,8 +46,13 @@ fn path_to_written(value: &Value, written: &BTreeSet<&Value>) -> Option<String> 
     }
 }
 
-/// Says so if no read of a model of plain values has the shape of any write, or of the initial value.
-pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_results: bool) -> Option<Doubt> {
+/// Says so if no read of a model of plain values has the shape of any write, or of the start of its key.
+pub(super) fn mismatch<'v>(
+    history: &History,
+    model: &str,
+    start: &dyn Fn(&Value) -> &'v Value,
+    checks_results: bool,
+) -> Option<Doubt> {
     if !MODELS.contains(&model) {
         return None;
     }
@@ -66,7 +71,8 @@ pub(super) fn mismatch(history: &History, model: &str, initial: &Value, checks_r
 
         // A listing of compound keys looks like one of pairs.
         if function != "list" || !op.output.as_list().unwrap_or_default().iter().any(|entry| keys.contains(entry)) {
-            let values = values_read(function, op).into_iter().filter(|value| !value.is_nil() && *value != initial);
+            let values =
+                values_read(function, op).into_iter().filter(|value| !value.is_nil() && *value != start(&op.key));
             reads.entry(function).or_default().extend(values.map(|value| Read { index, value }));
         }
     }

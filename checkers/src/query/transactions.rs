@@ -54,6 +54,7 @@ impl Prepared<'_> {
     fn isolation(&self, level: &Level, budget: &Budget) -> Verdict {
         let analysis = self.transactions.get_or_init(|| {
             let given = self.query.options.iter().rfind(|option| option.0 == "initial").map(|option| &option.1);
+            let given = given.filter(|_| !self.history.recording().is_excerpt);
             let default = self.query.start_is_known.then_some(&Value::Nil);
             IsolationAnalysis::new(self.history, given.or(self.history.initial()).or(default))
         });

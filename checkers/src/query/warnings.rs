@@ -1,5 +1,6 @@
 //! What a verdict does not say: that the history tested nothing, or that something in it was not judged.
 
+use super::starts::Starts;
 use super::{Prepared, spelling};
 use crate::explain::words;
 use crate::history::{Action, OPEN, Operation, Status, Value};
@@ -7,9 +8,9 @@ use crate::properties::{self, Subject, TimeUse, invariants};
 use crate::vocabulary::is_unset;
 
 impl Prepared<'_> {
-    /// The warning about a history in which no result could be checked.
+    /// The end of the warning about a history in which no result could be checked.
     #[doc(hidden)]
-    pub const NOTHING_TESTED: &'static str = "no read returned, so nothing was tested";
+    pub const NOTHING_TESTED: &'static str = "so nothing was tested";
 
     /// What a reader of the verdict on a property should know, one sentence each.
     pub fn warnings(&self, property: &str) -> Vec<String> {
@@ -20,7 +21,11 @@ impl Prepared<'_> {
             warnings.push("the traces are sampled, so only a part of the operations was checked".to_owned());
         }
         if self.observes_nothing() {
-            warnings.push(Self::NOTHING_TESTED.to_owned());
+            let has_reads = self.keys().any(|key| self.resolving_read(key).is_some());
+            let reason = if has_reads { "each read only resolved the start of its key" } else { "no read returned" };
+            warnings.push(format!("{reason}, {}", Self::NOTHING_TESTED));
+        } else if self.has_no_values() {
+            warnings.push(format!("no write and no read has a value, {}", Self::NOTHING_TESTED));
         }
         if (property.time != TimeUse::None || property.id == "strongest") && self.has_one_time() {
             warnings.push(
@@ -47,7 +52,12 @@ impl Prepared<'_> {
             format!("a change that returned false did not happen, as in `{example}` ({count} in all)")
         });
         let stored = "a write stored the value that it returned, not the one that it was called with";
-        refused.into_iter().chain(self.recorded.readings.stores_results.then(|| stored.to_owned())).collect()
+        let starts = self.starts.as_ref().and_then(Starts::assumption);
+        starts
+            .into_iter()
+            .chain(refused)
+            .chain(self.recorded.readings.stores_results.then(|| stored.to_owned()))
+            .collect()
     }
 
     /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields
@@ -87,6 +97,7 @@ impl Prepared<'_> {
             Some(steps) => steps.iter().any(|step| step.action == Action::Read),
             None => {
                 has_result[op.function as usize]
+                    && self.resolving_read(&op.key) != Some(index)
                     && (!op.output.is_nil() || self.model.only_reads(history, index).unwrap_or(true))
             }
         };
@@ -94,6 +105,13 @@ impl Prepared<'_> {
         let has_reads = self.entry.functions.iter().any(|function| function.has_result());
         let mut returned = (0..).zip(history.operations()).filter(|(_, op)| op.status == Status::Ok).peekable();
         has_reads && !self.recorded.readings.checks_results && returned.peek().is_some() && !returned.any(observes)
+    }
+
+    /// Whether keys or registers were written, but the recorder has lost all values. Every read of null is then valid.
+    fn has_no_values(&self) -> bool {
+        let has_writes = self.history.functions().iter().any(|name| matches!(name, "put" | "write"));
+        let mut all = self.history.operations().iter().chain(self.history.failures());
+        self.has_single_values() && has_writes && all.all(|op| op.input.is_nil() && op.output.is_nil())
     }
 
     fn has_one_time(&self) -> bool {

@@ -165,7 +165,9 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
     let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
     let subject = format!("{} {}", outcome.property, outcome.model);
     match outcome.verdict {
-        Verdict::Holds(_) if prepared.observes_nothing() => Err(crate::Prepared::NOTHING_TESTED.to_owned()),
+        Verdict::Holds(_) if prepared.observes_nothing() => {
+            Err(format!("no read returned, {}", crate::Prepared::NOTHING_TESTED))
+        }
         Verdict::Holds(_) => Ok(()),
         Verdict::Unknown(cause) => Err(format!("unknown: {subject}: {cause}")),
         Verdict::Violated(counterexamples) => {

@@ -69,6 +69,16 @@ pub enum Access {
     Members(Vec<Value>),
 }
 
+impl Access {
+    pub(crate) fn into_read(self) -> Option<Value> {
+        if let Self::Read { value, .. } = self { Some(value) } else { None }
+    }
+
+    pub(crate) fn into_written(self) -> Option<Value> {
+        if let Self::Write { value, .. } = self { Some(value) } else { None }
+    }
+}
+
 /// What a model that has searched for a linearization itself says about one operation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[doc(hidden)]

@@ -28,6 +28,7 @@ mod stores;
 mod stream;
 mod timeouts;
 mod together;
+mod warm;
 mod weak;
 
 /// How many cases a test takes: a sample, or all of them if `CAUSET_EXHAUSTIVE` is set, as in `.ci/full exhaustive`.

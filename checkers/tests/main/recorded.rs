@@ -172,7 +172,7 @@ fn each_key_may_have_a_start_of_its_own() {
     let history = builder.finish();
     assert_eq!(ask(&history, "kv", "linearizable", &[]).violated, ["l".into()]);
     let late = ask(&history.beginning_late(), "kv", "linearizable", &[]);
-    assert_eq!((late.violated, late.unknown), (vec!["l".into()], vec!["j".into(), "k".into()]));
+    assert_eq!((late.violated, late.unknown), (vec!["l".into()], vec![]));
 }
 
 #[test]

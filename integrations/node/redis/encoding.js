@@ -59,7 +59,7 @@ function result(command, reply) {
   }
   if (["GET", "GETEX", "MGET"].includes(command)) return storedValue(reply);
   if (isQueued(reply)) return "QUEUED";
-  return reply === null || Number.isInteger(reply) ? reply : true;
+  return reply === null || reply === false || Number.isInteger(reply) ? reply : true;
 }
 
 /**

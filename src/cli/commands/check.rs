@@ -4,7 +4,9 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use crate::pipeline::{self, CheckOptions, CheckRequest, Context, Inputs, OperationOrder, WitnessFile, clocks_within};
+use crate::pipeline::{
+    self, CheckOptions, CheckRequest, Context, Filter, Inputs, Moment, OperationOrder, WitnessFile, clocks_within,
+};
 use crate::units::ClockDifference;
 use causet_checkers::{Clocks, Shrink};
 use causet_gate::config::{KeyOption, Loaded};
@@ -58,8 +60,13 @@ pub(in crate::cli) struct Arguments {
     /// Check a history although some of its lines are unreadable; the verdict may be wrong
     #[arg(long)]
     lenient: bool,
-    #[command(flatten)]
-    window: args::BackendWindow,
+    /// Check the operations in traces from this time on, such as 2026-01-31T12:00:00Z or -10m; keys then start in an unknown
+    /// state [default for a backend: an hour before --until]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    since: Option<Moment>,
+    /// Check the operations in traces before this time; one that is still running counts as pending
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    until: Option<Moment>,
     #[command(flatten)]
     pub(super) configuration: args::Configuration,
     #[command(flatten)]
@@ -150,8 +157,9 @@ impl Arguments {
         };
         self.fields.apply(&mut loaded);
         inputs.ignore = inputs.ignore.and(&ignored);
+        let mut period = Filter { since: self.since, until: self.until, ..Filter::default() };
         let context =
-            self.window.searching(context.clone(), &inputs.paths)?.configured(&loaded).with_reading(|reading| {
+            context.clone().searching(&mut period, &inputs.paths).configured(&loaded).with_reading(|reading| {
                 reading.merges = self.merge;
                 if matches!(self.order, Some(OrderArgument::Time)) {
                     reading.mapping = loaded.config.history.ordered_by_time();
@@ -176,7 +184,10 @@ impl Arguments {
             ..CheckOptions::default()
         };
         let follows_workload = self.property.is_empty() && self.at_least.is_none() && self.witness.is_none();
-        let request = self.model.apply(CheckRequest { follows_workload, ..options.into() }, &self.reporting)?;
+        let request = self.model.apply(
+            CheckRequest { follows_workload, since: period.since, until: period.until, ..options.into() },
+            &self.reporting,
+        )?;
         if self.model.model_command.as_deref() == Some("-") && inputs.paths.iter().any(|path| path == "-") {
             return Err("standard input can't be both the history and the model".to_owned());
         }

@@ -1,18 +1,22 @@
 //! Passes the operations that spans carry to a [`Monitor`], and turns what it finds into reports.
 
 use super::final_check::{FinalCheck, FinalVerdict, Undecided};
+use super::reports::Reports;
 use super::summary::CheckSummary;
 use crate::collect::counters::Counters;
-use crate::extract::{Stream, extraction};
+use crate::collect::journal::JournalKeeper;
+use crate::collect::storage::tail::Tail;
+use crate::extract::{Activity, Extraction, Scope, Sequences, Stream, extraction};
 use crate::formats::json_value;
-use crate::pipeline::{CheckOptions, CheckRequest, Context, Data};
+use crate::pipeline::CheckOptions;
+use crate::pipeline::journal::wall_time;
 use crate::store::SpanStore;
-use causet_checkers::history::{History, Value};
-use causet_checkers::models::{self, ModelEntry};
-use causet_checkers::online::{Monitor, MonitorEvent, Reporter};
-use causet_checkers::verdict::Verdict;
-use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, InputError, Report, Unknown};
-use std::collections::BTreeSet;
+use causet_checkers::history::{Loss, OPEN, Period};
+use causet_checkers::models;
+use causet_checkers::online::{Monitor, MonitorEvent};
+use causet_checkers::properties::{self, TimeUse};
+use causet_report::outcome::{InputError, Report};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -20,12 +24,38 @@ use std::time::{Duration, Instant};
 const ERRORS: usize = 20;
 /// Steps of one search, about half a second.
 const STEPS: u64 = 3_000_000;
+/// The spans of an earlier run that restore the state of keys.
+const MAX_RESUMED_SPANS: usize = 200_000;
+/// The least time between two warnings about overflow.
+const WARNING_PERIOD: Duration = Duration::from_secs(60);
 
 /// One check of the operations in spans.
 pub(super) struct Consistency {
     monitor: Monitor<Reports>,
     options: CheckOptions,
     began: Instant,
+    /// The same in nanoseconds since 1970.
+    pub(super) began_at: i64,
+    delay: Duration,
+    pub(super) journal: Arc<JournalKeeper>,
+    /// Whether all operations on a key come to this instance.
+    pub(super) sees_whole_keys: bool,
+    /// The processes that were heard from soon after the start.
+    early_activity: BTreeMap<String, Activity>,
+    sequences: Sequences,
+    /// What an earlier run has received, and this one has not read again.
+    unread: Option<Loss>,
+    /// The time up to which that run has judged.
+    judged_before: i64,
+    has_resumed_keys: bool,
+    /// When operations last arrived, and the latest call among all.
+    last_arrival: Instant,
+    latest_call: Option<i64>,
+    /// Whether `--timeout` ends the run, so that no later one continues it.
+    has_timed_out: bool,
+    /// Whether something has overflowed since the last warning, and when that was.
+    has_overflowed: bool,
+    last_warning: Option<Instant>,
     stream: Stream,
     counters: Arc<Counters>,
     /// The errors that were reported.
@@ -47,6 +77,20 @@ impl Consistency {
             monitor,
             options: options.clone(),
             began,
+            began_at: wall_time(),
+            delay,
+            journal: Arc::default(),
+            sees_whole_keys: true,
+            early_activity: BTreeMap::new(),
+            sequences: Sequences::default(),
+            unread: None,
+            judged_before: i64::MIN,
+            has_resumed_keys: false,
+            last_arrival: began,
+            latest_call: None,
+            has_timed_out: false,
+            has_overflowed: false,
+            last_warning: None,
             stream,
             counters: Arc::clone(counters),
             errors,
@@ -56,14 +100,52 @@ impl Consistency {
         }
     }
 
+    /// Restores the state of keys from the latest spans of an earlier run, and takes over what it has not judged.
+    pub(super) fn resume(&mut self, tail: &Tail, judged_until: i64) {
+        let mut ends: Vec<i64> = tail.spans.iter().map(|span| span.end().max(span.start()).cast_signed()).collect();
+        ends.sort_unstable();
+
+        // Files are cut by arrival, so the first operations in the tail may have concurrent ones in the file before it.
+        let delay = i64::try_from(self.delay.as_nanos()).unwrap_or(OPEN);
+        let complete_from = ends.first().map_or_else(wall_time, |first| first.saturating_add(delay.saturating_mul(2)));
+        let since = ends.len().checked_sub(MAX_RESUMED_SPANS).map(|at| ends[at]);
+        let reason = "the live check has not read the older spans of the store".into();
+        self.unread =
+            since.max((!tail.is_whole).then_some(complete_from)).map(|until| Loss { from: i64::MIN, until, reason });
+        self.judged_before = judged_until;
+
+        let extracted = self.extract(&tail.spans, Period { since, until: None }, self.began);
+        if !extracted.is_sampled {
+            self.has_resumed_keys =
+                self.monitor.resume(&extracted.history(), |span| tail.spans.span(span as usize).id(), judged_until);
+            self.add_circumstances(&tail.spans, &extracted, Duration::ZERO);
+            self.notices.clear();
+        }
+    }
+
+    fn extract(&mut self, spans: &SpanStore, period: Period, now: Instant) -> Extraction {
+        let scope = Scope { period, ..Scope::default() };
+        let extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
+        self.sequences.add(spans, &extracted);
+
+        for (process, activity) in extracted.activity(spans) {
+            self.last_arrival = now;
+            self.latest_call = self.latest_call.max(Some(activity.last));
+            if now <= self.began + 2 * self.delay {
+                self.early_activity.entry(process).or_insert(activity).widen(activity);
+            }
+        }
+        extracted
+    }
+
     /// Adds the operations of some spans.
     pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
         if let Some(check) = &mut self.final_check {
             check.add(spans, now);
         }
 
+        let extracted = self.extract(spans, Period::default(), now);
         let now = now - self.began;
-        let extracted = extraction(spans, &self.options.rules, &json_value, Some(&mut self.stream));
         let malformed = extracted.unusable().len() as u64;
         Counters::add(&self.counters.malformed_operations, malformed);
         self.summary.malformed += malformed;
@@ -74,6 +156,17 @@ impl Consistency {
             let notice = "operations are not checked, because their traces are sampled; record all traces";
             self.notices.push(MonitorEvent::Error(notice.to_owned()));
         }
+        self.notices.extend(
+            extracted
+                .refused
+                .first()
+                .map(|(_, reason)| MonitorEvent::Error(format!("a span is not checked: {reason}"))),
+        );
+        self.add_circumstances(spans, &extracted, now);
+    }
+
+    /// Tells the monitor what else the spans say about their keys.
+    fn add_circumstances(&mut self, spans: &SpanStore, extracted: &Extraction, now: Duration) {
         for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
             let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
             if doubt.reaches_any_key {
@@ -83,7 +176,7 @@ impl Consistency {
             let notice = format!("the keys of a span are not checked until they are written again: {}", doubt.reason);
             self.notices.push(MonitorEvent::Error(notice));
         }
-        extracted.expiring.iter().for_each(|key| self.monitor.may_expire(key, now));
+        extracted.lifetimes.iter().for_each(|(key, lifetimes)| self.monitor.add_lifetimes(key, lifetimes, now));
         for (key, origin) in &extracted.origins {
             self.monitor.used_at(key, &origin.domain, &origin.server, origin.is_writable);
         }
@@ -92,6 +185,8 @@ impl Consistency {
     /// Some spans were omitted, because they arrived too fast.
     pub(super) fn miss(&mut self, now: Instant) {
         self.monitor.miss(now - self.began);
+        self.has_overflowed = true;
+        self.summary.undecided = Some(Undecided::MissedSpans);
         self.omit_final_check(Undecided::MissedSpans);
     }
 
@@ -101,16 +196,32 @@ impl Consistency {
         }
     }
 
+    fn losses(&self) -> Vec<Loss> {
+        if self.options.lenient {
+            return Vec::new();
+        }
+
+        let journal = self.journal.get();
+        let mut losses = [&journal.losses[..], &self.sequences.gaps(), self.unread.as_slice()].concat();
+        losses.extend(journal.loss_at_start(&self.early_activity));
+        if !self.sees_whole_keys {
+            losses.push(Loss { from: i64::MIN, until: OPEN, reason: Undecided::SeveralInstances.to_string().into() });
+        }
+        losses
+    }
+
     /// Checks what has changed, and returns violations, corrections and new errors.
     pub(super) fn judge(&mut self, now: Instant) -> Vec<Report> {
+        self.monitor.set_losses(self.losses(), now - self.began);
         let (events, counts) = self.monitor.judge(now - self.began);
         Counters::add(&self.counters.operations, counts.accepted);
-        Counters::add(&self.counters.unchecked_operations, counts.unchecked);
+        Counters::add(&self.counters.unchecked_operations, counts.unchecked + counts.early + counts.unanswered);
+        Counters::add(&self.counters.checked_operations, counts.checked);
+        Counters::add(&self.counters.overflows, counts.overflows);
         Counters::add(&self.counters.late_operations, counts.late);
-        // An export that is sent again must not look like operations that were checked.
-        self.summary.operations = (self.summary.operations + counts.accepted).saturating_sub(counts.repeated);
-        self.summary.early += counts.early;
-        self.summary.dropped += counts.unchecked;
+        self.summary.counts.merge(&counts);
+        self.has_overflowed |= counts.overflows > 0;
+
         let report = |event| {
             let message = match event {
                 MonitorEvent::Report(report) => return Some(report),
@@ -130,26 +241,79 @@ impl Consistency {
     }
 
     pub(super) fn has_early_operations(&self) -> bool {
-        self.summary.early > 0
+        self.summary.counts.early > 0
     }
 
-    /// Ends the check, and checks the operations that are left. `publish` gets a violation among them.
-    pub(super) fn finish(&mut self, now: Instant, publish: impl FnOnce(&Report)) -> CheckSummary {
+    pub(super) fn overflow_warning(&mut self, now: Instant) -> Option<&'static str> {
+        if !self.has_overflowed || self.last_warning.is_some_and(|last| now < last + WARNING_PERIOD) {
+            return None;
+        }
+        self.has_overflowed = false;
+        self.last_warning = Some(now);
+        Some(
+            "overflow: the live check has dropped spans or forgotten keys, and may miss violations; `causet check` judges a --store",
+        )
+    }
+
+    /// Notes that the time is up. Returns how long the operations that have arrived need to settle, if they look wrong.
+    pub(super) fn time_out(&mut self, now: Instant) -> Duration {
+        self.has_timed_out = true;
+        if self.is_replay(now) || self.monitor.would_hold(now - self.began) {
+            return Duration::ZERO;
+        }
+        (self.last_arrival + self.delay).saturating_duration_since(now)
+    }
+
+    /// Whether the run is too short for anything to settle, and its operations are so old that nothing beside them can be on time.
+    fn is_replay(&self, now: Instant) -> bool {
+        let age = self.latest_call.and_then(|call| u64::try_from(wall_time().saturating_sub(call)).ok());
+        now < self.began + self.delay && age.is_some_and(|age| Duration::from_nanos(age) > 2 * self.delay)
+    }
+
+    /// The time up to which all operations have arrived. A sender whose clock is ahead must not settle those of the others.
+    fn settled_time(&self, now: Instant) -> i64 {
+        let elapsed = (now - self.began).as_nanos() as i128 - self.delay.as_nanos() as i128;
+        let by_own_clock = i64::try_from(i128::from(self.began_at) + elapsed).unwrap_or(i64::MIN);
+        self.monitor.settled_time().unwrap_or(i64::MIN).min(by_own_clock)
+    }
+
+    /// Ends the check, and checks the operations that are left. `publish` gets the violations among them.
+    pub(super) fn finish(&mut self, now: Instant, mut publish: impl FnMut(&Report)) -> CheckSummary {
+        // Operations that are valid need not settle: a run may be shorter than the delay.
+        let is_complete = self.is_replay(now) || self.has_timed_out && self.monitor.would_hold(now - self.began);
+        let settled = if is_complete { OPEN } else { self.settled_time(now) };
+        self.monitor.end_at(settled);
+        self.judge(now).iter().for_each(&mut publish);
+
         let mut summary = std::mem::take(&mut self.summary);
         summary.waiting = self.monitor.waiting(now - self.began);
+        summary.unsettled = self.monitor.unsettled();
+        summary.settled_until = (summary.unsettled > 0).then_some(settled.max(self.judged_before));
+        summary.is_per_key =
+            self.options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);
         if self.counters.has_refused_spans() {
             summary.undecided = Some(Undecided::MissedSpans);
             self.omit_final_check(Undecided::MissedSpans);
         }
 
         // A violation that stands has decided the run, and would be reported twice.
-        let is_needed = summary.unchecked() > 0 && summary.violations == 0;
+        let is_needed = summary.left() > 0 && summary.violations == 0;
         let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
 
         // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
         // verdict can't pass anyway, so it gets that of `causet check`.
         let may_be_cut_off = check.may_be_cut_off(now);
-        match check.run(&self.options) {
+        // It has only this run's spans, so it can't decide the keys that continue from an earlier run.
+        let has_resumed = self.has_resumed_keys;
+        let earlier = has_resumed.then(|| Loss {
+            from: i64::MIN,
+            until: self.began_at,
+            reason: "the run continues an earlier one".into(),
+        });
+        let losses = [self.losses(), Vec::from_iter(earlier)].concat();
+
+        match check.run(&self.options, &losses) {
+            Ok(FinalVerdict::Holds) if has_resumed && summary.counts.undecided + summary.unsettled > 0 => {}
             Ok(FinalVerdict::Holds) => summary.settle(),
             Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {
                 summary.settle();
@@ -164,77 +328,12 @@ impl Consistency {
     }
 }
 
-/// Makes reports like those of `causet check`.
-struct Reports(CheckOptions);
-
-impl Reporter for Reports {
-    type Report = Report;
-
-    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
-        let mut data = Data::default();
-        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
-        data.histories.push((0, history));
-        // What was received is judged even if the collector is to stop.
-        let report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
-        match report.errors.first() {
-            Some(error) => Err(error.message.clone()),
-            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),
-        }
-    }
-
-    fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
-        let (input, property) = (&path(key), "linearizable");
-        let about = Circumstances { input, property, model, partitions: 1, ..Circumstances::default() };
-        with_spans(
-            Report { results: vec![CheckResult::new(history, verdict, &about)], ..Report::new("check") },
-            history,
-        )
-    }
-
-    fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {
-        let violated = || report.results.iter().filter(|result| result.answer == Answer::Violated);
-        let model = models::find(&violated().next()?.model)?;
-        let operations = violated().flat_map(|result| &result.counterexamples).flat_map(|example| &example.operations);
-        let end = operations.filter_map(|operation| operation.return_ns.or(operation.call_ns)).max();
-        let why = "an operation arrived later that may explain the violation; `causet check` judges the store";
-        let unknown = |result: &CheckResult| CheckResult {
-            answer: Answer::Unknown,
-            cause: Some(Unknown::new("missing-data", why)),
-            counterexamples: Vec::new(),
-            fingerprint: String::new(),
-            ..result.clone()
-        };
-        Some((
-            model,
-            end.unwrap_or(i64::MIN),
-            Report { results: violated().map(unknown).collect(), ..Report::new("check") },
-        ))
-    }
-}
-
-/// The name of an object in reports, so that a correction can be told from that of another one.
-fn path(key: &Value) -> String {
-    match key {
-        Value::Nil => "live".to_owned(),
-        key => format!("live/{}", key.as_str().map_or_else(|| key.to_string(), str::to_owned)),
-    }
-}
-
-/// Names the spans of the operations in a report instead of their positions.
-fn with_spans(mut report: Report, history: &History) -> Report {
-    let examples = report.results.iter_mut().flat_map(|result| &mut result.counterexamples);
-    for operation in examples.flat_map(|example| &mut example.operations) {
-        let span = history.position(operation.index as usize);
-        (operation.span_id, operation.place) = (span.map(|id| format!("{id:016x}")), None);
-    }
-    report
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::extract::{Rule, rule_set};
     use crate::store::{Any, NewSpan, StoreBuilder};
+    use causet_report::outcome::Answer;
 
     /// The attributes of a call of Redis: `COMMAND[ -> OUTPUT][ @KEY=VALUE]`.
     fn redis(line: &str) -> Vec<(&str, &str)> {
@@ -362,7 +461,9 @@ mod tests {
     #[test]
     fn a_late_write_that_is_not_understood_takes_a_violation_back() {
         let spans = |late| {
-            [(1, "SET n 1"), (2, "SET n 2"), (4, "GET n -> 1"), (late, "DECR n")].map(|(at, line)| (at, redis(line)))
+            let lines =
+                [&[(1, "SET n 1"), (2, "SET n 2"), (4, "GET n -> 1")][..], &[(4, "PING"); 15], &[(late, "DECR n")]];
+            lines.concat().into_iter().map(|(at, line)| (at, redis(line))).collect::<Vec<_>>()
         };
         assert_eq!(verdicts("database", &spans(3)), [Answer::Violated, Answer::Unknown]);
         assert_eq!(verdicts("database", &spans(5)), [Answer::Violated]);

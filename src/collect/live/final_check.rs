@@ -4,6 +4,7 @@
 //! kept in memory, because there may be no store, and a store may also have those of earlier runs.
 
 use crate::pipeline::{CheckOptions, Context};
+use causet_checkers::history::Loss;
 use causet_report::outcome::{Answer, Report};
 use causet_traces::store::{SpanStore, StoreBuilder};
 use std::fmt;
@@ -72,7 +73,7 @@ impl FinalCheck {
         self.has_earlier_spans || self.last_arrival.is_some_and(|last| now < last + self.delay)
     }
 
-    pub(super) fn run(self, options: &CheckOptions) -> Result<FinalVerdict, Undecided> {
+    pub(super) fn run(self, options: &CheckOptions, losses: &[Loss]) -> Result<FinalVerdict, Undecided> {
         let spans = self.spans?.finish();
 
         // The collector's own context is already stopped.
@@ -80,7 +81,7 @@ impl FinalCheck {
             timeout: Some(options.timeout.map_or(TIME_LIMIT, |own| own.min(TIME_LIMIT))),
             ..options.clone()
         };
-        let Report { mut results, errors, .. } = options.received_spans(&spans, "live", &Context::default());
+        let Report { mut results, errors, .. } = options.received_spans(&spans, "live", losses, &Context::default());
 
         if results.iter().any(|result| result.answer == Answer::Violated) {
             results.retain(|result| result.answer == Answer::Violated);

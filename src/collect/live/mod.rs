@@ -7,7 +7,10 @@
 mod analysis;
 mod arrival;
 mod consistency;
+#[cfg(test)]
+mod equality;
 mod final_check;
+mod reports;
 mod summary;
 #[cfg(test)]
 mod tests;
@@ -18,6 +21,8 @@ pub use traffic::LiveTraces;
 
 use super::CollectOptions;
 use super::counters::Counters;
+use super::journal::JournalKeeper;
+use super::storage::tail::Tail;
 use crate::pipeline::{CheckOptions, Context, Data};
 use crate::store::{SpanLog, SpanStore};
 use causet_report::outcome::Report;
@@ -28,6 +33,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use tokio::sync::oneshot;
 use traffic::{hash, sample};
 
 /// Receives violations and findings as they appear.
@@ -37,6 +43,8 @@ pub(crate) type Announce = Arc<dyn Fn(&Report) + Send + Sync>;
 const CHECK_PERIOD: Duration = Duration::from_millis(100);
 /// How often traces are analyzed, at most.
 const ANALYZE_PERIOD: Duration = Duration::from_secs(1);
+/// Analyses take at most a quarter of a thread. Checks can't sample, so they take what they need.
+const ANALYSIS_REST: u32 = 3;
 /// Bytes of spans that may wait for one of the threads.
 const WAITING: usize = 32 << 20;
 
@@ -49,6 +57,14 @@ pub(super) struct Live {
     /// Traces are analyzed if their hash is at most this.
     share: Arc<AtomicU64>,
     counters: Arc<Counters>,
+}
+
+/// What the checks know about the time before the collector began.
+pub(super) struct Past {
+    pub tail: Option<Arc<Tail>>,
+    /// The time up to which an earlier run has judged the operations in the tail.
+    pub judged_until: Option<i64>,
+    pub journal: Arc<JournalKeeper>,
 }
 
 /// The traces of the last minute, and their analysis.
@@ -68,6 +84,10 @@ enum Task {
     /// Some spans were omitted.
     Miss,
     Judge,
+    /// Continue from the latest spans in the store, which were judged up to a time.
+    Resume(Arc<Tail>, i64),
+    /// The time is up: say how much longer a suspected violation needs to settle.
+    TimeOut(oneshot::Sender<Duration>),
     /// For the last time.
     End,
 }
@@ -85,22 +105,24 @@ impl Live {
     /// Starts to judge. `latest` gets the analysis of the traces.
     pub(super) fn start(
         options: &CollectOptions,
+        past: &Past,
         counters: &Arc<Counters>,
         publish: &Announce,
         latest: &Arc<Mutex<Snapshot>>,
         context: &Context,
     ) -> Self {
         let (checks, summaries) =
-            options.checks.iter().map(|check| start_check(check, options, counters, publish, context)).unzip();
+            options.checks.iter().map(|check| start_check(check, options, past, counters, publish, context)).unzip();
         let mut traces = LiveTraces::new(options, Instant::now());
         traces.counters = Arc::clone(counters);
         let share = Arc::clone(&traces.share);
         let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
         let privacy = context.privacy().for_another_report();
-        let traces = Worker::start(ANALYZE_PERIOD, move |task, now| match task {
+        let traces = Worker::start(ANALYZE_PERIOD, ANALYSIS_REST, move |task, now| match task {
             Task::Add(spans) => traces.add(&spans, now),
             Task::AddLogs(records) => traces.add_logs(records),
             Task::Miss => traces.miss(now),
+            Task::Resume(..) | Task::TimeOut(_) => {}
             Task::Judge | Task::End => {
                 let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
                 if let Some(mut news) = news {
@@ -141,11 +163,27 @@ impl Live {
         }
     }
 
+    /// Waits until the operations that have arrived are settled, if they look wrong. Spans are still received meanwhile.
+    pub(super) async fn settle_suspicions(&self, context: &Context) {
+        let mut longest = Duration::ZERO;
+        for check in &self.checks {
+            let (reply, needed) = oneshot::channel();
+            let _ = check.sender.send((Task::TimeOut(reply), 0));
+            longest = longest.max(needed.await.unwrap_or_default());
+        }
+
+        if !longest.is_zero() {
+            context.note(&format!("receiving for another {longest:.1?}, until the last operations have settled"));
+            tokio::time::sleep(longest).await;
+        }
+    }
+
     /// Judges what has arrived, and ends.
     pub(super) fn close(self) -> Vec<CheckSummary> {
         for Worker { sender, thread, .. } in self.checks.into_iter().chain([self.traces]) {
             drop(sender);
-            let _ = thread.join();
+            // A check that has crashed must not look like one that has found nothing.
+            thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic));
         }
         self.summaries
             .iter()
@@ -158,13 +196,16 @@ impl Live {
 fn start_check(
     check: &CheckOptions,
     options: &CollectOptions,
+    past: &Past,
     counters: &Arc<Counters>,
     publish: &Announce,
     context: &Context,
 ) -> (Worker, Arc<Mutex<CheckSummary>>) {
     let delay = options.delay;
     let mut operations = Consistency::new(check, delay, counters, Instant::now());
-    if options.cluster.is_some() {
+    operations.journal = Arc::clone(&past.journal);
+    if let Some(cluster) = &options.cluster {
+        operations.sees_whole_keys = cluster.keeps_keys_together();
         operations.omit_final_check(Undecided::SeveralInstances);
     }
 
@@ -176,15 +217,21 @@ fn start_check(
     let summary = Arc::<Mutex<CheckSummary>>::default();
     let (publish, context, result) = (Arc::clone(publish), context.clone(), Arc::clone(&summary));
 
-    let worker = Worker::start(CHECK_PERIOD, move |task, now| match task {
+    let worker = Worker::start(CHECK_PERIOD, 0, move |task, now| match task {
         Task::Add(spans) => operations.add(&spans, now),
         Task::AddLogs(_) => {}
         Task::Miss => operations.miss(now),
+        Task::Resume(tail, judged_until) => operations.resume(&tail, judged_until),
+        Task::TimeOut(reply) => {
+            operations.judge(now).iter().for_each(|report| publish(report));
+            let _ = reply.send(operations.time_out(now));
+        }
         Task::Judge | Task::End => {
             operations.judge(now).iter().for_each(|report| publish(report));
             if let Some(warning) = early_warning.take_if(|_| operations.has_early_operations()) {
                 context.warn(&warning);
             }
+            operations.overflow_warning(now).iter().for_each(|warning| context.warn(warning));
             if matches!(task, Task::End) {
                 let summary = operations.finish(now, |report| publish(report));
                 summary.warning().iter().for_each(|warning| context.warn(warning));
@@ -192,12 +239,15 @@ fn start_check(
             }
         }
     });
+    if let Some((tail, judged_until)) = past.tail.clone().zip(past.judged_until) {
+        let _ = worker.sender.send((Task::Resume(tail, judged_until), 0));
+    }
     (worker, summary)
 }
 
 impl Worker {
-    /// Calls `work` with spans as they arrive, and when it is time to judge.
-    fn start(period: Duration, mut work: impl FnMut(Task, Instant) + Send + 'static) -> Self {
+    /// Calls `work` with spans as they arrive, and when it is time to judge. After judging, it pauses `rest` times as long.
+    fn start(period: Duration, rest: u32, mut work: impl FnMut(Task, Instant) + Send + 'static) -> Self {
         let (sender, arriving): (_, Receiver<(Task, usize)>) = channel();
         let (waiting, has_missed) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
         let (left, missed) = (Arc::clone(&waiting), Arc::clone(&has_missed));
@@ -217,11 +267,17 @@ impl Worker {
                     Err(RecvTimeoutError::Timeout) => false,
                     Err(RecvTimeoutError::Disconnected) => true,
                 };
-                let begin = Instant::now();
-                if begin >= next || is_over {
-                    work(if is_over { Task::End } else { Task::Judge }, begin);
-                    // At most a quarter of the time is spent on judging.
-                    next = Instant::now() + period.max(begin.elapsed() * 3);
+                if Instant::now() >= next || is_over {
+                    // A write that waits in the queue is not late, and must be seen before its read is judged.
+                    let now = Instant::now();
+                    for (task, size) in arriving.try_iter().collect::<Vec<_>>() {
+                        work(task, now);
+                        left.fetch_sub(size, Ordering::Relaxed);
+                    }
+
+                    let begin = Instant::now();
+                    work(if is_over { Task::End } else { Task::Judge }, now);
+                    next = Instant::now() + period.max(begin.elapsed() * rest);
                 }
                 if is_over {
                     return;

@@ -9,6 +9,7 @@ use super::protocol::{self, Body, Protocol};
 use super::refusals::Refusals;
 use super::route::{Cluster, Routed};
 use crate::collect::counters::Counters;
+use crate::collect::journal::JournalKeeper;
 use crate::collect::live::Live;
 use crate::collect::refusal::{Failure, Refusal};
 use crate::collect::storage::segments::Segments;
@@ -31,6 +32,7 @@ pub(crate) struct Receiver {
     /// Where spans are stored, if they are.
     pub segments: Option<Segments>,
     pub live: Live,
+    pub journal: Arc<JournalKeeper>,
     /// The other instances, if there are any.
     pub cluster: Option<Cluster>,
     /// The greatest size of a request, compressed and decompressed.
@@ -78,7 +80,15 @@ impl Receiver {
         Counters::add(&self.counters.requests, 1);
         let content = Protocol::of(request.headers());
         let protocol = content.unwrap_or(Protocol::Http(Wire::Json));
-        match self.accept(content, &mut request).await {
+        let accepted = self.accept(content, &mut request).await;
+
+        let has_spans = request.method() == Method::POST
+            && matches!(protocol::service(request.uri().path()), Some((Signal::Traces, _)));
+        if has_spans && !matches!(accepted, Ok((_, 0, _))) {
+            self.journal.note_refusal();
+        }
+
+        match accepted {
             Ok((signal, rejected, reason)) => {
                 let why = reason.as_deref().unwrap_or_default();
                 if rejected > 0 {
@@ -212,6 +222,7 @@ impl Receiver {
             (_, _, None) => {}
         }
         Counters::add(&self.counters.spans, spans.len() as u64);
+        self.journal.note_stored(&spans);
         if self.is_judging && forwarded_as != Some(false) && !spans.is_empty() {
             self.live.add(spans);
         }

@@ -66,6 +66,11 @@ pub struct ClusterOptions {
 }
 
 impl ClusterOptions {
+    /// Whether one instance judges all operations on a key that only one service uses.
+    pub(crate) fn keeps_keys_together(&self) -> bool {
+        self.route == Route::Service || self.peers.len() < 2
+    }
+
     /// Finds settings that contradict each other.
     ///
     /// # Errors

@@ -128,7 +128,7 @@ pub(super) fn is_taken(folder: &Path, name: StoreName) -> bool {
 
 /// Whether a file under a temporary name begins as those of the collector do, as far as it was written.
 fn is_leftover(path: &Path) -> bool {
-    durable::is_leftover(path, &[b"PAR1", b"\x89cau"])
+    durable::is_leftover(path, &[b"PAR1", b"\x89cau", b"{\"de"])
 }
 
 /// A file under a temporary name. It is removed unless it is published, so that a failed write takes no space.
@@ -150,6 +150,14 @@ impl Temporary {
                 file => return Ok(Self { file: file?, path: Some(path) }),
             }
         }
+    }
+
+    /// Writes the content, and gives it its final name without waiting for the disk.
+    pub(super) fn replace(mut self, content: &[u8], target: &Path) -> io::Result<()> {
+        self.file.write_all(content)?;
+        self.path.iter().try_for_each(|path| fs::rename(path, target))?;
+        self.path = None;
+        Ok(())
     }
 
     /// Writes the content, and makes it durable under its final name.

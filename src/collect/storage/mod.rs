@@ -6,3 +6,4 @@ mod inventory;
 pub(super) mod options;
 mod retention;
 pub(super) mod segments;
+pub(super) mod tail;

@@ -31,6 +31,11 @@ impl CheckRequest {
     pub(crate) fn judge(&self, data: &Data, context: &Context) -> Report {
         let mut report = data.new_report("check");
         for (input, history) in &data.histories {
+            if self.since.or(self.until).is_some() {
+                let message = "--since and --until select a period of traces, but this is a history".to_owned();
+                report.errors.push(InputError { path: data.inputs[*input].path.clone(), position: None, message });
+                continue;
+            }
             self.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
         }
         let others = self.without_traces_of_runs(data);
@@ -71,7 +76,12 @@ impl CheckRequest {
                 let text = "the levels of a run are checked in its history; give --property to check its traces";
                 report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
             } else {
-                let traces = Source { start_is_known: recorded.is_some(), run, ..traces };
+                let traces = Source {
+                    start_is_known: recorded.is_some() && self.since.is_none(),
+                    period: self.period_in(&data.spans),
+                    run,
+                    ..traces
+                };
                 recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
             }
         }
@@ -176,6 +186,8 @@ impl CheckRequest {
             files: data.spans.inputs(),
             spans: None,
             selected: None,
+            losses: &[],
+            period: Default::default(),
             lost: input.lost(),
             unread: data.unread_in(&input.path),
             omitted_result: data.omitted_results.get(&input.path).filter(|_| !is_jepsen_run && run.is_none()),
@@ -326,8 +338,14 @@ impl CheckOptions {
 
         let holds = report.results[checked.first_result..].iter().all(|result| result.answer == Answer::Holds);
         let wanted = source.witness.zip(prepared).filter(|_| holds);
-        let order = wanted
-            .and_then(|(witness, prepared)| witness.find(checked.history, prepared, source, &checked.how.query.budget));
+        let order = wanted.and_then(|(witness, prepared)| {
+            witness.find(
+                checked.history,
+                prepared,
+                &|operation| source.locate(checked.history, operation),
+                &checked.how.query.budget,
+            )
+        });
         context.exhibit_check(checked, &source.surroundings, prepared, order, report);
     }
 

@@ -7,6 +7,8 @@ pub(super) mod acknowledgments;
 pub(super) mod clocks;
 pub(super) mod faults;
 pub(super) mod histories;
+pub(crate) mod journal;
+mod losses;
 pub(super) mod merge;
 pub(super) mod once;
 pub(super) mod own_model;

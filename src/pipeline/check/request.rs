@@ -5,10 +5,10 @@ use super::witness::WitnessFile;
 use crate::config::FailOn;
 use crate::external::ModelProgram;
 use crate::extract::Rule;
-use crate::pipeline::OperationOrder;
+use crate::pipeline::{Moment, OperationOrder};
 use crate::store::SpanStore;
 use causet_checkers::Shrink;
-use causet_checkers::history::Value;
+use causet_checkers::history::{Loss, Period, Value};
 use causet_report::outcome::{UnreadField, path_from};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -61,6 +61,9 @@ pub struct CheckRequest {
     pub always_explains: bool,
     /// Further files, folders and globs whose traces may explain a violation. They are read only if there is one.
     pub traces: Vec<String>,
+    /// The period of traces that is checked.
+    pub(crate) since: Option<Moment>,
+    pub(crate) until: Option<Moment>,
     /// See [`CheckRequest::with_program`].
     pub(crate) program: Option<ModelProgram>,
     pub(crate) witness: Option<Arc<WitnessFile>>,
@@ -77,6 +80,10 @@ pub(crate) struct Source<'a> {
     pub spans: Option<&'a SpanStore>,
     /// By span: whether its operations are checked; `None` for all.
     pub selected: Option<&'a [bool]>,
+    /// The period whose operations are checked.
+    pub period: Period,
+    /// The losses that neither the spans nor their store show.
+    pub losses: &'a [Loss],
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
     /// The run of real processes that has recorded it.
@@ -109,6 +116,16 @@ pub(crate) fn absolute(path: &Path) -> PathBuf {
 /// The name of an input in fingerprints.
 pub(crate) fn known_as(folder: &Path, input: &str) -> String {
     if input == "-" { input.to_owned() } else { path_from(folder, &absolute(Path::new(input))) }
+}
+
+impl CheckRequest {
+    pub(super) fn period_in(&self, spans: &SpanStore) -> Period {
+        let time = |moment: Moment| {
+            let latest = spans.iter().map(|span| span.start()).max().unwrap_or(0);
+            i64::try_from(moment.counted_from(latest)).unwrap_or(i64::MAX)
+        };
+        Period { since: self.since.map(time), until: self.until.map(time) }
+    }
 }
 
 impl From<CheckOptions> for CheckRequest {

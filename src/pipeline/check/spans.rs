@@ -1,17 +1,19 @@
 //! Checks the operations that spans carry.
 
+use super::losses::Losses;
 use super::request::{CheckOptions, Source};
 use crate::calls::Family;
 use crate::config::FailOn;
-use crate::extract::{self, Doubt, Extraction};
+use crate::extract::{self, Doubt, Extraction, Scope};
 use crate::formats::json_value;
 use crate::pipeline::Context;
 use crate::pipeline::context::memory;
 use crate::pipeline::inputs::undecided::Proviso;
 use crate::store::SpanStore;
 use causet_checkers::Shrink;
-use causet_checkers::history::{History, Value};
-use causet_report::outcome::{Answer, CheckResult, InputError, Reason, Report, Unknown};
+use causet_checkers::history::{History, Recording, Value};
+use causet_checkers::models::Options;
+use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
 use std::collections::BTreeSet;
 
 /// Describes the spans that do not say whether they failed, and have no status of an operation in its place.
@@ -32,15 +34,25 @@ impl CheckOptions {
         &self,
         spans: &SpanStore,
         name: &str,
+        losses: &[causet_checkers::history::Loss],
         context: &Context,
     ) -> causet_report::outcome::Report {
         let mut report = Report::default();
-        self.spans(spans, Source { input: name, known_as: name, ..Source::default() }, context, &mut report);
+        self.spans(spans, Source { input: name, known_as: name, losses, ..Source::default() }, context, &mut report);
         report
     }
 
     pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
-        let mut extraction = extract::extraction(spans, &self.rules, &json_value, None);
+        if source.period.since.zip(source.period.until).is_some_and(|(since, until)| since >= until) {
+            let message = "--since must be earlier than --until".to_owned();
+            report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
+            return;
+        }
+
+        let is_excerpt = source.period.since.is_some();
+        let is_stated = Options(&self.model_options).states_start() && !is_excerpt;
+        let scope = Scope { period: source.period, is_start_known: source.start_is_known || is_stated };
+        let mut extraction = extract::extraction(spans, &self.rules, &json_value, scope, None);
         if let Some(selected) = source.selected {
             extraction.select(selected);
         }
@@ -53,21 +65,25 @@ impl CheckOptions {
             report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
             return;
         }
-        let history = extraction.take_history().beginning_late().sampled(extraction.is_sampled && !self.lenient);
+
+        // A node that crashes loses its last spans, but the clients of a run have recorded every operation.
+        let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations) && !self.lenient;
+        let mut losses =
+            if may_lack_operations { Losses::of(spans, &extraction, source.period) } else { Losses::default() };
+        let periods = [source.losses, &std::mem::take(&mut losses.periods)].concat();
+        let recording = Recording { is_excerpt, is_cache: extraction.is_cache, losses: periods };
+
+        let history =
+            extraction.take_history().recorded(recording.clone()).sampled(extraction.is_sampled && !self.lenient);
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
         let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
-        // A node that crashes loses its last spans, but the clients of a run have recorded every operation.
-        let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations);
-        let orphan = || may_lack_operations.then(|| missing_parent(spans)).flatten();
         let unread = || Proviso::denial(spans, context.reading());
-        let lost = lost.or_else(|| {
-            orphan().or_else(idle).or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty())
-        });
+        let lost = lost.or_else(|| idle().or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty()));
         let source = Source { spans: Some(spans), lost, ..source };
         let first = report.results.len();
         self.each_property(&history, &source, context, report);
-        let disputes = self.disputes(&extraction, &source, context, &report.results[first..]);
+        let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
         extraction.doubts.extend(disputes);
         if let Some(input) = report.inputs.iter_mut().rfind(|input| input.path == source.input) {
             input.operations = history.len() as u64;
@@ -79,6 +95,22 @@ impl CheckOptions {
                 let detail = format!("{}: {}; `lenient` checks the rest", id(doubt.span), doubt.reason);
                 self.withhold(result, &history, &extraction.doubts, detail);
             }
+            if let Some(missing) = losses.missing_operation.as_ref().filter(|_| !history.is_empty()) {
+                let anywhere = Doubt::unverified(0, Vec::new(), String::new());
+                self.withhold(result, &history, &[anywhere], format!("{missing}; `lenient` checks the rest"));
+            }
+            losses.warnings.extend(losses.warning_about(result));
+        }
+
+        if !history.is_empty() {
+            report.remark(source.input, RemarkKind::Warning, losses.warnings);
+            report.remark(source.input, RemarkKind::Assumption, unseen_ttls(&extraction));
+        } else if source.period != Default::default() {
+            report.remark(
+                source.input,
+                RemarkKind::Warning,
+                ["no operation lies between --since and --until".to_owned()],
+            );
         }
     }
 
@@ -87,6 +119,7 @@ impl CheckOptions {
     fn disputes(
         &self,
         extraction: &Extraction,
+        recording: Recording,
         source: &Source<'_>,
         context: &Context,
         known: &[CheckResult],
@@ -97,7 +130,7 @@ impl CheckOptions {
         let mut trusted = Report::default();
         let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
         options.each_property(
-            &extraction.history_with_disputed_outputs().beginning_late(),
+            &extraction.history_with_disputed_outputs().recorded(recording),
             source,
             context,
             &mut trusted,
@@ -144,6 +177,11 @@ impl CheckOptions {
             level.measures.clear();
         }
     }
+}
+
+fn unseen_ttls(extraction: &Extraction) -> Option<String> {
+    let keys = crate::units::counted(extraction.unseen_ttls, "key");
+    (extraction.unseen_ttls > 0).then(|| format!("{keys} expired by a TTL that was set before the recording"))
 }
 
 /// The keys that do not hold; nil if a result that does not hold names none.

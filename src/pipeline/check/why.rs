@@ -220,7 +220,7 @@ fn has_traces(path: &Path) -> bool {
 }
 
 pub(crate) fn operations_of(spans: &SpanStore, rules: &[Rule]) -> History {
-    extract::extraction(spans, rules, &json_value, None).history()
+    extract::extraction(spans, rules, &json_value, extract::Scope::default(), None).history()
 }
 
 /// A counterexample, and its result.

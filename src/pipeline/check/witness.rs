@@ -1,6 +1,5 @@
 //! `check --witness`: the linearization of one history as a file, which others can verify.
 
-use super::request::Source;
 use crate::pipeline::OutputFile;
 use causet_checkers::Prepared;
 use causet_checkers::budget::Budget;
@@ -34,7 +33,7 @@ impl WitnessFile {
         &self,
         history: &History,
         prepared: &Prepared<'_>,
-        source: &Source<'_>,
+        locate: &dyn Fn(&mut ViolatingOperation),
         budget: &Budget,
     ) -> Option<Vec<u32>> {
         if self.lines().is_ok() {
@@ -52,7 +51,7 @@ impl WitnessFile {
         let mut lines = Vec::new();
         for &index in &order {
             let mut operation = ViolatingOperation::of(history, index as usize);
-            source.locate(history, &mut operation);
+            locate(&mut operation);
             serde_json::to_writer(&mut lines, &operation).expect("reports have such operations too");
             lines.push(b'\n');
         }

@@ -100,6 +100,10 @@ impl Workload {
         {
             workload.options.push(("initial".into(), Value::Int(0)));
             workload.assumptions.push("registers start at 0, which the first reads return".to_owned());
+        } else if matches!(model, "register" | "cas-register" | "kv") && !is_given("initial") && !is_maelstrom(run) {
+            workload.warnings.extend(first_values(history, model).first().map(|value| {
+                format!("the run is assumed to start empty, but {value} was read before any write of it; it may be an initial value that an earlier run left")
+            }));
         }
         let allows_debt = run.is_on("negative-balances") || run.is_on("allow-negative-balances");
         if model == "bank" && !is_given("negative") && !allows_debt {
@@ -220,12 +224,16 @@ fn has_name(run: &JepsenRun, words: &str) -> bool {
     })
 }
 
+/// The initial values that the first reads suggest.
+fn first_values(history: &History, model: &str) -> Vec<Value> {
+    let query = Query { model: Some(model), ..Query::default() };
+    prepare(history, &query).map(|prepared| prepared.initial_values()).unwrap_or_default()
+}
+
 /// Whether the registers of a run start at 0. Tests choose between that and null, and most do not log their model.
 fn starts_at_zero(history: &History, run: &JepsenRun, model: &str) -> bool {
     let logged = run.after("model").find_map(|words| words.iter().take(3).skip_while(|word| *word != "value").nth(1));
-    let query = Query { model: Some(model), ..Query::default() };
-    let is_read_first =
-        || prepare(history, &query).is_ok_and(|prepared| prepared.initial_values().contains(&Value::Int(0)));
+    let is_read_first = || first_values(history, model).contains(&Value::Int(0));
     // Maelstrom's lin-kv starts empty; its check of transactions accepts any first value.
     (!is_maelstrom(run) || model == "multi-register") && logged.map_or_else(is_read_first, |value| value == "0")
 }

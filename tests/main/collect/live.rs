@@ -42,7 +42,7 @@ fn next_line(lines: &mut impl BufRead) -> serde_json::Value {
 fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_one() {
     let arguments = ["--property", "linearizable", "--model", "register", "--report", "ndjson"];
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["collect", "--max-delay", "1h"]).args(arguments).stdout(Stdio::piped());
+    command.args(["collect", "--max-delay", "2s"]).args(arguments).stdout(Stdio::piped());
     let mut collector = Collector::run(command);
     let mut lines = BufReader::new(collector.process.stdout.take().unwrap());
     // The write of 3 is missing, and may be late: no violation yet.

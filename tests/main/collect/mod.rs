@@ -9,6 +9,7 @@ mod live;
 mod logs;
 mod private_values;
 mod receiving;
+mod running;
 mod searching;
 mod several;
 mod storing;

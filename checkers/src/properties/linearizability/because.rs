@@ -298,6 +298,10 @@ impl Scene<'_> {
         if !before.iter().all(|&index| index == from || is_other(index)) {
             return None;
         }
+        // In a running system, the value is more likely an old one than that of a later write.
+        if self.history.begins_late() && written == "written" {
+            return step("never-written", None, format!("no earlier operation in the recording wrote {what}"));
+        }
         if let Some(first) = later.into_iter().filter(|&index| writes(index)).min_by_key(call) {
             let (read, process) = (self.quote(from), self.process(first));
             let text = format!("{what} was first {written} after {read} had returned, by process {process}");

@@ -45,7 +45,7 @@ impl Partition<'_> {
                 Verdict::Unknown(Cause { kind: CauseKind::Steps, .. })
                     if allowed < budget.steps.unwrap_or(u64::MAX) =>
                 {
-                    steps = steps.saturating_mul(GROWTH)
+                    steps = steps.saturating_mul(GROWTH);
                 }
                 _ => return self.decide(Engine::Auto, budget),
             }

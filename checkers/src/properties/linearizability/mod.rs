@@ -64,6 +64,7 @@ pub(crate) static ENTRY: PropertyEntry = PropertyEntry {
 
 /// Decides one object.
 pub(crate) fn decide(subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
+    let subject = &subject.of_key(&object.0);
     let mut verdict = Partition::new(subject, object).decide_in_turns(budget);
     if let Verdict::Violated(examples) = &mut verdict {
         for found in examples.iter_mut().filter(|_| subject.shrink != Shrink::Off) {
@@ -124,7 +125,7 @@ const BYTES: u64 = 64;
 
 impl<'a> Partition<'a> {
     fn new(subject: &Subject<'a>, (key, indices): &'a Object) -> Self {
-        let &Subject { model, history, objects, shrink } = subject;
+        let Subject { model, history, objects, shrink } = subject.of_key(key);
         let word_steps = (AUTO_STEPS / objects.len() as u64).max(LEAST_STEPS);
         Self {
             model,

@@ -78,7 +78,7 @@ impl Prepared<'_> {
         let Ok(at) = self.objects.binary_search_by(|(key, _)| key.cmp(&example.partition)) else { return };
         let object = Violated {
             history: self.history,
-            model: &*self.model,
+            model: self.model.cold(),
             options: Options(&self.options),
             indices: &self.objects[at].1,
             example,

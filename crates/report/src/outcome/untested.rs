@@ -16,7 +16,8 @@ impl Report {
         for result in &mut self.results {
             if result.answer == Answer::Holds && !tested.contains(&result.check) {
                 result.answer = Answer::Unknown;
-                result.cause = Some(Unknown::new("missing-data", "no history of this check has a read that returned"));
+                result.cause =
+                    Some(Unknown::new("missing-data", "no history of this check has a result that could be checked"));
                 result.levels.clear();
                 result.measures.clear();
             }
@@ -39,7 +40,10 @@ impl Report {
 
     fn is_untested(&self, result: &CheckResult) -> bool {
         result.answer != Answer::Violated
-            && self.remarks.iter().any(|remark| remark.text == Prepared::NOTHING_TESTED && remark.input == result.input)
+            && self
+                .remarks
+                .iter()
+                .any(|remark| remark.text.ends_with(Prepared::NOTHING_TESTED) && remark.input == result.input)
             && properties::find(&result.property).is_some_and(|property| property.needs_results())
     }
 }

@@ -73,7 +73,7 @@ impl Timestamps {
 }
 
 /// An instance id is unique only within the namespace and the name of its service.
-pub(super) fn process_name<'a>(store: &'a SpanStore, resource: &Resource) -> [&'a str; 3] {
+pub(crate) fn process_name<'a>(store: &'a SpanStore, resource: &Resource) -> [&'a str; 3] {
     let (service, instance) = resource.process();
     [text(store, resource, "service.namespace").unwrap_or_default(), store.text(service), store.text(instance)]
 }

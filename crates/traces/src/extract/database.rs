@@ -4,10 +4,10 @@
 //! objects share the key.
 
 use super::commands::{ClientCall, CommandEffect, Names};
-use super::expiry::{Lifetime, explain_misses};
 use super::redis::{Deadline, Effect, Reach};
 use super::servers::{Servers, is_acknowledged_write};
 use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
+use causet_checkers::history::expiry::Lifetime;
 use causet_checkers::history::{Completion, OPEN, Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -71,18 +71,21 @@ pub(super) fn extract(
     calls.retain(|call| call.status != Status::Fail);
     let mut keyspace = Keyspace::new(reader, &names, &calls, is_partial);
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
-    for call in releasing(calls) {
+    let (first, scope) = (out.drafts.len(), out.scope);
+    out.is_cache = first == 0;
+    for call in
+        releasing(calls).filter(|call| call.status != Status::Ok || scope.includes(reader.store.span(call.span)))
+    {
         call.steps.iter().for_each(|step| keyspace.add(&call, step, out));
     }
     if is_partial {
-        out.expiring.extend(keyspace.lifetimes.into_keys());
+        out.lifetimes.extend(out.drafts[first..].iter().map(|draft| (draft.operation.key.clone(), Vec::new())));
+        out.lifetimes.extend(keyspace.lifetimes);
         return;
     }
     out.doubts.extend(unrecorded);
     drop(keyspace.homes);
-    for span in explain_misses(&mut out.drafts, &keyspace.lifetimes) {
-        out.assume(span, "a read that found the key missing after it could expire counts as `delete`");
-    }
+    out.explain_misses(first, &keyspace.lifetimes);
 }
 
 /// The key of an operation.
@@ -157,7 +160,9 @@ impl<'a> Keyspace<'a> {
             Effect::Get { key, .. } | Effect::Put { key, .. } | Effect::Delete { key } | Effect::Expire { key, .. } => {
                 match (self.object(call, key), &step.effect) {
                     (Some(object), Effect::Expire { deadline, replaces, .. }) => {
-                        self.expire(call, object, *deadline, *replaces);
+                        let is_applied = &*step.command != "GETEX"
+                            && matches!(step.response, Some(Value::Int(1) | Value::Bool(true)));
+                        self.expire(call, object, *deadline, *replaces, is_applied);
                     }
                     (Some(object), _) => self.operation(call, step, object, out),
                     (None, effect) => {
@@ -208,7 +213,7 @@ impl<'a> Keyspace<'a> {
         out.add(reader, span, SpanOperation { process, function, key, input, completion, disputed_output });
     }
 
-    fn expire(&mut self, call: &ClientCall, object: Value, deadline: Deadline, replaces: bool) {
+    fn expire(&mut self, call: &ClientCall, object: Value, deadline: Deadline, replaces: bool, is_applied: bool) {
         // A span without usable times may have run at any time.
         let (start, end) = self.reader.interval(self.reader.store.span(call.span)).unwrap_or((0, None));
         let earliest = match deadline {
@@ -218,7 +223,7 @@ impl<'a> Keyspace<'a> {
         };
         let earliest = earliest.saturating_sub(ROUNDING_NANOS).max(start);
         let ret = end.filter(|_| call.status == Status::Ok).unwrap_or(OPEN);
-        self.lifetimes.entry(object).or_default().push(Lifetime { call: start, ret, earliest, replaces });
+        self.lifetimes.entry(object).or_default().push(Lifetime { call: start, ret, earliest, replaces, is_applied });
     }
 
     fn flush(&mut self, call: &ClientCall, step: &CommandEffect, all_databases: bool, out: &mut Extraction) {

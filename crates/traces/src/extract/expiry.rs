@@ -1,102 +1,45 @@
-//! Keys that expire. The server removes such a key without a span, so the read that finds it missing stands for the removal.
+//! Applies the [expiries](Expiries) of keys to their reads.
 
-use super::Draft;
+use super::{Draft, Extraction};
+use causet_checkers::history::expiry::{Command, Expiries, Lifetime, Miss};
 use causet_checkers::history::{Completion, OPEN, Value};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-/// A command that set the deadline of a key.
-pub(super) struct Lifetime {
-    pub call: i64,
-    /// [`OPEN`] if the outcome is unknown.
-    pub ret: i64,
-    /// The earliest time at which the key can expire.
-    pub earliest: i64,
-    /// Whether it certainly ended the deadline before it.
-    pub replaces: bool,
+impl Draft {
+    fn as_command(&self) -> Option<Command<'_>> {
+        let Completion::Ok(output) = &self.operation.completion else { return None };
+        Some(Command { function: &self.operation.function, output, call: self.call, ret: self.ret.unwrap_or(OPEN) })
+    }
 }
 
-/// Intervals, for questions in logarithmic time.
-struct Intervals {
-    starts: Vec<i64>,
-    /// The latest end among the intervals up to each one.
-    latest_end: Vec<i64>,
-    /// The earliest end among the intervals from each one on.
-    earliest_end: Vec<i64>,
-}
-
-impl Intervals {
-    fn new(intervals: impl Iterator<Item = (i64, i64)>) -> Self {
-        let mut intervals: Vec<(i64, i64)> = intervals.collect();
-        intervals.sort_unstable();
-        let (starts, mut latest_end): (Vec<i64>, Vec<i64>) = intervals.into_iter().unzip();
-        let mut earliest_end = latest_end.clone();
-        for at in 1..starts.len() {
-            latest_end[at] = latest_end[at].max(latest_end[at - 1]);
-            let from = starts.len() - 1 - at;
-            earliest_end[from] = earliest_end[from].min(earliest_end[from + 1]);
+impl Extraction {
+    /// Turns each read of null that an expiry can explain into a `delete`, among the drafts from `first` on.
+    pub(super) fn explain_misses(&mut self, first: usize, lifetimes: &BTreeMap<Value, Vec<Lifetime>>) {
+        let mut by_key: BTreeMap<Value, Vec<usize>> = BTreeMap::new();
+        for (at, draft) in self.drafts.iter().enumerate().skip(first).filter(|(_, draft)| draft.as_command().is_some())
+        {
+            by_key.entry(draft.operation.key.clone()).or_default().push(at);
         }
-        Self { starts, latest_end, earliest_end }
-    }
 
-    /// The earliest end of an interval that starts after a time.
-    fn first_end_after(&self, time: i64) -> i64 {
-        self.earliest_end.get(self.starts.partition_point(|start| *start <= time)).copied().unwrap_or(OPEN)
-    }
+        for (key, places) in by_key {
+            let commands: Vec<Command<'_>> = places.iter().filter_map(|&at| self.drafts[at].as_command()).collect();
+            let lifetimes = lifetimes.get(&key).map_or(&[][..], Vec::as_slice);
+            let expiries = Expiries::new(&commands, lifetimes, !self.scope.is_start_known);
+            let misses: Vec<Option<Miss>> = commands.iter().map(|command| expiries.explain(command)).collect();
+            self.unseen_ttls += u64::from(commands.iter().any(|command| expiries.assumes_unseen_ttl(command)));
 
-    fn overlap(&self, start: i64, end: i64) -> bool {
-        self.latest_end[..self.starts.partition_point(|own| *own <= end)].last().is_some_and(|own| *own >= start)
-    }
-}
-
-/// Turns each read of null that an expiry can explain into a `delete`, and returns the spans of these reads.
-pub(super) fn explain_misses(drafts: &mut [Draft], lifetimes: &BTreeMap<Value, Vec<Lifetime>>) -> Vec<usize> {
-    let mut by_key: BTreeMap<Value, Vec<&mut Draft>> = BTreeMap::new();
-    for draft in drafts {
-        by_key.entry(draft.operation.key.clone()).or_default().push(draft);
-    }
-    let of_key = |(key, mut drafts): (Value, Vec<&mut Draft>)| {
-        explain_misses_of_key(&mut drafts, lifetimes.get(&key).map_or(&[], Vec::as_slice))
-    };
-    by_key.into_iter().flat_map(of_key).collect()
-}
-
-fn explain_misses_of_key(drafts: &mut [&mut Draft], lifetimes: &[Lifetime]) -> Vec<usize> {
-    let puts = || drafts.iter().filter(|draft| draft.operation.function == "put");
-    let returned = || {
-        let acknowledged = puts().filter(|put| matches!(put.operation.completion, Completion::Ok(_)));
-        acknowledged.filter_map(|put| Some((put.call, put.ret?)))
-    };
-    let overwrites = Intervals::new(returned());
-    let renewals = lifetimes.iter().filter(|lifetime| lifetime.replaces).map(|lifetime| (lifetime.call, lifetime.ret));
-    let resets = Intervals::new(returned().chain(renewals));
-    let reached = lifetimes.iter().filter(|lifetime| resets.first_end_after(lifetime.ret) >= lifetime.earliest);
-    let windows = reached.map(|lifetime| (lifetime.earliest, overwrites.first_end_after(lifetime.ret)));
-    // A value from before the traces began may have had a deadline.
-    let written: BTreeSet<&Value> = puts().map(|put| &put.operation.input).collect();
-    let is_older = |value: &Value| !value.is_nil() && !written.contains(value);
-    let has_older = drafts.iter().any(|draft| found(draft).is_some_and(is_older));
-    let windows = Intervals::new(windows.chain(has_older.then(|| (i64::MIN, overwrites.first_end_after(i64::MIN)))));
-    let mut spans = Vec::new();
-    for draft in drafts.iter_mut().filter(|draft| found(draft).is_some_and(Value::is_nil)) {
-        let (call, ret) = (draft.call, draft.ret.unwrap_or(OPEN));
-        if !windows.overlap(call, ret) {
-            continue;
+            for (at, miss) in places.into_iter().zip(misses) {
+                let Draft { span, operation, .. } = &mut self.drafts[at];
+                match miss {
+                    Some(Miss::AsDelete) => {
+                        operation.function = "delete".into();
+                        let span = *span;
+                        self.assume(span, "a read that found the key missing after it could expire counts as `delete`");
+                    }
+                    Some(Miss::Unchecked) => operation.completion = Completion::Info,
+                    None => {}
+                }
+            }
         }
-        // A `delete` could take effect after a concurrent write, and would excuse its loss.
-        if overwrites.overlap(call, ret) {
-            draft.operation.completion = Completion::Info;
-        } else {
-            "delete".clone_into(&mut draft.operation.function);
-            spans.push(draft.span);
-        }
-    }
-    spans
-}
-
-/// The value that a read returned.
-fn found(draft: &Draft) -> Option<&Value> {
-    match &draft.operation.completion {
-        Completion::Ok(value) if draft.operation.function == "get" => Some(value),
-        _ => None,
     }
 }

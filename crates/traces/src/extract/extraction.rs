@@ -2,8 +2,9 @@
 
 use super::commands::Connections;
 use super::{Extracted, Reader, SpanOperation};
-use crate::store::StoredSpan;
-use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
+use crate::store::{SpanStore, StoredSpan};
+use causet_checkers::history::expiry::Lifetime;
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Period, Placement, Value};
 use causet_checkers::order::Sort;
 use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
@@ -60,6 +61,27 @@ pub struct Stream {
     pub(super) connections: Connections,
 }
 
+/// Which operations are extracted, and what is known about the time before them.
+#[derive(Clone, Copy, Default)]
+#[doc(hidden)]
+pub struct Scope {
+    pub period: Period,
+    /// Otherwise, a key may have a TTL from before.
+    pub is_start_known: bool,
+}
+
+pub(super) fn nanos(time: u64) -> i64 {
+    i64::try_from(time).unwrap_or(i64::MAX)
+}
+
+impl Scope {
+    /// Whether a span may have had an effect within the period.
+    pub(super) fn includes(self, span: StoredSpan<'_>) -> bool {
+        let end = if span.end() == 0 || super::is_error(span) { OPEN } else { nanos(span.end()) };
+        self.period.place(nanos(span.start()), end) != Placement::Outside
+    }
+}
+
 /// All that the spans of a store say about operations.
 #[derive(Default)]
 #[doc(hidden)]
@@ -67,6 +89,11 @@ pub struct Extraction {
     pub(super) drafts: Vec<Draft>,
     /// The processes that are named after a service or its instance, which may serve requests concurrently.
     pub(super) inferred: BTreeSet<String>,
+    pub(super) scope: Scope,
+    /// Whether all operations are commands of Redis or a server like it.
+    pub is_cache: bool,
+    /// How many keys went missing although no recorded command explains that.
+    pub unseen_ttls: u64,
     /// As in [`Extracted`].
     pub refused: Vec<(usize, String)>,
     pub blind: Vec<String>,
@@ -80,8 +107,8 @@ pub struct Extraction {
     pub assumptions: BTreeMap<usize, Vec<Cow<'static, str>>>,
     /// Only of a stream, whose keys have their plain names: where each key was used.
     pub origins: Vec<(Value, Origin)>,
-    /// Only of a stream: the keys that got a deadline.
-    pub expiring: Vec<Value>,
+    /// Only of a stream: the keys in such servers, with the deadlines that they got.
+    pub lifetimes: BTreeMap<Value, Vec<Lifetime>>,
 }
 
 impl Extraction {
@@ -98,9 +125,24 @@ impl Extraction {
                 self.refused
                     .push((span.index(), format!("`{function}` of process {process} returns before it was called")));
             }
-            Ok((call, ret)) => self.drafts.push(Draft { span: span.index(), call, ret, operation }),
+            Ok((call, ret)) => self.add_within_period(Draft { span: span.index(), call, ret, operation }),
             Err(reason) => self.refused.push((span.index(), reason)),
         }
+    }
+
+    fn add_within_period(&mut self, mut draft: Draft) {
+        let is_pending = draft.operation.completion == Completion::Info;
+        match self.scope.period.place(draft.call, draft.ret.filter(|_| !is_pending).unwrap_or(OPEN)) {
+            Placement::Outside => return,
+            Placement::Straddling if draft.operation.completion != Completion::Fail => {
+                draft.operation.completion = Completion::Info;
+            }
+            Placement::Straddling | Placement::Inside => {}
+        }
+        if self.scope.period.place(draft.call, draft.ret.unwrap_or(OPEN)) != Placement::Inside {
+            draft.operation.disputed_output = None;
+        }
+        self.drafts.push(draft);
     }
 
     pub(super) fn assume(&mut self, span: usize, text: impl Into<Cow<'static, str>>) {
@@ -108,7 +150,10 @@ impl Extraction {
     }
 
     /// Orders everything by span, and removes the operations on keys whose state is unknown.
-    pub(super) fn finish(&mut self) {
+    pub(super) fn finish(&mut self, store: &SpanStore) {
+        self.doubts.retain(|doubt| self.scope.includes(store.span(doubt.span)));
+        self.refused.retain(|(span, _)| self.scope.includes(store.span(*span)));
+
         self.doubts.order_by_number(|doubt| doubt.span);
         self.refused.sort();
         self.refused.dedup();
@@ -132,13 +177,13 @@ impl Extraction {
     /// The history. Its positions are those of the spans.
     #[doc(hidden)]
     pub fn history(&self) -> History {
-        Self::build(self.drafts.iter(), false)
+        self.build(self.drafts.iter(), false)
     }
 
     /// The history if the outputs of spans with the status error are real responses.
     #[doc(hidden)]
     pub fn history_with_disputed_outputs(&self) -> History {
-        Self::build(self.drafts.iter(), true)
+        self.build(self.drafts.iter(), true)
     }
 
     /// The spans and keys of the operations that have the status error and an output.
@@ -154,10 +199,11 @@ impl Extraction {
         if self.disputed().next().is_some() {
             return self.history();
         }
-        Self::build(super::releasing(std::mem::take(&mut self.drafts)), false)
+        let drafts = std::mem::take(&mut self.drafts);
+        self.build(super::releasing(drafts), false)
     }
 
-    fn build(drafts: impl Iterator<Item = impl Borrow<Draft>>, trusts_outputs: bool) -> History {
+    fn build(&self, drafts: impl Iterator<Item = impl Borrow<Draft>>, trusts_outputs: bool) -> History {
         let mut builder = HistoryBuilder::new();
         for draft in drafts {
             let Draft { span, call, ret, operation } = draft.borrow();

@@ -8,6 +8,7 @@ mod commands;
 mod database;
 mod expiry;
 mod extraction;
+mod losses;
 mod messaging;
 mod processes;
 mod redis;
@@ -16,7 +17,9 @@ mod servers;
 mod sets;
 
 #[doc(hidden)]
-pub use extraction::{Doubt, Extraction, Origin, Stream};
+pub use extraction::{Doubt, Extraction, Origin, Scope, Stream};
+#[doc(hidden)]
+pub use losses::{Activity, MissingParent, Sequences};
 pub use rules::{Rule, TEMPLATES};
 pub use sets::RuleText;
 pub use sets::{RULE_SETS, RuleSet, rule_set};
@@ -71,7 +74,7 @@ struct SpanOperation {
 /// The operations of a store, in order of its spans.
 /// O(spans · rules). `parse` turns JSON text into a value; text that is not JSON is a string.
 pub fn extract(store: &SpanStore, rules: &[Rule], parse: impl Fn(&str) -> Option<Value>) -> Extracted {
-    extraction(store, rules, &parse, None).into()
+    extraction(store, rules, &parse, Scope::default(), None).into()
 }
 
 /// The same with all that is known about the operations. `stream`: if the store is only one part of a stream of spans.
@@ -80,9 +83,10 @@ pub fn extraction(
     store: &SpanStore,
     rules: &[Rule],
     parse: &dyn Fn(&str) -> Option<Value>,
+    scope: Scope,
     mut stream: Option<&mut Stream>,
 ) -> Extraction {
-    let mut out = Extraction::default();
+    let mut out = Extraction { scope, ..Extraction::default() };
     let is_partial = stream.is_some();
     let reader = Reader::new(store, parse, is_partial);
     for (convention, spans) in reader.read_spans(rules, &mut out) {
@@ -91,11 +95,12 @@ pub fn extraction(
                 database::extract(&reader, &spans, is_replicated, stream.as_deref_mut(), &mut out);
             }
             Convention::Messaging { by_partition } => {
+                out.is_cache = false;
                 messaging::extract(&reader, &spans, by_partition, is_partial, &mut out);
             }
         }
     }
-    out.finish();
+    out.finish(store);
     let sampling = Sampling::new(store);
     out.is_sampled = out.drafts.iter().any(|draft| sampling.weight(store.span(draft.span)) > 1.0)
         || !out.drafts.is_empty() && Sampling::is_sample_of_jaeger(store);
@@ -253,8 +258,13 @@ impl<'a> Reader<'a> {
             return rule.convention.map(SpanReading::Convention);
         }
         self.may_be_operation(span).then(|| {
-            let unnamed = "it has `causet.op.…` attributes, but no `causet.op.f`".to_owned();
-            SpanReading::Operation(dropped(span, "causet.op.f").and(Err(unnamed)))
+            let unnamed = match self.attribute_text(span, &["db.system.name", "db.system"]) {
+                Some(_) => {
+                    "no rule reads this database call; add `[extract]` with `rule-sets = [\"database\"]` to causet.toml"
+                }
+                None => "it has `causet.op.…` attributes, but no `causet.op.f`",
+            };
+            SpanReading::Operation(dropped(span, "causet.op.f").and(Err(unnamed.to_owned())))
         })
     }
 

@@ -187,9 +187,7 @@ fn with_separate_starts(by_default: &CheckResult, mut separate: CheckResult) -> 
     if separate.answer == Answer::Violated {
         separate.undecided = separate.undecided_keys.len() as u64;
     } else {
-        let detail =
-            "the initial values are not recorded; the keys may have had different ones if the store was not emptied";
-        separate.cause = Some(Unknown::new("missing-data", detail.to_owned()));
+        separate.cause = Some(Unknown::new("missing-data", causet_checkers::separate_starts(&separate.model)));
     }
     separate
 }

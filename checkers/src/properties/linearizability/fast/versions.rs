@@ -5,7 +5,7 @@
 //! a write of a new value.
 
 use crate::history::{History, Numbers, Status, Value};
-use crate::models::{Access, CasRegister, Kv, KvOp, Model, Register, RegisterOp};
+use crate::models::{Access, CasRegister, Kv, KvOp, Model, Register, RegisterOp, WarmKv};
 use std::any::Any;
 
 /// The number of the initial value.
@@ -71,6 +71,11 @@ impl Versions {
         if let Some(model) = model.downcast_ref::<CasRegister>() {
             return Self::plain(&model.initial, history, indices, allows_few, &|index| {
                 model.parse_recorded(history, index).ok()
+            });
+        }
+        if let Some(model) = model.downcast_ref::<WarmKv>() {
+            return Self::plain(&model.initial, history, indices, allows_few, &|index| {
+                if let KvOp::Plain(op) = model.parse_recorded(history, index).ok()? { Some(op) } else { None }
             });
         }
         let kv = model.downcast_ref::<Kv>()?;

@@ -1,0 +1,89 @@
+//! How much of a running system a history covers: the period that it was cut to, and the periods in which operations were lost.
+
+use super::OPEN;
+use std::sync::Arc;
+
+/// A period in which operations may be missing from a history. Times are in nanoseconds, and both ends are included.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Loss {
+    pub from: i64,
+    pub until: i64,
+    /// What happened, as a clause: "the collector was down".
+    pub reason: Arc<str>,
+}
+
+impl Loss {
+    pub(crate) fn overlaps(&self, from: i64, until: i64) -> bool {
+        self.from <= until && from <= self.until
+    }
+
+    /// Adds it to a chronological list of bounded length. Merging only widens a loss, so it never causes a false positive.
+    pub fn append_to(self, losses: &mut Vec<Self>) {
+        const MAX_LOSSES: usize = 256;
+
+        match losses.last_mut() {
+            Some(last) if last.reason == self.reason && last.overlaps(self.from, self.until) => last.widen(&self),
+            _ => losses.push(self),
+        }
+        if losses.len() > MAX_LOSSES {
+            let oldest = losses.remove(0);
+            losses[0].widen(&oldest);
+        }
+    }
+
+    fn widen(&mut self, other: &Self) {
+        self.from = self.from.min(other.from);
+        self.until = self.until.max(other.until);
+    }
+}
+
+/// What is known about the recording of a history from a running system.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Recording {
+    /// Whether earlier operations were cut off, so that a stated start no longer applies.
+    pub is_excerpt: bool,
+    /// Whether the operations are commands of a server such as Redis: values are its raw bytes, and keys may expire.
+    pub is_cache: bool,
+    pub losses: Vec<Loss>,
+}
+
+/// The part of a recording that is checked, from `since` up to but excluding `until`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Period {
+    pub since: Option<i64>,
+    pub until: Option<i64>,
+}
+
+/// Where an operation lies relative to a [`Period`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Placement {
+    Outside,
+    /// It may have taken effect on either side of a boundary, so it counts as pending.
+    Straddling,
+    Inside,
+}
+
+impl Period {
+    /// Places an operation; `ret` is [`OPEN`] if its outcome is unknown.
+    pub fn place(self, call: i64, ret: i64) -> Placement {
+        let since = self.since.unwrap_or(i64::MIN);
+        let is_too_late = |time: i64| self.until.is_some_and(|until| time >= until);
+
+        if ret < since || is_too_late(call) {
+            Placement::Outside
+        } else if call < since || is_too_late(ret) {
+            Placement::Straddling
+        } else {
+            Placement::Inside
+        }
+    }
+
+    /// Whether a loss concerns the period.
+    pub fn is_affected_by(self, loss: &Loss) -> bool {
+        loss.overlaps(self.since.unwrap_or(i64::MIN), self.until.unwrap_or(OPEN))
+    }
+}

@@ -1,0 +1,135 @@
+//! Keys and registers that held a value before the recording began, each one its own.
+
+use super::cas_register::one_value_methods;
+use super::kv::Op;
+use super::map::ConcurrentMap;
+use super::results::with_results;
+use super::{Access, AnyModel, BadOption, Call, Kv, Model, ModelEntry, Options, Transitions, Unsupported};
+use crate::budget::Stop;
+use crate::history::{History, Value};
+use crate::search::AnyStream;
+use crate::specification::{Refused, Replayed};
+use std::any::Any;
+use std::collections::BTreeMap;
+
+/// A key that starts with a value. Unlike in [`Kv`], a `delete` does not bring that value back.
+#[derive(Clone)]
+pub(crate) struct WarmKv {
+    pub(crate) initial: Value,
+    kv: Kv,
+}
+
+impl Model for WarmKv {
+    type State = Value;
+    type Op = Op;
+
+    fn parse(&self, call: &Call<'_>) -> Result<Op, Unsupported> {
+        self.kv.parse(call)
+    }
+
+    one_value_methods!();
+}
+
+impl ModelEntry {
+    /// Whether each object is a key or register, whose whole state is one value.
+    pub(crate) fn holds_one_value(&self) -> bool {
+        matches!(self.family, "register" | "kv" | "map")
+    }
+
+    /// The model of one such object if it starts with a value.
+    pub(crate) fn holding(
+        &self,
+        start: &Value,
+        options: Options<'_>,
+        has_deletes: bool,
+    ) -> Result<Box<dyn AnyModel>, BadOption> {
+        let map = match self.family {
+            "map" => Some(ConcurrentMap::new(&options)?),
+            "kv" => Some(ConcurrentMap::of_kv(&options)?).filter(ConcurrentMap::checks_deletes),
+            _ => None,
+        };
+        if let Some(map) = map.map(|map| map.holding(start.clone())) {
+            return with_results(&options, map.clone(), map);
+        }
+
+        if has_deletes {
+            let model = WarmKv { initial: start.clone(), kv: Kv { initial: options.value("initial") } };
+            return with_results(&options, model.clone(), model);
+        }
+
+        // The key is never absent, so the ordinary model and all its fast methods apply.
+        (self.build)(&Options(&[options.0, &[("initial".to_owned(), start.clone())]].concat()))
+    }
+}
+
+/// A model whose keys have different start states.
+pub(crate) struct WarmKeys {
+    /// The model of the keys that start absent. It also parses operations, which does not depend on the start.
+    pub(crate) cold: Box<dyn AnyModel>,
+    pub(crate) warm: BTreeMap<Value, Box<dyn AnyModel>>,
+}
+
+impl dyn AnyModel + '_ {
+    /// The model of a key that starts absent.
+    pub(crate) fn cold(&self) -> &dyn AnyModel {
+        self.as_any().downcast_ref::<WarmKeys>().map_or(self, |keys| &*keys.cold)
+    }
+
+    /// The model of one key.
+    pub(crate) fn of_key(&self, key: &Value) -> &dyn AnyModel {
+        self.as_any().downcast_ref::<WarmKeys>().map_or(self, |keys| keys.of(key))
+    }
+}
+
+impl WarmKeys {
+    fn of(&self, key: &Value) -> &dyn AnyModel {
+        &**self.warm.get(key).unwrap_or(&self.cold)
+    }
+
+    pub(crate) fn of_operations(&self, history: &History, indices: &[u32]) -> &dyn AnyModel {
+        indices.first().map_or(&*self.cold, |&index| self.of(&history.operation(index).key))
+    }
+}
+
+impl AnyModel for WarmKeys {
+    fn prepare<'m>(
+        &'m self,
+        history: &History,
+        indices: &[u32],
+        stop: &Stop,
+    ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
+        self.of_operations(history, indices).prepare(history, indices, stop)
+    }
+
+    fn execute(&self, history: &History, order: &[u32], is_exhaustive: bool, stop: &Stop) -> Replayed {
+        self.of_operations(history, order).execute(history, order, is_exhaustive, stop)
+    }
+
+    fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported> {
+        self.cold.footprint(history, index)
+    }
+
+    fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused> {
+        self.of_operations(history, indices).footprints(history, indices)
+    }
+
+    fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)> {
+        self.cold.moved(history, index)
+    }
+
+    fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported> {
+        self.cold.is_read(call)
+    }
+
+    fn blank(&self) -> Value {
+        self.cold.blank()
+    }
+
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream> {
+        self.cold.stream(limit)
+    }
+}

@@ -1,0 +1,511 @@
+//! The recent history of a key or register, which the ordinary checker judges one segment at a time.
+//!
+//! ```text
+//! forgotten │ closed │ closed │ open │ waiting
+//! ```
+//!
+//! An operation waits until it has settled, and then joins the open segment, which is checked again. The segment is closed where
+//! its state can be carried forward. An operation that belongs into a closed segment reopens it, with all later ones. Closed
+//! segments are forgotten after [`WINDOW_DELAYS`] times the delay.
+
+use super::operation::LiveOperation;
+use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
+use super::segment::{Carried, Segment, history};
+use crate::history::expiry::{Expiries, Lifetime};
+use crate::history::{Loss, OPEN, Recording, Status, Value};
+use crate::order::Sort;
+use foldhash::fast::FixedState;
+use std::collections::{BTreeSet, VecDeque};
+use std::hash::BuildHasher;
+use std::time::Duration;
+
+/// For how many times the delay a verdict can be revised.
+const WINDOW_DELAYS: u32 = 10;
+/// A key that is never idle is cut this many operations before its end, once it has twice as many. Its last operations are so
+/// judged both with the earlier and with the later ones.
+const OVERLAP: usize = 256;
+/// The same if reads may be stale, so that they need old writes.
+const WEAK_OVERLAP: usize = 2048;
+/// The changes with an unknown outcome that one key keeps.
+const MAX_PENDING: usize = 256;
+
+/// What judging a key needs from its monitor.
+pub(super) struct Judging<'a, R: Reporter> {
+    pub reporter: &'a R,
+    pub key: &'a Value,
+    pub now: Duration,
+    pub delay: Duration,
+    /// At the end of a run: all operations up to this time count as settled, and no late one can arrive.
+    pub final_time: Option<i64>,
+    /// Whether the only property is linearizability with exact clocks, so that overwritten values can be forgotten.
+    pub is_strict: bool,
+    /// Whether the options state the start, and the monitor has seen everything since.
+    pub is_start_stated: bool,
+    /// `None` if the user does not say what was lost, not even before the monitor began.
+    pub losses: Option<&'a [Loss]>,
+    pub omissions: &'a [Loss],
+    pub counts: &'a mut MonitorCounts,
+    pub events: &'a mut Vec<MonitorEvent<R::Report>>,
+}
+
+struct Closed {
+    segment: Segment,
+    /// The operations that were called from this time on belong to later segments.
+    cut: i64,
+    /// A late change that was called before this time may alter the verdict.
+    judged_until: i64,
+    closed_at: Duration,
+    /// The violations in it that were reported.
+    violations: u32,
+    size: usize,
+}
+
+#[derive(Default)]
+pub(super) struct Window {
+    closed: VecDeque<Closed>,
+    open: Segment,
+    waiting: Vec<LiveOperation>,
+    /// The latest time of a settled operation. Whatever had ended by then has arrived, unless it is late.
+    settled: Option<i64>,
+    /// The earliest call of what has arrived late since the last check.
+    late_from: Option<i64>,
+    /// The cut of the last segment that was forgotten.
+    forgotten: Option<i64>,
+    /// The call and a hash of each operation, to recognize a repeated delivery.
+    delivered: BTreeSet<(i64, u64)>,
+    /// The recorded deadlines, if it is the key of a cache.
+    lifetimes: Option<Vec<Lifetime>>,
+    /// The periods in which something unknown may have changed this key.
+    pub doubts: Vec<Loss>,
+    last_report: Option<Duration>,
+    /// Whether a read or write has resolved the start.
+    has_state: bool,
+    has_appends: bool,
+}
+
+/// The verdict on the open segment.
+enum Judgment<R> {
+    Holds(R),
+    /// With the time at which the violation ended.
+    Violated(R, i64),
+    Undecided(Option<R>, String),
+}
+
+impl Window {
+    pub(super) fn add(&mut self, mut operation: LiveOperation, counts: &mut MonitorCounts) {
+        let LiveOperation { id, function, input, output, call, ret, .. } = &operation;
+        self.has_appends |= function == "append";
+        let is_carried = || self.oldest().carried.operations.iter().any(|known| known.id == *id && known.call == *call);
+        let identity = (*call, FixedState::default().hash_one((id, function, input, output)));
+
+        if self.is_forgotten(*call) && is_carried() || !self.is_forgotten(*call) && !self.delivered.insert(identity) {
+            counts.repeated += operation.count();
+        } else if operation.is_read() && operation.status != Status::Ok {
+            // No segment will hold it, so nothing would ever forget it.
+            self.delivered.remove(&identity);
+            counts.unanswered += operation.count();
+        } else if self.is_forgotten(*call) && *ret < OPEN {
+            if operation.may_change() {
+                Loss { from: *call, until: *ret, reason: "a write arrived too late".into() }
+                    .append_to(&mut self.doubts);
+                self.note_late(*call);
+            }
+            counts.late += 1;
+            counts.unchecked += operation.count();
+        } else {
+            if !operation.is_read() {
+                self.note_late(*call);
+            }
+            counts.late += u64::from(Some(operation.ret) <= self.settled);
+            self.waiting.push(operation);
+        }
+    }
+
+    pub(super) fn add_lifetimes(&mut self, lifetimes: &[Lifetime]) {
+        self.lifetimes.get_or_insert_default().extend(lifetimes);
+        lifetimes.iter().for_each(|lifetime| self.note_late(lifetime.call));
+    }
+
+    /// Has the operations from a time on judged again, if any of them was judged.
+    pub(super) fn note_late(&mut self, time: i64) {
+        if Some(time) <= self.settled {
+            self.late_from = Some(self.late_from.map_or(time, |from| from.min(time)));
+        }
+    }
+
+    fn is_forgotten(&self, call: i64) -> bool {
+        Some(call) < self.forgotten
+    }
+
+    pub(super) fn has_judged(&self) -> bool {
+        self.settled.is_some()
+    }
+
+    /// Whether a reported violation can still be corrected by judging it again.
+    pub(super) fn has_violations(&self) -> bool {
+        self.closed.iter().any(|closed| closed.violations > 0)
+    }
+
+    pub(super) fn waiting(&self) -> &[LiveOperation] {
+        &self.waiting
+    }
+
+    pub(super) fn into_waiting(self) -> Vec<LiveOperation> {
+        self.waiting
+    }
+
+    fn oldest(&self) -> &Segment {
+        self.closed.front().map_or(&self.open, |closed| &closed.segment)
+    }
+
+    pub(super) fn size(&self) -> usize {
+        let closed: usize = self.closed.iter().map(|closed| closed.size).sum();
+        let waiting: usize = self.waiting.iter().map(|operation| operation.size).sum();
+        let lifetimes = self.lifetimes.as_deref().map_or(0, size_of_val);
+        closed + self.open.size() + waiting + lifetimes + size_of_val(&self.doubts[..])
+    }
+
+    /// When there is something to do, unless an operation arrives before.
+    pub(super) fn due(&self, delay: Duration) -> Option<Duration> {
+        let settling = self.waiting.iter().map(|operation| settles_at(operation, delay, self.has_appends)).min();
+        settling.or_else(|| Some(self.closed.back()?.closed_at + WINDOW_DELAYS * delay))
+    }
+
+    /// Judges the operations that have settled.
+    pub(super) fn judge<R: Reporter>(&mut self, judging: &mut Judging<'_, R>) {
+        let settled = self.take_settled(judging);
+        if !settled.is_empty() || self.late_from.is_some() {
+            let reported = self.reopen(settled.iter().map(|operation| operation.call).min().unwrap_or(OPEN));
+            self.open.operations.extend(settled);
+            self.open.operations.order_by_number(|operation| operation.call);
+            self.judge_open(reported, judging);
+        }
+        if let Some(time) = judging.now.checked_sub(WINDOW_DELAYS * judging.delay) {
+            self.forget(time);
+        }
+    }
+
+    /// Whether the key would be valid if nothing else arrived.
+    pub(super) fn would_hold<R: Reporter>(&self, judging: &Judging<'_, R>) -> bool {
+        let Some(from) = self.waiting.iter().map(|operation| operation.call).min() else { return true };
+        let reopened = self.closed.iter().filter(|closed| closed.cut > from).map(|closed| &closed.segment);
+        let segments: Vec<&Segment> = reopened.chain([&self.open]).collect();
+
+        let operations =
+            segments.iter().flat_map(|segment| &segment.operations).chain(&self.waiting).cloned().collect();
+        let whole = Segment { carried: segments[0].carried.clone(), operations };
+        matches!(self.check(&whole, whole.all(), judging), Judgment::Holds(_))
+    }
+
+    fn take_settled<R: Reporter>(&mut self, judging: &Judging<'_, R>) -> Vec<LiveOperation> {
+        let has_waited = |operation: &LiveOperation| {
+            operation.is_resumed
+                || judging.now >= settles_at(operation, judging.delay, self.has_appends)
+                || Some(operation.last_time()) <= judging.final_time
+        };
+        let latest = self.waiting.iter().filter(|operation| has_waited(operation)).map(LiveOperation::last_time).max();
+        self.settled = self.settled.max(latest);
+
+        // A late read waits for its whole delay, since the write that it saw may be just as late.
+        let settled = self.settled;
+        self.waiting.extract_if(.., |it| has_waited(it) || !it.is_read() && Some(it.last_time()) <= settled).collect()
+    }
+
+    /// Merges the segments that operations from a time on, or late ones, belong to into the open one. Returns how many violations were reported in them.
+    fn reopen(&mut self, from: i64) -> u32 {
+        let late_from = self.late_from.take().unwrap_or(OPEN);
+        let Some(first) = self.closed.iter().position(|closed| from < closed.cut || late_from < closed.judged_until)
+        else {
+            return 0;
+        };
+
+        let mut violations = 0;
+        for closed in self.closed.drain(first..).rev() {
+            violations += closed.violations;
+            self.open.carried = closed.segment.carried;
+            self.open.operations.extend(closed.segment.operations);
+        }
+        violations
+    }
+
+    /// `reported`: the violations that were reported in the open segment before it was reopened.
+    fn judge_open<R: Reporter>(&mut self, reported: u32, judging: &mut Judging<'_, R>) {
+        let mut judgment = self.check_open(judging);
+        while !matches!(judgment, Judgment::Holds(_)) && self.set_aside_reads(&judgment, judging) {
+            judgment = self.check_open(judging);
+        }
+        self.count(!matches!(judgment, Judgment::Undecided(..)), judging);
+
+        // Each violation gets a correction of its own.
+        if !matches!(judgment, Judgment::Violated(..)) {
+            for _ in 0..reported {
+                if let Judgment::Holds(report) | Judgment::Undecided(Some(report), _) = self.check_open(judging) {
+                    judging.events.push(MonitorEvent::Report(report));
+                }
+                self.last_report = None;
+            }
+        }
+
+        match judgment {
+            Judgment::Holds(_) => self.close_valid(judging),
+            Judgment::Undecided(_, reason) => {
+                judging.counts.undecided += 1;
+                judging.events.push(MonitorEvent::Error(reason));
+                self.close_undecided(judging);
+            }
+            Judgment::Violated(report, end) => {
+                // One fault usually makes many reads wrong.
+                let is_repeated = self.last_report.is_some_and(|last| judging.now < last + 2 * judging.delay);
+                let is_new = reported == 0 && !is_repeated && !self.was_judged_by_earlier_run(end);
+                if is_new {
+                    judging.events.push(MonitorEvent::Report(report));
+                    self.last_report = Some(judging.now);
+                }
+                self.close_all(reported + u32::from(is_new), judging);
+            }
+        }
+    }
+
+    fn check_open<R: Reporter>(&self, judging: &Judging<'_, R>) -> Judgment<R::Report> {
+        let running = self.waiting.iter().filter(|it| it.may_change() && Some(it.call) <= self.settled);
+        let running: Vec<_> = running.map(LiveOperation::as_pending).collect();
+        self.check(&self.open, self.open.all().chain(&running), judging)
+    }
+
+    fn expiries<R: Reporter>(&self, segment: &Segment, judging: &Judging<'_, R>) -> Option<Expiries> {
+        Some(segment.expiries(self.lifetimes.as_ref()?, judging.is_start_stated))
+    }
+
+    /// Checks operations from the start of a segment on.
+    fn check<'a, R: Reporter>(
+        &self,
+        segment: &Segment,
+        operations: impl Iterator<Item = &'a LiveOperation>,
+        judging: &Judging<'_, R>,
+    ) -> Judgment<R::Report> {
+        let losses = judging.losses.unwrap_or_default().iter().chain(judging.omissions).chain(&self.doubts);
+        let recording = Recording {
+            is_excerpt: segment.carried.is_excerpt || !judging.is_start_stated,
+            is_cache: self.lifetimes.is_some(),
+            losses: losses
+                .filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put)
+                .cloned()
+                .collect(),
+        };
+        let history = history(judging.key, operations, self.expiries(segment, judging).as_ref());
+
+        let report = match judging.reporter.check(judging.key, history.recorded(recording)) {
+            Ok(report) => report,
+            Err(reason) => return Judgment::Undecided(None, reason),
+        };
+        match (judging.reporter.retraction(&report), judging.reporter.undecided(&report)) {
+            (Some((_, end, _)), _) => Judgment::Violated(report, end),
+            (None, Some(reason)) => Judgment::Undecided(Some(report), reason),
+            (None, None) => Judgment::Holds(report),
+        }
+    }
+
+    fn was_judged_by_earlier_run(&self, time: i64) -> bool {
+        self.open.operations.iter().any(|operation| operation.is_resumed && operation.last_time() >= time)
+    }
+
+    /// Takes the reads out of an invalid segment that must not be blamed, or not yet. Returns whether there were any.
+    fn set_aside_reads<R: Reporter>(&mut self, judgment: &Judgment<R::Report>, judging: &mut Judging<'_, R>) -> bool {
+        let Judgment::Violated(_, end) = judgment else { return false };
+        let before = self.open.operations.len();
+        if self.was_judged_by_earlier_run(*end) {
+            self.open.operations.retain(|operation| !(operation.is_resumed && operation.is_read()));
+            return self.open.operations.len() < before;
+        }
+
+        // A weaker level may allow a read of a write that was carried no further.
+        let may_be_stale = !judging.is_strict && self.open.carried.is_excerpt;
+        let known = self.known_values(!may_be_stale);
+        let is_unwritten = |it: &LiveOperation| it.is_read() && !it.output.is_nil() && !known.contains(&it.output);
+
+        // Writes beside the first operations may have been delivered before the monitor began.
+        let is_ragged = judging.losses.is_none() && self.open.all().any(|it| it.arrived < 2 * judging.delay);
+
+        if may_be_stale || is_ragged {
+            let is_doubtful = |it: &LiveOperation| is_unwritten(it) || self.has_appends && it.is_read();
+            let stale = self.open.operations.extract_if(.., |it| is_doubtful(it));
+            judging.counts.unchecked += stale.map(|mut read| read.count()).sum::<u64>();
+        } else if judging.final_time.is_none() {
+            let can_wait =
+                |it: &LiveOperation| !it.is_counted && judging.now < it.arrived + WINDOW_DELAYS * judging.delay;
+            let suspects = self.open.operations.extract_if(.., |it| is_unwritten(it) && can_wait(it));
+            self.waiting.extend(suspects.map(|read| LiveOperation { is_suspected: true, ..read }));
+        }
+        self.open.operations.len() < before
+    }
+
+    /// The values that were written, and those that a segment began with.
+    fn known_values(&self, includes_closed: bool) -> BTreeSet<Value> {
+        let closed = self.closed.iter().filter(|_| includes_closed).map(|closed| &closed.segment);
+        let mut known = BTreeSet::new();
+        for segment in closed.chain([&self.open]) {
+            let first = segment.all().filter(|operation| operation.determines()).min_by_key(|operation| operation.ret);
+            known.extend(first.and_then(LiveOperation::found).cloned());
+            known.extend(segment.all().filter_map(LiveOperation::written).cloned());
+        }
+        known
+    }
+
+    /// Counts the operations that were judged for the first time.
+    fn count<R: Reporter>(&mut self, is_decided: bool, judging: &mut Judging<'_, R>) {
+        let determining = self.open.operations.iter().enumerate().filter(|(_, operation)| operation.determines());
+        let first =
+            determining.min_by_key(|(_, operation)| operation.ret).map(|(at, _)| at).filter(|_| !self.has_state);
+        self.has_state |= first.is_some();
+
+        let counts = &mut *judging.counts;
+        for (at, operation) in self.open.operations.iter_mut().enumerate() {
+            let count = operation.count();
+            if !is_decided {
+                counts.unchecked += count;
+                continue;
+            }
+
+            counts.checked += count;
+            if first == Some(at) && operation.found().is_some() && !judging.is_start_stated {
+                counts.first_reads += count;
+            } else if operation.is_read() || !operation.output.is_nil() {
+                counts.tested += count;
+            }
+        }
+    }
+
+    /// Closes as much of a valid segment as the later operations can do without.
+    fn close_valid<R: Reporter>(&mut self, judging: &mut Judging<'_, R>) {
+        let anchor = self.open.anchor(self.first_unsettled_call()).filter(|_| judging.is_strict).cloned();
+        let overlap = if judging.is_strict { OVERLAP } else { WEAK_OVERLAP };
+
+        let operations = &self.open.operations;
+        let cut = match &anchor {
+            Some(anchor) => anchor.ret + 1,
+            None if operations.len() >= 2 * overlap => operations[operations.len() - overlap].call,
+            None => return,
+        };
+
+        let mut pending = self.open.pending(cut);
+        let is_violated = |operations: &[LiveOperation]| {
+            judging.is_strict && matches!(self.check(&self.open, operations.iter(), judging), Judgment::Violated(..))
+        };
+        let spent = self.open.take_spent(&mut pending, cut, &is_violated);
+
+        let state = match anchor {
+            Some(anchor) => vec![anchor],
+            None => state_after([self.open.last_changes(cut), spent].concat(), cut),
+        };
+        self.close(cut, [pending, state].concat(), judging);
+    }
+
+    /// Closes a whole segment that is violated or undecided, so that what follows is judged on its own.
+    fn close_all<R: Reporter>(&mut self, violations: u32, judging: &mut Judging<'_, R>) {
+        let Some(judged_until) = self.settled.map(|settled| settled.saturating_add(1)) else { return };
+        let earlier_cut = self.closed.back().map(|closed| closed.cut).or(self.forgotten).unwrap_or(i64::MIN);
+        let cut = self.waiting.iter().map(|it| it.call).fold(judged_until, i64::min).max(earlier_cut);
+        let carried = [self.open.pending(cut), state_after(self.open.last_changes(cut), cut)].concat();
+        self.close(cut, carried, judging);
+
+        // The operations that wait need the changes after the cut, but the reads among those must not be blamed again.
+        let closed = self.closed.back_mut().expect("it was just closed");
+        closed.segment.operations.extend(self.open.operations.extract_if(.., |operation| !operation.may_change()));
+        closed.size = closed.segment.size();
+        closed.judged_until = judged_until;
+        closed.violations = violations;
+    }
+
+    /// After a loss, the latest observation tells the state better than the last recorded write does.
+    fn close_undecided<R: Reporter>(&mut self, judging: &mut Judging<'_, R>) {
+        let last_return = self.open.all().filter(|it| it.has_returned()).map(|it| it.ret).max();
+        match self
+            .open
+            .anchor(self.first_unsettled_call())
+            .filter(|it| judging.is_strict && Some(it.ret) == last_return)
+        {
+            Some(anchor) => {
+                let cut = anchor.ret + 1;
+                self.close(cut, [self.open.pending(cut), vec![anchor.clone()]].concat(), judging);
+            }
+            None => self.close_all(0, judging),
+        }
+    }
+
+    fn first_unsettled_call(&self) -> i64 {
+        self.waiting.iter().filter(|it| !it.is_suspected).map(|it| it.call).min().unwrap_or(OPEN)
+    }
+
+    fn close<R: Reporter>(&mut self, cut: i64, mut state: Vec<LiveOperation>, judging: &mut Judging<'_, R>) {
+        let excess = state.iter().take_while(|operation| !operation.has_returned()).count().saturating_sub(MAX_PENDING);
+        if let Some(oldest) = state.drain(..excess).next() {
+            Loss { from: oldest.call, until: cut, reason: "too many writes have timed out".into() }
+                .append_to(&mut self.doubts);
+        }
+        judging.counts.overflows += u64::from(excess > 0);
+
+        let puts =
+            self.open.all().filter(|it| matches!(&*it.function, "put" | "write") && it.has_returned() && it.ret < cut);
+        let carried = Carried {
+            operations: state,
+            is_excerpt: true,
+            is_cold: self.expiries(&self.open, judging).is_none_or(|expiries| !expiries.is_warm_at(cut)),
+            last_put: puts.map(|put| put.call).max().max(self.open.carried.last_put),
+        };
+
+        let operations = self.open.operations.split_off(self.open.operations.partition_point(|it| it.call < cut));
+        let mut segment = std::mem::replace(&mut self.open, Segment { carried, operations });
+        segment.operations.shrink_to_fit();
+        self.closed.push_back(Closed {
+            size: segment.size(),
+            segment,
+            cut,
+            judged_until: cut,
+            closed_at: judging.now,
+            violations: 0,
+        });
+    }
+
+    /// Forgets the segments that were closed by a time, unless an operation is waiting to reopen them.
+    pub(super) fn forget(&mut self, closed_by: Duration) {
+        let needed = self.waiting.iter().map(|operation| operation.call).min().unwrap_or(OPEN);
+        let count =
+            self.closed.iter().take_while(|closed| closed.closed_at <= closed_by && closed.cut <= needed).count();
+        let Some(cut) = self.closed.drain(..count).next_back().map(|closed| closed.cut) else { return };
+
+        self.forgotten = Some(cut);
+        self.delivered = self.delivered.split_off(&(cut, 0));
+        let last_put = self.oldest().carried.last_put;
+        self.doubts.retain(|doubt| Some(doubt.until) >= last_put);
+        if let Some(lifetimes) = &mut self.lifetimes {
+            let renewal = lifetimes.iter().copied().filter(|it| it.replaces && it.ret < cut).max_by_key(|it| it.call);
+            lifetimes
+                .retain(|it| Some(it.ret) >= last_put && renewal.is_none_or(|renewal| !it.is_canceled_by(&renewal)));
+            lifetimes.dedup();
+        }
+
+        // Most keys stay idle from here on.
+        if self.closed.is_empty() && self.waiting.is_empty() {
+            self.closed.shrink_to_fit();
+            self.waiting.shrink_to_fit();
+            if self.delivered.is_empty() {
+                self.delivered.clear();
+            }
+        }
+    }
+}
+
+/// A key with appends accumulates its changes as a counter does, and waits as long.
+fn settles_at(operation: &LiveOperation, delay: Duration, has_appends: bool) -> Duration {
+    let delays = if operation.is_suspected { WINDOW_DELAYS } else { 1 + u32::from(has_appends) };
+    operation.arrived + delays * delay
+}
+
+/// The operations that carry the state across a cut, given the last changes before it.
+fn state_after(changes: Vec<LiveOperation>, cut: i64) -> Vec<LiveOperation> {
+    if changes.iter().all(|change| change.overwrites() && change.output.is_nil()) {
+        return changes;
+    }
+    // The others depend on what came before them, so the next observation has to resolve the state again.
+    changes.iter().filter(|change| change.ret >= cut).map(LiveOperation::as_pending).collect()
+}

@@ -1,0 +1,119 @@
+//! Known losses: a violation is unknown if operations that were lost during it could explain it.
+//!
+//! In `put 1, put 2, get → 1`, only a write that was lost between `put 2` and the read matters. Other objects than keys and
+//! registers remember every change, and weaker levels let a read see old writes, so there any earlier loss matters.
+
+use super::Prepared;
+use super::partial::{extended, renumber};
+use crate::Query;
+use crate::history::{Loss, OPEN, Period, Recording, Status};
+use crate::properties::PropertyEntry;
+use crate::verdict::{Counterexample, Outcome, Verdict};
+
+/// Each loss that explains a violation costs another check of the key. After so many, the key stays unknown.
+const MAX_RESUMPTIONS: usize = 64;
+
+impl Prepared<'_> {
+    /// The outcome if the history lacks the operations of its known losses.
+    pub(super) fn unless_lost(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
+        let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome };
+        if self.history.recording().losses.is_empty() {
+            return outcome;
+        }
+
+        let mut excused = Vec::new();
+        let mut reason = None;
+        for example in examples {
+            let Some(loss) = self.loss_during(property, example) else { continue };
+            match self.violation_after(loss, property, example) {
+                Some(later) => *example = later,
+                None => {
+                    excused.push(example.partition.clone());
+                    reason.get_or_insert(&loss.reason);
+                }
+            }
+        }
+
+        let Some(reason) = reason else { return outcome };
+        excused.sort();
+        outcome.excusing(
+            &excused,
+            &format!("{reason}, and a lost operation may explain a violation; `lenient` checks the rest"),
+        )
+    }
+
+    /// Whether a write makes all earlier operations on its key irrelevant.
+    fn is_memoryless(&self, property: &PropertyEntry) -> bool {
+        self.has_single_values() && property.id == "linearizable"
+    }
+
+    /// The first loss that overlaps a violation, which begins with the last write that completed before its reads.
+    fn loss_during(&self, property: &PropertyEntry, example: &Counterexample) -> Option<&Loss> {
+        let times = |index: u32| self.history.time_ns(index as usize).unwrap_or((i64::MIN, OPEN));
+        let is_returned = |index: &u32| self.history.operation(*index).status == Status::Ok;
+        let shown = || example.operations.iter().copied().filter(is_returned);
+        let until = shown().map(|index| times(index).1).max().unwrap_or(OPEN);
+
+        let mut from = i64::MIN;
+        if self.is_memoryless(property) {
+            let observations = || shown().filter(|&index| !self.overwrites(index));
+            let first = observations().map(|index| times(index).0).min().unwrap_or(i64::MIN);
+            let writes = self.operations_of(example).iter().copied().filter(is_returned);
+            let last_write = writes.filter(|&index| times(index).1 < first && self.overwrites(index));
+            from = last_write.map(|index| times(index).0).max().unwrap_or(i64::MIN);
+        }
+
+        let losses = self.history.recording().losses.iter();
+        losses.filter(|loss| loss.overlaps(from, until)).min_by_key(|loss| loss.until)
+    }
+
+    fn operations_of(&self, example: &Counterexample) -> &[u32] {
+        let at = self.objects.binary_search_by(|(key, _)| key.cmp(&example.partition));
+        at.map_or(&[], |at| &self.objects[at].1)
+    }
+
+    /// A violation of the same key that no loss explains. After each loss, the key starts in an unknown state again.
+    fn violation_after(
+        &self,
+        loss: &Loss,
+        property: &'static PropertyEntry,
+        example: &Counterexample,
+    ) -> Option<Counterexample> {
+        if !self.is_memoryless(property) {
+            return None;
+        }
+        let indices = self.operations_of(example);
+        let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
+
+        let mut since = loss.until.checked_add(1)?;
+        for _ in 0..MAX_RESUMPTIONS {
+            // One step passes all losses before the key's next operation.
+            let times = indices.iter().filter_map(|&index| self.history.time_ns(index as usize));
+            since = times.filter(|(_, ret)| (since..OPEN).contains(ret)).map(|(call, _)| call).min()?.max(since);
+
+            let period = Period { since: Some(since), until: None };
+            let mut recording = Recording { is_excerpt: true, ..self.history.recording().clone() };
+            recording.losses.retain(|loss| period.is_affected_by(loss));
+            let history = extended(self.history, &[], indices, period)?.recorded(recording);
+
+            let rest = self.again(&history, &query).ok()?;
+            let Verdict::Violated(mut found) = rest.settle(property).verdict else { return None };
+            let mut later = found.swap_remove(0);
+            match rest.loss_during(property, &later) {
+                Some(next) => since = next.until.checked_add(1)?,
+                None if rest.may_be_expiry(&later) => since = history.operation(later.failed_at?).call.max(since + 1),
+                None => {
+                    renumber(&mut later, &history, indices);
+                    return Some(later);
+                }
+            }
+        }
+        None
+    }
+
+    /// Whether a violation is only a key that vanished before its first write. A lost command may have given it a TTL.
+    fn may_be_expiry(&self, example: &Counterexample) -> bool {
+        let is_miss = example.failed_at.is_some_and(|index| self.history.operation(index).output.is_nil());
+        self.history.recording().is_cache && is_miss && self.depends_on_start(example)
+    }
+}

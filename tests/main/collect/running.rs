@@ -1,0 +1,86 @@
+//! A system that runs in real time: what losses and periods do to the live verdict and to that of the store.
+
+use super::live::operations;
+use super::{Collector, PROTOBUF, folder, until};
+use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
+use opentelemetry_proto::tonic::trace::v1::{TracesData, span::Event};
+use prost::Message;
+use std::path::Path;
+use std::process::Command;
+
+fn now() -> u64 {
+    jiff::Timestamp::now().as_nanosecond() as u64
+}
+
+fn send(collector: &Collector, id: u64, function: &str, value: i64) {
+    let start = now();
+    assert!(collector.send(&operations(id, &[(function, value, start, start + 1)])));
+}
+
+fn check(input: &Path, arguments: &[&str]) -> i32 {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    command.args(["check", "--model", "register"]).arg(input).args(arguments).output().unwrap().status.code().unwrap()
+}
+
+#[test]
+fn a_loss_matters_only_to_the_violations_that_it_overlaps() {
+    for loss in ["refusal", "downtime"] {
+        let store = folder(&format!("running-{loss}"));
+        let arguments = ["--property", "linearizable", "--model", "register", "--max-delay", "100ms"];
+        let pause = || std::thread::sleep(std::time::Duration::from_millis(300));
+
+        let mut collector = Collector::start(&store, &arguments);
+        send(&collector, 1, "write", 1);
+        send(&collector, 2, "write", 2);
+        if loss == "refusal" {
+            assert_eq!(collector.post("/v1/traces", PROTOBUF, b"\x0a\x7fcut off").unwrap().0, 400);
+        } else {
+            collector.stop();
+            pause();
+            collector = Collector::start(&store, &arguments);
+        }
+
+        pause();
+        send(&collector, 3, "read", 1);
+        until("the read is left undecided", || collector.metric("causet_unchecked_operations_total") > 0);
+        assert_eq!((collector.metric("causet_violations_total"), check(&store, &[])), (0, 3), "{loss}");
+
+        send(&collector, 4, "write", 3);
+        send(&collector, 5, "read", 1);
+        until("the stale read is reported", || collector.metric("causet_violations_total") == 1);
+        collector.stop();
+        assert_eq!(check(&store, &[]), 1, "{loss}");
+    }
+}
+
+#[test]
+fn a_gap_in_the_sequence_is_a_loss() {
+    let file = folder("running-gap").with_extension("pb");
+    for (numbers, expected) in [([1, 2, 3], 1), ([1, 3, 4], 1), ([1, 2, 4], 3)] {
+        let stale = operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 50, 60)]);
+        let mut data = TracesData::decode(&stale[..]).unwrap();
+        for (span, number) in data.resource_spans[0].scope_spans[0].spans.iter_mut().zip(numbers) {
+            let value = Some(AnyValue { value: Some(any_value::Value::IntValue(number)) });
+            let attributes = vec![KeyValue { key: "causet.seq".to_owned(), value, ..KeyValue::default() }];
+            span.events.push(Event { time_unix_nano: span.start_time_unix_nano, attributes, ..Event::default() });
+        }
+        std::fs::write(&file, data.encode_to_vec()).unwrap();
+        assert_eq!(check(&file, &[]), expected, "{numbers:?}");
+    }
+}
+
+#[test]
+fn no_period_of_a_valid_history_is_violated() {
+    let file = folder("running-period").with_extension("pb");
+    let valid =
+        [("write", 1, 10, 50), ("read", 1, 12, 18), ("write", 2, 20, 30), ("read", 2, 60, 70), ("read", 2, 80, 90)];
+    std::fs::write(&file, operations(1, &valid)).unwrap();
+
+    for time in ["19", "25", "40", "55", "65"] {
+        for boundary in ["--since", "--until"] {
+            assert_eq!(check(&file, &[boundary, time, "--model-option", "initial=null"]), 0, "{boundary} {time}");
+        }
+    }
+    assert_eq!(check(&file, &["--since", "100"]), 4);
+    assert_eq!(check(&file, &["--since", "50", "--until", "40"]), 2);
+}
