@@ -264,10 +264,10 @@ impl Consistency {
         (self.last_arrival + self.delay).saturating_duration_since(now)
     }
 
-    /// Whether the run is too short for anything to settle, and its operations are so old that nothing beside them can be on time.
+    /// Whether the run is too short for anything to settle, and its operations are so far from the present that they are a recording.
     fn is_replay(&self, now: Instant) -> bool {
-        let age = self.latest_call.and_then(|call| u64::try_from(wall_time().saturating_sub(call)).ok());
-        now < self.began + self.delay && age.is_some_and(|age| Duration::from_nanos(age) > 2 * self.delay)
+        let distance = self.latest_call.map(|call| Duration::from_nanos(call.abs_diff(self.began_at)));
+        now < self.began + self.delay && distance.is_some_and(|distance| distance > 2 * self.delay)
     }
 
     /// The time up to which all operations have arrived. A sender whose clock is ahead must not settle those of the others.

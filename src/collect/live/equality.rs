@@ -15,7 +15,6 @@ use std::time::{Duration, Instant};
 /// Times are in milliseconds.
 const DELAY: u64 = 1000;
 const TICK: u64 = 100;
-/// In the future, so that no run is taken for a replay.
 const EPOCH_NANOS: u64 = 8_000_000_000_000_000_017;
 const KEYS: u64 = 4;
 
@@ -238,6 +237,7 @@ fn a_timeout_waits_only_for_what_looks_wrong() {
         let begin = Instant::now();
         let timeout = begin + Duration::from_millis(TICK);
         let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        live.began_at = EPOCH_NANOS as i64;
         live.add(&spans(&[call(1, "SET k 1", None), call(3, "GET k", Some(found))]), timeout);
         assert!(live.judge(timeout).is_empty());
         assert_eq!(live.time_out(timeout), Duration::from_millis(waits));

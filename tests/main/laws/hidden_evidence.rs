@@ -312,7 +312,9 @@ fn exported_stale_read(trial: &Trial) -> Option<Ran> {
 
     let state = if trial.hiding == Sampled { HALF_SAMPLED } else { "" };
     let export = |id: u64, function: &'static str, value: u64| {
-        let span = Sketch { state, ..Sketch::new(id, function, id * 10 * MS, (id * 10 + 5) * MS) };
+        // Decades from now, because a collector lets current operations settle.
+        let start = (1_000_000_000_000 + id * 10) * MS;
+        let span = Sketch { state, ..Sketch::new(id, function, start, start + 5 * MS) };
         let span = span.with("causet.op.f", function).with("causet.op.key", "x").with("causet.op.process", "a");
         span.with(if function == "read" { "causet.op.output" } else { "causet.op.input" }, value).line()
     };
