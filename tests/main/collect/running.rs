@@ -19,7 +19,9 @@ fn send(collector: &Collector, id: u64, function: &str, value: i64) {
 
 fn check(input: &Path, arguments: &[&str]) -> i32 {
     let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["check", "--model", "register"]).arg(input).args(arguments).output().unwrap().status.code().unwrap()
+    let output = command.args(["check", "--model", "register"]).arg(input).args(arguments).output().unwrap();
+    assert!(!String::from_utf8_lossy(&output.stdout).contains("ignored"), "the journal is a part of the store");
+    output.status.code().unwrap()
 }
 
 #[test]

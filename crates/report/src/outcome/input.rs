@@ -77,7 +77,9 @@ impl InputAccount {
     /// Whether it is a file that a store keeps beside its data.
     #[doc(hidden)]
     pub fn is_marker(&self) -> bool {
-        [".lock", ".archiving", ".causet-end"].iter().any(|name| std::path::Path::new(&self.path).ends_with(name))
+        [".lock", ".archiving", ".causet-end", ".causet-journal"]
+            .iter()
+            .any(|name| std::path::Path::new(&self.path).ends_with(name))
     }
 
     /// Whether it was ignored, and is none of the files that Causet itself writes beside its data.
