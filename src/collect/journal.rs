@@ -1,6 +1,7 @@
 //! Keeps the [`Journal`] of a running collector: for its live checks, and in its store for later ones.
 
 use super::storage::tail;
+use crate::pipeline::Context;
 use crate::pipeline::journal::{Journal, wall_time};
 use causet_checkers::history::Loss;
 use causet_traces::store::SpanStore;
@@ -20,13 +21,24 @@ pub(crate) struct JournalKeeper {
 
 impl JournalKeeper {
     /// Continues the journal of a store, without writing it yet: another collector may own the store.
-    pub(super) fn open(folder: Option<&Path>, delay: Duration) -> Self {
+    pub(super) fn open(folder: Option<&Path>, delay: Duration, context: &Context) -> Self {
         let now = wall_time();
         let delay = i64::try_from(delay.as_nanos()).unwrap_or(i64::MAX);
 
         let mut journal = Journal { began: Some(now), ..Journal::default() };
         if let Some((folder, last_write)) = folder.and_then(|folder| Some((folder, tail::last_write(folder)?))) {
-            journal = Journal::read(folder).and_then(Result::ok).unwrap_or_default();
+            journal = match Journal::read(folder).transpose() {
+                Ok(stored) => stored.unwrap_or_default(),
+                Err(error) => {
+                    let path = folder.join(Journal::FILE);
+                    context.warn(&format!(
+                        "{}: {error}; starting a new journal without the earlier losses",
+                        path.display()
+                    ));
+                    Journal::default()
+                }
+            };
+
             let down = journal.ended.take().unwrap_or(last_write);
             journal.judged_until.get_or_insert(down.saturating_sub(delay.saturating_mul(2)));
 

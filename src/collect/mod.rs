@@ -261,7 +261,7 @@ impl Collector {
         // Once the store is open, its files are converted and merged.
         let folder = options.store.as_ref().map(|store| &*store.folder);
         let tail = folder.filter(|_| !options.checks.is_empty()).and_then(Tail::read).map(Arc::new);
-        let journal = Arc::new(JournalKeeper::open(folder, options.delay));
+        let journal = Arc::new(JournalKeeper::open(folder, options.delay, context));
         let segments = options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?;
         let past = Past { tail, judged_until: journal.begin(), journal: Arc::clone(&journal) };
 

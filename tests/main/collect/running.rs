@@ -86,3 +86,15 @@ fn no_period_of_a_valid_history_is_violated() {
     assert_eq!(check(&file, &["--since", "100"]), 4);
     assert_eq!(check(&file, &["--since", "50", "--until", "40"]), 2);
 }
+
+#[test]
+fn a_corrupt_journal_is_reported() {
+    let store = folder("running-corrupt");
+    let collector = Collector::start(&store, &[]);
+    send(&collector, 1, "write", 1);
+    collector.stop();
+
+    std::fs::write(store.join(".causet-journal"), "{").unwrap();
+    let notes = Collector::start(&store, &[]).stop();
+    assert!(notes.contains("starting a new journal"), "{notes}");
+}
