@@ -5,6 +5,22 @@
 
 use super::{OPEN, Value};
 
+/// A command that removes all keys of a database.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Flush {
+    /// The id of its span.
+    pub id: u64,
+    pub process: String,
+    /// Empty if it is not recorded.
+    pub server: String,
+    /// `None` for all databases.
+    pub database: Option<String>,
+    pub call: i64,
+    /// [`super::OPEN`] if its outcome is unknown.
+    pub ret: i64,
+}
+
 /// A command that set the deadline of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lifetime {

@@ -292,6 +292,23 @@ impl History {
         Self { recording, ..self.beginning_late() }
     }
 
+    /// The history with stand-ins for its private values, if it has any. Reads and writes only compare values, so the verdict
+    /// stays as long as different values get different stand-ins.
+    #[doc(hidden)]
+    pub fn redacted(&self, stand_in: impl Fn(&Value) -> Value) -> Option<Self> {
+        let only_compares = || self.functions.iter().all(|function| matches!(function, "get" | "put" | "delete"));
+        let mut history = (self.recording.has_private_values && only_compares()).then(|| self.clone())?;
+
+        for operation in &mut history.all {
+            match self.functions.get(operation.function) {
+                "get" => operation.output = stand_in(&operation.output),
+                "put" => operation.input = stand_in(&operation.input),
+                _ => {}
+            }
+        }
+        Some(history)
+    }
+
     pub(crate) fn recording(&self) -> &Recording {
         &self.recording
     }

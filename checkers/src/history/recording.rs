@@ -1,6 +1,7 @@
 //! How much of a running system a history covers: the period that it was cut to, and the periods in which operations were lost.
 
-use super::OPEN;
+use super::{OPEN, Value};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A period in which operations may be missing from a history. Times are in nanoseconds, and both ends are included.
@@ -32,7 +33,7 @@ impl Loss {
         }
     }
 
-    fn widen(&mut self, other: &Self) {
+    pub(crate) fn widen(&mut self, other: &Self) {
         self.from = self.from.min(other.from);
         self.until = self.until.max(other.until);
     }
@@ -46,7 +47,18 @@ pub struct Recording {
     pub is_excerpt: bool,
     /// Whether the operations are commands of a server such as Redis: values are its raw bytes, and keys may expire.
     pub is_cache: bool,
+    /// Whether reports must not show the values that were stored.
+    pub has_private_values: bool,
     pub losses: Vec<Loss>,
+    /// The losses that concern only one key, such as a command that no model understands.
+    pub losses_by_key: BTreeMap<Value, Vec<Loss>>,
+}
+
+impl Recording {
+    /// The losses that concern any of some keys.
+    pub(crate) fn losses_of<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> impl Iterator<Item = &Loss> {
+        self.losses.iter().chain(keys.into_iter().filter_map(|key| self.losses_by_key.get(key)).flatten())
+    }
 }
 
 /// The part of a recording that is checked, from `since` up to but excluding `until`.

@@ -37,6 +37,8 @@ pub(super) struct Object {
     /// The namespaces and the servers in which its key was used.
     pub namespaces: Vec<String>,
     pub servers: Vec<String>,
+    /// The number of the first flush that it has not seen.
+    pub next_flush: Option<usize>,
 }
 
 /// What an object holds, according to its operations and the model.

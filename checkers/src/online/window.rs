@@ -44,6 +44,8 @@ pub(super) struct Judging<'a, R: Reporter> {
     /// `None` if the user does not say what was lost, not even before the monitor began.
     pub losses: Option<&'a [Loss]>,
     pub omissions: &'a [Loss],
+    pub doubts: &'a [Loss],
+    pub has_private_values: bool,
     pub counts: &'a mut MonitorCounts,
     pub events: &'a mut Vec<MonitorEvent<R::Report>>,
 }
@@ -76,7 +78,7 @@ pub(super) struct Window {
     /// The recorded deadlines, if it is the key of a cache.
     lifetimes: Option<Vec<Lifetime>>,
     /// The periods in which something unknown may have changed this key.
-    pub doubts: Vec<Loss>,
+    doubts: Vec<Loss>,
     last_report: Option<Duration>,
     /// Whether a read or write has resolved the start.
     has_state: bool,
@@ -106,9 +108,7 @@ impl Window {
             counts.unanswered += operation.count();
         } else if self.is_forgotten(*call) && *ret < OPEN {
             if operation.may_change() {
-                Loss { from: *call, until: *ret, reason: "a write arrived too late".into() }
-                    .append_to(&mut self.doubts);
-                self.note_late(*call);
+                self.doubt(Loss { from: *call, until: *ret, reason: "a write arrived too late".into() });
             }
             counts.late += 1;
             counts.unchecked += operation.count();
@@ -126,9 +126,23 @@ impl Window {
         lifetimes.iter().for_each(|lifetime| self.note_late(lifetime.call));
     }
 
+    pub(super) fn is_in_cache(&self) -> bool {
+        self.lifetimes.is_some()
+    }
+
+    /// Notes that something unknown may have changed the key within a period.
+    pub(super) fn doubt(&mut self, period: Loss) {
+        self.note_late(period.from);
+        period.append_to(&mut self.doubts);
+    }
+
+    pub(super) fn has_judged_past(&self, time: i64) -> bool {
+        Some(time) <= self.settled
+    }
+
     /// Has the operations from a time on judged again, if any of them was judged.
     pub(super) fn note_late(&mut self, time: i64) {
-        if Some(time) <= self.settled {
+        if self.has_judged_past(time) {
             self.late_from = Some(self.late_from.map_or(time, |from| from.min(time)));
         }
     }
@@ -247,7 +261,10 @@ impl Window {
         }
 
         match judgment {
-            Judgment::Holds(_) => self.close_valid(judging),
+            Judgment::Holds(_) => {
+                judging.counts.undecided += u64::from(self.has_doubted_read(judging));
+                self.close_valid(judging);
+            }
             Judgment::Undecided(_, reason) => {
                 judging.counts.undecided += 1;
                 judging.events.push(MonitorEvent::Error(reason));
@@ -264,6 +281,15 @@ impl Window {
                 self.close_all(reported + u32::from(is_new), judging);
             }
         }
+    }
+
+    /// Whether a read may have missed an unknown change: `SET n 1, INCR n, GET n → 1` only looks valid.
+    fn has_doubted_read<R: Reporter>(&self, judging: &Judging<'_, R>) -> bool {
+        let mut doubts = self.doubts.iter().chain(judging.doubts);
+        let reads = self.open.operations.iter().filter(|it| it.is_read() && !it.is_resumed);
+        let last_read = reads.map(|read| read.ret).max();
+        self.is_in_cache()
+            && doubts.any(|doubt| Some(doubt.until) >= self.open.carried.last_put && Some(doubt.from) <= last_read)
     }
 
     fn check_open<R: Reporter>(&self, judging: &Judging<'_, R>) -> Judgment<R::Report> {
@@ -283,14 +309,17 @@ impl Window {
         operations: impl Iterator<Item = &'a LiveOperation>,
         judging: &Judging<'_, R>,
     ) -> Judgment<R::Report> {
-        let losses = judging.losses.unwrap_or_default().iter().chain(judging.omissions).chain(&self.doubts);
+        let losses =
+            [judging.losses.unwrap_or_default(), judging.omissions, judging.doubts, &self.doubts].into_iter().flatten();
         let recording = Recording {
             is_excerpt: segment.carried.is_excerpt || !judging.is_start_stated,
-            is_cache: self.lifetimes.is_some(),
+            is_cache: self.is_in_cache(),
+            has_private_values: judging.has_private_values,
             losses: losses
                 .filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put)
                 .cloned()
                 .collect(),
+            ..Recording::default()
         };
         let history = history(judging.key, operations, self.expiries(segment, judging).as_ref());
 

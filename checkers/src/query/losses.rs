@@ -9,6 +9,7 @@ use crate::Query;
 use crate::history::{Loss, OPEN, Period, Recording, Status};
 use crate::properties::PropertyEntry;
 use crate::verdict::{Counterexample, Outcome, Verdict};
+use std::collections::BTreeSet;
 
 /// Each loss that explains a violation costs another check of the key. After so many, the key stays unknown.
 const MAX_RESUMPTIONS: usize = 64;
@@ -17,7 +18,8 @@ impl Prepared<'_> {
     /// The outcome if the history lacks the operations of its known losses.
     pub(super) fn unless_lost(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
         let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome };
-        if self.history.recording().losses.is_empty() {
+        let recording = self.history.recording();
+        if recording.losses.is_empty() && recording.losses_by_key.is_empty() {
             return outcome;
         }
 
@@ -63,7 +65,8 @@ impl Prepared<'_> {
             from = last_write.map(|index| times(index).0).max().unwrap_or(i64::MIN);
         }
 
-        let losses = self.history.recording().losses.iter();
+        let keys: BTreeSet<_> = example.operations.iter().map(|&index| &self.history.operation(index).key).collect();
+        let losses = self.history.recording().losses_of(keys);
         losses.filter(|loss| loss.overlaps(from, until)).min_by_key(|loss| loss.until)
     }
 
@@ -92,8 +95,10 @@ impl Prepared<'_> {
             since = times.filter(|(_, ret)| (since..OPEN).contains(ret)).map(|(call, _)| call).min()?.max(since);
 
             let period = Period { since: Some(since), until: None };
-            let mut recording = Recording { is_excerpt: true, ..self.history.recording().clone() };
-            recording.losses.retain(|loss| period.is_affected_by(loss));
+            let whole = self.history.recording();
+            let losses =
+                whole.losses_of([&example.partition]).filter(|loss| period.is_affected_by(loss)).cloned().collect();
+            let recording = Recording { is_excerpt: true, is_cache: whole.is_cache, losses, ..Recording::default() };
             let history = extended(self.history, &[], indices, period)?.recorded(recording);
 
             let rest = self.again(&history, &query).ok()?;

@@ -13,6 +13,7 @@ mod happens_before;
 mod infer;
 mod initial;
 mod lattice;
+mod left_over;
 mod losses;
 mod partial;
 mod recorded;
@@ -302,7 +303,7 @@ impl Prepared<'_> {
             Some(starts) => self.for_all_starts(starts, self.unless_valid_if_empty(property, outcome, budget)),
             None => self.with_preludes(property, self.with_another_start(property, outcome)),
         };
-        self.as_recorded(outcome, budget)
+        self.as_recorded(self.without_later_aborts(property, outcome, budget), budget)
     }
 
     fn judge(&self, property: &'static PropertyEntry, model: &dyn AnyModel, budget: &Budget) -> Outcome {

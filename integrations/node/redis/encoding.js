@@ -10,7 +10,7 @@ const { createHash } = require("node:crypto");
 /**
  * @typedef {object} Span
  * @property {Record<string, unknown>} [attributes] Missing if the span is not sampled.
- * @property {(key: string, value: string) => unknown} setAttribute
+ * @property {(key: string, value: string | boolean) => unknown} setAttribute
  * @property {() => void} end
  */
 /** @typedef {(span: Span, name: string, args: unknown[], reply: unknown) => void} ResponseHook */
@@ -32,6 +32,7 @@ function recordCommand(span, name, args) {
       // The source of a script may name keys.
       return quote(command === "EVAL" && index === 0 ? String(argument) : asText(argument));
     });
+    span.setAttribute("causet.private", true);
     setWhole(span, key, [name, ...words].join(" "));
   }
 }

@@ -40,6 +40,7 @@ pub(super) struct Consistency {
     pub(super) journal: Arc<JournalKeeper>,
     /// Whether all operations on a key come to this instance.
     pub(super) sees_whole_keys: bool,
+    pub(super) shows_values: bool,
     /// The processes that were heard from soon after the start.
     early_activity: BTreeMap<String, Activity>,
     sequences: Sequences,
@@ -81,6 +82,7 @@ impl Consistency {
             delay,
             journal: Arc::default(),
             sees_whole_keys: true,
+            shows_values: false,
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
             unread: None,
@@ -116,16 +118,18 @@ impl Consistency {
 
         let extracted = self.extract(&tail.spans, Period { since, until: None }, self.began);
         if !extracted.is_sampled {
+            let history = extracted.history().recorded(extracted.recording());
             self.has_resumed_keys =
-                self.monitor.resume(&extracted.history(), |span| tail.spans.span(span as usize).id(), judged_until);
+                self.monitor.resume(&history, |span| tail.spans.span(span as usize).id(), judged_until);
             self.add_circumstances(&tail.spans, &extracted, Duration::ZERO);
             self.notices.clear();
         }
     }
 
     fn extract(&mut self, spans: &SpanStore, period: Period, now: Instant) -> Extraction {
-        let scope = Scope { period, ..Scope::default() };
-        let extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
+        let scope = Scope { period, is_start_known: false, keeps_doubted_keys: true };
+        let mut extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
+        extracted.has_private_values &= !self.shows_values;
         self.sequences.add(spans, &extracted);
 
         for (process, activity) in extracted.activity(spans) {
@@ -150,7 +154,9 @@ impl Consistency {
         Counters::add(&self.counters.malformed_operations, malformed);
         self.summary.malformed += malformed;
         self.summary.is_sampled |= extracted.is_sampled;
-        self.monitor.add(&extracted.history(), |span| spans.span(span as usize).id(), now);
+
+        let history = extracted.history().recorded(extracted.recording());
+        self.monitor.add(&history, |span| spans.span(span as usize).id(), now);
         if extracted.is_sampled && !self.options.lenient {
             self.monitor.miss(now);
             let notice = "operations are not checked, because their traces are sampled; record all traces";
@@ -169,14 +175,16 @@ impl Consistency {
     fn add_circumstances(&mut self, spans: &SpanStore, extracted: &Extraction, now: Duration) {
         for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
             let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
-            if doubt.reaches_any_key {
-                self.monitor.doubt(None, start, now);
+            let keys = (!doubt.reaches_any_key).then_some(&doubt.keys[..]);
+            match &doubt.period {
+                Some(period) => self.monitor.doubt_during(keys, period, now),
+                None => self.monitor.doubt(keys, start, now),
             }
-            self.monitor.doubt(Some(&doubt.keys), start, now);
             let notice = format!("the keys of a span are not checked until they are written again: {}", doubt.reason);
             self.notices.push(MonitorEvent::Error(notice));
         }
         extracted.lifetimes.iter().for_each(|(key, lifetimes)| self.monitor.add_lifetimes(key, lifetimes, now));
+        extracted.flushes.iter().for_each(|flush| self.monitor.add_flush(flush.clone(), now));
         for (key, origin) in &extracted.origins {
             self.monitor.used_at(key, &origin.domain, &origin.server, origin.is_writable);
         }
@@ -297,7 +305,7 @@ impl Consistency {
         }
 
         // A violation that stands has decided the run, and would be reported twice.
-        let is_needed = summary.left() > 0 && summary.violations == 0;
+        let is_needed = (summary.left() > 0 || summary.is_per_key && summary.unsettled == 0) && summary.violations == 0;
         let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
 
         // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
@@ -312,7 +320,7 @@ impl Consistency {
         });
         let losses = [self.losses(), Vec::from_iter(earlier)].concat();
 
-        match check.run(&self.options, &losses) {
+        match check.run(&self.options, &losses, self.shows_values) {
             Ok(FinalVerdict::Holds) if has_resumed && summary.counts.undecided + summary.unsettled > 0 => {}
             Ok(FinalVerdict::Holds) => summary.settle(),
             Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {

@@ -38,6 +38,8 @@ struct Traffic {
     latency: u64,
     wrong_reads: u64,
     has_late_batches: bool,
+    /// Whether it has flushes, and writes that no model understands.
+    has_other_commands: bool,
 }
 
 /// The calls of three senders to a warm cache with few values and with TTLs, in order of their arrival.
@@ -62,6 +64,12 @@ fn calls(traffic: Traffic, random: &mut Random) -> Vec<Call> {
                 cache[key].0
             });
             format!("GET k{key}")
+        } else if traffic.has_other_commands && random.below(12) == 0 {
+            cache.fill(("null", u64::MAX));
+            "FLUSHALL".to_owned()
+        } else if traffic.has_other_commands && random.below(12) == 0 {
+            cache[key] = (value(random), u64::MAX);
+            [format!("EVALSHA f00 1 k{key}"), "EVALSHA f00 0".to_owned()][random.below(2) as usize].clone()
         } else {
             let (new, expires) = (value(random), random.below(5) == 0);
             has_timed_out = random.below(traffic.calls / 8) == 0;
@@ -121,7 +129,9 @@ struct Watch {
 
 impl Watch {
     fn note(&mut self, report: &Report) {
-        assert_eq!(report.errors, []);
+        if let Some(error) = report.errors.first() {
+            return assert!(error.message.contains("`EVALSHA`"), "{error:?}");
+        }
         let is_violated = report.results[0].answer == Answer::Violated;
         *self.standing.entry(report.results[0].input.replace("live/", "")).or_default() +=
             if is_violated { 1 } else { -1 };
@@ -160,7 +170,7 @@ fn violated_in_store(calls: &[Call], settled: Option<i64>) -> BTreeSet<String> {
 
     let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
     let report = CheckRequest { until, ..options().into() }.judge(&data, &Context::default());
-    assert_eq!(report.results[0].cause, None);
+    assert_eq!(report.results[0].cause.as_ref().filter(|cause| !cause.detail.contains("`EVALSHA`")), None);
     let examples = report.results[0].counterexamples.iter();
     examples.map(|example| example.partition.as_ref().unwrap().as_str().unwrap().to_owned()).collect()
 }
@@ -209,6 +219,7 @@ fn the_live_verdict_is_that_of_the_store() {
             latency: 100,
             wrong_reads: seed % 2 * 4,
             has_late_batches: seed % 3 == 0,
+            has_other_commands: seed % 5 < 2,
         };
         let [violated, corrected] = compare(seed, traffic);
         totals = [totals[0] + violated, totals[1] + corrected];
@@ -218,8 +229,15 @@ fn the_live_verdict_is_that_of_the_store() {
 
 #[test]
 fn so_is_the_verdict_on_a_key_that_is_never_idle() {
-    let traffic =
-        |wrong_reads| Traffic { calls: 1500, keys: 1, pause: 2, latency: 8, wrong_reads, has_late_batches: false };
+    let traffic = |wrong_reads| Traffic {
+        calls: 1500,
+        keys: 1,
+        pause: 2,
+        latency: 8,
+        wrong_reads,
+        has_late_batches: false,
+        has_other_commands: false,
+    };
     let violated: u64 = seeds(4).map(|seed| compare(seed, traffic(seed % 2 * 12))[0]).sum();
     assert!(violated > 0);
 }
@@ -249,5 +267,21 @@ fn a_timeout_waits_only_for_what_looks_wrong() {
         live.judge(end);
         let summary = live.finish(end, |_| {});
         assert_eq!((summary.violations, summary.unsettled), (violations, 0), "{found}, {has_late_delete}");
+    }
+}
+
+#[test]
+fn a_read_after_an_unknown_write_does_not_hold() {
+    for (unknown, undecided) in [("INCR n", 1), ("INCR other", 0)] {
+        let call = |id: u64, command: &str, output: Option<&str>| {
+            let (command, output) = (command.to_owned(), output.map(str::to_owned));
+            Call { id, command, output, has_timed_out: false, start: 10 * id, end: 10 * id, arrival: TICK }
+        };
+
+        let begin = Instant::now();
+        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        live.add(&spans(&[call(1, "SET n 1", None), call(2, unknown, None), call(3, "GET n", Some("1"))]), begin);
+        let summary = live.finish(begin + Duration::from_millis(2 * DELAY), |_| {});
+        assert_eq!((summary.violations, summary.counts.undecided), (0, undecided), "{unknown}");
     }
 }

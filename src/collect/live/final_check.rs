@@ -6,6 +6,7 @@
 use crate::pipeline::{CheckOptions, Context};
 use causet_checkers::history::Loss;
 use causet_report::outcome::{Answer, Report};
+use causet_traces::private::Privacy;
 use causet_traces::store::{SpanStore, StoreBuilder};
 use std::fmt;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -73,7 +74,12 @@ impl FinalCheck {
         self.has_earlier_spans || self.last_arrival.is_some_and(|last| now < last + self.delay)
     }
 
-    pub(super) fn run(self, options: &CheckOptions, losses: &[Loss]) -> Result<FinalVerdict, Undecided> {
+    pub(super) fn run(
+        self,
+        options: &CheckOptions,
+        losses: &[Loss],
+        shows_values: bool,
+    ) -> Result<FinalVerdict, Undecided> {
         let spans = self.spans?.finish();
 
         // The collector's own context is already stopped.
@@ -81,7 +87,8 @@ impl FinalCheck {
             timeout: Some(options.timeout.map_or(TIME_LIMIT, |own| own.min(TIME_LIMIT))),
             ..options.clone()
         };
-        let Report { mut results, errors, .. } = options.received_spans(&spans, "live", losses, &Context::default());
+        let context = Context::default().with_privacy(Privacy::new(shows_values).into());
+        let Report { mut results, errors, .. } = options.received_spans(&spans, "live", losses, &context);
 
         if results.iter().any(|result| result.answer == Answer::Violated) {
             results.retain(|result| result.answer == Answer::Violated);

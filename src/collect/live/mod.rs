@@ -203,6 +203,7 @@ fn start_check(
 ) -> (Worker, Arc<Mutex<CheckSummary>>) {
     let delay = options.delay;
     let mut operations = Consistency::new(check, delay, counters, Instant::now());
+    operations.shows_values = context.privacy().shows_values();
     operations.journal = Arc::clone(&past.journal);
     if let Some(cluster) = &options.cluster {
         operations.sees_whole_keys = cluster.keeps_keys_together();

@@ -3,6 +3,7 @@
 use super::clocks::KnownOrder;
 use super::faults;
 use super::merge::{SingleClients, runs_backwards};
+use super::redact::redacted;
 use super::request::{CheckOptions, CheckRequest, Source, known_as};
 use super::results::{STRONGEST, explain, has_nothing_for, judge};
 use super::suggest::renamed;
@@ -229,6 +230,10 @@ impl CheckOptions {
 
     pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
+        let redacted =
+            source.program.is_none().then(|| redacted(history, &self.model_options, context.privacy())).flatten();
+        let history = redacted.as_ref().unwrap_or(history);
+
         let first_result = report.results.len();
         match source.program {
             Some(program) => self.with_own_model(program, (history, source), &context, report),

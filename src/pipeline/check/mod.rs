@@ -14,6 +14,7 @@ pub(super) mod once;
 pub(super) mod own_model;
 pub(super) mod promises;
 pub(super) mod recorded_run;
+mod redact;
 pub(super) mod replays;
 pub(super) mod request;
 pub(super) mod results;

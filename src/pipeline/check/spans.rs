@@ -51,7 +51,12 @@ impl CheckOptions {
 
         let is_excerpt = source.period.since.is_some();
         let is_stated = Options(&self.model_options).states_start() && !is_excerpt;
-        let scope = Scope { period: source.period, is_start_known: source.start_is_known || is_stated };
+        let scope = Scope {
+            period: source.period,
+            is_start_known: source.start_is_known || is_stated,
+            // Under a weaker level, the wrong values of such a key would hide the violations of the others.
+            keeps_doubted_keys: !self.lenient && self.property_ids().all(|id| id == "linearizable"),
+        };
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, scope, None);
         if let Some(selected) = source.selected {
             extraction.select(selected);
@@ -70,8 +75,9 @@ impl CheckOptions {
         let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations) && !self.lenient;
         let mut losses =
             if may_lack_operations { Losses::of(spans, &extraction, source.period) } else { Losses::default() };
-        let periods = [source.losses, &std::mem::take(&mut losses.periods)].concat();
-        let recording = Recording { is_excerpt, is_cache: extraction.is_cache, losses: periods };
+        let mut recording = extraction.recording();
+        recording.losses.extend_from_slice(source.losses);
+        recording.losses.append(&mut losses.periods);
 
         let history =
             extraction.take_history().recorded(recording.clone()).sampled(extraction.is_sampled && !self.lenient);

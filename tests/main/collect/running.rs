@@ -98,3 +98,43 @@ fn a_corrupt_journal_is_reported() {
     let notes = Collector::start(&store, &[]).stop();
     assert!(notes.contains("starting a new journal"), "{notes}");
 }
+
+#[test]
+fn private_values_are_redacted_live_and_from_the_store() {
+    let store = folder("running-private");
+    let config = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/tutorials/live/causet.toml");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+    command.args(["collect", "--property", "linearizable", "--config", config, "--max-delay", "100ms", "--store"]);
+    command.arg(&store).stdout(std::process::Stdio::piped());
+    let mut collector = Collector::run(command);
+    let stdout = collector.process.stdout.take().unwrap();
+
+    for (id, (command, output)) in
+        (1..).zip([("SET k secret-a", "true"), ("SET k secret-b", "true"), ("GET k", "secret-a")])
+    {
+        let start = now();
+        let mut data = TracesData::decode(&operations(id, &[("read", 0, start, start + 1)])[..]).unwrap();
+        let pairs = [
+            ("db.system", "redis"),
+            ("db.statement", command),
+            ("causet.op.output", output),
+            ("causet.private", "true"),
+        ];
+        data.resource_spans[0].scope_spans[0].spans[0].attributes = Vec::from(pairs.map(|(key, text)| {
+            let value = Some(AnyValue { value: Some(any_value::Value::StringValue(text.to_owned())) });
+            KeyValue { key: key.to_owned(), value, ..KeyValue::default() }
+        }));
+        assert!(collector.send(&data.encode_to_vec()));
+    }
+    until("the stale read is reported", || collector.metric("causet_violations_total") == 1);
+    let live = collector.stop() + &std::io::read_to_string(stdout).unwrap();
+    assert!(live.contains("stale read") && !live.contains("secret"), "{live}");
+
+    for arguments in [&[][..], &["--report", "json"], &["--report", "html"], &["--show-values"]] {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let output = command.args(["check", "--config", config]).arg(&store).args(arguments).output().unwrap();
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert!(text.contains("stale read"), "{text}");
+        assert_eq!(text.contains("secret-"), arguments == ["--show-values"], "{arguments:?}");
+    }
+}

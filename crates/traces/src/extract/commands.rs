@@ -46,6 +46,8 @@ pub(super) struct ClientCall {
     /// Whether the span has the status error although it records a response.
     pub is_disputed: bool,
     pub steps: Steps,
+    /// Whether it may take effect only at a later `EXEC`.
+    pub may_be_queued: bool,
     /// Whether the span is for a whole pipeline or transaction.
     is_batch: bool,
     /// Whether the span says that it belongs to a transaction.
@@ -137,6 +139,7 @@ impl Reader<'_> {
             is_disputed,
             steps: steps.try_into().map_or_else(Steps::Many, Steps::One),
             is_batch,
+            may_be_queued: false,
             is_in_transaction: prefix == "MULTI",
         })
     }
@@ -352,6 +355,7 @@ impl Connections {
         // A pending operation may take effect later, or never, just like a queued one.
         let needs_response = needs_response && call.status == Status::Ok;
         let is_unconfirmed = |step: &CommandEffect| step.response.as_ref().map_or(needs_response, is_queued);
+        call.may_be_queued = !call.is_batch && call.steps.iter().any(is_unconfirmed);
         doubt_steps(&mut call.steps, is_unconfirmed, "is in a transaction whose outcome is not recorded");
         let is_tracked = |selected: &String| match &call.database {
             Some(_) => state.recorded.contains(&**selected),

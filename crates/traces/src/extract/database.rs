@@ -7,9 +7,10 @@ use super::commands::{ClientCall, CommandEffect, Names};
 use super::redis::{Deadline, Effect, Reach};
 use super::servers::{Servers, is_acknowledged_write};
 use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
-use causet_checkers::history::expiry::Lifetime;
-use causet_checkers::history::{Completion, OPEN, Status, Value};
+use causet_checkers::history::expiry::{Flush, Lifetime};
+use causet_checkers::history::{Completion, Loss, OPEN, Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The most deletions into which flushes are turned; each has one for every key.
@@ -73,6 +74,7 @@ pub(super) fn extract(
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
     let (first, scope) = (out.drafts.len(), out.scope);
     out.is_cache = first == 0;
+    out.has_private_values = reader.store.key("causet.private").is_some();
     for call in
         releasing(calls).filter(|call| call.status != Status::Ok || scope.includes(reader.store.span(call.span)))
     {
@@ -213,22 +215,39 @@ impl<'a> Keyspace<'a> {
         out.add(reader, span, SpanOperation { process, function, key, input, completion, disputed_output });
     }
 
-    fn expire(&mut self, call: &ClientCall, object: Value, deadline: Deadline, replaces: bool, is_applied: bool) {
-        // A span without usable times may have run at any time.
+    /// When a call may have taken effect. A span without usable times may have run at any time.
+    fn period(&self, call: &ClientCall) -> Range<i64> {
         let (start, end) = self.reader.interval(self.reader.store.span(call.span)).unwrap_or((0, None));
+        start..end.filter(|end| *end >= start && call.status == Status::Ok && !call.may_be_queued).unwrap_or(OPEN)
+    }
+
+    fn expire(&mut self, call: &ClientCall, object: Value, deadline: Deadline, replaces: bool, is_applied: bool) {
+        let Range { start, end: ret } = self.period(call);
         let earliest = match deadline {
             Deadline::After(nanos) => start.saturating_add(nanos - (nanos / 10).min(CLOCK_TOLERANCE_NANOS)),
             Deadline::At(nanos) => nanos.saturating_sub(CLOCK_TOLERANCE_NANOS),
             Deadline::Never => OPEN,
         };
         let earliest = earliest.saturating_sub(ROUNDING_NANOS).max(start);
-        let ret = end.filter(|_| call.status == Status::Ok).unwrap_or(OPEN);
         self.lifetimes.entry(object).or_default().push(Lifetime { call: start, ret, earliest, replaces, is_applied });
     }
 
     fn flush(&mut self, call: &ClientCall, step: &CommandEffect, all_databases: bool, out: &mut Extraction) {
+        if self.is_partial {
+            let span = self.reader.store.span(call.span);
+            let period = self.period(call);
+            return out.flushes.push(Flush {
+                id: span.id(),
+                process: self.reader.process(span),
+                server: call.server.to_string(),
+                database: (!all_databases).then(|| self.names.database(call).to_owned()),
+                call: period.start,
+                ret: period.end,
+            });
+        }
+
         self.flush_deletions += self.homes.len();
-        if self.is_partial || self.flush_deletions > MAX_FLUSH_DELETIONS {
+        if self.flush_deletions > MAX_FLUSH_DELETIONS {
             let reach = Reach { any_key: true, any_database: all_databases, ..Reach::default() };
             return self.opaque(call, &reach, format!("`{}` removes every key", step.command), out);
         }
@@ -255,7 +274,15 @@ impl<'a> Keyspace<'a> {
             keys.extend(self.homes.keys().flat_map(|key| self.objects(key, database)));
         }
         keys.extend(reach.keys.iter().chain(&reach.guesses).flat_map(|key| self.objects(key, database)));
-        out.doubts.push(Doubt { reaches_any_key: reach.any_key, ..Doubt::unknown_state(call.span, keys, reason) });
+
+        let Range { start: from, end: until } = self.period(call);
+        let is_bounded = out.scope.keeps_doubted_keys && out.is_cache;
+        let period = is_bounded.then(|| Loss { from, until, reason: reason.as_str().into() });
+        out.doubts.push(Doubt {
+            reaches_any_key: reach.any_key,
+            period,
+            ..Doubt::unknown_state(call.span, keys, reason)
+        });
     }
 
     /// Doubts the keys whose reads all lack a response, and those that are used with and without the index of a database.

@@ -3,8 +3,10 @@
 use super::commands::Connections;
 use super::{Extracted, Reader, SpanOperation};
 use crate::store::{SpanStore, StoredSpan};
-use causet_checkers::history::expiry::Lifetime;
-use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Period, Placement, Value};
+use causet_checkers::history::expiry::{Flush, Lifetime};
+use causet_checkers::history::{
+    Complete, Completion, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
+};
 use causet_checkers::order::Sort;
 use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,13 +31,15 @@ pub struct Doubt {
     pub changes_state: bool,
     /// Whether it may also have changed keys that later spans use.
     pub reaches_any_key: bool,
+    /// When it may have changed them, if violations outside of that period are still real.
+    pub period: Option<Loss>,
 }
 
 impl Doubt {
     /// A violation of these keys would still be real.
     #[doc(hidden)]
     pub fn unverified(span: usize, keys: Vec<Value>, reason: String) -> Self {
-        Self { span, keys, reason, changes_state: false, reaches_any_key: false }
+        Self { span, keys, reason, changes_state: false, reaches_any_key: false, period: None }
     }
 
     pub(super) fn unknown_state(span: usize, keys: Vec<Value>, reason: String) -> Self {
@@ -68,6 +72,8 @@ pub struct Scope {
     pub period: Period,
     /// Otherwise, a key may have a TTL from before.
     pub is_start_known: bool,
+    /// Whether the caller allows for [`Doubt::period`]. Otherwise, a key loses all its operations to a write that is not understood.
+    pub keeps_doubted_keys: bool,
 }
 
 pub(super) fn nanos(time: u64) -> i64 {
@@ -109,6 +115,10 @@ pub struct Extraction {
     pub origins: Vec<(Value, Origin)>,
     /// Only of a stream: the keys in such servers, with the deadlines that they got.
     pub lifetimes: BTreeMap<Value, Vec<Lifetime>>,
+    /// Only of a stream, whose other keys are not known here.
+    pub flushes: Vec<Flush>,
+    /// Whether a command has `causet.private`.
+    pub has_private_values: bool,
 }
 
 impl Extraction {
@@ -157,8 +167,8 @@ impl Extraction {
         self.doubts.order_by_number(|doubt| doubt.span);
         self.refused.sort();
         self.refused.dedup();
-        let unknown: BTreeSet<&Value> =
-            self.doubts.iter().filter(|doubt| doubt.changes_state).flat_map(|doubt| &doubt.keys).collect();
+        let unbounded = self.doubts.iter().filter(|doubt| doubt.changes_state && doubt.period.is_none());
+        let unknown: BTreeSet<&Value> = unbounded.flat_map(|doubt| &doubt.keys).collect();
         self.drafts.retain(|draft| !unknown.contains(&draft.operation.key));
         if !self.drafts.is_sorted_by_key(|draft| draft.span) {
             self.drafts.order_by_number(|draft| draft.span);
@@ -172,6 +182,27 @@ impl Extraction {
         self.refused.retain(|(span, _)| by_span[*span]);
         // The keys of such a doubt have lost their operations, also the selected ones.
         self.doubts.retain(|doubt| by_span[doubt.span] || doubt.changes_state);
+    }
+
+    /// What the spans tell about the recording of the history.
+    #[doc(hidden)]
+    pub fn recording(&self) -> Recording {
+        let mut recording = Recording {
+            is_excerpt: self.scope.period.since.is_some(),
+            is_cache: self.is_cache,
+            has_private_values: self.has_private_values,
+            ..Recording::default()
+        };
+        for doubt in &self.doubts {
+            let Some(period) = &doubt.period else { continue };
+            if doubt.reaches_any_key {
+                period.clone().append_to(&mut recording.losses);
+            }
+            for key in &doubt.keys {
+                period.clone().append_to(recording.losses_by_key.entry(key.clone()).or_default());
+            }
+        }
+        recording
     }
 
     /// The history. Its positions are those of the spans.

@@ -35,6 +35,7 @@ class Call:
         encode = getattr(client, "cluster_client", getattr(client, "_client", client)).get_encoder().encode
         self._commands = [Command(each, encode) for each in (queued_commands(client) if is_pipeline else [args])]
 
+        span.set_attribute("causet.private", value=True)
         for key in self._statement_keys:
             self._set_whole(key, "\n".join(map(str, self._commands)))
         if not is_pipeline:

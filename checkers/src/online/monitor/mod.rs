@@ -1,20 +1,21 @@
 //! Decides when the operations on each key are judged, and takes violations back.
 
-use super::follow::Follower;
+mod collections;
+mod flushes;
+mod losses;
+
 use super::object::{Content, Object};
 use super::operation::{ADDING, LiveOperation, REMOVING, size};
 use super::parts::parts;
 use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
 use super::window::Judging;
 use crate::history::expiry::Lifetime;
-use crate::history::{History, HistoryBuilder, Loss, OPEN, Status, Value, is_joint};
+use crate::history::{History, Loss, OPEN, Status, Value, is_joint};
 use crate::models::{self, Call, ModelEntry, Options};
-use crate::query::{Query, prepare};
+use flushes::Flushes;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-/// With more operations, checking a collection starts over.
-const MOST: usize = 20_000;
 /// Bytes of the operations of all objects.
 const ALL: usize = 256 << 20;
 /// Violations that can be taken back.
@@ -47,6 +48,11 @@ pub struct Monitor<R: Reporter> {
     losses: Option<Vec<Loss>>,
     /// The periods in which the monitor itself omitted operations.
     omissions: Vec<Loss>,
+    /// The periods in which something unknown may have changed any key.
+    doubts: Vec<Loss>,
+    flushes: Flushes,
+    /// See [`crate::history::Recording::has_private_values`].
+    has_private_values: bool,
     /// What arrives before this time may have run beside the last omission, and extends it.
     omitting_until: Duration,
     /// Whether it has seen each key from the start of the recording.
@@ -88,6 +94,9 @@ impl<R: Reporter> Monitor<R> {
             final_time: None,
             losses: None,
             omissions: Vec::new(),
+            doubts: Vec::new(),
+            flushes: Flushes::default(),
+            has_private_values: false,
             omitting_until: Duration::ZERO,
             has_seen_start: true,
             began: Duration::ZERO,
@@ -148,6 +157,7 @@ impl<R: Reporter> Monitor<R> {
     }
 
     fn add_all(&mut self, history: &History, id: &dyn Fn(u64) -> u64, now: Duration, judged_until: Option<i64>) {
+        self.has_private_values |= history.recording().has_private_values;
         for index in 0..history.len() + history.failed() {
             let operation = history.operation(index as u32);
             let (call, ret) = history.time_ns(index).unwrap_or((operation.call, operation.ret));
@@ -248,36 +258,6 @@ impl<R: Reporter> Monitor<R> {
         object
     }
 
-    /// Notes that something unknown may have changed these keys (`None`: any) from a time on.
-    pub fn doubt(&mut self, keys: Option<&[Value]>, from: i64, now: Duration) {
-        self.retract(keys, from);
-        let revisable =
-            self.objects.iter().filter(|(_, object)| object.window.has_violations()).map(|(key, _)| key.clone());
-        let doubted: Vec<Value> = keys.map_or_else(|| revisable.collect(), <[Value]>::to_vec);
-
-        let until = from.saturating_add(i64::try_from(self.delay.as_nanos()).unwrap_or(i64::MAX));
-        let doubt = Loss { from, until, reason: "a command is not understood".into() };
-        let model = self.model;
-        for key in &doubted {
-            let object = self.touch(key, now);
-            if object.content(model) == Content::Value {
-                doubt.clone().append_to(&mut object.window.doubts);
-                object.window.note_late(from);
-                // It may still turn out to be a collection.
-                object.cleared = Some(now);
-            } else {
-                self.counts.unchecked += object.start_over(now);
-            }
-        }
-
-        if keys.is_none() {
-            self.miss(now);
-            let omission = self.omissions.last_mut().expect("it was just added");
-            omission.from = omission.from.min(from);
-            omission.until = omission.until.max(from);
-        }
-    }
-
     /// Notes that a key has a deadline, so that finding no value proves nothing.
     pub fn may_expire(&mut self, key: &Value, now: Duration) {
         self.add_lifetimes(
@@ -293,23 +273,6 @@ impl<R: Reporter> Monitor<R> {
         self.touch(key, now).window.add_lifetimes(lifetimes);
     }
 
-    /// Replaces the periods in which operations are known to be lost.
-    #[doc(hidden)]
-    pub fn set_losses(&mut self, losses: Vec<Loss>, now: Duration) {
-        let known = self.losses.take().unwrap_or_default();
-        if known != losses && !self.retractions.is_empty() {
-            // A loss may show only after a violation that it explains was reported.
-            let from = losses.iter().filter(|loss| !known.contains(loss)).map(|loss| loss.from).min().unwrap_or(OPEN);
-            let explained = self.retractions.iter().filter(|(_, (_, end, _))| from <= *end).map(|(key, _)| key.clone());
-            for key in explained.collect::<Vec<_>>() {
-                if self.objects.get(&key).is_some_and(|object| object.window.has_violations()) {
-                    self.touch(&key, now).window.note_late(from);
-                }
-            }
-        }
-        self.losses = Some(losses);
-    }
-
     /// Notes where a key was used. In several namespaces or on several writable servers, it may name several objects, and is
     /// not checked. Other servers are taken for replicas.
     pub fn used_at(&mut self, key: &Value, namespace: &str, server: &str, is_writable: bool) {
@@ -321,25 +284,6 @@ impl<R: Reporter> Monitor<R> {
                 }
             }
         }
-    }
-
-    /// Notes that some operations were omitted. Others that belong to them may be late.
-    pub fn miss(&mut self, now: Duration) {
-        if now >= self.began {
-            let model = self.model;
-            self.evict(now, |object| object.content(model) != Content::Value);
-        }
-        (self.began, self.known_from) = (now + self.delay, None);
-        self.note_omission();
-    }
-
-    /// Notes that the operations which have not settled may be incomplete.
-    fn note_omission(&mut self) {
-        // A clock that is ahead may have moved the settled time beyond the batches that still wait.
-        let from = self.arrivals.iter().map(|(_, latest)| *latest).fold(self.settled.unwrap_or(i64::MIN), i64::min);
-        let until = self.arrivals.iter().map(|(_, latest)| *latest).fold(from, i64::max);
-        Loss { from, until, reason: "the live check omitted some spans".into() }.append_to(&mut self.omissions);
-        self.omitting_until = self.began + self.delay;
     }
 
     /// Checks what has changed. Returns the events and the counts since the last call.
@@ -421,23 +365,10 @@ impl<R: Reporter> Monitor<R> {
             is_start_stated: is_stated && self.has_seen_start,
             losses: self.losses.as_deref(),
             omissions: &self.omissions,
+            doubts: &self.doubts,
+            has_private_values: self.has_private_values,
             counts: &mut self.counts,
             events: &mut self.events,
-        }
-    }
-
-    fn count_early(&mut self, object: &mut Object, content: Content) {
-        if object.cleared.is_some() || object.follower.is_some() {
-            return;
-        }
-
-        for operation in object.operations.iter_mut().filter(|operation| !operation.is_counted) {
-            operation.is_counted = match content {
-                Content::Value => false,
-                Content::Elements => operation.arrived < self.began + self.delay,
-                Content::Other => self.known_from.is_none_or(|from| operation.call <= from),
-            };
-            self.counts.early += u64::from(operation.is_counted);
         }
     }
 
@@ -457,31 +388,14 @@ impl<R: Reporter> Monitor<R> {
             self.judge_value(key, object, now);
             return Ok(None);
         }
-        if !std::mem::replace(&mut object.is_no_value, true) {
-            // Its first operations were reads, which may have been taken for those of a register.
-            let window = std::mem::take(&mut object.window);
-            object.cleared = window.has_judged().then_some(now).or(object.cleared);
-            object.operations.extend(window.into_waiting());
-        }
-        if object.is_changed {
-            let delivered = object.operations.len();
-            object.remove_duplicates();
-            self.counts.repeated += (delivered - object.operations.len()) as u64;
-        }
-        if object.operations.iter().any(|operation| is_joint(&operation.function)) {
-            return Err(MonitorEvent::Unchecked("operations on several keys, as a whole,".into()));
-        }
-        let content = object.content(self.model);
-        if object.is_changed {
-            self.count_early(object, content);
-        }
-        if content == Content::Elements { self.judge_elements(key, object, now) } else { self.follow(key, object, now) }
+        self.judge_collection(key, object, now)
     }
 
     fn judge_value(&mut self, key: &Value, object: &mut Object, now: Duration) {
         for operation in std::mem::take(&mut object.operations) {
             object.window.add(operation, &mut self.counts);
         }
+        self.apply_flushes(object);
 
         let known = self.events.len();
         object.window.judge(&mut self.judging(key, now));
@@ -491,108 +405,6 @@ impl<R: Reporter> Monitor<R> {
             }
             self.events.push(event);
         }
-    }
-
-    fn judge_elements(&mut self, key: &Value, object: &mut Object, now: Duration) -> Judged<R::Report> {
-        object.forget_elements(now, self.delay);
-        if object.operations.len() > MOST {
-            self.counts.overflows += 1;
-            self.counts.unchecked += object.start_over(now);
-        }
-        if !object.is_changed {
-            return Ok(None);
-        }
-
-        let end = object.settled_end(|operation| now >= operation.arrived + self.delay);
-        let unknown = object.unknown(object.cleared.unwrap_or(self.began) + self.delay, self.delay);
-        let report = self.reporter.check(key, object.history(key, end, &unknown));
-
-        let is_decided = report.as_ref().is_ok_and(|report| self.reporter.undecided(report).is_none());
-        for operation in object.operations.iter_mut().filter(|operation| operation.call <= end) {
-            let count = operation.count();
-            if is_decided && operation.element().is_none_or(|element| !unknown.contains(element)) {
-                self.counts.checked += count;
-                self.counts.tested += count;
-            } else {
-                self.counts.unchecked += count;
-            }
-        }
-
-        let report = match report {
-            Ok(report) => report,
-            Err(message) => return Ok(Some(MonitorEvent::Error(message))),
-        };
-        let is_violated = self.keep(key, &report);
-        if is_violated == object.reported.is_some() {
-            return Ok(None);
-        }
-        if !is_violated {
-            self.retractions.remove(key);
-        }
-        object.reported = is_violated.then_some(now);
-        Ok(Some(MonitorEvent::Report(report)))
-    }
-
-    /// Checks an object of any model in order of time.
-    fn follow(&mut self, key: &Value, object: &mut Object, now: Duration) -> Judged<R::Report> {
-        object.is_changed = false;
-        if object.operations.iter().any(|operation| operation.function == "txn") {
-            return Err(MonitorEvent::Unchecked("transactions".into()));
-        }
-        // An operation can take effect long before it returns, and then it may be late.
-        let wait = 2 * self.delay;
-        let settled = object.operations.iter().filter(|one| now >= one.arrived + wait && one.has_returned());
-        let Some(end) = settled.map(|operation| operation.ret).max() else { return Ok(None) };
-        if object.start.take().is_some() {
-            // It was a collection until now, of which a part was forgotten.
-            self.counts.unchecked += object.start_over(now);
-        }
-        if object.follower.is_none() {
-            let begin = object.cleared.map_or(self.known_from, |cleared| {
-                let known = object.operations.iter().filter(|one| one.has_returned() && one.arrived >= cleared + wait);
-                known.min_by_key(|operation| operation.arrived).map(|operation| operation.ret)
-            });
-            let Some(begin) = begin else { return Ok(None) };
-            object.follower = Some(self.follower(key, object, begin)?);
-            if let Some(other) = self.properties.iter().find(|property| *property != LINEARIZABLE) {
-                return Ok(Some(MonitorEvent::Unchecked(format!("`{other}` of such objects"))));
-            }
-        }
-        let Some(follower) = &mut object.follower else { return Ok(None) };
-        let mut called: Vec<_> = object.operations.extract_if(.., |operation| operation.call <= end).collect();
-        let late = called.iter_mut().filter(|operation| follower.is_late(operation));
-        self.counts.unchecked += late.map(LiveOperation::count).sum::<u64>();
-        let given: u64 = called.iter_mut().map(LiveOperation::count).sum();
-
-        let violation = follower.follow(key, called, end);
-        let skipped = if violation.is_ok() { follower.skipped().min(given) } else { given };
-        self.counts.unchecked += skipped;
-        self.counts.checked += given - skipped;
-        self.counts.tested += given - skipped;
-
-        let violation = violation.map_err(|unsupported| MonitorEvent::Error(unsupported.0))?;
-        let Some((history, verdict)) = violation else { return Ok(None) };
-        let report = self.reporter.report(key, follower.model.id, &history, &verdict);
-        self.keep(key, &report);
-        self.counts.unchecked += object.start_over(now);
-        Ok(Some(MonitorEvent::Report(report)))
-    }
-
-    fn follower(&self, key: &Value, object: &Object, begin: i64) -> Result<Follower, MonitorEvent<R::Report>> {
-        let infer = || {
-            let mut builder = HistoryBuilder::new();
-            object.operations.iter().for_each(|operation| operation.record(&mut builder, key, false));
-            prepare(&builder.finish(), &Query { options: &self.options, ..Query::default() })
-                .map(|prepared| prepared.entry)
-        };
-        let model = self.model.map_or_else(infer, Ok).map_err(|error| MonitorEvent::Error(error.to_string()))?;
-        if !model.per_key && !key.is_nil() {
-            return Err(MonitorEvent::Unchecked(format!("`{}` objects with several keys", model.id)));
-        }
-        if !self.properties.iter().any(|property| property == LINEARIZABLE) {
-            return Err(MonitorEvent::Unchecked(format!("`{}` objects", self.properties.join("`, `"))));
-        }
-        Follower::new(model, &self.options, begin).map_err(MonitorEvent::Error)
     }
 
     /// Keeps what takes the violation in a report back. Returns whether there is one.
@@ -636,6 +448,7 @@ impl<R: Reporter> Monitor<R> {
         let middle = used[used.len() / 2];
         self.counts.overflows += self.evict(now, |object| object.latest <= middle);
         self.has_seen_start = false;
+        self.flushes.hide_from_new_keys();
 
         // What arrives soon may belong to what was forgotten.
         (self.began, self.known_from) = (now, None);

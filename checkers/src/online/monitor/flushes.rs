@@ -1,0 +1,123 @@
+//! A flush is a `delete` of every key in a cache. A key gets that operation when it is judged next, so idle keys cost nothing.
+
+use super::Monitor;
+use crate::history::expiry::Flush;
+use crate::history::{Loss, OPEN, Status, Value};
+use crate::online::object::Object;
+use crate::online::operation::LiveOperation;
+use crate::online::reporter::Reporter;
+use std::collections::VecDeque;
+use std::time::Duration;
+
+/// Older flushes only count as a loss.
+const MAX_FLUSHES: usize = 256;
+
+/// The latest flushes, numbered in order of their arrival.
+#[derive(Default)]
+pub(super) struct Flushes {
+    kept: VecDeque<Arrived>,
+    /// The number of the first one that is kept.
+    first: usize,
+    /// The number of the first one that a new key gets.
+    first_for_new_keys: usize,
+    /// The period of those that are no longer kept.
+    dropped: Option<Loss>,
+}
+
+struct Arrived {
+    flush: Flush,
+    at: Duration,
+}
+
+impl Flushes {
+    fn end(&self) -> usize {
+        self.first + self.kept.len()
+    }
+
+    /// A key that was forgotten may have been written since the last flush.
+    pub(super) fn hide_from_new_keys(&mut self) {
+        self.first_for_new_keys = self.end();
+    }
+
+    fn push(&mut self, arrived: Arrived) {
+        self.kept.push_back(arrived);
+        if self.kept.len() > MAX_FLUSHES
+            && let Some(oldest) = self.kept.pop_front()
+        {
+            self.first += 1;
+            let loss = oldest.as_loss("the live check has forgotten a flush");
+            self.dropped.get_or_insert_with(|| loss.clone()).widen(&loss);
+        }
+    }
+}
+
+impl Arrived {
+    fn as_loss(&self, reason: &str) -> Loss {
+        Loss { from: self.flush.call, until: self.flush.ret, reason: reason.into() }
+    }
+
+    fn as_delete(&self) -> LiveOperation {
+        let Flush { id, ref process, call, ret, .. } = self.flush;
+        LiveOperation {
+            process: process.clone(),
+            is_inferred: true,
+            function: "delete".to_owned(),
+            input: Value::Nil,
+            output: Value::Nil,
+            status: if ret < OPEN { Status::Ok } else { Status::Info },
+            call,
+            ret,
+            id,
+            size: size_of::<LiveOperation>() + process.len(),
+            arrived: self.at,
+            is_refusal: false,
+            is_counted: true,
+            is_resumed: false,
+            is_suspected: false,
+        }
+    }
+}
+
+impl<R: Reporter> Monitor<R> {
+    /// Adds a command that removes all keys of a cache.
+    #[doc(hidden)]
+    pub fn add_flush(&mut self, flush: Flush, now: Duration) {
+        if flush.ret < OPEN && !flush.server.is_empty() {
+            self.writable.insert(flush.server.clone());
+        }
+
+        // A late flush changes verdicts that were already given.
+        let recent = self.agenda.iter().map(|(_, key)| key);
+        let is_affected = |key: &&Value| self.objects.get(key).is_some_and(|it| it.window.has_judged_past(flush.call));
+        for key in recent.filter(is_affected).cloned().collect::<Vec<_>>() {
+            self.touch(&key, now);
+        }
+        self.flushes.push(Arrived { flush, at: now });
+    }
+
+    /// Gives a key the flushes that it has not seen.
+    pub(super) fn apply_flushes(&mut self, object: &mut Object) {
+        // Until a command has read or written the key, its database is not known.
+        if !object.window.is_in_cache() || object.namespaces.is_empty() {
+            return;
+        }
+
+        let flushes = &self.flushes;
+        let next = object.next_flush.replace(flushes.end()).unwrap_or(flushes.first_for_new_keys);
+        if let Some(dropped) = flushes.dropped.as_ref().filter(|_| next < flushes.first) {
+            object.window.doubt(dropped.clone());
+        }
+
+        for arrived in flushes.kept.iter().skip(next.saturating_sub(flushes.first)) {
+            let Flush { server, database, .. } = &arrived.flush;
+            if database.as_ref().is_some_and(|database| !object.namespaces.contains(database)) {
+                continue;
+            }
+            if self.writable.len() <= 1 || object.servers.contains(server) {
+                object.window.add(arrived.as_delete(), &mut self.counts);
+            } else {
+                object.window.doubt(arrived.as_loss("another server was flushed, which may hold the same keys"));
+            }
+        }
+    }
+}

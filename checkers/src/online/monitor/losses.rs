@@ -1,0 +1,80 @@
+//! What a monitor is told about operations that it has not seen, or does not understand.
+
+use super::Monitor;
+use crate::history::{Loss, OPEN, Value};
+use crate::online::object::Content;
+use crate::online::reporter::Reporter;
+use std::time::Duration;
+
+impl<R: Reporter> Monitor<R> {
+    /// Notes that something unknown may have changed these keys (`None`: any) from a time on.
+    pub fn doubt(&mut self, keys: Option<&[Value]>, from: i64, now: Duration) {
+        let until = from.saturating_add(i64::try_from(self.delay.as_nanos()).unwrap_or(i64::MAX));
+        if keys.is_none() {
+            self.miss(now);
+        }
+        self.doubt_during(keys, &Loss { from, until, reason: "a command is not understood".into() }, now);
+    }
+
+    /// Notes that something unknown may have changed these keys (`None`: any key or register) within a period.
+    #[doc(hidden)]
+    pub fn doubt_during(&mut self, keys: Option<&[Value]>, period: &Loss, now: Duration) {
+        self.retract(keys, period.from);
+        let Some(keys) = keys else {
+            period.clone().append_to(&mut self.doubts);
+            return self.revise_violations(period.from, now);
+        };
+
+        let model = self.model;
+        for key in keys {
+            let object = self.touch(key, now);
+            if object.content(model) == Content::Value {
+                object.window.doubt(period.clone());
+                // It may still turn out to be a collection.
+                object.cleared = Some(now);
+            } else {
+                self.counts.unchecked += object.start_over(now);
+            }
+        }
+    }
+
+    /// Replaces the periods in which operations are known to be lost.
+    #[doc(hidden)]
+    pub fn set_losses(&mut self, losses: Vec<Loss>, now: Duration) {
+        let known = self.losses.take().unwrap_or_default();
+        if known != losses && !self.retractions.is_empty() {
+            let from = losses.iter().filter(|loss| !known.contains(loss)).map(|loss| loss.from).min().unwrap_or(OPEN);
+            self.revise_violations(from, now);
+        }
+        self.losses = Some(losses);
+    }
+
+    /// A loss may show only after a violation that it explains was reported.
+    pub(super) fn revise_violations(&mut self, from: i64, now: Duration) {
+        let explained = self.retractions.iter().filter(|(_, (_, end, _))| from <= *end).map(|(key, _)| key.clone());
+        for key in explained.collect::<Vec<_>>() {
+            if self.objects.get(&key).is_some_and(|object| object.window.has_violations()) {
+                self.touch(&key, now).window.note_late(from);
+            }
+        }
+    }
+
+    /// Notes that some operations were omitted. Others that belong to them may be late.
+    pub fn miss(&mut self, now: Duration) {
+        if now >= self.began {
+            let model = self.model;
+            self.evict(now, |object| object.content(model) != Content::Value);
+        }
+        (self.began, self.known_from) = (now + self.delay, None);
+        self.note_omission();
+    }
+
+    /// Notes that the operations which have not settled may be incomplete.
+    pub(super) fn note_omission(&mut self) {
+        // A clock that is ahead may have moved the settled time beyond the batches that still wait.
+        let from = self.arrivals.iter().map(|(_, latest)| *latest).fold(self.settled.unwrap_or(i64::MIN), i64::min);
+        let until = self.arrivals.iter().map(|(_, latest)| *latest).fold(from, i64::max);
+        Loss { from, until, reason: "the live check omitted some spans".into() }.append_to(&mut self.omissions);
+        self.omitting_until = self.began + self.delay;
+    }
+}
