@@ -1,5 +1,5 @@
 //! What is judged while spans arrive, and the page that shows it. What depends on when they arrive is tested in simulated
-//! time, in `src/collect/live/tests.rs`.
+//! time, in `crates/collect/src/live/tests.rs`.
 
 use super::{Collector, answer, request, until};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};

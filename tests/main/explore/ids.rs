@@ -11,7 +11,7 @@ use std::path::Path;
 /// Ids that are in no list: where they are written, and a pattern for them. The recorded sessions show what is really printed.
 const WRITTEN: [(&str, &str); 18] = [
     ("crates/lab/src/judge.rs", r#"plain\("([a-z-]+)""#),
-    ("src/pipeline/check", r#"pub\(crate\) const \w+: &str = "([a-z-]+)";"#),
+    ("crates/pipeline/src/check", r#"pub\(crate\) const \w+: &str = "([a-z-]+)";"#),
     ("src", r#"Unknown::new\(\s*"([a-z-]+)""#),
     ("crates", r#"Unknown::new\(\s*"([a-z-]+)""#),
     ("crates/harness/src/runner/disruption.rs", r#"Self::\w+ => "([a-z-]+)""#),
@@ -19,14 +19,14 @@ const WRITTEN: [(&str, &str); 18] = [
     ("checkers/src/isolation/table.rs", r#""(predicate-[a-z-]+)""#),
     ("checkers/src/properties/invariants/kafka.rs", r#""([a-z]+-[a-z]+)""#),
     ("crates/traces/src/causal/diagnose.rs", r#"\[\s*"([a-z-]+)",\s*""#),
-    ("src/pipeline/inputs/repair.rs", r#"\(\s*"([a-z-]+)",\s*""#),
+    ("crates/pipeline/src/inputs/repair.rs", r#"\(\s*"([a-z-]+)",\s*""#),
     ("testdata/cli", r"(?m)(?:• |✗ |why: |^ +|(?:low|medium|high|critical) +)(G\d\w*|[A-Za-z]\w*(?:-[a-z]+)+): "),
     // The kinds of steps in `because`.
     ("checkers/src", r#"(?:Because \{\s*kind: |\b(?:blame|and|step|finding|premised)\(\s*)"([a-z-]+)""#),
     ("checkers/src/properties", r#"(?m)(?:=> |^ +)\("([a-z-]+)", (?:\w+, )?(?:Some\(|None, |format!)"#),
     ("checkers/src/properties/linearizability/etcd/diagnosis.rs", r#""([a-z]+(?:-[a-z]+)+)""#),
     ("crates/races/src/example.rs", r#"Relation::\w+ => \("([a-z-]+)""#),
-    ("src/pipeline", r#"Reason \{\s*kind: "([a-z-]+)""#),
+    ("crates/pipeline/src", r#"Reason \{\s*kind: "([a-z-]+)""#),
     // The names in `evidence`.
     ("crates/analyses/src", r#"\b(?:evidence|counts|timing)\(\s*"([a-z0-9-]+)""#),
     ("crates/analyses/src", r#"const \w+: &str = "([a-z]+(?:-[a-z]+)+)";"#),

@@ -1,5 +1,5 @@
 // Looks up terms in the spans that a page has. This is not the language of `--where`, whose only parser is in
-// src/pipeline/context/search.rs: a served page sends its search there, and a saved page declines whatever is no list of terms.
+// crates/pipeline/src/context/search.rs: a served page sends its search there, and a saved page declines whatever is no list of terms.
 //
 // The terms are those that clicks and drags write, and words. tests/page/search.test.mjs checks that they find the same traces here.
 

@@ -1,0 +1,530 @@
+//! Passes the operations that spans carry to a [`Monitor`], and turns what it finds into reports.
+
+use super::final_check::{FinalCheck, FinalVerdict, Undecided};
+use super::reports::Reports;
+use super::summary::CheckSummary;
+use crate::counters::Counters;
+use crate::journal::JournalKeeper;
+use crate::storage::tail::Tail;
+use causet_checkers::history::{Loss, OPEN, Period};
+use causet_checkers::models;
+use causet_checkers::online::{Monitor, MonitorEvent};
+use causet_checkers::properties::{self, TimeUse};
+use causet_formats::json_value;
+use causet_pipeline::CheckOptions;
+use causet_pipeline::journal::wall_time;
+use causet_report::outcome::{InputError, Report};
+use causet_traces::extract::{Activity, Extraction, Scope, Sequences, Stream, extraction};
+use causet_traces::store::SpanStore;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// Different errors to report.
+const ERRORS: usize = 20;
+/// Steps of one search, about half a second.
+const STEPS: u64 = 3_000_000;
+/// The spans of an earlier run that restore the state of keys.
+const MAX_RESUMED_SPANS: usize = 200_000;
+/// The least time between two warnings about overflow.
+const WARNING_PERIOD: Duration = Duration::from_secs(60);
+
+/// One check of the operations in spans.
+pub(super) struct Consistency {
+    monitor: Monitor<Reports>,
+    options: CheckOptions,
+    began: Instant,
+    /// The same in nanoseconds since 1970.
+    pub(super) began_at: i64,
+    delay: Duration,
+    pub(super) journal: Arc<JournalKeeper>,
+    /// Whether all operations on a key come to this instance.
+    pub(super) sees_whole_keys: bool,
+    pub(super) shows_values: bool,
+    /// The processes that were heard from soon after the start.
+    early_activity: BTreeMap<String, Activity>,
+    sequences: Sequences,
+    /// What an earlier run has received, and this one has not read again.
+    unread: Option<Loss>,
+    /// The time up to which that run has judged.
+    judged_before: i64,
+    has_resumed_keys: bool,
+    /// When operations last arrived, and the latest call among all.
+    last_arrival: Instant,
+    latest_call: Option<i64>,
+    /// Whether `--timeout` ends the run, so that no later one continues it.
+    has_timed_out: bool,
+    /// Whether something has overflowed since the last warning, and when that was.
+    has_overflowed: bool,
+    last_warning: Option<Instant>,
+    stream: Stream,
+    counters: Arc<Counters>,
+    /// The errors that were reported.
+    errors: BTreeSet<String>,
+    /// Errors to report with the next results.
+    notices: Vec<MonitorEvent<Report>>,
+    summary: CheckSummary,
+    /// `None` once the check has ended.
+    final_check: Option<FinalCheck>,
+}
+
+impl Consistency {
+    pub(super) fn new(options: &CheckOptions, delay: Duration, counters: &Arc<Counters>, began: Instant) -> Self {
+        let reports = Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() });
+        let model = options.model.as_deref().and_then(models::find);
+        let monitor = Monitor::new(reports, model, &options.model_options, &options.properties, delay);
+        let (stream, errors, notices, summary) = Default::default();
+        Self {
+            monitor,
+            options: options.clone(),
+            began,
+            began_at: wall_time(),
+            delay,
+            journal: Arc::default(),
+            sees_whole_keys: true,
+            shows_values: false,
+            early_activity: BTreeMap::new(),
+            sequences: Sequences::default(),
+            unread: None,
+            judged_before: i64::MIN,
+            has_resumed_keys: false,
+            last_arrival: began,
+            latest_call: None,
+            has_timed_out: false,
+            has_overflowed: false,
+            last_warning: None,
+            stream,
+            counters: Arc::clone(counters),
+            errors,
+            notices,
+            summary,
+            final_check: Some(FinalCheck::new(delay)),
+        }
+    }
+
+    /// Restores the state of keys from the latest spans of an earlier run, and takes over what it has not judged.
+    pub(super) fn resume(&mut self, tail: &Tail, judged_until: i64) {
+        let mut ends: Vec<i64> = tail.spans.iter().map(|span| span.end().max(span.start()).cast_signed()).collect();
+        ends.sort_unstable();
+
+        // Files are cut by arrival, so the first operations in the tail may have concurrent ones in the file before it.
+        let delay = i64::try_from(self.delay.as_nanos()).unwrap_or(OPEN);
+        let complete_from = ends.first().map_or_else(wall_time, |first| first.saturating_add(delay.saturating_mul(2)));
+        let since = ends.len().checked_sub(MAX_RESUMED_SPANS).map(|at| ends[at]);
+        let reason = "the live check has not read the older spans of the store".into();
+        self.unread =
+            since.max((!tail.is_whole).then_some(complete_from)).map(|until| Loss { from: i64::MIN, until, reason });
+        self.judged_before = judged_until;
+
+        let extracted = self.extract(&tail.spans, Period { since, until: None }, self.began);
+        if !extracted.is_sampled {
+            let history = extracted.history().recorded(extracted.recording());
+            self.has_resumed_keys =
+                self.monitor.resume(&history, |span| tail.spans.span(span as usize).id(), judged_until);
+            self.add_circumstances(&tail.spans, &extracted, Duration::ZERO);
+            self.notices.clear();
+        }
+    }
+
+    fn extract(&mut self, spans: &SpanStore, period: Period, now: Instant) -> Extraction {
+        let scope = Scope { period, is_start_known: false, keeps_doubted_keys: true };
+        let mut extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
+        extracted.has_private_values &= !self.shows_values;
+        self.sequences.add(spans, &extracted);
+
+        for (process, activity) in extracted.activity(spans) {
+            self.last_arrival = now;
+            self.latest_call = self.latest_call.max(Some(activity.last));
+            if now <= self.began + 2 * self.delay {
+                self.early_activity.entry(process).or_insert(activity).widen(activity);
+            }
+        }
+        extracted
+    }
+
+    /// Adds the operations of some spans.
+    pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
+        if let Some(check) = &mut self.final_check {
+            check.add(spans, now);
+        }
+
+        let extracted = self.extract(spans, Period::default(), now);
+        let now = now - self.began;
+        let malformed = extracted.unusable().len() as u64;
+        Counters::add(&self.counters.malformed_operations, malformed);
+        self.summary.malformed += malformed;
+        self.summary.is_sampled |= extracted.is_sampled;
+
+        let history = extracted.history().recorded(extracted.recording());
+        self.monitor.add(&history, |span| spans.span(span as usize).id(), now);
+        if extracted.is_sampled && !self.options.lenient {
+            self.monitor.miss(now);
+            let notice = "operations are not checked, because their traces are sampled; record all traces";
+            self.notices.push(MonitorEvent::Error(notice.to_owned()));
+        }
+        self.notices.extend(
+            extracted
+                .refused
+                .first()
+                .map(|(_, reason)| MonitorEvent::Error(format!("a span is not checked: {reason}"))),
+        );
+        self.add_circumstances(spans, &extracted, now);
+    }
+
+    /// Tells the monitor what else the spans say about their keys.
+    fn add_circumstances(&mut self, spans: &SpanStore, extracted: &Extraction, now: Duration) {
+        for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
+            let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
+            let keys = (!doubt.reaches_any_key).then_some(&doubt.keys[..]);
+            match &doubt.period {
+                Some(period) => self.monitor.doubt_during(keys, period, now),
+                None => self.monitor.doubt(keys, start, now),
+            }
+            let notice = format!("the keys of a span are not checked until they are written again: {}", doubt.reason);
+            self.notices.push(MonitorEvent::Error(notice));
+        }
+        extracted.lifetimes.iter().for_each(|(key, lifetimes)| self.monitor.add_lifetimes(key, lifetimes, now));
+        extracted.flushes.iter().for_each(|flush| self.monitor.add_flush(flush.clone(), now));
+        for (key, origin) in &extracted.origins {
+            self.monitor.used_at(key, &origin.domain, &origin.server, origin.is_writable);
+        }
+    }
+
+    /// Some spans were omitted, because they arrived too fast.
+    pub(super) fn miss(&mut self, now: Instant) {
+        self.monitor.miss(now - self.began);
+        self.has_overflowed = true;
+        self.summary.undecided = Some(Undecided::MissedSpans);
+        self.omit_final_check(Undecided::MissedSpans);
+    }
+
+    pub(super) fn omit_final_check(&mut self, reason: Undecided) {
+        if let Some(check) = &mut self.final_check {
+            check.give_up(reason);
+        }
+    }
+
+    fn losses(&self) -> Vec<Loss> {
+        if self.options.lenient {
+            return Vec::new();
+        }
+
+        let journal = self.journal.get();
+        let mut losses = [&journal.losses[..], &self.sequences.gaps(), self.unread.as_slice()].concat();
+        losses.extend(journal.loss_at_start(&self.early_activity));
+        if !self.sees_whole_keys {
+            losses.push(Loss { from: i64::MIN, until: OPEN, reason: Undecided::SeveralInstances.to_string().into() });
+        }
+        losses
+    }
+
+    /// Checks what has changed, and returns violations, corrections and new errors.
+    pub(super) fn judge(&mut self, now: Instant) -> Vec<Report> {
+        self.monitor.set_losses(self.losses(), now - self.began);
+        let (events, counts) = self.monitor.judge(now - self.began);
+        Counters::add(&self.counters.operations, counts.accepted);
+        Counters::add(&self.counters.unchecked_operations, counts.unchecked + counts.early + counts.unanswered);
+        Counters::add(&self.counters.checked_operations, counts.checked);
+        Counters::add(&self.counters.overflows, counts.overflows);
+        Counters::add(&self.counters.late_operations, counts.late);
+        self.summary.counts.merge(&counts);
+        self.has_overflowed |= counts.overflows > 0;
+
+        let report = |event| {
+            let message = match event {
+                MonitorEvent::Report(report) => return Some(report),
+                MonitorEvent::Unchecked(what) => {
+                    format!("{what} are not checked while traces arrive; `causet check` judges them in the store")
+                }
+                MonitorEvent::Error(message) => message,
+                _ => return None,
+            };
+            let is_new = self.errors.len() < ERRORS && self.errors.insert(message.clone());
+            let error = InputError { path: "live".to_owned(), position: None, message };
+            is_new.then(|| Report { errors: vec![error], ..Report::new("collect") })
+        };
+        let reports: Vec<Report> = self.notices.drain(..).chain(events).filter_map(report).collect();
+        reports.iter().for_each(|report| self.summary.add(report));
+        reports
+    }
+
+    pub(super) fn has_early_operations(&self) -> bool {
+        self.summary.counts.early > 0
+    }
+
+    pub(super) fn overflow_warning(&mut self, now: Instant) -> Option<&'static str> {
+        if !self.has_overflowed || self.last_warning.is_some_and(|last| now < last + WARNING_PERIOD) {
+            return None;
+        }
+        self.has_overflowed = false;
+        self.last_warning = Some(now);
+        Some(
+            "overflow: the live check has dropped spans or forgotten keys, and may miss violations; `causet check` judges a --store",
+        )
+    }
+
+    /// Notes that the time is up. Returns how long the operations that have arrived need to settle, if they look wrong.
+    pub(super) fn time_out(&mut self, now: Instant) -> Duration {
+        self.has_timed_out = true;
+        if self.is_replay(now) || self.monitor.would_hold(now - self.began) {
+            return Duration::ZERO;
+        }
+        (self.last_arrival + self.delay).saturating_duration_since(now)
+    }
+
+    /// Whether the run is too short for anything to settle, and its operations are so far from the present that they are a recording.
+    fn is_replay(&self, now: Instant) -> bool {
+        let distance = self.latest_call.map(|call| Duration::from_nanos(call.abs_diff(self.began_at)));
+        now < self.began + self.delay && distance.is_some_and(|distance| distance > 2 * self.delay)
+    }
+
+    /// The time up to which all operations have arrived. A sender whose clock is ahead must not settle those of the others.
+    fn settled_time(&self, now: Instant) -> i64 {
+        let elapsed = (now - self.began).as_nanos() as i128 - self.delay.as_nanos() as i128;
+        let by_own_clock = i64::try_from(i128::from(self.began_at) + elapsed).unwrap_or(i64::MIN);
+        self.monitor.settled_time().unwrap_or(i64::MIN).min(by_own_clock)
+    }
+
+    /// Ends the check, and checks the operations that are left. `publish` gets the violations among them.
+    pub(super) fn finish(&mut self, now: Instant, mut publish: impl FnMut(&Report)) -> CheckSummary {
+        // Operations that are valid need not settle: a run may be shorter than the delay.
+        let is_complete = self.is_replay(now) || self.has_timed_out && self.monitor.would_hold(now - self.began);
+        let settled = if is_complete { OPEN } else { self.settled_time(now) };
+        self.monitor.end_at(settled);
+        self.judge(now).iter().for_each(&mut publish);
+
+        let mut summary = std::mem::take(&mut self.summary);
+        summary.waiting = self.monitor.waiting(now - self.began);
+        summary.unsettled = self.monitor.unsettled();
+        summary.settled_until = (summary.unsettled > 0).then_some(settled.max(self.judged_before));
+        summary.is_per_key =
+            self.options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);
+        if self.counters.has_refused_spans() {
+            summary.undecided = Some(Undecided::MissedSpans);
+            self.omit_final_check(Undecided::MissedSpans);
+        }
+
+        // A violation that stands has decided the run, and would be reported twice.
+        let is_needed = (summary.left() > 0 || summary.is_per_key && summary.unsettled == 0) && summary.violations == 0;
+        let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
+
+        // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
+        // verdict can't pass anyway, so it gets that of `causet check`.
+        let may_be_cut_off = check.may_be_cut_off(now);
+        // It has only this run's spans, so it can't decide the keys that continue from an earlier run.
+        let has_resumed = self.has_resumed_keys;
+        let earlier = has_resumed.then(|| Loss {
+            from: i64::MIN,
+            until: self.began_at,
+            reason: "the run continues an earlier one".into(),
+        });
+        let losses = [self.losses(), Vec::from_iter(earlier)].concat();
+
+        match check.run(&self.options, &losses, self.shows_values) {
+            Ok(FinalVerdict::Holds) if has_resumed && summary.counts.undecided + summary.unsettled > 0 => {}
+            Ok(FinalVerdict::Holds) => summary.settle(),
+            Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {
+                summary.settle();
+                summary.add(&report);
+                summary.assumes_all_spans = may_be_cut_off;
+                publish(&report);
+            }
+            Ok(FinalVerdict::Violated(_)) => summary.undecided = Some(Undecided::CutOff),
+            Err(reason) => summary.undecided = Some(reason),
+        }
+        summary
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use causet_report::outcome::Answer;
+    use causet_traces::extract::{Rule, rule_set};
+    use causet_traces::store::{Any, NewSpan, StoreBuilder};
+
+    /// The attributes of a call of Redis: `COMMAND[ -> OUTPUT][ @KEY=VALUE]`.
+    fn redis(line: &str) -> Vec<(&str, &str)> {
+        let (line, more) = line.split_once(" @").map_or((line, None), |(line, more)| (line, more.split_once('=')));
+        let (command, output) = line.split_once(" -> ").map_or((line, None), |(line, output)| (line, Some(output)));
+        let output = output.map(|output| ("causet.op.output", output));
+        [("db.system", "redis"), ("db.statement", command)].into_iter().chain(output).chain(more).collect()
+    }
+
+    /// The verdicts if spans arrive one by one in this order, each with its second of call and its attributes.
+    fn verdicts(set: &str, spans: &[(u64, Vec<(&str, &str)>)]) -> Vec<Answer> {
+        let rules = rule_set(set).unwrap().iter().map(|text| Rule::new(text).unwrap()).collect();
+        let options = CheckOptions { rules: Arc::new(rules), ..CheckOptions::default() };
+        let (delay, begin) = (Duration::from_secs(10), Instant::now());
+        let mut checks = Consistency::new(&options, delay, &Arc::default(), begin);
+        let mut reports = Vec::new();
+        for second in 0..100 {
+            let now = begin + delay + Duration::from_secs(second);
+            if let Some((call, attributes)) = spans.get(second as usize) {
+                let mut builder = StoreBuilder::new();
+                let pair = |(key, value): &(&str, &str)| (builder.string(key), Any::Str(builder.string(value)));
+                let pairs: Vec<_> = attributes.iter().map(pair).collect();
+                let (attributes, start) = (builder.rows(&pairs), call * 1_000_000_000 + 1);
+                builder.span(NewSpan {
+                    trace_id: 1,
+                    id: second + 1,
+                    start,
+                    end: start + 9,
+                    attributes,
+                    ..NewSpan::default()
+                });
+                checks.add(&builder.finish(), now);
+            }
+            reports.extend(checks.judge(now));
+        }
+        reports.iter().flat_map(|report| &report.results).map(|result| result.answer).collect()
+    }
+
+    fn in_order(lines: &[&str]) -> Vec<Answer> {
+        verdicts("database", &(1..).zip(lines.iter().map(|line| redis(line))).collect::<Vec<_>>())
+    }
+
+    /// A run of 100 s in which operations on a queue arrive together. They begin at `epoch`, in seconds since 1970.
+    fn queue_run(dequeued: &str, epoch: u64, arrival: u64, is_missed: bool) -> CheckSummary {
+        let begin = Instant::now();
+        let at = |second| begin + Duration::from_secs(second);
+        let mut checks = Consistency::new(&CheckOptions::default(), Duration::from_secs(10), &Arc::default(), begin);
+
+        // The live check judges the queue `b`, in the middle of the run.
+        let operations = [
+            (arrival, "a", "enqueue", "1"),
+            (arrival, "a", "enqueue", "2"),
+            (arrival, "a", "dequeue", dequeued),
+            (50, "b", "enqueue", "3"),
+        ];
+        for second in 0..100 {
+            for (id, (_, key, function, value)) in (1..).zip(operations).filter(|(_, operation)| operation.0 == second)
+            {
+                let side = if function == "dequeue" { "causet.op.output" } else { "causet.op.input" };
+                let mut builder = StoreBuilder::new();
+                let pairs = [("causet.op.f", function), ("causet.op.key", key), (side, value)]
+                    .map(|(name, value)| (builder.string(name), Any::Str(builder.string(value))));
+                let attributes = builder.rows(&pairs);
+                let start = (epoch + second) * 1_000_000_000 + id * 10_000_001;
+                builder.span(NewSpan {
+                    trace_id: id.into(),
+                    id,
+                    start,
+                    end: start + 9,
+                    attributes,
+                    ..NewSpan::default()
+                });
+                checks.add(&builder.finish(), at(second));
+            }
+            assert!(checks.judge(at(second)).is_empty());
+        }
+
+        if is_missed {
+            checks.miss(at(100));
+        }
+        checks.finish(at(100), |_| {})
+    }
+
+    #[test]
+    fn the_ends_of_a_long_run_are_violated_only_if_it_is_not_cut_off() {
+        let (past, future) = (1, 9_000_000_000);
+        for (epoch, arrival, is_cut_off) in [(future, 1, false), (past, 1, true), (future, 95, true)] {
+            let correct = queue_run("1", epoch, arrival, false);
+            assert_eq!((correct.violations, correct.warning()), (0, None));
+
+            let broken = queue_run("2", epoch, arrival, false);
+            assert_eq!(broken.violations, u64::from(!is_cut_off), "{epoch} {arrival}");
+            assert_eq!(matches!(broken.undecided, Some(Undecided::CutOff)), is_cut_off);
+        }
+        assert!(matches!(queue_run("1", future, 1, true).undecided, Some(Undecided::MissedSpans)));
+    }
+
+    #[test]
+    fn a_healthy_server_is_never_violated() {
+        for lines in [
+            &["SET n 1", "SET n 2", "DECR n", "GET n -> 1"][..],
+            &["SET k 1", "SET k 2", "SET ? ?", "GET k -> 1"],
+            &["SET k 1", "FLUSHALL", "GET k -> null"],
+            &["SETEX k 1 a", "PING", "GET k -> null"],
+            &["SET k a", "EXPIRE k 1", "PING", "GET k -> null"],
+            &["SET k a", "SET k b @db.namespace=1", "GET k -> a"],
+            &["SET k a @server.address=x", "SET k b @server.address=y", "GET k -> a @server.address=x"],
+            &["SET k a", "SELECT 1", "SET k b", "SELECT 0", "GET k -> a"],
+            &["SET k a", "MULTI", "SET k b", "DISCARD", "GET k -> a"],
+        ] {
+            assert_eq!(in_order(lines), [], "{lines:?}");
+        }
+    }
+
+    #[test]
+    fn stale_reads_are_found_beside_unknown_keys() {
+        for lines in [
+            &["SET k a", "INCR n", "SETEX k 600 b", "GET k -> a"][..],
+            &["SET k a @server.address=x", "MSET j 1 k b @server.address=x", "GET k -> a @server.address=y"],
+        ] {
+            assert_eq!(in_order(lines), [Answer::Violated], "{lines:?}");
+        }
+    }
+
+    #[test]
+    fn a_late_write_that_is_not_understood_takes_a_violation_back() {
+        let spans = |late| {
+            let lines =
+                [&[(1, "SET n 1"), (2, "SET n 2"), (4, "GET n -> 1")][..], &[(4, "PING"); 15], &[(late, "DECR n")]];
+            lines.concat().into_iter().map(|(at, line)| (at, redis(line))).collect::<Vec<_>>()
+        };
+        assert_eq!(verdicts("database", &spans(3)), [Answer::Violated, Answer::Unknown]);
+        assert_eq!(verdicts("database", &spans(5)), [Answer::Violated]);
+    }
+
+    #[test]
+    fn false_is_a_refusal_unless_booleans_are_written() {
+        let span = |function, key, input, output| {
+            let names = ["causet.op.f", "causet.op.key", "causet.op.input", "causet.op.output"];
+            names.into_iter().zip([function, key, input, output]).collect()
+        };
+        let spans = |other| {
+            let writes =
+                [span("write", "j", other, "null"), span("write", "k", "1", "null"), span("write", "k", "2", "false")];
+            (1..).zip(writes.into_iter().chain([span("read", "k", "null", "2")])).collect::<Vec<_>>()
+        };
+        assert_eq!(verdicts("database", &spans("0")), [Answer::Violated]);
+        assert_eq!(verdicts("database", &spans("true")), []);
+    }
+
+    #[test]
+    fn operations_on_several_keys_are_checked_key_by_key() {
+        let put = |value| vec![("causet.op.f", "put"), ("causet.op.key", "a"), ("causet.op.input", value)];
+        let get = |value| vec![("causet.op.f", "get"), ("causet.op.key", "a"), ("causet.op.output", value)];
+        let multi_get = |values| {
+            vec![("causet.op.f", "multi-get"), ("causet.op.input", r#"["a","b"]"#), ("causet.op.output", values)]
+        };
+        let multi_put = || vec![("causet.op.f", "multi-put"), ("causet.op.input", r#"[["a",3],["b",1],["a",1]]"#)];
+        let multi_delete = vec![("causet.op.f", "multi-delete"), ("causet.op.input", r#"["a"]"#)];
+
+        for (write, read, is_stale) in [
+            (multi_put(), get("1"), false),
+            (multi_put(), get("2"), true),
+            (multi_put(), multi_get("[1,1]"), false),
+            (put("3"), multi_get("[2,null]"), true),
+            (multi_delete, multi_get("[null,null]"), false),
+        ] {
+            let spans: Vec<_> = (1..).zip([put("1"), put("2"), write, read]).collect();
+            assert_eq!(verdicts("database", &spans), is_stale.then_some(Answer::Violated).as_slice(), "{spans:?}");
+        }
+    }
+
+    #[test]
+    fn each_consumer_group_gets_every_message() {
+        let span = |operation, group| {
+            let names = ["messaging.operation.type", "messaging.consumer.group.name", "messaging.destination.name"];
+            names.into_iter().zip([operation, group, "orders"]).chain([("messaging.message.id", "m1")]).collect()
+        };
+        let spans = |second| {
+            let steps = [("create", ""), ("send", ""), ("receive", "mail"), ("receive", second), ("send", "")];
+            (1..).zip(steps.map(|(operation, group)| span(operation, group))).collect::<Vec<_>>()
+        };
+        assert_eq!(verdicts("messaging", &spans("billing")), []);
+        assert_eq!(verdicts("messaging", &spans("mail")), [Answer::Violated]);
+    }
+}

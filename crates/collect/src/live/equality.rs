@@ -1,0 +1,287 @@
+//! The live check gives each key the verdict that `causet check --until` gives it, on a simulated clock.
+
+use super::consistency::Consistency;
+use super::summary::CheckSummary;
+use crate::storage::tail::Tail;
+use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, Moment};
+use causet_report::outcome::{Answer, InputAccount, Report};
+use causet_systems::node::Random;
+use causet_traces::extract::{Rule, rule_set};
+use causet_traces::store::{Any, NewSpan, SpanStore, StoreBuilder};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// Times are in milliseconds.
+const DELAY: u64 = 1000;
+const TICK: u64 = 100;
+const EPOCH_NANOS: u64 = 8_000_000_000_000_000_017;
+const KEYS: u64 = 4;
+
+#[derive(Clone, Debug)]
+struct Call {
+    id: u64,
+    command: String,
+    output: Option<String>,
+    has_timed_out: bool,
+    start: u64,
+    end: u64,
+    arrival: u64,
+}
+
+#[derive(Clone, Copy)]
+struct Traffic {
+    calls: u64,
+    keys: u64,
+    /// The longest pause between two effects, and the longest time before and after each.
+    pause: u64,
+    latency: u64,
+    wrong_reads: u64,
+    has_late_batches: bool,
+    /// Whether it has flushes, and writes that no model understands.
+    has_other_commands: bool,
+}
+
+/// The calls of three senders to a warm cache with few values and with TTLs, in order of their arrival.
+fn calls(traffic: Traffic, random: &mut Random) -> Vec<Call> {
+    let value = |random: &mut Random| ["null", "1", "2", "3"][random.below(4) as usize];
+    let mut cache: Vec<(&str, u64)> = (0..traffic.keys).map(|_| (value(random), random.below(3000))).collect();
+    let wrong: Vec<u64> = (0..traffic.wrong_reads).map(|_| random.below(traffic.calls)).collect();
+    let (mut calls, mut now) = (Vec::new(), 1000);
+
+    for id in 0..traffic.calls {
+        now += 1 + random.below(traffic.pause);
+        let key = random.below(traffic.keys) as usize;
+        if cache[key].1 < now {
+            cache[key].0 = "null";
+        }
+
+        let (mut output, mut has_timed_out) = (None, false);
+        let command = if wrong.contains(&id) || random.below(5) < 3 {
+            output = Some(if wrong.contains(&id) {
+                [value(random), "9"][random.below(5) as usize / 4]
+            } else {
+                cache[key].0
+            });
+            format!("GET k{key}")
+        } else if traffic.has_other_commands && random.below(12) == 0 {
+            cache.fill(("null", u64::MAX));
+            "FLUSHALL".to_owned()
+        } else if traffic.has_other_commands && random.below(12) == 0 {
+            cache[key] = (value(random), u64::MAX);
+            [format!("EVALSHA f00 1 k{key}"), "EVALSHA f00 0".to_owned()][random.below(2) as usize].clone()
+        } else {
+            let (new, expires) = (value(random), random.below(5) == 0);
+            has_timed_out = random.below(traffic.calls / 8) == 0;
+            if !has_timed_out || random.below(2) == 0 {
+                cache[key] = (new, if expires { now + 300 } else { u64::MAX });
+            }
+            match new {
+                "null" => format!("DEL k{key}"),
+                _ if expires => format!("SET k{key} {new} PX 300"),
+                _ => format!("SET k{key} {new}"),
+            }
+        };
+
+        let (start, end) = (now - random.below(traffic.latency), now + random.below(traffic.latency));
+        let batch = [100, 300, 700][random.below(3) as usize];
+        let is_late = traffic.has_late_batches && batch == 700 && end / batch % 3 == 0;
+        let arrival = end.next_multiple_of(batch) + if is_late { 4 * DELAY } else { 0 };
+        let call = Call { id: id + 1, command, output: output.map(str::to_owned), has_timed_out, start, end, arrival };
+        if random.below(10) == 0 {
+            calls.push(Call { arrival: arrival + TICK * random.below(30), ..call.clone() });
+        }
+        calls.push(call);
+    }
+    calls.sort_by_key(|call| call.arrival);
+    calls
+}
+
+fn spans(calls: &[Call]) -> SpanStore {
+    let mut builder = StoreBuilder::new();
+    for call in calls {
+        let mut pairs = vec![("db.system", "redis"), ("db.statement", &call.command)];
+        pairs.extend(call.output.as_deref().map(|output| ("causet.op.output", output)));
+        pairs.extend(call.has_timed_out.then_some(("error.type", "timeout")));
+        let pairs: Vec<_> =
+            pairs.iter().map(|(key, value)| (builder.string(key), Any::Str(builder.string(value)))).collect();
+
+        let attributes = builder.rows(&pairs);
+        let (start, end) = (EPOCH_NANOS + call.start * 1_000_000, EPOCH_NANOS + call.end * 1_000_000 + 1);
+        builder.span(NewSpan { trace_id: call.id.into(), id: call.id, start, end, attributes, ..NewSpan::default() });
+    }
+    builder.finish()
+}
+
+fn options() -> CheckOptions {
+    let rules = rule_set("database").unwrap().iter().map(|text| Rule::new(text).unwrap()).collect();
+    CheckOptions { model: Some("kv".to_owned()), rules: Arc::new(rules), ..CheckOptions::default() }
+}
+
+/// What collectors report, one after the other on the same store.
+#[derive(Default)]
+struct Watch {
+    /// By key: its violations without the corrected ones.
+    standing: BTreeMap<String, i64>,
+    corrections: u64,
+    summary: CheckSummary,
+}
+
+impl Watch {
+    fn note(&mut self, report: &Report) {
+        if let Some(error) = report.errors.first() {
+            return assert!(error.message.contains("`EVALSHA`"), "{error:?}");
+        }
+        let is_violated = report.results[0].answer == Answer::Violated;
+        *self.standing.entry(report.results[0].input.replace("live/", "")).or_default() +=
+            if is_violated { 1 } else { -1 };
+        self.corrections += u64::from(!is_violated);
+    }
+
+    fn run(&mut self, calls: &[Call], from: u64, until: u64) {
+        let begin = Instant::now();
+        let at = |time: u64| begin + Duration::from_millis(time - from);
+        let before = |time: u64| calls.partition_point(|call| call.arrival < time);
+
+        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        live.began_at = (EPOCH_NANOS + from * 1_000_000 + 1) as i64;
+        if from > 0 {
+            let judged_until = self.summary.settled_until.unwrap_or(i64::MAX);
+            live.resume(&Tail { spans: spans(&calls[..before(from)]), is_whole: true }, judged_until);
+        }
+        for time in (from..until).step_by(TICK as usize) {
+            live.add(&spans(&calls[before(time)..before(time + TICK)]), at(time));
+            live.judge(at(time)).iter().for_each(|report| self.note(report));
+        }
+
+        live.judge(at(until)).iter().for_each(|report| self.note(report));
+        self.summary = live.finish(at(until), |report| self.note(report));
+        let omissions = self.summary.coverage().omissions();
+        assert!(omissions.iter().all(|omission| !omission.reason.contains("unaccounted")), "{omissions:?}");
+    }
+
+    fn violated(&self) -> BTreeSet<String> {
+        self.standing.iter().filter(|(_, count)| **count != 0).map(|(key, _)| key.clone()).collect()
+    }
+}
+
+fn violated_in_store(calls: &[Call], settled: Option<i64>) -> BTreeSet<String> {
+    let data = Data { spans: spans(calls), traces: vec![InputAccount::default()], ..Data::default() };
+
+    let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
+    let report = CheckRequest { until, ..options().into() }.judge(&data, &Context::default());
+    assert_eq!(report.results[0].cause.as_ref().filter(|cause| !cause.detail.contains("`EVALSHA`")), None);
+    let examples = report.results[0].counterexamples.iter();
+    examples.map(|example| example.partition.as_ref().unwrap().as_str().unwrap().to_owned()).collect()
+}
+
+/// Returns the number of violated keys and of corrections.
+fn compare(seed: u64, traffic: Traffic) -> [u64; 2] {
+    let mut random = Random::new(seed);
+    let calls = calls(traffic, &mut random);
+    let last = calls.last().unwrap().arrival;
+
+    // A run that ends before a late batch has arrived can't know it.
+    let mut ends = vec![last + 2 * DELAY];
+    if !traffic.has_late_batches {
+        ends = (0..=random.below(3))
+            .map(|_| (last / 2 + random.below(last / 2 + 2 * DELAY)).next_multiple_of(TICK))
+            .collect();
+        ends.sort_unstable();
+    }
+
+    let (mut watch, mut from) = (Watch::default(), 0);
+    for until in ends {
+        watch.run(&calls, from, until);
+        from = until;
+    }
+
+    let stored = &calls[..calls.partition_point(|call| call.arrival < from)];
+    assert_eq!(watch.violated(), violated_in_store(stored, watch.summary.settled_until), "seed {seed}");
+    assert!(traffic.wrong_reads > 0 || watch.violated().is_empty(), "seed {seed}: a correct cache is violated");
+    assert!(traffic.has_late_batches || watch.corrections == 0, "seed {seed}: a violation was premature");
+    [watch.violated().len() as u64, watch.corrections]
+}
+
+fn seeds(count: u64) -> std::ops::Range<u64> {
+    0..if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 25 * count } else { count }
+}
+
+#[test]
+fn the_live_verdict_is_that_of_the_store() {
+    let mut totals = [0, 0];
+    for seed in seeds(60) {
+        let pause = [40, 300][seed as usize / 6 % 2];
+        let traffic = Traffic {
+            calls: 120,
+            keys: KEYS,
+            pause,
+            latency: 100,
+            wrong_reads: seed % 2 * 4,
+            has_late_batches: seed % 3 == 0,
+            has_other_commands: seed % 5 < 2,
+        };
+        let [violated, corrected] = compare(seed, traffic);
+        totals = [totals[0] + violated, totals[1] + corrected];
+    }
+    assert!(totals.iter().all(|total| *total > 10), "{totals:?}");
+}
+
+#[test]
+fn so_is_the_verdict_on_a_key_that_is_never_idle() {
+    let traffic = |wrong_reads| Traffic {
+        calls: 1500,
+        keys: 1,
+        pause: 2,
+        latency: 8,
+        wrong_reads,
+        has_late_batches: false,
+        has_other_commands: false,
+    };
+    let violated: u64 = seeds(4).map(|seed| compare(seed, traffic(seed % 2 * 12))[0]).sum();
+    assert!(violated > 0);
+}
+
+#[test]
+fn a_timeout_waits_only_for_what_looks_wrong() {
+    let call = |id: u64, command: &str, output: Option<&str>| {
+        let (command, output) = (command.to_owned(), output.map(str::to_owned));
+        Call { id, command, output, has_timed_out: false, start: 10 * id, end: 10 * id, arrival: TICK }
+    };
+
+    for (found, has_late_delete, waits, violations) in
+        [("1", false, 0, 0), ("null", true, DELAY, 0), ("null", false, DELAY, 1)]
+    {
+        let begin = Instant::now();
+        let timeout = begin + Duration::from_millis(TICK);
+        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        live.began_at = EPOCH_NANOS as i64;
+        live.add(&spans(&[call(1, "SET k 1", None), call(3, "GET k", Some(found))]), timeout);
+        assert!(live.judge(timeout).is_empty());
+        assert_eq!(live.time_out(timeout), Duration::from_millis(waits));
+
+        let end = timeout + Duration::from_millis(waits);
+        if has_late_delete {
+            live.add(&spans(&[call(2, "DEL k", None)]), end);
+        }
+        live.judge(end);
+        let summary = live.finish(end, |_| {});
+        assert_eq!((summary.violations, summary.unsettled), (violations, 0), "{found}, {has_late_delete}");
+    }
+}
+
+#[test]
+fn a_read_after_an_unknown_write_does_not_hold() {
+    for (unknown, undecided) in [("INCR n", 1), ("INCR other", 0)] {
+        let call = |id: u64, command: &str, output: Option<&str>| {
+            let (command, output) = (command.to_owned(), output.map(str::to_owned));
+            Call { id, command, output, has_timed_out: false, start: 10 * id, end: 10 * id, arrival: TICK }
+        };
+
+        let begin = Instant::now();
+        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        live.add(&spans(&[call(1, "SET n 1", None), call(2, unknown, None), call(3, "GET n", Some("1"))]), begin);
+        let summary = live.finish(begin + Duration::from_millis(2 * DELAY), |_| {});
+        assert_eq!((summary.violations, summary.counts.undecided), (0, undecided), "{unknown}");
+    }
+}

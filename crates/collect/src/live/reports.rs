@@ -1,0 +1,84 @@
+//! Judges the histories that a monitor cuts out of a stream with the pipeline of `causet check`.
+
+use causet_checkers::Clocks;
+use causet_checkers::history::{History, Value};
+use causet_checkers::models::{self, ModelEntry};
+use causet_checkers::online::Reporter;
+use causet_checkers::verdict::Verdict;
+use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
+
+/// Makes reports like those of `causet check`.
+pub(super) struct Reports(pub CheckOptions);
+
+impl Reporter for Reports {
+    type Report = Report;
+
+    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
+        let mut data = Data::default();
+        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
+        data.histories.push((0, history));
+        // What was received is judged even if the collector is to stop.
+        let report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
+        match report.errors.first() {
+            Some(error) => Err(error.message.clone()),
+            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),
+        }
+    }
+
+    fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
+        let (input, property) = (&path(key), "linearizable");
+        let about = Circumstances { input, property, model, partitions: 1, ..Circumstances::default() };
+        with_spans(
+            Report { results: vec![CheckResult::new(history, verdict, &about)], ..Report::new("check") },
+            history,
+        )
+    }
+
+    fn undecided(&self, report: &Report) -> Option<String> {
+        let unknown = report.results.iter().find(|result| result.answer == Answer::Unknown)?;
+        Some(format!("no verdict on a key: {}", unknown.cause.as_ref().map_or("unknown", |cause| &cause.detail)))
+    }
+
+    fn has_exact_clocks(&self) -> bool {
+        matches!(self.0.order, OperationOrder::Times(Clocks::Exact | Clocks::Auto))
+    }
+
+    fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {
+        let violated = || report.results.iter().filter(|result| result.answer == Answer::Violated);
+        let model = models::find(&violated().next()?.model)?;
+        let operations = violated().flat_map(|result| &result.counterexamples).flat_map(|example| &example.operations);
+        let end = operations.filter_map(|operation| operation.return_ns.or(operation.call_ns)).max();
+        let why = "an operation arrived later that may explain the violation; `causet check` judges the store";
+        let unknown = |result: &CheckResult| CheckResult {
+            answer: Answer::Unknown,
+            cause: Some(Unknown::new("missing-data", why)),
+            counterexamples: Vec::new(),
+            fingerprint: String::new(),
+            ..result.clone()
+        };
+        Some((
+            model,
+            end.unwrap_or(i64::MIN),
+            Report { results: violated().map(unknown).collect(), ..Report::new("check") },
+        ))
+    }
+}
+
+/// The name of an object in reports, so that a correction can be told from that of another one.
+fn path(key: &Value) -> String {
+    match key {
+        Value::Nil => "live".to_owned(),
+        key => format!("live/{}", key.as_str().map_or_else(|| key.to_string(), str::to_owned)),
+    }
+}
+
+/// Names the spans of the operations in a report instead of their positions.
+fn with_spans(mut report: Report, history: &History) -> Report {
+    let examples = report.results.iter_mut().flat_map(|result| &mut result.counterexamples);
+    for operation in examples.flat_map(|example| &mut example.operations) {
+        let span = history.position(operation.index as usize);
+        (operation.span_id, operation.place) = (span.map(|id| format!("{id:016x}")), None);
+    }
+    report
+}

@@ -1,0 +1,119 @@
+//! What a live check has found, and what it has not looked at: silence about those operations is no pass.
+
+use super::final_check::Undecided;
+use crate::counters::is_violation;
+use causet_checkers::online::MonitorCounts;
+use causet_report::outcome::{Coverage, Judge, OmissionEffect, Report};
+use causet_report::units::counted;
+
+#[derive(Default)]
+pub(crate) struct CheckSummary {
+    /// The violations that no late span has explained.
+    pub(crate) violations: u64,
+    pub(super) counts: MonitorCounts,
+    /// The operations on keys and registers that had not settled at the end.
+    pub(super) unsettled: u64,
+    /// The same for other objects, which the final check may still decide.
+    pub(super) waiting: u64,
+    /// The time up to which keys and registers were judged, if that is not all of them.
+    pub(crate) settled_until: Option<i64>,
+    /// The spans whose operation could not be read.
+    pub(super) malformed: u64,
+    pub(super) is_sampled: bool,
+    /// Whether a property relates several keys, which the live check judges one by one.
+    pub(super) is_per_key: bool,
+    /// Why the final check has not decided those either.
+    pub(super) undecided: Option<Undecided>,
+    /// Whether the final check has reported a violation in a run that may be cut off.
+    pub(super) assumes_all_spans: bool,
+}
+
+impl CheckSummary {
+    /// Counts a violation or a correction.
+    pub(super) fn add(&mut self, report: &Report) {
+        match is_violation(report) {
+            Some(true) => self.violations += 1,
+            Some(false) => self.violations = self.violations.saturating_sub(1),
+            None => {}
+        }
+    }
+
+    /// Notes that the final check has decided the operations that were left.
+    pub(super) fn settle(&mut self) {
+        let MonitorCounts { early, unchecked, .. } = &mut self.counts;
+        let left: u64 =
+            [early, unchecked, &mut self.waiting, &mut self.unsettled].into_iter().map(std::mem::take).sum();
+        self.counts.checked += left;
+        self.counts.tested += left;
+        self.settled_until = None;
+        self.counts.undecided = 0;
+        self.is_per_key = false;
+    }
+
+    /// Whether there were operations, but none of them was checked.
+    pub(crate) fn has_no_verdict(&self) -> bool {
+        self.counts.checked == 0 && self.left() + self.unsettled > 0
+    }
+
+    /// The number of operations that are left to the final check.
+    pub(super) fn left(&self) -> u64 {
+        self.counts.early + self.waiting + self.counts.unchecked
+    }
+
+    /// An export that is sent again has no new operations.
+    fn operations(&self) -> u64 {
+        self.counts.received.saturating_sub(self.counts.repeated)
+    }
+
+    /// A run in which no result could be checked is unknown.
+    pub(crate) fn coverage(&self) -> Coverage {
+        let counts = &self.counts;
+        let mut coverage = Coverage::given(Judge::Live, self.operations()).decided(counts.checked);
+        coverage.omit(counts.early, "too close to the start", OmissionEffect::Named);
+        coverage.omit(self.waiting + self.unsettled, "too close to the end", OmissionEffect::Named);
+        coverage.omit(counts.unanswered, "without a response", OmissionEffect::Named);
+        coverage.omit(counts.unchecked, "not decided by the live check", OmissionEffect::Named);
+
+        coverage.name(counts.overflows, "key", "forgotten after an overflow");
+        coverage.name(counts.first_reads, "read", "only resolved an unknown start");
+        coverage.name(self.malformed, "span", "with a malformed operation");
+        if counts.checked > 0 && counts.tested == 0 {
+            coverage.note("no result could have been wrong", OmissionEffect::Unknown);
+        }
+        if counts.undecided > 0 {
+            coverage.note("some keys have no verdict", OmissionEffect::Unknown);
+        }
+        if self.is_per_key {
+            coverage.note("each key was checked alone", OmissionEffect::Named);
+        }
+        if self.is_sampled {
+            coverage.note("the traces are sampled", OmissionEffect::Named);
+        }
+        if let Some(reason) = &self.undecided {
+            let is_suspect = matches!(reason, Undecided::CutOff);
+            coverage.note(reason.to_string(), if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named });
+        }
+        coverage
+    }
+
+    pub(super) fn warning(&self) -> Option<String> {
+        if self.assumes_all_spans {
+            return Some("the violation assumes that all spans have arrived; let the collector start before the system and end after it".to_owned());
+        }
+
+        let (early, waiting) = (self.counts.early, self.waiting);
+        let reason = self.undecided.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
+        if early + waiting > 0 {
+            return Some(format!(
+                "not checked live: the first {early} and the last {waiting} of {}{reason}; `causet check` checks all in a --store",
+                counted(self.operations(), "operation")
+            ));
+        }
+
+        let settled = self.settled_until?;
+        let until = jiff::Timestamp::from_nanosecond(i128::from(settled) + 1).ok().filter(|_| settled > 0);
+        let advice =
+            until.map(|until| format!("; `causet check --until {until}` covers the others")).unwrap_or_default();
+        Some(format!("no verdict on {} that had not settled{advice}", counted(self.unsettled, "operation")))
+    }
+}

@@ -1,0 +1,260 @@
+//! The pages that search a whole input. The collector and `causet view` serve the same ones, after their checks of access.
+
+use super::response::{html, text};
+use crate::receive::protocol::Body;
+use causet_checkers::budget::Stop;
+use causet_checkers::verdict::CauseKind;
+use causet_pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
+use causet_pipeline::{CheckRequest, Context, Data, Inputs, TraceOrder, TraceSort};
+use causet_render::search::{self, MAX_TRACES, SearchForm};
+use causet_report::outcome::ShownTrace;
+use hyper::body::Incoming;
+use hyper::{Method, Request, Response, StatusCode};
+use std::sync::Arc;
+use tokio::sync::{Mutex, oneshot};
+
+const LISTED_TRACES: usize = 20;
+const LISTED_GROUPS: usize = 100;
+/// A larger input opens with a search, because its analysis would keep the user waiting.
+const MAX_OVERVIEW_SPANS: u64 = 300_000;
+
+pub(crate) enum Route {
+    Overview,
+    Search,
+    Groups,
+    Attributes,
+    Analysis,
+    Comparison,
+    /// With the id, if the path has it.
+    Trace(Option<String>),
+}
+
+impl Route {
+    pub(crate) fn of(path: &str) -> Option<Self> {
+        Some(match path {
+            "/search" => Self::Search,
+            "/groups" => Self::Groups,
+            "/attributes" => Self::Attributes,
+            "/analysis" => Self::Analysis,
+            "/compare" => Self::Comparison,
+            "/trace" => Self::Trace(None),
+            _ => Self::Trace(Some(path.strip_prefix("/trace/")?.to_owned())),
+        })
+    }
+}
+
+/// The query of an address.
+#[derive(Default)]
+struct Parameters {
+    form: SearchForm,
+    limit: Option<usize>,
+    trace_ids: Vec<String>,
+}
+
+impl Parameters {
+    fn parse(query: &str) -> Result<Self, String> {
+        let mut parameters = Self::default();
+        for (name, value) in url::form_urlencoded::parse(query.as_bytes()).into_owned() {
+            match &*name {
+                "where" => parameters.form.condition = value,
+                "since" => parameters.form.since = value,
+                "until" => parameters.form.until = value,
+                "id" | "trace" => parameters.trace_ids.push(value),
+                "by" => parameters.form.by = Some(value),
+                "sort" => parameters.form.sort = Some(value),
+                // The script of the page keeps the orders of its own tables here.
+                "order" => {}
+                "limit" => {
+                    let limit = value.parse().ok().filter(|limit| (1..=MAX_TRACES).contains(limit));
+                    parameters.limit = Some(limit.ok_or_else(|| format!("limit: expected 1 to {MAX_TRACES}"))?);
+                }
+                _ => {
+                    return Err(format!(
+                        "unknown parameter `{name}`; a search takes where, since, until, by, sort and limit"
+                    ));
+                }
+            }
+        }
+        Ok(parameters)
+    }
+
+    fn scope(&self) -> Result<Scope, String> {
+        Scope::parse(&self.form.condition, &self.form.since, &self.form.until)
+    }
+}
+
+pub(crate) struct SearchPages {
+    inputs: Inputs,
+    reference: Vec<String>,
+    context: Context,
+    max_bytes: Option<u64>,
+    /// Requests take turns, which bounds the memory. Each kind has its own queue, because an analysis may take minutes.
+    searching: Arc<Mutex<()>>,
+    analyzing: Arc<Mutex<()>>,
+    fetching: Arc<Mutex<()>>,
+    /// A new analysis stops the one before it. The server does not notice that a browser has stopped waiting.
+    latest_analysis: Mutex<Stop>,
+}
+
+impl SearchPages {
+    pub(crate) fn new(inputs: Inputs, reference: Vec<String>, context: Context, max_bytes: Option<u64>) -> Self {
+        Self {
+            inputs,
+            reference,
+            context,
+            max_bytes,
+            searching: Arc::default(),
+            analyzing: Arc::default(),
+            fetching: Arc::default(),
+            latest_analysis: Mutex::new(Stop::new()),
+        }
+    }
+
+    pub(crate) async fn respond(
+        self: Arc<Self>,
+        route: Route,
+        request: Request<Incoming>,
+        recent: Arc<Data>,
+    ) -> Response<Body> {
+        if request.method() != Method::GET && request.method() != Method::HEAD {
+            return text(StatusCode::METHOD_NOT_ALLOWED, "text/plain", "only GET\n".to_owned());
+        }
+        if is_embedded_elsewhere(&request) {
+            return text(StatusCode::FORBIDDEN, "text/plain", "other sites may only link to this page\n".to_owned());
+        }
+
+        let query = request.uri().query().unwrap_or_default().to_owned();
+        let queue = match route {
+            Route::Analysis => {
+                self.latest_analysis.lock().await.raise(CauseKind::Cancelled);
+                &self.analyzing
+            }
+            Route::Trace(_) | Route::Comparison => &self.fetching,
+            Route::Overview | Route::Search | Route::Groups | Route::Attributes => &self.searching,
+        };
+        let turn = Arc::clone(queue).lock_owned().await;
+
+        // The blocking threads of the runtime are few, and decode the spans that arrive. If this thread fails, so does `receiver`.
+        let (sender, receiver) = oneshot::channel();
+        let _ = std::thread::Builder::new().stack_size(16 << 20).spawn(move || {
+            let mut explorer = Explorer::new(self.inputs.clone(), &self.context, self.max_bytes);
+            explorer.recent = recent;
+            explorer.context = explorer.context.with_exhibits();
+            if matches!(route, Route::Analysis) {
+                *self.latest_analysis.blocking_lock() = explorer.context.stop().clone();
+            }
+
+            let _ = sender.send(answer(&explorer, &self.reference, &route, &query));
+            drop(turn);
+        });
+        receiver.await.unwrap_or_else(|_| text(StatusCode::INTERNAL_SERVER_ERROR, "text/plain", "failed\n".to_owned()))
+    }
+}
+
+/// Another site can't read the response, but it could keep the server busy, and time its searches.
+fn is_embedded_elsewhere(request: &Request<Incoming>) -> bool {
+    let headers = request.headers();
+    headers.get("sec-fetch-site").is_some_and(|site| site != "same-origin" && site != "none")
+        && headers.get("sec-fetch-dest").is_some_and(|destination| destination != "document")
+}
+
+fn answer(explorer: &Explorer, reference: &[String], route: &Route, query: &str) -> Response<Body> {
+    let parameters = match Parameters::parse(query) {
+        Ok(parameters) => parameters,
+        // Links to a trace are passed around, and other programs append their own parameters.
+        Err(_) if matches!(route, Route::Trace(Some(_))) => Parameters::default(),
+        Err(message) => return bad_request(&SearchForm::default(), &message),
+    };
+
+    let page = match route {
+        Route::Groups => groups(explorer, &parameters),
+        Route::Overview | Route::Search | Route::Analysis if parameters.form.by.is_some() => {
+            Err("by: only /groups has groups".to_owned())
+        }
+        Route::Search | Route::Analysis if let Some(page) = typed_trace(explorer, &parameters.form.condition) => {
+            Ok(page)
+        }
+        Route::Overview if reference.is_empty() && explorer.estimated_spans() > MAX_OVERVIEW_SPANS => {
+            results(explorer, &parameters)
+        }
+        Route::Search => results(explorer, &parameters),
+        Route::Overview | Route::Analysis => analysis(explorer, reference, &parameters),
+        Route::Attributes => terms(explorer, &parameters.form),
+        Route::Comparison => comparison(explorer, &parameters.trace_ids),
+        Route::Trace(id) => return trace(explorer, id.as_ref().or(parameters.trace_ids.first()).map_or("", |id| id)),
+    };
+    page.map_or_else(|message| bad_request(&parameters.form, &message), |page| html(&page))
+}
+
+fn bad_request(form: &SearchForm, message: &str) -> Response<Body> {
+    let mut response = html(&search::mistake(form, message.trim_start_matches("--where ")));
+    *response.status_mut() = StatusCode::BAD_REQUEST;
+    response
+}
+
+fn results(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
+    let (form, scope) = (&parameters.form, parameters.scope()?);
+    let limit = parameters.limit.unwrap_or(LISTED_TRACES);
+
+    if form.sort.as_deref().map(TraceSort::parse).transpose()? == Some(TraceOrder::Latest.into())
+        && let Some(report) = explorer.latest(&scope, limit)
+    {
+        return Ok(search::latest(form, &report));
+    }
+    Ok(search::results(form, &explorer.search(&scope, form.sort.as_deref(), limit)?))
+}
+
+fn groups(explorer: &Explorer, parameters: &Parameters) -> Result<String, String> {
+    let (form, limit) = (&parameters.form, parameters.limit.unwrap_or(LISTED_GROUPS));
+    let (report, breakdown) =
+        explorer.breakdown(&parameters.scope()?, form.by.as_deref(), form.sort.as_deref(), limit)?;
+    Ok(search::groups(form, &report, breakdown.as_ref()))
+}
+
+fn terms(explorer: &Explorer, form: &SearchForm) -> Result<String, String> {
+    let mut terms = explorer.terms()?;
+    terms.attributes.retain(|key| explorer.context.privacy().is_public(key));
+    Ok(search::terms(form, &terms))
+}
+
+/// The page of a trace, if a search is just its id. An index finds that without reading the other traces.
+fn typed_trace(explorer: &Explorer, search: &str) -> Option<String> {
+    let id = Some(search.trim()).filter(|id| id.len() >= MIN_ID_DIGITS)?;
+    Some(search::report(&SearchForm::default(), &explorer.trace(id).ok()??))
+}
+
+fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) -> Result<String, String> {
+    // Saved addresses have an order, although an analysis lists the most telling traces first.
+    parameters.form.sort.as_deref().map(TraceSort::parse).transpose()?;
+    let mut report = explorer.analyze(&parameters.scope()?, reference)?;
+
+    let has_spans = report.inputs.iter().any(|input| input.spans > 0);
+    if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {
+        let request = CheckRequest { follows_workload: true, ..CheckRequest::default() };
+        let checked = request.judge_each(&explorer.inputs, &explorer.context, |_| {});
+        report = explorer.concealed(Ok(checked), &explorer.context)?;
+    }
+    Ok(search::report(&parameters.form, &report))
+}
+
+fn trace(explorer: &Explorer, id: &str) -> Response<Body> {
+    let reason = match explorer.trace(id) {
+        Ok(Some(report)) => return html(&search::report(&SearchForm::default(), &report)),
+        Ok(None) if explorer.inputs.paths.is_empty() => "not found, or no longer in memory".to_owned(),
+        Ok(None) => "no such trace in the store".to_owned(),
+        Err(message) => message,
+    };
+    text(StatusCode::NOT_FOUND, "text/plain; charset=utf-8", reason + "\n")
+}
+
+fn comparison(explorer: &Explorer, ids: &[String]) -> Result<String, String> {
+    let [first, second] = ids else { return Err(format!("select two traces to compare, not {}", ids.len())) };
+    Ok(search::comparison(&shown_trace(explorer, first)?, &shown_trace(explorer, second)?))
+}
+
+fn shown_trace(explorer: &Explorer, id: &str) -> Result<ShownTrace, String> {
+    explorer
+        .trace(id)?
+        .and_then(|mut report| report.exhibits.traces.pop())
+        .ok_or_else(|| format!("no trace has the id {id}"))
+}

@@ -1,0 +1,117 @@
+//! The faults of a run, as recorded in the `truth.json` of a simulated one or the `faults.json` of a real one.
+
+use crate::Context;
+use causet_checkers::history::History;
+use causet_formats::input::again;
+use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
+use causet_lab::truth::{self, Truth};
+use causet_report::outcome::{CheckResult, FaultWindow, Report};
+use causet_traces::store::SpanStore;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+pub(crate) const TRACES_FILE: &str = "traces.otlp.jsonl";
+const TRUTH_FILE: &str = "truth.json";
+
+fn is_named(file: &Path, name: &str) -> bool {
+    matches!(file.file_name().and_then(|own| own.to_str()?.strip_prefix(name)), Some("" | ".gz" | ".zst"))
+}
+
+/// Whether a file has this name, compressed or not, and is beside the faults of a run.
+pub fn is_of_run(file: &Path, name: &str, exists: &dyn Fn(&Path) -> bool) -> bool {
+    is_named(file, name) && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| exists(&file.with_file_name(faults)))
+}
+
+/// All faults of the run that has written a file, by the clock of the file's operations. `carrier` has their spans if the file
+/// is the traces.
+///
+/// # Errors
+/// The list of faults beside the file can't be read.
+pub(crate) fn injected(
+    file: &Path,
+    history: &History,
+    carrier: Option<&SpanStore>,
+) -> Result<Option<Vec<FaultWindow>>, String> {
+    let in_truth = |message| format!("{}: {message}", file.with_file_name(TRUTH_FILE).display());
+    let found = match RunManifest::beside(file).transpose()? {
+        Some(run) => Some((run.faults, carrier.map_or(0, |_| run.epoch_ns))),
+        None => truth_beside(file).transpose().map_err(in_truth)?.and_then(|truth| {
+            // The `truth.json` of another run has other clients.
+            truth.nodes.iter().find(|node| !history.is_empty() && *node == history.process(0))?;
+            let shift = |spans: &SpanStore| {
+                let span = spans.span(history.position(0)? as usize).id();
+                history.time_ns(0)?.0.checked_sub(truth.operations.get(&format!("{span:016x}"))?.0)
+            };
+            let shift = carrier.map_or(Some(0), shift)?;
+            Some((truth.windows, shift))
+        }),
+    };
+    let Some((windows, shift)) = found else { return Ok(None) };
+    let shifted = |window: FaultWindow| FaultWindow {
+        start_ns: window.start_ns.saturating_add(shift),
+        end_ns: window.end_ns.map(|end| end.saturating_add(shift)),
+        ..window
+    };
+    Ok(Some(windows.into_iter().map(shifted).collect()))
+}
+
+/// Adds the active faults to the counterexamples of runs.
+pub fn note(report: &mut Report, context: &Context) {
+    let mut read: BTreeMap<String, Option<Truth>> = BTreeMap::new();
+    let traces: Vec<String> =
+        report.inputs.iter().filter(|input| input.spans > 0).map(|input| input.path.clone()).collect();
+    let has_page = context.has_page();
+    for result in report.results.iter_mut().filter(|result| has_page || !result.counterexamples.is_empty()) {
+        // Operations from traces have a span id, which identifies them in any of the files.
+        let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+        let of_traces =
+            operations.take(1).any(|operation| operation.span_id.is_some()) || traces.contains(&result.input);
+        let files = if of_traces { traces.clone() } else { vec![result.input.clone()] };
+        if let Some(Ok(run)) = files.iter().find_map(|file| RunManifest::beside(Path::new(file))) {
+            let start = if of_traces { run.epoch_ns } else { 0 };
+            let since_start = |time: i64| time.saturating_sub(start);
+            for example in &mut result.counterexamples {
+                example.note_faults(&run.faults, |of| Some((since_start(of.call_ns?), of.return_ns.map(since_start))));
+            }
+            context.exhibit_faults(&result.input, &run.faults, |_, operation| {
+                operation.times().map(|(call, ret)| (since_start(call), ret.map(since_start)))
+            });
+        }
+        for file in &files {
+            let load = || {
+                let path = Path::new(file).with_file_name(TRUTH_FILE);
+                let note = |message| context.note(&format!("{}: no faults are shown: {message}", path.display()));
+                truth_beside(Path::new(file))?.map_err(note).ok()
+            };
+            if let Some(truth) = read.entry(file.clone()).or_insert_with(load) {
+                apply(truth, result);
+                context.exhibit_faults(&result.input, &truth.windows, |history, operation| match operation.span {
+                    // The `truth.json` of another run has other clients.
+                    _ if !truth.nodes.contains(&history.processes[operation.process as usize]) => None,
+                    Some(span) => truth.operations.get(&format!("{span:016x}")).copied(),
+                    None => operation.times(),
+                });
+            }
+        }
+    }
+}
+
+/// The `truth.json` beside a file of a simulated run.
+fn truth_beside(file: &Path) -> Option<Result<Truth, String>> {
+    let path = file.with_file_name(TRUTH_FILE);
+    let content =
+        [HISTORY_FILE, TRACES_FILE].iter().any(|name| is_named(file, name)).then(|| again::content(&path))??;
+    Some(content.and_then(|bytes| truth::parse(&String::from_utf8_lossy(&bytes))))
+}
+
+fn apply(truth: &Truth, result: &mut CheckResult) {
+    for example in result.counterexamples.iter_mut().filter(|example| example.faults.is_empty()) {
+        // The `truth.json` of another run would show faults that never happened.
+        if example.operations.iter().all(|operation| truth.nodes.contains(&operation.process)) {
+            example.note_faults(&truth.windows, |operation| match &operation.span_id {
+                Some(span) => truth.operations.get(span).copied(),
+                None => Some((operation.call_ns?, operation.return_ns)),
+            });
+        }
+    }
+}

@@ -1,0 +1,431 @@
+//! Checks histories, or the operations in traces: one verdict for each input and property.
+
+use super::clocks::KnownOrder;
+use super::faults;
+use super::merge::{SingleClients, runs_backwards};
+use super::redact::redacted;
+use super::request::{CheckOptions, CheckRequest, Source, known_as};
+use super::results::{STRONGEST, explain, has_nothing_for, judge};
+use super::suggest::renamed;
+use super::unread::{deny_untested, obstacle};
+use super::why::{Checked, Surroundings};
+use super::workload::Workload;
+use crate::inputs::read::read_streams;
+use crate::{Context, Data, Done, Inputs, Limits};
+use causet_checkers::budget::{Budget, CheckStage, Stages};
+use causet_checkers::history::{History, Value};
+use causet_checkers::{Clocks, Prepared, Query, prepare, properties};
+use causet_formats::input;
+use causet_gate::config::FailOn;
+use causet_platform::external::ModelSession;
+use causet_report::outcome::{
+    Answer, CheckResult, Circumstances, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
+};
+use causet_why::CheckedAs;
+use std::path::Path;
+
+pub(crate) const RUNS_BACKWARDS: &str =
+    "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
+
+impl CheckRequest {
+    /// Checks each history, and the operations of all traces together.
+    #[doc(hidden)]
+    pub fn judge(&self, data: &Data, context: &Context) -> Report {
+        let mut report = data.new_report("check");
+        for (input, history) in &data.histories {
+            if self.since.or(self.until).is_some() {
+                let message = "--since and --until select a period of traces, but this is a history".to_owned();
+                report.errors.push(InputError { path: data.inputs[*input].path.clone(), position: None, message });
+                continue;
+            }
+            self.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
+        }
+        let others = self.without_traces_of_runs(data);
+        let unchecked = others.as_ref().unwrap_or(data);
+        if !unchecked.traces.is_empty() {
+            let data = unchecked;
+            let named = |name: &dyn Fn(&str) -> String| {
+                data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
+            };
+            let traces = Source {
+                input: &named(&str::to_owned),
+                known_as: &named(&|path| known_as(&self.options.folder, path)),
+                lost: data.traces.iter().find_map(InputAccount::lost),
+                surroundings: Surroundings {
+                    is_always: self.always_explains,
+                    only_traces: data
+                        .traces
+                        .first()
+                        .filter(|_| data.traces.len() == 1)
+                        .map(|only| Path::new(&only.path)),
+                    ..Surroundings::default()
+                },
+                program: self.program.as_ref(),
+                witness: self.witness.as_deref(),
+                ..Source::default()
+            };
+            let recorded = match &data.traces[..] {
+                [only] => self.of_recorded_run(&only.path, &mut report),
+                several => {
+                    for file in several {
+                        super::recorded_run::note_recorded_run(&file.path, traces.input, &mut report);
+                    }
+                    None
+                }
+            };
+            let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&data.traces[0].path));
+            if self.run_with_levels(run.as_ref()).is_some() {
+                let text = "the levels of a run are checked in its history; give --property to check its traces";
+                report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
+            } else {
+                let traces = Source {
+                    start_is_known: recorded.is_some() && self.since.is_none(),
+                    period: self.period_in(&data.spans),
+                    run,
+                    ..traces
+                };
+                recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
+            }
+        }
+        if context.stopped().is_none() {
+            faults::note(&mut report, context);
+        }
+        context.exhibit_traces(&data.spans, &report);
+        report
+    }
+
+    /// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
+    /// receives a report with the errors in the paths, and then the report of each input.
+    #[doc(hidden)]
+    pub fn judge_each(&self, inputs: &Inputs, context: &Context, mut done: impl FnMut(&Report)) -> Report {
+        let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
+        let mut report = Report { errors, ..Report::new("check") };
+        done(&report);
+        self.check_places(&places, inputs, context, |part| {
+            done(&part);
+            report.append(part);
+        });
+        // If the limit was reached before the format of any input was recognized, no result has it as its cause.
+        // A limit that only kept the keys of the last input from being checked together has cost no verdict.
+        let is_complete = report.results.last().is_some_and(|last| {
+            last.is_per_key()
+                && report.inputs.len() >= places.len()
+                && (context.reading().merges || report.inputs.last().is_some_and(|input| input.path == last.input))
+        });
+        if !is_complete && report.results.iter().all(|result| result.answer != Answer::Unknown) {
+            report.cause = context.stopped().or(report.cause.take());
+        }
+        deny_untested(&mut report, context);
+        report
+    }
+
+    /// Reads and checks the files of one stream after the other.
+    pub(crate) fn check_places(
+        &self,
+        places: &[input::InputPlace],
+        how: &Inputs,
+        context: &Context,
+        mut done: impl FnMut(Report),
+    ) {
+        let context = &self.reading(context);
+        let mut clients = SingleClients::default();
+        let mut request = self.clone();
+        request.traces.extend(super::why::files_with_traces(places));
+        let places = &self.once_for_each_run(places);
+        for (at, data) in read_streams(places, how, context).enumerate() {
+            let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
+            context.at("checking", progress);
+            let mut report = request.judge(&data, context);
+            for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
+                report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
+            }
+            done(report);
+        }
+    }
+
+    /// Checks the history of one input of the data.
+    #[doc(hidden)]
+    pub fn history(
+        &self,
+        history: &History,
+        input: &InputAccount,
+        data: &Data,
+        context: &Context,
+        report: &mut Report,
+    ) {
+        for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == input.path) {
+            report.remark(&input.path, *kind, [text.clone()]);
+        }
+        report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| RUNS_BACKWARDS.to_owned()));
+        let is_built_in = self.program.is_none();
+        let (renamed, assumption) =
+            is_built_in.then(|| renamed(history, self.options.model.as_deref())).flatten().unzip();
+        let history = renamed.as_ref().unwrap_or(history);
+        report.remark(&input.path, RemarkKind::Assumption, assumption);
+        let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
+        let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&input.path));
+        let is_inconclusive = run.as_ref().is_some_and(|run| run.inconclusive.is_some());
+        if let Some(run) = self.run_with_levels(run.as_ref()).filter(|_| input.lost().is_none() && !history.is_empty())
+        {
+            return self.levels(&run, &input.path, is_inconclusive, context, report);
+        }
+        let request = recorded.as_ref().unwrap_or(self);
+        let workload = match is_built_in {
+            true => Workload::of(history, data.origins.get(&input.path), &request.options, request.follows_workload),
+            false => Workload::default(),
+        };
+        let mut options = request.options.clone();
+        options.model = options.model.or(workload.model);
+        if !workload.properties.is_empty() {
+            options.properties = workload.properties;
+        }
+        report.remark(&input.path, RemarkKind::Assumption, workload.assumptions);
+        report.remark(&input.path, RemarkKind::Warning, workload.warnings);
+        let (fields, is_jepsen_run) = (data.unread_fields_in(&input.path), data.origins.contains_key(&input.path));
+        let as_in_jepsen = UnreadField::irrelevant(&Vec::from_iter(&fields)).filter(|_| is_jepsen_run);
+        report.remark(&input.path, RemarkKind::Assumption, as_in_jepsen.map(|text| format!("as in Jepsen, {text}")));
+        let source = Source {
+            input: &input.path,
+            known_as: &known_as(&options.folder, &input.path),
+            files: data.spans.inputs(),
+            spans: None,
+            selected: None,
+            losses: &[],
+            period: Default::default(),
+            lost: input.lost(),
+            unread: data.unread_in(&input.path),
+            omitted_result: data.omitted_results.get(&input.path).filter(|_| !is_jepsen_run && run.is_none()),
+            fields: (!is_jepsen_run).then_some(&fields[..]),
+            run,
+            surroundings: Surroundings {
+                file: Some((Path::new(&input.path), &input.format)),
+                run: data.origins.get(&input.path).map(|origin| &origin.run),
+                spans: Some(&data.spans),
+                paths: &self.traces,
+                is_always: self.always_explains,
+                only_traces: None,
+            },
+            program: self.program.as_ref(),
+            witness: self.witness.as_deref(),
+            model_options: &workload.options,
+            start_is_known: workload.start_is_known || recorded.is_some(),
+        };
+        options.each_property(history, &source, context, report);
+    }
+}
+
+impl CheckOptions {
+    /// Checks ids, options and values, independently of any history.
+    ///
+    /// # Errors
+    /// What is wrong, and which ids or options exist.
+    pub fn validate(&self) -> Result<(), String> {
+        // The model can't be inferred without operations.
+        let model = self.model.as_deref().or(Some("register"));
+        let options = if self.model.is_some() { &self.model_options[..] } else { &[] };
+        let (history, query) = (History::default(), Query { model, options, ..Query::default() });
+        let prepared = prepare(&history, &query).map_err(|error| error.to_string())?;
+        self.properties
+            .iter()
+            .try_for_each(|property| prepared.check(property).map(drop))
+            .map_err(|error| error.to_string())
+    }
+
+    pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
+        let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
+        let redacted =
+            source.program.is_none().then(|| redacted(history, &self.model_options, context.privacy())).flatten();
+        let history = redacted.as_ref().unwrap_or(history);
+
+        let first_result = report.results.len();
+        match source.program {
+            Some(program) => self.with_own_model(program, (history, source), &context, report),
+            None => self.with_model(None, history, source, &context, report),
+        }
+        if source.run.as_ref().is_some_and(|run| run.inconclusive.is_some()) {
+            super::recorded_run::withhold_passes(&mut report.results[first_result..]);
+        }
+    }
+
+    pub(crate) fn circumstances<'a>(&'a self, source: &Source<'a>) -> Circumstances<'a> {
+        let Source { input, known_as, .. } = *source;
+        Circumstances { check: &self.name, input, known_as, options: &self.model_options, ..Circumstances::default() }
+    }
+
+    /// Checks each property against a built-in model, or against the one of a session.
+    #[doc(hidden)]
+    pub fn with_model(
+        &self,
+        session: Option<&ModelSession>,
+        history: &History,
+        source: &Source<'_>,
+        context: &Context,
+        report: &mut Report,
+    ) {
+        let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
+        let order = match history.is_empty() {
+            true => Ok(KnownOrder::Times(Clocks::Exact)),
+            false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
+        };
+        let of_run = Vec::from_iter(source.run.as_ref().map(|_| causet_lab::unchecked_results()));
+        let options = [&of_run, source.model_options, &self.model_options].concat();
+        let query = self.query(&options, session, source, context);
+        let prepare = || match session {
+            Some(session) => Ok(session.model().prepare(history, &query)),
+            None => prepare(history, &query),
+        };
+        let mut cause = context.stopped().or(lost);
+        let (mut prepared, first_result) = (None, report.results.len());
+        // What a model of the user's has read is known only afterwards.
+        if session.is_none() {
+            prepared = (cause.is_none() && source.fields.is_some() && !history.is_empty()).then(prepare);
+            let ready = prepared.as_ref().and_then(|it| it.as_ref().ok());
+            cause = self.unless_unread(cause, (history, ready), source, context, report);
+        }
+        let cause = cause.or(order.as_ref().err().cloned());
+        let cause_of =
+            |property: &str| cause.clone().or(super::recorded_run::undecidable(source.run.as_ref(), property));
+        let unchecked = |property: &str| match cause_of(property) {
+            Some(_) => Some(Answer::Unknown),
+            None => has_nothing_for(history, property).then_some(Answer::Empty),
+        };
+        let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
+        for property in self.property_ids() {
+            let about = Circumstances { property, ..self.circumstances(source) };
+            let results = match unchecked(property) {
+                Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
+                None => prepared
+                    .get_or_insert_with(prepare)
+                    .as_ref()
+                    .map_err(Clone::clone)
+                    .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
+            };
+            match results {
+                // A model of the user's may find the result in any field.
+                Ok(results) if session.is_some() => self.add(results, report),
+                Ok(results) => self.add(source.unless_omitted(history, query.options, results), report),
+                Err(error) => {
+                    let message = explain(&error, history);
+                    report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
+                    return;
+                }
+            }
+            let is_judged = context.stopped().is_none() && unchecked(property).is_none();
+            if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| is_judged) {
+                report.remark(source.input, RemarkKind::Assumption, prepared.assumptions());
+                report.remark(source.input, RemarkKind::Warning, prepared.warnings(property));
+            }
+        }
+        let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));
+        let how = filled!(CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order });
+        let checked = Checked { history, carrier: source.spans, how, first_result };
+        let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
+        self.explain(session, (&checked, prepared.as_ref()), source, context, report);
+    }
+
+    /// Says why the violations happened, and keeps the witness and what the page shows.
+    fn explain(
+        &self,
+        session: Option<&ModelSession>,
+        (checked, prepared): (&Checked<'_>, Option<&Prepared<'_>>),
+        source: &Source<'_>,
+        context: &Context,
+        report: &mut Report,
+    ) {
+        match session {
+            Some(session) if !session.confirm() || obstacle(&source.unread_in(session), context).is_some() => return,
+            Some(_) => source.surroundings.decline(checked, report),
+            None => source.surroundings.explain(checked, &self.rules, context, report),
+        }
+
+        // The whole history would have every key and value that the application stored.
+        let is_private =
+            source.spans.is_some() && self.rules.iter().any(causet_traces::extract::Rule::reads_statements);
+        if is_private && !context.privacy().shows_values() {
+            source.witness.inspect(|witness| witness.withhold());
+            return;
+        }
+
+        let holds = report.results[checked.first_result..].iter().all(|result| result.answer == Answer::Holds);
+        let wanted = source.witness.zip(prepared).filter(|_| holds);
+        let order = wanted.and_then(|(witness, prepared)| {
+            witness.find(
+                checked.history,
+                prepared,
+                &|operation| source.locate(checked.history, operation),
+                &checked.how.query.budget,
+            )
+        });
+        context.exhibit_check(checked, &source.surroundings, prepared, order, report);
+    }
+
+    fn query<'a>(
+        &'a self,
+        options: &'a [(String, Value)],
+        session: Option<&ModelSession>,
+        source: &Source<'_>,
+        context: &Context,
+    ) -> Query<'a> {
+        Query {
+            model: self.model.as_deref(),
+            options,
+            start_is_known: source.start_is_known,
+            shrink: self.shrink,
+            fail_fast: self.fail_fast,
+            budget: self.budget(session, context),
+            ..Query::default()
+        }
+    }
+
+    fn budget(&self, session: Option<&ModelSession>, context: &Context) -> Budget {
+        let bytes = self.bytes.or(context.limits().memory);
+        let stop = session.map_or_else(|| context.stop().clone(), ModelSession::stop);
+        Budget { stop, bytes, steps: self.steps, stages: stages(context) }
+    }
+
+    /// The ids of the properties, which the user may have given by their names in other tools.
+    #[doc(hidden)]
+    pub fn property_ids(&self) -> impl Iterator<Item = &str> {
+        self.properties.iter().map(|name| properties::find(name).map_or(name.as_str(), |property| property.id))
+    }
+
+    #[doc(hidden)]
+    pub fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
+        // A level that is required has a result of its own, so `strongest` need not explain it too.
+        let is_repeated = |result: &CheckResult| !result.counts && self.property_ids().any(|id| id == result.property);
+        report
+            .results
+            .extend(results.into_iter().filter(|result| !is_repeated(result)).map(|result| self.counted(result)));
+    }
+
+    /// Whether the verdict can fail the gate, according to `fail-on`.
+    fn counted(&self, result: CheckResult) -> CheckResult {
+        // Only `never` ignores missing data: it is not a limit of the search.
+        let missing = result.cause.as_ref().is_some_and(|cause| cause.kind == "missing-data");
+        let counts = match self.fail_on {
+            FailOn::Unknown => true,
+            FailOn::Violated => result.answer != Answer::Unknown || missing,
+            FailOn::Never => false,
+        };
+        // Beside a level that is required, the list of all levels is only information.
+        let is_listed =
+            result.property == STRONGEST && result.answer == Answer::Unknown && !missing && self.properties.len() > 1;
+        let counts = counts && result.counts && !is_listed;
+        CheckResult { counts, undecided_counts: self.fail_on == FailOn::Unknown, ..result }
+    }
+}
+
+/// Reports the stages of a check as progress.
+fn stages(context: &Context) -> Stages {
+    let context = context.clone();
+    Stages::new(move |stage| {
+        context.begin(match stage {
+            CheckStage::Deciding => "checking",
+            CheckStage::Minimizing => "minimizing counterexamples",
+        });
+    })
+}
+
+fn lost_data(lost: &str) -> Unknown {
+    Unknown::new("missing-data", format!("{lost}; `lenient` checks the rest"))
+}

@@ -1,0 +1,104 @@
+//! What the folder of a run of real processes adds to the check of its files.
+
+use super::acknowledgments;
+use super::request::known_as;
+use crate::{CheckOptions, CheckRequest};
+use causet_checkers::history::{History, Value};
+use causet_checkers::models;
+use causet_formats::json_value;
+use causet_harness::runner::RunManifest;
+use causet_report::outcome::{Answer, CheckResult, Circumstances, Reason, RemarkKind, Report, Unknown, Violation};
+use causet_report::statistics::fnv1a;
+use std::path::Path;
+
+/// The invariant that a server comes up after a fault, and stays up.
+pub(crate) const RECOVERS: &str = "recovers";
+
+impl CheckOptions {
+    /// Adds the violation of an invariant of the servers, which no operation shows.
+    pub(crate) fn add_violated_invariant(&self, input: &str, property: &str, description: &str, report: &mut Report) {
+        let known_as = &known_as(&self.folder, input);
+        let about = Circumstances { check: &self.name, input, known_as, property, ..Circumstances::default() };
+        let fingerprint = format!("{:016x}", fnv1a(format!("{property} {known_as}").bytes()));
+
+        let reason = Reason { kind: property.to_owned(), from: 0, to: None, text: description.to_owned() };
+        let example = Violation {
+            minimal: true,
+            because: vec![reason],
+            fingerprint: fingerprint.clone(),
+            ..Violation::default()
+        };
+        let result = CheckResult::unchecked(&History::default(), Answer::Violated, None, &about);
+        self.add(vec![CheckResult { counterexamples: vec![example], fingerprint, ..result }], report);
+    }
+}
+
+impl CheckRequest {
+    /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
+    /// If that run was inconclusive, so is the report.
+    pub(crate) fn of_recorded_run(&self, input: &str, report: &mut Report) -> Option<Self> {
+        let run = note_recorded_run(input, input, report)?;
+        if let Some(description) = &run.early_acknowledgment {
+            self.options.add_violated_invariant(input, acknowledgments::PROPERTY, description, report);
+        }
+        if let Some(description) = &run.failed_recovery {
+            self.options.add_violated_invariant(input, RECOVERS, description, report);
+        }
+        let mut request = self.clone();
+        request.options.model = request.options.model.or_else(|| run.model.clone());
+        let id = |model: Option<&str>| model.map(|id| models::find(id).map_or(id, |entry| entry.id).to_owned());
+        let is_same_model = id(request.options.model.as_deref()) == id(run.model.as_deref());
+        for (name, text) in run.model_options.iter().filter(|_| is_same_model) {
+            if self.options.model_options.iter().all(|(given, _)| given != name) {
+                let value = json_value(text).unwrap_or_else(|| Value::str(text));
+                request.options.model_options.push((name.clone(), value));
+                report.remark(input, RemarkKind::Assumption, [format!("--model-option {name}={text}, as in the run")]);
+            }
+        }
+        if self.follows_workload && !run.properties.is_empty() {
+            let text =
+                format!("a run of the workload {}, to be checked for {}", run.workload, run.properties.join(" and "));
+            report.remark(input, RemarkKind::Assumption, [text]);
+            request.options.properties = run.properties;
+            request.follows_workload = false;
+        }
+        Some(request)
+    }
+}
+
+/// The run that has written a file of this input, if there is one. The report says if it was inconclusive, or can't be read.
+pub(crate) fn note_recorded_run(file: &str, input: &str, report: &mut Report) -> Option<RunManifest> {
+    let run = RunManifest::beside(Path::new(file))?;
+    let run = run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
+    report.cause = report.cause.take().or_else(|| run.inconclusive.clone());
+    Some(run)
+}
+
+/// The run that has written this file, if its manifest can be read.
+pub(crate) fn run_of(file: &str) -> Option<RunManifest> {
+    RunManifest::beside(Path::new(file))?.ok()
+}
+
+/// Why the files of a run can't decide a property.
+pub(crate) fn undecidable(run: Option<&RunManifest>, property: &str) -> Option<Unknown> {
+    without_final_reads(property).filter(|_| run.is_some_and(RunManifest::lacks_final_reads))
+}
+
+/// Why a property has no verdict in a run that ended early, if it takes the last read of a process for the final state.
+pub(crate) fn without_final_reads(property: &str) -> Option<Unknown> {
+    matches!(property, "durable" | "eventual")
+        .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
+}
+
+#[doc(hidden)]
+pub fn options(model: &str, properties: &[String]) -> CheckOptions {
+    CheckOptions { model: Some(model.to_owned()), properties: properties.to_vec(), ..CheckOptions::default() }
+}
+
+/// What holds in a run that failed, or tested too little, is no pass.
+pub(crate) fn withhold_passes(results: &mut [CheckResult]) {
+    for result in results.iter_mut().filter(|result| result.answer == Answer::Holds) {
+        result.answer = Answer::Unknown;
+        result.cause = Some(Unknown::new("missing-data", "no violation, but the run has failed or tested too little"));
+    }
+}

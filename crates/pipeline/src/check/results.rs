@@ -1,0 +1,175 @@
+//! Asks the checkers about one property, and turns their outcome or their error into what a report has.
+
+use super::clocks::KnownOrder;
+use super::own_model::ADVICE;
+use super::request::Source;
+use super::suggest::{renaming_advice, suggestion};
+use crate::Context;
+use causet_checkers::budget::Budget;
+use causet_checkers::history::History;
+use causet_checkers::properties::{Standing, overall};
+use causet_checkers::verdict::Verdict;
+use causet_checkers::{Outcome, Prepared, Query, QueryError, models};
+use causet_platform::external::ModelProgram;
+use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured, ViolatingOperation};
+use causet_traces::causal::{place, span_ref};
+use causet_traces::store::ReadPosition;
+use std::time::Duration;
+
+/// The property whose result lists all levels.
+pub(crate) const STRONGEST: &str = "strongest";
+
+/// Steps of the search for each level, unless there is another limit: a few seconds.
+const LEVEL_STEPS: u64 = 30_000_000;
+
+impl KnownOrder {
+    fn check(&self, prepared: &Prepared<'_>, property: &str) -> Result<Outcome, QueryError> {
+        match self {
+            Self::Times(clocks) => prepared.check_with_clocks(property, clocks),
+            Self::Causal(order) => prepared.check_in_order(property, order),
+        }
+    }
+}
+
+/// The result for a property; for `strongest`, also those for the weakest levels that are violated.
+pub fn judge(
+    history: &History,
+    (prepared, query, order): (&Prepared<'_>, &Query<'_>, &KnownOrder),
+    about: &Circumstances<'_>,
+    source: &Source<'_>,
+    context: &Context,
+) -> Result<Vec<CheckResult>, QueryError> {
+    let begin = context.now();
+    let since = |begin: Duration| context.now().saturating_sub(begin).as_secs_f64() * 1e3;
+    if about.property != STRONGEST {
+        let outcome = order.check(prepared, about.property)?;
+        let mut result = result_of(history, &outcome, about, source, since(begin));
+        source.locate_doubt(&mut result, history, prepared);
+        return Ok(vec![result]);
+    }
+    // A level that is hard to decide must not hide the others.
+    let steps = Some(query.budget.steps.unwrap_or(LEVEL_STEPS));
+    let query = &Query { budget: Budget { steps, ..query.budget.clone() }, ..query.clone() };
+    let prepared = &prepared.again(history, query)?;
+    if let KnownOrder::Times(clocks) = order {
+        clocks.fit(history)?;
+    }
+    let check = |level| order.check(prepared, level).expect("levels are properties");
+    let levels = prepared.levels_by(check);
+    let verdict = overall(&levels);
+    let model = &source.model_name(prepared.model());
+    let about = Circumstances { elapsed_ms: since(begin), model, ..about.clone() };
+    let mut results = vec![CheckResult {
+        levels: levels.iter().map(level_answer).collect(),
+        counterexamples: Vec::new(),
+        ..CheckResult::new(history, &verdict, &about)
+    }];
+    unless_silent(&mut results[0]);
+    source.locate_doubt(&mut results[0], history, prepared);
+    for level in levels.iter().filter(|level| level.is_limit && level.holds == Some(false)) {
+        let Some(outcome) = &level.outcome else { continue };
+        let about = Circumstances { property: level.level, ..about.clone() };
+        // The question was which levels hold, not whether this one does.
+        results.push(CheckResult { counts: false, ..result_of(history, outcome, &about, source, 0.0) });
+    }
+    Ok(results)
+}
+
+fn level_answer(standing: &Standing) -> LevelAnswer {
+    LevelAnswer {
+        level: standing.level.to_owned(),
+        answer: match standing.holds {
+            None => Answer::Unknown,
+            Some(true) => Answer::Holds,
+            Some(false) => Answer::Violated,
+        },
+        is_limit: standing.is_limit,
+        weaker: standing.weaker.iter().map(|&level| level.to_owned()).collect(),
+        measures: match standing.outcome.as_ref().map(|outcome| &outcome.verdict) {
+            Some(Verdict::Holds(witness)) => witness.measures.iter().map(Measured::from).collect(),
+            _ => Vec::new(),
+        },
+    }
+}
+
+/// Whether a history has no operation that a property is about. Availability is also about those that failed.
+pub(crate) fn has_nothing_for(history: &History, property: &str) -> bool {
+    history.is_empty() && (history.failed() == 0 || !matches!(property, "available" | "totally-available"))
+}
+
+/// Without a single response, nothing could be wrong, and nothing was checked.
+fn unless_silent(result: &mut CheckResult) {
+    if result.answer == Answer::Holds && result.pending == result.operations {
+        result.answer = Answer::Empty;
+        result.levels.clear();
+    }
+}
+
+fn result_of(
+    history: &History,
+    outcome: &Outcome,
+    about: &Circumstances<'_>,
+    source: &Source<'_>,
+    elapsed_ms: f64,
+) -> CheckResult {
+    let model = &source.model_name(outcome.model);
+    let about = Circumstances {
+        elapsed_ms,
+        model,
+        partitions: outcome.partitions as u64,
+        undecided: &outcome.unknown,
+        ..about.clone()
+    };
+    let mut result = CheckResult::new(history, &outcome.verdict, &about);
+    unless_silent(&mut result);
+    for operation in result.counterexamples.iter_mut().flat_map(|example| &mut example.operations) {
+        source.locate(history, operation);
+    }
+    log::debug!(
+        "checked {} for {} with the model `{}`: {}",
+        result.input,
+        result.property,
+        result.model,
+        result.answer.id()
+    );
+    if let Some(cause) = result.cause.as_mut().filter(|cause| cause.kind == "unsupported")
+        && let Some(entry) = models::find(outcome.model)
+        && history.functions().iter().any(|name| entry.functions.iter().all(|known| known.name != name))
+    {
+        let detail = suggestion(history, Some(outcome.model)).unwrap_or_else(|| cause.detail.clone());
+        cause.detail = format!("{detail}; {}; {ADVICE}", renaming_advice(history, Some(outcome.model)));
+    }
+    result
+}
+
+impl Source<'_> {
+    /// Gives an operation its span, or its place in a file.
+    pub(super) fn locate(&self, history: &History, operation: &mut ViolatingOperation) {
+        let Some(position) = history.position(operation.index as usize) else { return };
+        if let Some(spans) = self.spans {
+            let span = span_ref(spans, position as usize);
+            (operation.span_id, operation.place) = (Some(span.span_id), span.place);
+            return;
+        }
+        let position = ReadPosition::from_bits(position);
+        if let Some((unit, number)) = position.get() {
+            let file = position.input().and_then(|at| self.files.get(at));
+            operation.place = Some(place(file.map_or(self.input, |file| file), unit, number));
+        }
+    }
+}
+
+/// If no model knows the operations, they may only have other names.
+pub fn explain(error: &QueryError, history: &History) -> String {
+    match error {
+        QueryError::AmbiguousModel { candidates, .. } if candidates.is_empty() => {
+            let detail = suggestion(history, None).unwrap_or_else(|| error.to_string());
+            format!("{detail}; {}; {ADVICE}", renaming_advice(history, None))
+        }
+        // The name is from the folder of a run.
+        QueryError::UnknownModel { name, .. } if ModelProgram::is_name(name) => {
+            format!("the model `{name}` is a program, which runs only if --model or --model-command names it")
+        }
+        _ => error.to_string(),
+    }
+}

@@ -1,0 +1,235 @@
+//! Checks the operations that spans carry.
+
+use super::losses::Losses;
+use super::request::{CheckOptions, Source};
+use crate::Context;
+use crate::context::memory;
+use crate::inputs::undecided::Proviso;
+use causet_checkers::Shrink;
+use causet_checkers::history::{History, Recording, Value};
+use causet_checkers::models::Options;
+use causet_formats::json_value;
+use causet_gate::config::FailOn;
+use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
+use causet_traces::calls::Family;
+use causet_traces::extract::{self, Doubt, Extraction, Scope};
+use causet_traces::store::SpanStore;
+use std::collections::BTreeSet;
+
+/// Describes the spans that do not say whether they failed, and have no status of an operation in its place.
+fn undecided(spans: &SpanStore) -> Option<String> {
+    let (function, status) = (spans.key("causet.op.f"), spans.key("causet.op.status"));
+    let rows = spans.undecided_spans().ones().map(|span| spans.span(span));
+    // Without such attributes, rules may make an operation of any span.
+    let rows = rows.filter(|span| function.is_none_or(|key| span.attribute(key).is_some()));
+    spans.describe_undecided(
+        rows.filter(|span| status.is_none_or(|key| span.attribute(key).is_none())).map(|span| span.index()),
+    )
+}
+
+impl CheckOptions {
+    /// Checks spans that come from no file.
+    #[doc(hidden)]
+    pub fn received_spans(
+        &self,
+        spans: &SpanStore,
+        name: &str,
+        losses: &[causet_checkers::history::Loss],
+        context: &Context,
+    ) -> causet_report::outcome::Report {
+        let mut report = Report::default();
+        self.spans(spans, Source { input: name, known_as: name, losses, ..Source::default() }, context, &mut report);
+        report
+    }
+
+    #[doc(hidden)]
+    pub fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
+        if source.period.since.zip(source.period.until).is_some_and(|(since, until)| since >= until) {
+            let message = "--since must be earlier than --until".to_owned();
+            report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
+            return;
+        }
+
+        let is_excerpt = source.period.since.is_some();
+        let is_stated = Options(&self.model_options).states_start() && !is_excerpt;
+        let scope = Scope {
+            period: source.period,
+            is_start_known: source.start_is_known || is_stated,
+            // Under a weaker level, the wrong values of such a key would hide the violations of the others.
+            keeps_doubted_keys: !self.lenient && self.property_ids().all(|id| id == "linearizable"),
+        };
+        let mut extraction = extract::extraction(spans, &self.rules, &json_value, scope, None);
+        if let Some(selected) = source.selected {
+            extraction.select(selected);
+        }
+        // Extraction leaves many small blocks free, which the arrays of the history can't use.
+        memory::release_freed();
+
+        let id = |span: usize| format!("span {:016x}", spans.span(span).id());
+        if let Some((span, first, second)) = &extraction.conflict {
+            let message = conflict(first, second);
+            report.errors.push(InputError { path: source.input.to_owned(), position: Some(id(*span)), message });
+            return;
+        }
+
+        // A node that crashes loses its last spans, but the clients of a run have recorded every operation.
+        let may_lack_operations = source.run.as_ref().is_none_or(|run| run.servers_trace_operations) && !self.lenient;
+        let mut losses =
+            if may_lack_operations { Losses::of(spans, &extraction, source.period) } else { Losses::default() };
+        let mut recording = extraction.recording();
+        recording.losses.extend_from_slice(source.losses);
+        recording.losses.append(&mut losses.periods);
+
+        let history =
+            extraction.take_history().recorded(recording.clone()).sampled(extraction.is_sampled && !self.lenient);
+        let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
+        let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
+        let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
+        let unread = || Proviso::denial(spans, context.reading());
+        let lost = lost.or_else(|| idle().or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty()));
+        let source = Source { spans: Some(spans), lost, ..source };
+        let first = report.results.len();
+        self.each_property(&history, &source, context, report);
+        let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
+        extraction.doubts.extend(disputes);
+        if let Some(input) = report.inputs.iter_mut().rfind(|input| input.path == source.input) {
+            input.operations = history.len() as u64;
+            extraction.unusable().into_iter().for_each(|(span, reason)| input.skipped.push(id(span), reason));
+        }
+        for result in &mut report.results[first..] {
+            state_assumptions(result, &history, &extraction);
+            if let Some(doubt) = extraction.doubts.first() {
+                let detail = format!("{}: {}; `lenient` checks the rest", id(doubt.span), doubt.reason);
+                self.withhold(result, &history, &extraction.doubts, detail);
+            }
+            if let Some(missing) = losses.missing_operation.as_ref().filter(|_| !history.is_empty()) {
+                let anywhere = Doubt::unverified(0, Vec::new(), String::new());
+                self.withhold(result, &history, &[anywhere], format!("{missing}; `lenient` checks the rest"));
+            }
+            losses.warnings.extend(losses.warning_about(result));
+        }
+
+        if !history.is_empty() {
+            report.remark(source.input, RemarkKind::Warning, losses.warnings);
+            report.remark(source.input, RemarkKind::Assumption, unseen_ttls(&extraction));
+        } else if source.period != Default::default() {
+            report.remark(
+                source.input,
+                RemarkKind::Warning,
+                ["no operation lies between --since and --until".to_owned()],
+            );
+        }
+    }
+
+    /// A span with the status error counts as pending. If the output that it records would be a violation, the error may
+    /// only mean "not found", and the key must not hold.
+    fn disputes(
+        &self,
+        extraction: &Extraction,
+        recording: Recording,
+        source: &Source<'_>,
+        context: &Context,
+        known: &[CheckResult],
+    ) -> Vec<Doubt> {
+        if extraction.disputed().next().is_none() {
+            return Vec::new();
+        }
+        let mut trusted = Report::default();
+        let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
+        options.each_property(
+            &extraction.history_with_disputed_outputs().recorded(recording),
+            source,
+            context,
+            &mut trusted,
+        );
+        let (before, after) = (failing_keys(known), failing_keys(&trusted.results));
+        let is_new = |key: &Value| [key, &Value::Nil].iter().any(|key| after.contains(key) && !before.contains(key));
+        let reason =
+            "it has the status error, and its output does not fit the other operations; set `causet.op.status`";
+        let disputed = extraction.disputed().filter(|(_, key)| is_new(key));
+        disputed.map(|(span, key)| Doubt::unverified(span, vec![key.clone()], reason.to_owned())).collect()
+    }
+
+    /// Lists the keys in doubt as undecided, and takes back a verdict that they hold.
+    fn withhold(&self, result: &mut CheckResult, history: &History, doubts: &[Doubt], detail: String) {
+        let mut keys: BTreeSet<&Value> =
+            doubts.iter().flat_map(|doubt| &doubt.keys).filter(|key| !key.is_nil()).collect();
+        let checked: BTreeSet<&Value> = history.operations().iter().map(|operation| &operation.key).collect();
+        result.partitions += keys.difference(&checked).count() as u64;
+        let violated = result.counterexamples.iter().filter_map(|example| example.partition.as_deref());
+        for key in violated.chain(result.undecided_keys.iter().map(|key| &**key)) {
+            keys.remove(key);
+        }
+        let added = keys.len() as u64;
+        result.undecided_keys.extend(keys.into_iter().cloned().map(Into::into));
+        match result.answer {
+            Answer::Violated => {
+                // A baseline that accepts the violation must not accept what was not checked, even if its key is unknown.
+                result.undecided +=
+                    added.max(u64::from(doubts.iter().any(|doubt| doubt.keys.is_empty()) && result.undecided == 0));
+                result.undecided_counts |= self.fail_on != FailOn::Never && !self.lenient;
+            }
+            Answer::Holds if self.lenient => {}
+            Answer::Holds | Answer::Empty => {
+                result.answer = Answer::Unknown;
+                result.cause = Some(Unknown::new("missing-data", detail));
+                result.measures.clear();
+            }
+            Answer::Unknown => result.counts = self.fail_on != FailOn::Never && (result.counts || !self.lenient),
+            Answer::Error => {}
+        }
+        for level in result.levels.iter_mut().filter(|level| level.answer == Answer::Holds && !self.lenient) {
+            level.answer = Answer::Unknown;
+            level.is_limit = false;
+            level.measures.clear();
+        }
+    }
+}
+
+fn unseen_ttls(extraction: &Extraction) -> Option<String> {
+    let keys = causet_report::units::counted(extraction.unseen_ttls, "key");
+    (extraction.unseen_ttls > 0).then(|| format!("{keys} expired by a TTL that was set before the recording"))
+}
+
+/// The keys that do not hold; nil if a result that does not hold names none.
+fn failing_keys(results: &[CheckResult]) -> BTreeSet<Value> {
+    let mut keys = BTreeSet::new();
+    for result in results.iter().filter(|result| matches!(result.answer, Answer::Violated | Answer::Unknown)) {
+        let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+        let named = operations.filter_map(|operation| operation.key.as_ref()).chain(&result.undecided_keys);
+        let named: Vec<Value> = named.map(|key| (**key).clone()).collect();
+        keys.extend(if named.is_empty() { vec![Value::Nil] } else { named });
+    }
+    keys
+}
+
+/// The error for a span on which two rules disagree.
+pub fn conflict(first: &str, second: &str) -> String {
+    format!("the rules `{first}` and `{second}` make different operations of this span; narrow one of them")
+}
+
+/// Begins each explanation with what was assumed about its operations.
+fn state_assumptions(result: &mut CheckResult, history: &History, extraction: &Extraction) {
+    for example in &mut result.counterexamples {
+        let mut stated = BTreeSet::new();
+        let mut assumed = Vec::new();
+        for from in example.operations.iter().map(|operation| operation.index) {
+            let texts = history.position(from as usize).and_then(|span| extraction.assumptions.get(&(span as usize)));
+            let texts = texts.into_iter().flatten().filter(|text| stated.insert(*text));
+            assumed.extend(texts.map(|text| Reason {
+                kind: "assumption".to_owned(),
+                from,
+                to: None,
+                text: text.to_string(),
+            }));
+        }
+        example.because.splice(0..0, assumed);
+    }
+}
+
+/// A span that is missing although a child of it is there: it may have carried an operation.
+pub(crate) fn missing_parent(spans: &SpanStore) -> Option<String> {
+    let family = Family::new(spans);
+    let orphan = family.orphans(spans).next()?;
+    Some(format!("span {:016x}, the parent of span {:016x}, is missing", orphan.parent(), orphan.id()))
+}

@@ -1,0 +1,216 @@
+//! What the model has not read of a history. With `unknown-fields = "deny"`, it makes the verdict unknown; otherwise it is the
+//! verdict's condition.
+
+use super::request::{CheckOptions, Source};
+use crate::Context;
+use causet_checkers::Prepared;
+use causet_checkers::history::{History, Value};
+use causet_checkers::vocabulary::is_among;
+use causet_checkers::vocabulary::operations::{SYNONYMS, is_observation};
+use causet_formats::UnknownFields;
+use causet_platform::external::ModelSession;
+use causet_report::outcome::{
+    Answer, CheckResult, RemarkKind, Report, Skip, Unknown, UnreadField, UnreadKind, ViolatingOperation,
+};
+use causet_traces::store::ReadPosition;
+
+/// Names in documents may be data, and as many as there are operations.
+const MAX_PARTS: usize = 20;
+const DOCUMENT_ADVICE: [&str; 3] = [
+    "# no read returned such an input whole. If it has the arguments of the call, give `input` the path of the value,",
+    "# such as \"input.value\" or \"args.1\", and each condition a role. If it is stored as it is, `ignore` says so.",
+    "# The roles `if-absent` and `if-version` need the model `versioned-kv`",
+];
+const NULL_ADVICE: [&str; 2] = [
+    "# it is null. If that deletes the key, add the field of the value to `f`, and set in `operations`",
+    "# NAME = \"delete\" and \"NAME *\" = \"put\". If the key stays, with null as its value, `ignore` says so",
+];
+
+/// Why these fields allow no definite verdict, if so.
+pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Unknown> {
+    let denies = context.reading().unknown_fields == UnknownFields::Deny;
+    let first = fields.iter().find(|field| denies || field.kind == UnreadKind::Suspect)?;
+    let position = if first.position.is_empty() { String::new() } else { format!("{}: ", first.position) };
+    let (noun, verb) = if fields.len() == 1 { ("field", "is") } else { ("fields", "are") };
+    // Otherwise one setting may give a verdict that rests on the other fields.
+    let deny = if denies { "" } else { "set `unknown-fields = \"deny\"`, and " };
+    let detail = format!(
+        "{position}the {noun} {} {verb} not understood; {deny}use `key`, `roles`, `words` or `ignore` in [history]",
+        UnreadField::names(fields)
+    );
+    Some(Unknown::new("missing-data", detail))
+}
+
+/// Whoever denies unknown fields does not accept a pass without any checked result either.
+pub(crate) fn deny_untested(report: &mut Report, context: &Context) {
+    if context.reading().unknown_fields == UnknownFields::Deny {
+        report.withhold_untested();
+    }
+}
+
+impl CheckOptions {
+    /// Why a built-in model can give no verdict: `cause`, or else what is unread. Adds the unread fields to the report.
+    pub(crate) fn unless_unread(
+        &self,
+        cause: Option<Unknown>,
+        (history, prepared): (&History, Option<&Prepared<'_>>),
+        source: &Source<'_>,
+        context: &Context,
+        report: &mut Report,
+    ) -> Option<Unknown> {
+        let cause = cause.or_else(|| Some(Unknown::new("missing-data", source.unread.clone()?)));
+        let fields = source.unread_by(history, prepared, context);
+        let obstacle = obstacle(&fields, context);
+        if cause.is_none() || obstacle.is_some() {
+            self.note_unread(source.input, fields, context, report);
+        }
+        cause.or(obstacle)
+    }
+
+    /// Adds the fields that the results of this check wait for, or rest on.
+    pub(crate) fn note_unread(
+        &self,
+        input: &str,
+        mut fields: Vec<UnreadField>,
+        context: &Context,
+        report: &mut Report,
+    ) {
+        if obstacle(&fields, context).is_none() {
+            // The reader has named its guesses among its assumptions.
+            fields.retain(|field| field.kind != UnreadKind::Guessed);
+            fields.iter_mut().for_each(|field| field.settings.clear());
+            let advice = "`ignore` in [history] declares that, and `--unknown-fields deny` shows other meanings";
+            let warning = UnreadField::irrelevant(&Vec::from_iter(&fields));
+            let warning = warning.map(|sentence| format!("the verdict is right only if {sentence}; {advice}"));
+            report.remark(input, RemarkKind::Warning, warning);
+        }
+        for field in &mut fields {
+            input.clone_into(&mut field.input);
+            field.check.clone_from(&self.name);
+        }
+        report.add_unread(fields);
+    }
+}
+
+impl Source<'_> {
+    /// The fields that the reader has left, and the inputs and outputs that a built-in model does not look at.
+    fn unread_by(&self, history: &History, prepared: Option<&Prepared<'_>>, context: &Context) -> Vec<UnreadField> {
+        let Some(mut fields) = self.fields.map(<[UnreadField]>::to_vec) else { return Vec::new() };
+        // Jepsen defines what `:value` is.
+        let is_jepsen = self.surroundings.file.is_some_and(|(_, format)| format.starts_with("jepsen"));
+        for (index, part) in prepared.filter(|_| !is_jepsen).map(Prepared::unread_values).unwrap_or_default() {
+            let field = format!("{}.{part}", history.function(index as usize));
+            // The reader names a refusal by the function as it was recorded.
+            let is_refusal = part == "output" && history.operation(index).output.as_bool().is_some();
+            let synonyms =
+                SYNONYMS.iter().filter(|names| is_refusal && names.contains(&history.function(index as usize)));
+            let reading = context.reading();
+            let named = fields.iter().map(|known| &known.field).chain(reading.ignored());
+            let is_named = named
+                .filter_map(|name| name.strip_suffix(".output"))
+                .any(|name| synonyms.clone().any(|names| is_among(name, names)));
+
+            if !is_named && !reading.ignores(&field) {
+                let position = self.position(history, index).unwrap_or_default();
+                let settings = vec![match part {
+                    "key" => {
+                        "# it is missing, and other operations have one. If null is a key of its own, `ignore` says so"
+                            .to_owned()
+                    }
+                    _ if is_refusal => {
+                        "# false although nothing was in the way. If that may happen, `ignore` says so".to_owned()
+                    }
+                    _ => format!("# the model does not check this {part}; `key` or `operations` can give it a meaning"),
+                }];
+                fields.push(filled!(UnreadField { field, position, settings }));
+            }
+        }
+        // These models tell a stored null from an absent key, and many stores do not.
+        let stores_null =
+            |index: &u32| history.function(*index as usize) == "put" && history.operation(*index).input.is_nil();
+        let tells_apart = prepared.is_some_and(|prepared| matches!(prepared.model(), "map" | "versioned-kv"));
+        let mut all = (0..history.len() as u32).take_while(|_| tells_apart && !is_jepsen);
+        if let Some(index) = all.find(stores_null).filter(|_| !context.reading().ignores("put.input")) {
+            let (field, position) = ("put.input".to_owned(), self.position(history, index).unwrap_or_default());
+            let settings = NULL_ADVICE.map(str::to_owned).to_vec();
+            fields.push(filled!(UnreadField { field, position, settings }));
+        }
+        let parts = prepared.filter(|_| !is_jepsen).map(Prepared::unconfirmed_parts).unwrap_or_default();
+        let parts = parts
+            .into_iter()
+            .map(|(name, index)| (format!("{}.input.{name}", history.function(index as usize)), index));
+        let mut settings = DOCUMENT_ADVICE.map(str::to_owned).to_vec();
+        for (field, index) in parts.filter(|(field, _)| !context.reading().ignores(field)).take(MAX_PARTS) {
+            let (position, settings) =
+                (self.position(history, index).unwrap_or_default(), std::mem::take(&mut settings));
+            fields.push(filled!(UnreadField { field, position, settings }));
+        }
+        fields
+    }
+
+    /// The results for one property, without the violations that may rest on a result which was not recorded.
+    pub(super) fn unless_omitted(
+        &self,
+        history: &History,
+        options: &[(String, Value)],
+        mut results: Vec<CheckResult>,
+    ) -> Vec<CheckResult> {
+        let Some(omitted) = self.omitted_result else { return results };
+        let reads_null =
+            |operation: &ViolatingOperation| is_observation(&operation.function) && operation.output.is_nil();
+        let examples: Vec<_> = results.iter().flat_map(|result| &result.counterexamples).collect();
+        if examples.is_empty() || !examples.iter().all(|example| example.operations.iter().any(reads_null)) {
+            return results;
+        }
+
+        if !omitted.is_ambiguous(history, options) {
+            return results;
+        }
+
+        // Further results are those of the levels that `strongest` has found violated.
+        results.truncate(1);
+        let result = &mut results[0];
+        result.counterexamples.clear();
+        for level in result.levels.iter_mut().filter(|level| level.answer == Answer::Violated) {
+            level.answer = Answer::Unknown;
+            level.is_limit = false;
+        }
+        if result.answer == Answer::Violated {
+            result.answer = Answer::Unknown;
+            let Skip { position, reason } = &omitted.read;
+            result.cause = Some(Unknown::new("missing-data", format!("{position}: {reason}")));
+        }
+        results
+    }
+
+    /// The fields that a model of the user's has not read so far.
+    pub(crate) fn unread_in(&self, session: &ModelSession) -> Vec<UnreadField> {
+        let mut fields = self.fields.unwrap_or_default().to_vec();
+        fields.retain(|field| field.kind == UnreadKind::Guessed || !session.has_read(&field.field));
+        // A program need not say which fields it reads.
+        for field in fields.iter_mut().filter(|field| session.needs.fields && field.kind == UnreadKind::Suspect) {
+            field.kind = UnreadKind::Plain;
+        }
+        fields
+    }
+
+    /// Where an operation is in its file.
+    fn position(&self, history: &History, index: u32) -> Option<String> {
+        // Otherwise positions are those of spans, or of the rows of a partition.
+        self.surroundings.file?;
+        let position =
+            Some(ReadPosition::from_bits(history.position(index as usize)?)).filter(|it| it.get().is_some())?;
+        let file = position.input().and_then(|at| self.files.get(at));
+        Some(format!("{}{position}", file.map(|file| format!("{file}, ")).unwrap_or_default()))
+    }
+
+    /// Begins the cause of an unknown verdict with the position of the operation that it quotes.
+    pub(crate) fn locate_doubt(&self, result: &mut CheckResult, history: &History, prepared: &Prepared<'_>) {
+        let Some(cause) = result.cause.as_mut() else { return };
+        if let Some(position) =
+            prepared.doubted_operation(&cause.detail).and_then(|index| self.position(history, index))
+        {
+            cause.detail = format!("{position}: {}", cause.detail);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! Checks the keys of one partition, and reports operations by their index and place in the whole history.
+
+use super::rows::{self, Row, SentValue, Times};
+use super::scatter::{Block, PartId};
+use crate::check::request::Source;
+use crate::check::suggest::renamed;
+use crate::cluster::splits::Shift;
+use crate::cluster::{Task, from_block};
+use crate::{CheckOptions, CheckRequest, Context};
+use causet_checkers::history::{History, Value};
+use causet_checkers::order::Sort;
+use causet_checkers::{Query, prepare};
+use causet_report::outcome::{CheckResult, InputError, Remark, Report, UnreadField, Violation};
+use causet_traces::causal::place;
+use causet_traces::store::ReadPosition;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// With a guessed initial value, a violation is already known, so hard keys must not delay the result.
+const GUESS_STEPS: u64 = 1 << 22;
+
+/// How to check one history. Everything that needs the whole history to infer is stated.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Plan {
+    pub input: String,
+    pub known_as: String,
+    pub model: String,
+    pub properties: Vec<String>,
+    /// The fields that the reader did not understand.
+    pub fields: Vec<UnreadField>,
+    /// As the input states it.
+    pub initial: Option<SentValue>,
+    /// Whether deletes return whether they found the key.
+    pub deletes_find: bool,
+    /// A model option with a guess of the initial value.
+    pub guess: Option<(String, SentValue)>,
+    /// Whether each key may have had an initial value of its own.
+    pub has_separate_starts: bool,
+    /// Whether the parts are different files that are ordered by their times.
+    pub is_merged: bool,
+    /// The names of processes that mean another client in each of the merged files.
+    pub shared_processes: BTreeSet<String>,
+    pub parts: Vec<Part>,
+}
+
+/// A range or a file of a history.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Part {
+    pub id: PartId,
+    pub input: String,
+    /// Its path below the common folder of the merged files.
+    pub name: String,
+    pub shift: Shift,
+    /// The indices in the whole history of its first operation that did not fail, and of the first that did.
+    pub first_indices: [u64; 2],
+}
+
+/// What a partition says about one plan.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Checked {
+    pub rows: u64,
+    /// One for each property, each with the initial values that its first violated key suggests.
+    pub results: Vec<(CheckResult, Vec<SentValue>)>,
+    /// Whether the first reads of any violated key suggest an initial value.
+    pub may_start_otherwise: bool,
+    pub remarks: Vec<Remark>,
+    pub unread_fields: Vec<UnreadField>,
+    pub errors: Vec<InputError>,
+}
+
+pub(super) fn check(request: &CheckRequest, plans: &[Plan], task: &Task<'_>) -> Result<Vec<Checked>, String> {
+    let mut blocks: BTreeMap<PartId, &[u8]> = BTreeMap::new();
+    for bytes in task.blocks {
+        // The id is the first field.
+        if blocks.insert(from_block(bytes)?, bytes).is_some() {
+            return Err(format!("the cluster repeated data: partition {} received a block twice", task.number));
+        }
+    }
+    plans.iter().map(|plan| Gathered::new(plan, &blocks)?.check(plan, request, task.context)).collect()
+}
+
+/// The operations of one history in this partition.
+#[derive(Default)]
+struct Gathered {
+    /// With indices in the whole history, and positions that refer to `files`.
+    rows: Vec<Row>,
+    files: Vec<String>,
+}
+
+impl Gathered {
+    fn new(plan: &Plan, blocks: &BTreeMap<PartId, &[u8]>) -> Result<Self, String> {
+        let mut all = Self::default();
+        for part in &plan.parts {
+            let Some(bytes) = blocks.get(&part.id) else { continue };
+            let Block { files, rows, .. } = from_block(bytes)?;
+            let own = all.files.len();
+            all.files.push(part.input.clone());
+            all.files.extend(files);
+            for mut row in rows {
+                row.index += part.first_indices[usize::from(row.has_failed())];
+                let position = part.shift.position(ReadPosition::from_bits(row.position));
+                row.position = position.in_input(own + position.input().map_or(0, |file| file + 1)).to_bits();
+                if let Some(times) = row.time_ns().filter(|_| plan.is_merged) {
+                    ((row.call, row.ret), row.times) = (times, Times::Same);
+                    if plan.shared_processes.contains(&row.process) {
+                        row.process = format!("{}:{}", part.name, row.process);
+                    }
+                }
+                all.rows.push(row);
+            }
+        }
+        if plan.is_merged {
+            all.rows.order_by_number(|row| row.call);
+        }
+        Ok(all)
+    }
+
+    fn check(&self, plan: &Plan, request: &CheckRequest, context: &Context) -> Result<Checked, String> {
+        let (options, program) = (&request.options, request.program.as_ref());
+        if self.rows.is_empty() {
+            return Ok(Checked::default());
+        }
+        let history = plan.history(&self.rows)?;
+        let options = CheckOptions {
+            model: Some(plan.model.clone()),
+            properties: plan.properties.clone(),
+            steps: plan.guess.as_ref().map(|_| GUESS_STEPS).or(options.steps),
+            ..options.clone()
+        };
+        let mut guess: Vec<(String, Value)> =
+            plan.guess.iter().map(|(name, value)| (name.clone(), value.value())).collect();
+        guess.extend(plan.deletes_find.then(|| ("deletes".to_owned(), "found".into())));
+        // The driver tries other initial values, on all partitions.
+        let source = Source {
+            input: &plan.input,
+            known_as: &plan.known_as,
+            model_options: &guess,
+            start_is_known: !plan.has_separate_starts,
+            program,
+            fields: Some(&plan.fields),
+            ..Source::default()
+        };
+        let mut report = Report::default();
+        options.each_property(&history, &source, context, &mut report);
+        // The position of an error of the model is that of a row here.
+        report.errors.iter_mut().for_each(|error| error.position = None);
+        let violated: Vec<&Violation> = report.results.iter().flat_map(|result| &result.counterexamples).collect();
+        let may_start_otherwise =
+            program.is_none() && !violated.is_empty() && !self.initial_values(plan, &options, &violated)?.is_empty();
+        let mut results = Vec::new();
+        for mut result in report.results {
+            let first = result.counterexamples.first().filter(|_| plan.guess.is_none() && program.is_none());
+            let guesses = first.map(|first| self.initial_values(plan, &options, &[first])).transpose()?;
+            result.counterexamples.iter_mut().for_each(|example| self.relocate(example, &history));
+            results.push((result, guesses.unwrap_or_default()));
+        }
+        Ok(Checked {
+            rows: self.rows.len() as u64,
+            results,
+            may_start_otherwise,
+            remarks: report.remarks,
+            unread_fields: report.unread_fields,
+            errors: report.errors,
+        })
+    }
+
+    fn initial_values(&self, plan: &Plan, options: &CheckOptions, of: &[&Violation]) -> Result<Vec<SentValue>, String> {
+        let keys: BTreeSet<&Value> =
+            of.iter().map(|example| example.partition.as_deref().unwrap_or(&Value::Nil)).collect();
+        let rows: Vec<Row> = self.rows.iter().filter(|row| keys.contains(&row.key.value())).cloned().collect();
+        let history = plan.history(&rows)?;
+        let query = Query { model: Some(&plan.model), options: &options.model_options, ..Query::default() };
+        let prepared = prepare(&history, &query).map_err(|error| error.to_string())?;
+        Ok(prepared.initial_values().iter().map(SentValue::from).collect())
+    }
+
+    fn relocate(&self, example: &mut Violation, history: &History) {
+        let row = |index: u64| &self.rows[history.position(index as usize).expect("rows are numbered") as usize];
+        for operation in &mut example.operations {
+            let row = row(operation.index);
+            let position = ReadPosition::from_bits(row.position);
+            let file = position.input().and_then(|file| self.files.get(file));
+            operation.place = file.zip(position.get()).map(|(file, (unit, number))| place(file, unit, number));
+            operation.index = row.index;
+            operation.call = row.call;
+            operation.ret = operation.ret.map(|_| row.ret);
+        }
+        let steps = example.because.iter_mut().flat_map(|step| [Some(&mut step.from), step.to.as_mut()]).flatten();
+        steps.chain(&mut example.failed_at).for_each(|index| *index = row(*index).index);
+    }
+}
+
+impl Plan {
+    fn history(&self, rows: &[Row]) -> Result<History, String> {
+        let history = rows::history(rows, self.initial.as_ref())?;
+        Ok(renamed(&history, Some(&self.model)).map_or(history, |(renamed, _)| renamed))
+    }
+}

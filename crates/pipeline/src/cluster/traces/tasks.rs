@@ -1,0 +1,174 @@
+//! The tasks that count and conclude an analysis.
+
+use super::agreed::{Agreed, Preparation};
+use super::scatter::{related_traces, without};
+use super::spans::{Received, decode};
+use super::totals::Totals;
+use crate::AnalyzeOptions;
+use crate::cluster::{Output, Packed, Task};
+use crate::traces::analyze::{Part, look};
+use crate::traces::diff::Profile;
+use crate::traces::division::SeenValues;
+use crate::traces::selection;
+use causet_analyses::compare::CallTotals;
+use causet_analyses::detect::Tallies;
+use causet_analyses::root_cause::{Counts, Explained, Setting};
+use causet_report::outcome::{Analysis, Extent, Report};
+use causet_report::statistics::mixed;
+use causet_traces::calls::Family;
+use serde::{Deserialize, Serialize};
+
+/// The partitions of the second shuffle.
+pub(super) const RELATED: usize = 0;
+pub(super) const SAMPLE: usize = 1;
+
+/// What a partition says.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Counted {
+    /// Spans and links.
+    pub received: u64,
+    /// Spans, by partition of the second shuffle.
+    pub sent: [u64; 2],
+    pub totals: Totals,
+    pub reference: Reference,
+    /// Of the traces to explain and of the reference, without the related ones.
+    pub settings: Packed,
+}
+
+/// The counts of the reference.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Reference {
+    pub tallies: Tallies,
+    pub calls: CallTotals,
+    pub profile: Profile,
+    pub selected: Extent,
+    pub preparation: Preparation,
+}
+
+impl Reference {
+    pub(super) fn merge(&mut self, other: Self) {
+        self.tallies.merge(other.tallies);
+        self.calls.merge(other.calls);
+        self.profile.merge(other.profile);
+        self.selected.traces += other.selected.traces;
+        self.selected.spans += other.selected.spans;
+        self.preparation.merge(other.preparation);
+    }
+}
+
+/// What a task of the last round says.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Concluded {
+    pub selection_values: Option<Vec<causet_report::outcome::SelectionValue>>,
+    pub received: u64,
+    pub totals: Totals,
+    pub analysis: Analysis,
+    pub has_overlapping_writes: bool,
+}
+
+/// The blocks of the second shuffle.
+#[derive(Default)]
+struct SentOn {
+    blocks: Vec<(usize, Vec<u8>)>,
+    /// By partition.
+    spans: [u64; 2],
+}
+
+impl SentOn {
+    fn send(&mut self, to: usize, from: &Received, is_sent: impl Fn(u64) -> bool) {
+        let (block, spans) = from.block(is_sent);
+        self.spans[to] += spans;
+        self.blocks.push((to, block));
+    }
+
+    fn sample(&mut self, from: &Received, agreed: &Agreed) {
+        // Another hash than that of the partition.
+        self.send(SAMPLE, from, |trace| mixed(!trace) <= agreed.sample_hash);
+    }
+}
+
+/// Finds the values of the attribute that is to divide the traces.
+pub(super) fn values(agreed: &Agreed, key: &str, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
+    let (store, _) = agreed.prepared(decode(task, false, &[])?.store, false, task)?;
+    task.unless_stopped()?;
+    let seen = (!store.is_empty()).then(|| SeenValues::of(key, (&store, &vec![true; store.len()]), &options.filter));
+    task.reply(Vec::new(), &seen)
+}
+
+/// Counts the traces of a partition that stand alone. Those that are related to others, and those of the sample, are sent on.
+pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) -> Result<Output, String> {
+    let (mut sent, mut received) = (SentOn::default(), 0);
+    let normal = decode(task, !agreed.shares_inputs, &agreed.shifts)?;
+    // Their setting is found after the shuffle.
+    let related = match agreed.shares_inputs {
+        _ if !agreed.asks(options) => Default::default(),
+        true => agreed.ties.related_traces(&normal),
+        false => related_traces(&normal, |_| false),
+    };
+    if !agreed.shares_inputs {
+        sent.sample(&normal, agreed);
+        sent.send(RELATED, &normal, |trace| related.contains(&trace));
+        received = normal.count();
+    }
+    let (normal, preparation) = agreed.prepared(normal.store, true, task)?;
+    let family = Family::new(&normal);
+    let reference = Reference {
+        tallies: Tallies::reference(&normal, &family, |_| true),
+        calls: agreed.calls(&normal, &family),
+        profile: agreed.profile(&normal, &family),
+        selected: Extent { traces: normal.traces().len() as u64, spans: normal.len() as u64 },
+        preparation,
+    };
+    let alone = without(&related, normal);
+    let family = if related.is_empty() { family } else { Family::new(&alone) };
+    let usual = if agreed.asks(options) { Setting::new(&alone, &family) } else { Setting::default() };
+    drop((alone, family));
+
+    let read = decode(task, false, &agreed.shifts)?;
+    received += read.count();
+    let related = agreed.ties.related_traces(&read);
+    sent.sample(&read, agreed);
+    sent.send(RELATED, &read, |trace| related.contains(&trace));
+    let (totals, setting) = Totals::new(without(&related, read.store), agreed, options, task)?;
+    task.unless_stopped()?;
+    task.reply(
+        sent.blocks,
+        &Counted { received, sent: sent.spans, totals, reference, settings: Packed::new(&[setting, usual]) },
+    )
+}
+
+/// Counts the related traces together, or analyzes the sample as one machine would. The root causes are those of `counts`, if any.
+pub(super) fn conclude(
+    agreed: &Agreed,
+    counts: Option<&Counts>,
+    options: &AnalyzeOptions,
+    task: &Task<'_>,
+) -> Result<Concluded, String> {
+    let [read, normal] = [false, true].map(|is_reference| decode(task, is_reference, &[]));
+    let (read, normal) = (read?.store, normal?.store);
+    let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
+    if task.number == RELATED {
+        drop(normal);
+        concluded.totals = Totals::new(read, agreed, options, task)?.0;
+    } else {
+        let contrast = if options.search { agreed.contrast(&read, task.context)? } else { None };
+        let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
+        if agreed.has_reference && counts.is_none() {
+            let normal = if agreed.shares_inputs { read.clone() } else { normal };
+            options.compare_with(&agreed.prepared(normal, true, task)?.0, |_| true);
+        }
+        let (mut report, (sample, _)) = (Report::default(), agreed.prepared(read, false, task)?);
+        look(&sample, Part::default(), &options, task.context, &mut report);
+        task.context.exhibit_traces(&sample, &report);
+        concluded.has_overlapping_writes = report.has_overlapping_writes;
+        concluded.analysis = report.analysis;
+        if let Some(counts) = counts {
+            // `diff` selects on both sides.
+            let explained = if agreed.is_diff { Explained::Input } else { selection::explained(task.context) };
+            counts.compare(sample, explained, &mut concluded.analysis);
+        }
+        concluded.selection_values = contrast.map(|contrast| contrast.explain(&mut concluded.analysis, task.context));
+    }
+    task.unless_stopped()?;
+    Ok(concluded)
+}

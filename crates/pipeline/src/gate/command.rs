@@ -1,0 +1,21 @@
+//! What the gate learns by running the tests itself.
+
+use causet_formats::input::InputPlace;
+use causet_report::outcome::CheckResult;
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+/// What `gate --run` knows about the histories of its command.
+#[derive(Default)]
+pub(crate) struct CommandHistories {
+    /// Files that are not to be checked, because they are left from an earlier run.
+    pub leftovers: BTreeSet<PathBuf>,
+    /// The results for histories that the tests have checked themselves.
+    pub asserted: Vec<CheckResult>,
+}
+
+impl CommandHistories {
+    pub(super) fn is_leftover(&self, place: &InputPlace) -> bool {
+        matches!(place, InputPlace::File { path, .. } if self.leftovers.contains(path))
+    }
+}

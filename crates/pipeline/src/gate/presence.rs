@@ -1,0 +1,91 @@
+//! Which data there is, and which of it the configuration can do without.
+
+use super::Run;
+use super::plan::{Plan, beside};
+use causet_formats::input::{self, IgnoreRules, InputPlace};
+use causet_gate::config::DataKind;
+use causet_report::outcome::{Coverage, Judge, OmissionEffect};
+use toml::Spanned;
+
+/// Whether there is any data of each kind among the inputs.
+#[derive(Clone, Copy)]
+pub(super) struct Presence {
+    pub traces: bool,
+    pub histories: bool,
+}
+
+/// Whether there is something to read, or to complain about.
+pub(super) fn exists(place: &InputPlace) -> bool {
+    match place {
+        InputPlace::File { path, .. } => path.exists() || path.is_symlink() || place.backend().is_some(),
+        InputPlace::Stdin | InputPlace::Memory { .. } | InputPlace::Ignored { .. } => true,
+    }
+}
+
+/// The inputs behind some paths and globs that exist and are not ignored.
+pub fn existing(paths: &[String], ignore: &IgnoreRules) -> Vec<InputPlace> {
+    let (mut places, _) = input::expand(paths, ignore, &|| true);
+    places.retain(|place| exists(place) && !matches!(place, InputPlace::Ignored { .. }));
+    places
+}
+
+impl Plan {
+    /// The inputs of all checks, relative to the working folder.
+    pub fn history_paths(&self) -> Vec<String> {
+        self.paths(self.loaded.config.checks.iter().flat_map(|check| &check.inputs))
+    }
+
+    fn paths<'a>(&self, inputs: impl Iterator<Item = &'a Spanned<String>>) -> Vec<String> {
+        inputs.map(|input| beside(self.loaded.folder(), input.as_ref())).collect()
+    }
+}
+
+impl Run<'_> {
+    pub(super) fn configured_presence(&self) -> Presence {
+        let plan = self.plan;
+        Presence {
+            traces: self.has_data(&plan.paths(plan.loaded.config.traces.inputs.iter())),
+            histories: self.has_data(&plan.history_paths()),
+        }
+    }
+
+    fn has_data(&self, paths: &[String]) -> bool {
+        let (places, errors) = input::expand(paths, &self.inputs.ignore, &|| self.context.stopped().is_none());
+        let mut places = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. }));
+        // A folder that can't be read is not absent.
+        errors.iter().any(|error| std::path::Path::new(&error.path).exists())
+            || places.any(|place| exists(place) && !self.plan.command.is_leftover(place))
+    }
+
+    /// Skips the checks of optional data that is absent, unless there is no data at all. The verdict names what is skipped.
+    pub(super) fn waive_absent(&mut self, presence: Presence) {
+        let plan = self.plan;
+        let has_assertions = !plan.command.asserted.is_empty();
+        if !presence.traces && !presence.histories && !has_assertions {
+            return;
+        }
+
+        // Whoever has set up one of these has had traces.
+        let needs_traces = plan.structure_path().exists() || plan.loaded.config.races.is_some() || self.checks_spans();
+        for &kind in &plan.loaded.config.optional {
+            let reason = match kind {
+                DataKind::Traces if !presence.traces && !needs_traces => "no traces, which are optional",
+                DataKind::Histories if !presence.histories => "no history files, which are optional",
+                _ => continue,
+            };
+            self.waived.push(kind);
+            if kind == DataKind::Traces {
+                self.report.fail_on = None;
+            }
+
+            let mut coverage = Coverage::given(Judge::Inputs, 0);
+            coverage.note(reason, OmissionEffect::Accepted);
+            let config = self.config();
+            self.report.gate.get_or_insert_default().cover(&config, coverage);
+        }
+    }
+
+    pub(super) fn wants_traces(&self) -> bool {
+        self.plan.wants_traces() && !self.waived.contains(&DataKind::Traces)
+    }
+}

@@ -1,0 +1,414 @@
+//! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
+
+use super::Run;
+use super::selection;
+use super::structure::StructureCheck;
+use super::survey::Survey;
+use crate::check::request::{Source, absolute, known_as};
+use crate::cluster::Totals;
+use crate::inputs::blind_spots::BlindSpots;
+use crate::inputs::repair::repairs_of;
+use crate::inputs::undecided::{Proviso, hidden_finding};
+use crate::traces::races::RaceOptions;
+use crate::{Data, kept};
+use causet_analyses::compare::structure::TestRuns;
+use causet_analyses::detect::{self, Tallies};
+use causet_formats::json_value;
+use causet_gate::config::Incomplete;
+use causet_gate::judge::Evaluation;
+use causet_gate::{self as gate, Results, baseline};
+use causet_races::RecordedRequests;
+use causet_report::compat::{self, Convert};
+use causet_report::outcome::{
+    Answer, Certainty, Expectation, ExpectationKind, Finding, InputAccount, Report, fingerprint, path_from,
+};
+use causet_traces::calls::Family;
+use causet_traces::calls::undecided::is_outcome_key;
+use causet_traces::causal::CausalOutline;
+use causet_traces::extract;
+use causet_traces::store::SpanStore;
+use std::collections::BTreeSet;
+
+impl Run<'_> {
+    /// Judges the traces: operations, findings and expectations, without known and suppressed problems.
+    pub(super) fn traces(&mut self, data: &Data) {
+        self.context.begin("detectors and expectations");
+        let (context, mut carriers) = (self.context, 0);
+        let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
+        let mut totals = self.partitions.is_some().then(Totals::default);
+        let mut structure = self.structure_check();
+        let mut unseen = BlindSpots::default();
+        let mut omitted_spans = 0;
+        let mut tests_have_errors = false;
+        let is_of_run = data.inputs.iter().all(|input| kept::is_of_run(&input.path));
+        let race_options = RaceOptions::configured(&self.plan.loaded);
+        let mut recording = RecordedRequests::default();
+        let mut may_have_races = false;
+        let is_whole = self.each_group(data, |run, read| {
+            // Names stay as recorded, because expectations and baselines refer to them.
+            let repaired = read.repaired();
+            let judged = (is_of_run && run.plan.loaded.config.run.intended_4xx)
+                .then(|| repaired.store.without_intended_errors())
+                .flatten();
+            let store = judged.as_ref().unwrap_or(&repaired.store);
+            let graph = &CausalOutline::new(store);
+
+            // A statement that failed has had no effect, intended or not.
+            let recorded_family = judged.is_some().then(|| Family::new(&repaired.store));
+            let family = recorded_family.as_ref().unwrap_or(graph.family());
+            let excused = structure.as_mut().and_then(|structure| {
+                unseen.add_calls(&repaired.store, family);
+                let excused = structure.add(&repaired.store, family);
+                omitted_spans += excused.omitted_spans();
+                excused.removed_from(store)
+            });
+            let excused_graph = excused.as_ref().map(CausalOutline::new);
+            let store = excused.as_ref().unwrap_or(store);
+            let graph = excused_graph.as_ref().unwrap_or(graph);
+            tests_have_errors |= store.key(TestRuns::NAME_KEY).is_some() && store.iter().any(|span| span.has_failed());
+
+            if run.wants_traces() {
+                repairs.extend(repairs_of(&repaired));
+                match &mut totals {
+                    Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
+                    None if context.shows_tables() => {
+                        overview = Some(causet_analyses::overview::overview(store, graph));
+                    }
+                    None => overview = Some(causet_analyses::overview::totals(store)),
+                }
+            }
+
+            // A search that nobody has asked for must not take the memory that the gate is short of.
+            if race_options.is_some() || totals.is_none() && causet_races::can_show_races(&repaired.store) {
+                recording.merge(race_options.clone().unwrap_or_default().record(&repaired.store, family, context));
+            } else if totals.is_some() && !may_have_races {
+                may_have_races = causet_races::has_overlapping_writes(store);
+            }
+
+            carriers += run.unchecked_carriers(read);
+            let seen = Survey::of(run.plan, store, graph, totals.is_none());
+            match &mut survey {
+                Some(survey) => survey.merge(seen),
+                None => (survey, shown) = (Some(seen), (totals.is_some() && context.has_page()).then(|| store.clone())),
+            }
+        });
+        let Some(survey) = survey.filter(|_| is_whole) else { return };
+        if self.wants_traces() {
+            self.report.analysis = overview.unwrap_or_default();
+            totals.into_iter().for_each(|totals| totals.replace_in(&mut self.report));
+            self.report.add_repairs(repairs);
+            survey.incomplete.describe().into_iter().for_each(|message| self.note_incomplete("traces", message));
+        }
+        self.unchecked_operations(carriers);
+        self.operations(data);
+        self.report.withhold_untested();
+        if let Some(options) = race_options {
+            options.search(recording, context, &mut self.report);
+        } else if may_have_races {
+            let message = "requests that write overlap, and the traces exceed the memory; `causet races` examines them";
+            self.warn("races".to_owned(), message.to_owned());
+        } else {
+            self.warn_of_races(recording);
+        }
+        if context.stopped().is_some() {
+            return;
+        }
+        self.report.analysis.findings = self.findings(&survey.tallies, &survey);
+        self.report.analysis.servers = survey.tallies.servers().cloned();
+        self.unseen_findings(&survey);
+        self.unseen_faults(&survey);
+        // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
+        // themselves.
+        self.excuse(false);
+        let worst = self.worst_findings(&survey);
+        self.expectations(&survey, &data.spans, worst.as_deref());
+        self.excuse(true);
+        if let Some(structure) = &structure {
+            self.compare_structure(structure, omitted_spans);
+            unseen.name_in(&mut self.report);
+        }
+        if tests_have_errors && !matches!(structure, Some(StructureCheck::ByHandler { .. })) {
+            self.suggest_accepting_errors();
+        }
+        if context.has_page() {
+            context.exhibit_traces(&shown.as_ref().unwrap_or(&data.spans).repaired().store, &self.report);
+        }
+    }
+
+    /// Checks the operations in the traces. `incomplete` does not apply to them: a lost operation changes a verdict.
+    fn operations(&mut self, data: &Data) {
+        let config = &self.plan.loaded.config;
+        let sources: Vec<&str> = config.traces.inputs.iter().map(|input| input.as_ref().as_str()).collect();
+        let input = match self.report.inputs.iter().filter(|input| input.spans > 0).collect::<Vec<_>>()[..] {
+            [only] => only.path.clone(),
+            _ => sources.join(", "),
+        };
+        let known_as = self.traces_are_known_as();
+        for (at, (_, request)) in self.plan.requests().enumerate().filter(|(_, (check, _))| check.inputs.is_empty()) {
+            let selected = match selection::selected(&self.plan.loaded, at, &data.spans) {
+                Ok(selected) => selected,
+                Err(error) => {
+                    self.report.errors.push(error);
+                    continue;
+                }
+            };
+            let lost = data.traces.iter().find_map(InputAccount::lost);
+            let source = Source { input: &input, known_as: &known_as, lost, ..Source::default() };
+            let source = Source { program: request.program.as_ref(), selected: selected.as_deref(), ..source };
+            request.options.spans(&data.spans, source, self.context, &mut self.report);
+        }
+    }
+
+    /// The name of the traces in fingerprints: the configured inputs, or else the files. It does not depend on the
+    /// number of files.
+    fn traces_are_known_as(&self) -> String {
+        let folder = absolute(self.plan.loaded.folder());
+        let named: Vec<String> = if self.inputs.paths.is_empty() {
+            let configured = self.plan.loaded.config.traces.inputs.iter();
+            configured.map(|input| path_from(&folder, &folder.join(input.as_ref()))).collect()
+        } else {
+            let files = self.report.inputs.iter().filter(|input| input.spans > 0);
+            files.map(|input| known_as(&folder, &input.path)).collect()
+        };
+        named.join(", ")
+    }
+
+    /// Without `[races]`, an observed race is shown, and does not fail the gate.
+    fn warn_of_races(&mut self, recording: RecordedRequests) {
+        if recording.is_empty() {
+            return;
+        }
+        let mut found = Report::new("races");
+        RaceOptions::default().search(recording, self.context, &mut found);
+        self.plan.excuse(&mut found, self.context);
+
+        let observed = found.races.iter().flatten().filter(|race| race.certainty == Certainty::Observed);
+        for race in observed.filter(|race| found.excuse(&race.fingerprint).is_none()) {
+            let advice = "`causet races` explains it, and with [races] in causet.toml it fails the gate";
+            self.warn("races".to_owned(), format!("{}; {advice}", race.title()));
+        }
+    }
+
+    /// The number of spans with operations that no check covers.
+    pub(super) fn unchecked_carriers(&self, store: &SpanStore) -> usize {
+        let Some(is_selected) = selection::selected_by_any(&self.plan.loaded, store) else { return 0 };
+        let rules = causet_gate::rules::rules(&self.plan.loaded).unwrap_or_default();
+        let extracted = extract::extract(store, &rules, json_value);
+        let is_checked: Vec<bool> = store.inputs().iter().map(|path| self.is_checked(path)).collect();
+        let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);
+        let carriers = extracted.spans.iter().map(|&span| span as usize);
+        let carriers = carriers.chain(extracted.refused.iter().map(|(span, _)| *span));
+        carriers.filter(|span| !is_selected[*span]).filter(is_unchecked).collect::<BTreeSet<usize>>().len()
+    }
+
+    /// Such spans make the gate inconclusive.
+    pub(super) fn unchecked_operations(&mut self, carriers: usize) {
+        let carry = match carriers {
+            0 => return,
+            1 => "1 span carries an operation".to_owned(),
+            spans => format!("{spans} spans carry operations"),
+        };
+        let advice = "add a [[check]] without inputs (with `fail-on = \"never\"`, it only reports)";
+        self.gap(Answer::Unknown, self.config(), format!("{carry} that no check uses; {advice}"));
+    }
+
+    fn findings(&self, tallies: &Tallies, survey: &Survey) -> Vec<Finding> {
+        let settings = self.plan.loaded.config.analyze.clone().unwrap_or_default().detectors;
+        let setting = |rule: &str| settings.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting);
+        let mut findings = tallies.judge(None, &self.plan.thresholds);
+        findings.retain(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled));
+        let is_known = |finding: &compat::Finding| {
+            self.plan
+                .baseline
+                .iter()
+                .flat_map(|known| &known.entries)
+                .any(|entry| entry.fingerprint == finding.fingerprint)
+                || self.plan.suppressions.iter().any(|suppression| suppression.covers(&finding.rule, &finding.span))
+        };
+        let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
+        for finding in &mut findings {
+            survey.inner_names.restore(finding, &current, is_known);
+            if let Some(severity) = setting(&finding.rule).and_then(|setting| setting.severity) {
+                finding.severity = severity;
+            }
+        }
+        detect::rank(&mut findings);
+        let short = tallies.short_faults(&self.plan.thresholds).into_iter();
+        findings.extend(short.filter(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled)));
+
+        let mut findings = findings.convert();
+        let servers =
+            tallies.servers().filter(|_| setting(Finding::FAULTY_SERVER).is_none_or(|setting| setting.enabled));
+        detect::add_server_findings(servers, &self.plan.thresholds, &mut findings);
+        findings
+    }
+
+    /// If faults of servers can fail the gate, it is inconclusive where nothing has looked for them.
+    fn unseen_faults(&mut self, survey: &Survey) {
+        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
+        let is_asked = self.plan.thresholds.fault_severity().is_some()
+            || expressions.any(|that| that.contains(Finding::FAULTY_SERVER));
+        if is_asked && survey.tallies.is_cluster_divided() {
+            let message = "`faulty-server` needs all traces at once, and they exceed the memory; raise --max-memory";
+            self.gap(Answer::Unknown, "traces".to_owned(), message.to_owned());
+        }
+    }
+
+    /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about
+    /// them.
+    fn unseen_findings(&mut self, survey: &Survey) {
+        let accepts = self.plan.loaded.config.traces.incomplete == Incomplete::Warn;
+        let Some(severity) = self.plan.fail_on.filter(|_| !accepts) else { return };
+        let tell = |number: usize, [one, many]: [&str; 2]| match number {
+            0 => None,
+            1 => Some(format!("1 span {one}")),
+            _ => Some(format!("{number} spans {many}")),
+        };
+        let parts = [
+            tell(survey.missing, ["is missing", "are missing"]),
+            tell(survey.open, ["has no known duration", "have no known duration"]),
+        ];
+        let parts: Vec<String> = parts.into_iter().flatten().collect();
+        if !parts.is_empty() {
+            let message = format!(
+                "{}, so that a finding of severity {severity} or above may be missing too",
+                parts.join(" and ")
+            );
+            self.gap(Answer::Unknown, "traces".to_owned(), message);
+        }
+    }
+
+    /// The findings that would count if the undecided spans have failed. One that would fail the gate makes it inconclusive.
+    fn worst_findings(&mut self, survey: &Survey) -> Option<Vec<Finding>> {
+        let (worst, undecided) = (self.findings(survey.worst.as_ref()?, survey), survey.undecided.describe()?);
+        // Suppressions and the baseline apply to them too.
+        let (found, gate) = (std::mem::replace(&mut self.report.analysis.findings, worst), self.report.gate.clone());
+        self.excuse(false);
+        let mut worst = std::mem::replace(&mut self.report.analysis.findings, found);
+        worst.retain(|finding| self.report.excuse(&finding.fingerprint).is_none());
+        self.report.gate = gate;
+        let found = &self.report.analysis.findings;
+        if let Some(message) = self.plan.fail_on.and_then(|limit| hidden_finding(&undecided, found, &worst, limit)) {
+            self.gap(Answer::Unknown, "traces".to_owned(), message);
+        }
+        Some(worst)
+    }
+
+    /// An answer with what it rests on: fields that nothing has read, and attributes that no span has.
+    fn qualified(
+        &self,
+        mut judged: Evaluation,
+        that: &gate::Expression,
+        store: &SpanStore,
+        unread: Option<&Proviso>,
+    ) -> Evaluation {
+        let absent = if judged.answer == Answer::Holds { that.absent_attributes(store) } else { Vec::new() };
+        let is_denied = absent.iter().any(|key| !is_outcome_key(key));
+        let supposed = ["is rightly absent from all spans", "are rightly absent from all spans"];
+        let absent = Proviso::new(absent, supposed, self.context.reading());
+        let absent = absent.map(|proviso| Proviso { is_denied: proviso.is_denied && is_denied, ..proviso });
+        let provisos: Vec<&Proviso> = unread.filter(|_| that.concerns_spans()).into_iter().chain(&absent).collect();
+        if !provisos.is_empty() && matches!(judged.answer, Answer::Holds | Answer::Violated) {
+            let condition = provisos.iter().map(|proviso| &*proviso.condition).collect::<Vec<_>>().join(", and ");
+            judged.detail += &format!("; {} {condition}", judged.answer.id());
+            if provisos.iter().any(|proviso| proviso.is_denied) {
+                judged.answer = Answer::Unknown;
+                absent.iter().for_each(|proviso| judged.detail += &format!("; {}", proviso.advice));
+            } else {
+                judged.condition = Some(condition);
+            }
+        }
+        judged
+    }
+
+    /// Applies suppressions and the baseline. With `last`, entries that match nothing cause a warning.
+    fn excuse(&mut self, last: bool) {
+        let warnings = self.report.gate.as_ref().map_or(0, |gate| gate.warnings.len());
+        let stale = self.plan.excuse(&mut self.report, self.context);
+        // A problem may only be missing because something was not checked.
+        let stale = if self.report.is_conclusive() { stale } else { Vec::new() };
+        let prune = self.baseline_command("prune", &[]);
+
+        let Some(gate) = &mut self.report.gate else { return };
+        if last {
+            let path = self.plan.baseline_path().display().to_string();
+            gate.warnings.extend(baseline::stale_warnings_with(&path, &stale, &prune));
+        } else {
+            gate.warnings.truncate(warnings);
+        }
+    }
+
+    /// Of the store, only the keys of the attributes are used.
+    fn expectations(&mut self, survey: &Survey, store: &SpanStore, worst: Option<&[Finding]>) {
+        let unread = Proviso::of_unread(survey.unread.iter().map(String::as_str), self.context.reading());
+        match &unread {
+            Some(unread) if unread.is_denied => self.gap(Answer::Unknown, "traces".to_owned(), unread.message()),
+            Some(unread) => self.warn("traces".to_owned(), unread.message()),
+            None => {}
+        }
+        let counts = |finding: &&Finding| self.report.excuse(&finding.fingerprint).is_none();
+        let findings: Vec<Finding> = self.report.analysis.findings.iter().filter(counts).cloned().collect();
+        let violated = self.report.results.iter().filter(|result| result.answer == Answer::Violated);
+        let violations = violated.filter(|result| self.report.excuse_of(result).is_none()).count() as u64;
+        let violations = (!self.plan.checks.is_empty()).then_some(violations);
+        if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing > 0 {
+            let message = format!("the parents of some spans are missing: {} in all", survey.missing);
+            self.note_incomplete("traces", message);
+        }
+        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
+        if survey.hidden_failures > 0 && expressions.any(|that| that.contains("requests.error_rate")) {
+            let message = format!(
+                "`requests.error_rate` takes a root span without a status for a success, although its call failed in {}; \
+                 use `errors.rate` of the called service",
+                causet_report::units::counted(survey.hidden_failures as u64, "trace"),
+            );
+            self.warn("traces".to_owned(), message);
+        }
+        for message in self.plan.expectations.iter().flat_map(|planned| planned.that.other_names(store)) {
+            self.warn("traces".to_owned(), message);
+        }
+        let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&survey.evidence);
+        for ((planned, expect), evidence) in all {
+            let with = |findings: &[Finding]| {
+                planned.that.judged(
+                    evidence.as_ref().map_err(Clone::clone)?,
+                    Results {
+                        findings,
+                        violations,
+                        completeness: self.report.completeness(),
+                        stand_in: &|value| self.context.privacy().stand_in(value),
+                        is_private: &|name| !self.context.privacy().is_public(name),
+                    },
+                )
+            };
+            match with(&findings) {
+                Ok(judged) if judged.answer == Answer::Empty && !self.wants_traces() => {}
+                Ok(mut judged) => {
+                    let worst = worst.and_then(|findings| with(findings).ok());
+                    if worst.is_some_and(|worst| worst.answer != judged.answer) {
+                        judged.answer = Answer::Unknown;
+                        judged.detail += &format!("; {}", survey.undecided.describe().unwrap_or_default());
+                    }
+                    let judged = self.qualified(judged, &planned.that, store, unread.as_ref());
+                    let expectation = Expectation {
+                        name: planned.name.clone(),
+                        expression: expect.that.as_ref().clone(),
+                        line: planned.line,
+                        answer: judged.answer,
+                        kind: ExpectationKind::Configured,
+                        detail: compat::detail_with_timeline(&judged.detail, &judged.timeline),
+                        lines: vec![judged.detail],
+                        timeline: judged.timeline,
+                        condition: judged.condition,
+                        exemplars: judged.exemplars,
+                        fingerprint: fingerprint(&["expect", expect.that.as_ref()]),
+                    };
+                    self.report.gate.get_or_insert_default().expectations.push(expectation);
+                }
+                Err((at, message)) => {
+                    self.report.errors.push(self.plan.loaded.error_within(&expect.that, at, &message));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,304 @@
+//! Runs an included algorithm under faults: one run, a range of seeds, or a search for known bugs.
+
+use crate::check::why::explain_promises;
+use crate::{Context, Done, OutputFile};
+use causet_checkers::Shrink;
+use causet_checkers::history::History;
+use causet_checkers::order::Sort;
+use causet_formats::sidenotes::Sidenotes;
+use causet_formats::{self as formats, json_text};
+use causet_lab::{self as lab, Experiment, FaultChoice, Judgement, Script, files};
+use causet_report::outcome::{
+    Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
+    SeedFailure, SeedSearch, Simulation, StoryLine, Unjudged, Unknown,
+};
+use causet_report::units::show_seconds;
+use causet_systems::node::record::note_text;
+use causet_systems::node::{Mutant, Response, System};
+use causet_systems::sim::{Recording, Run};
+use causet_traces::store::{SpanStore, StoreBuilder};
+use cpu_time::ProcessTime;
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::{self, BufWriter, Write};
+use std::ops::RangeInclusive;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// What to do with a run beside checking it.
+#[derive(Clone, Debug, Default)]
+pub struct SimulateOptions {
+    /// Whether to minimize a failed run: fewer faults and operations that cause the same failure.
+    pub shrink: bool,
+    /// The folder for `history.jsonl`, `traces.otlp.jsonl`, `truth.json` and `run.toml`.
+    pub out: Option<PathBuf>,
+}
+
+/// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
+/// and the invariants.
+pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
+    let mut report = Report::new("simulate");
+    let (smaller, run, judgement) = perform(experiment, options.shrink, context);
+    let mut simulation = describe(&smaller, &run, &judgement);
+    if let Some(folder) = &options.out {
+        simulation.files = write(folder, &smaller, &run, &judgement, context, &mut report);
+    }
+    report.results = judgement.results;
+    for result in &mut report.results {
+        result.input = format!("{} seed {}", simulation.system, simulation.seed);
+    }
+    context.exhibit_simulation(&smaller, &run, &report.results);
+    report.cause = inactive(experiment, &simulation.faults);
+    report.lab = Some(LabReport::Simulation(simulation));
+    context.begin("explaining");
+    explain(&smaller, &run, context, &mut report);
+    if context.has_page() {
+        context.exhibit_traces(&traces(&smaller, &run), &report);
+    }
+    report
+}
+
+/// Explains the counterexamples of a run, and the first violation of an invariant.
+pub fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &mut Report) {
+    if report.results.iter().any(|result| !result.counterexamples.is_empty()) {
+        let mut notes = Sidenotes::default();
+        (notes.faults, notes.has_all_faults) = (files::windows(experiment.cluster(), run), true);
+        let records = (&traces(experiment, run), &notes);
+        explain_promises(experiment.system, &run.observed, records, context.stop(), report);
+    }
+
+    let Some(record) = &run.observed.record else { return };
+    report.why.iter_mut().for_each(|why| lab::breaches::add_breach(record, why));
+    if let Some(result) = report.results.iter().find(|result| result.property == "invariants")
+        && let Some(mut why) = lab::breaches::explain_first(record)
+    {
+        why.input.clone_from(&result.input);
+        report.why_invariants.push(why);
+    }
+}
+
+/// Runs a range of seeds on all cores. The first seed that fails is run again, and its files are written to `seed-N` in
+/// the folder.
+pub fn simulate_seeds(
+    of: impl Fn(u64) -> Experiment + Sync,
+    seeds: RangeInclusive<u64>,
+    options: &SimulateOptions,
+    context: &Context,
+) -> Report {
+    let mut report = Report::new("simulate");
+    let (experiment, asked) = (of(*seeds.start()), seeds.end() - seeds.start() + 1);
+    let system = experiment.system.about().entry.id.to_owned();
+    let range = format!("{system} seeds {}..{}", seeds.start(), seeds.end());
+    let done = AtomicU64::new(0);
+    let count = || context.at("simulating", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, asked));
+    let found = lab::search(&of, seeds, context.stop(), count);
+    report.cause = context.stopped();
+    let mut search = SeedSearch {
+        system,
+        mutant: experiment.mutant.map(|mutant| mutant.id.to_owned()),
+        seeds: found.seeds,
+        events: found.events,
+        operations: found.operations,
+        failed: found.failures.len() as u64,
+        failures: found.failures.iter().map(|one| SeedFailure { seed: one.seed, wrong: wrong(&one.wrong) }).collect(),
+        unknown: found.unknown,
+        unjudged: found.unjudged.map(|(seeds, reason)| Unjudged { seeds, reason }),
+        faults: summaries(found.faults),
+        files: Vec::new(),
+    };
+    if let (Some(first), Some(folder)) = (found.failures.first(), &options.out) {
+        let (smaller, run, judgement) = perform(&of(first.seed), options.shrink, context);
+        let folder = folder.join(format!("seed-{}", first.seed));
+        search.files = write(&folder, &smaller, &run, &judgement, context, &mut report);
+    }
+    let complete = search.seeds == asked;
+    let (answer, cause) = match (search.failed, complete) {
+        (1.., _) => (Answer::Violated, None),
+        (0, true) if search.unknown.is_empty() => (Answer::Holds, None),
+        (0, true) => (Answer::Unknown, Some(Unknown::new("steps", "histories that could not be decided"))),
+        (0, false) => {
+            (Answer::Unknown, Some(Unknown::new("stopped", format!("{} of {asked} seeds were run", search.seeds))))
+        }
+    };
+    // Without a checked history, only invariants and liveness can hold.
+    let unjudged = search.unjudged.is_some() && search.failed == 0;
+    let property = if unjudged { "invariants and liveness" } else { "promise" };
+    let about = Circumstances { input: &range, property, ..Circumstances::default() };
+    report.results.push(CheckResult::unchecked(&History::default(), answer, cause, &about));
+    report.cause = report.cause.or_else(|| inactive(&experiment, &search.faults));
+    report.lab = Some(LabReport::Search(search));
+    report
+}
+
+/// Plays a script, with or without the known bug that it enables.
+pub fn play_script(script: &Script, with_mutant: bool) -> Report {
+    let mut report = Report::new("play");
+    let system = script.system.about().entry.id;
+    let mutant = script.mutant.filter(|_| with_mutant).map(|mutant| mutant.id.to_owned());
+    let played = lab::play(script, with_mutant, Shrink::Auto);
+    report.results = played.judgement.results;
+    for result in &mut report.results {
+        result.input = mutant.as_ref().map_or_else(|| system.to_owned(), |mutant| format!("{system} {mutant}"));
+    }
+    // Without its bug, a system may not do some of the steps.
+    let is_whole = with_mutant || script.mutant.is_none();
+    if let Some(line) = played.idle.first().filter(|_| is_whole) {
+        report.cause = Some(Unknown::new("impossible-step", line));
+    }
+    report.lab = Some(LabReport::Script(ScriptRun { system: system.to_owned(), mutant, steps: played.steps }));
+    report
+}
+
+/// Searches for seeds that show each known bug, at most `most` for each.
+pub fn kill_mutants(mutants: &[(&'static dyn System, &'static Mutant)], most: u64, context: &Context) -> Report {
+    let mut report = Report::new("mutants");
+    let mut rows = Vec::new();
+    for (at, (system, mutant)) in mutants.iter().enumerate() {
+        context.at("looking for known bugs", Done::Items(at as u64, mutants.len() as u64));
+        let begin = ProcessTime::now();
+        let row = lab::kill(*system, mutant, most, context.stop());
+        let [history, invariant, liveness] = row.kills;
+        rows.push(MutantRow {
+            system: system.about().entry.id.to_owned(),
+            mutant: mutant.id.to_owned(),
+            witness: Some(lab::witness(mutant).is_ok()),
+            found: row.killed(),
+            history,
+            invariant,
+            liveness,
+            seeds: row.seeds,
+            events: row.events,
+            cpu_ms: begin.elapsed().as_secs_f64() * 1e3,
+            detail: row.detail,
+        });
+    }
+    report.cause = context.stopped();
+    report.lab = Some(LabReport::Mutants(rows));
+    report
+}
+
+/// Runs an experiment and records it. With `shrink`, it is minimized first.
+fn perform(experiment: &Experiment, shrink: bool, context: &Context) -> (Experiment, Run, Judgement) {
+    context.begin(if shrink { "minimizing" } else { "simulating" });
+    let experiment = if shrink { lab::shrink(experiment) } else { experiment.clone() };
+    let (run, judgement) = lab::perform(&experiment, Recording::Full, Shrink::Auto);
+    (experiment, run, judgement)
+}
+
+/// If a requested fault was never active, the run proves nothing.
+fn inactive(experiment: &Experiment, faults: &[FaultSummary]) -> Option<Unknown> {
+    let FaultChoice::Kinds(kinds) = &experiment.faults else { return None };
+    let is_active = |id: &str| faults.iter().any(|fault| fault.kind == id && fault.activations > 0);
+    let never: Vec<&str> = kinds.iter().map(|(fault, _)| fault.entry.id).filter(|id| !is_active(id)).collect();
+    let detail =
+        || format!("never active: {}; try more operations, a longer duration or other seeds", never.join(", "));
+    (!never.is_empty()).then(|| Unknown::new("inert-fault", detail()))
+}
+
+/// Describes a run for a report.
+pub fn describe(experiment: &Experiment, run: &Run, judgement: &Judgement) -> Simulation {
+    let cluster = experiment.cluster();
+    let count =
+        |wanted: fn(&Response) -> bool| run.observed.performed.iter().filter(|of| wanted(&of.outcome)).count() as u64;
+    let mut kinds: BTreeMap<&'static str, (u64, u64)> = BTreeMap::new();
+    let mut story = Vec::new();
+    for fault in &run.faults {
+        let (windows, activations) = kinds.entry(fault.fault).or_default();
+        let Some(start) = fault.start_ns else { continue };
+        *windows += 1;
+        *activations += fault.activations;
+        let nodes: Vec<String> = fault.nodes.iter().map(|node| cluster.name(*node).to_string()).collect();
+        let text = format!("{} for {}", fault.fault, show_seconds(fault.end_ns.saturating_sub(start)));
+        story.push(StoryLine { time_ns: start, node: nodes.join(" "), text, fault: true });
+    }
+    for (time, node, note) in &run.story {
+        let text = note_text(cluster, note);
+        story.push(StoryLine { time_ns: *time, node: cluster.name(*node).to_string(), text, fault: false });
+    }
+    for (broken, time, node) in &run.observed.broken {
+        let text = format!("✗ {}: {}", broken.invariant, broken.detail);
+        story.push(StoryLine { time_ns: *time, node: cluster.name(*node).to_string(), text, fault: false });
+    }
+    story.order_by_number(|line| line.time_ns);
+    Simulation {
+        system: experiment.system.about().entry.id.to_owned(),
+        seed: experiment.seed,
+        mutant: experiment.mutant.map(|mutant| mutant.id.to_owned()),
+        servers: cluster.members.into(),
+        clients: cluster.clients.into(),
+        events: run.events,
+        messages: run.messages,
+        virtual_ns: run.ended_ns,
+        ok: count(|outcome| matches!(outcome, Response::Ok(_))),
+        failed: count(|outcome| *outcome == Response::Fail),
+        unknown: count(|outcome| *outcome == Response::Unknown),
+        faults: summaries(kinds),
+        story,
+        wrong: wrong(&judgement.wrong),
+        unjudged: judgement.unjudged.clone(),
+        files: Vec::new(),
+    }
+}
+
+fn summaries(kinds: BTreeMap<&'static str, (u64, u64)>) -> Vec<FaultSummary> {
+    let summary =
+        |(kind, (windows, activations)): (&str, _)| FaultSummary { kind: kind.to_owned(), windows, activations };
+    kinds.into_iter().map(summary).collect()
+}
+
+fn wrong(of: &[(lab::JudgedBy, &'static str, String)]) -> Vec<RunFailure> {
+    let failure = |(by, property, detail): &(lab::JudgedBy, &str, String)| RunFailure {
+        by: by.id().to_owned(),
+        property: (*property).to_owned(),
+        detail: detail.clone(),
+    };
+    of.iter().map(failure).collect()
+}
+
+/// The traces of a recorded run.
+pub fn traces(experiment: &Experiment, run: &Run) -> SpanStore {
+    let mut store = StoreBuilder::new();
+    if let Some(record) = &run.observed.record {
+        record.export(experiment.system.about().entry.id, json_text, &mut store);
+    }
+    store.finish()
+}
+
+/// Writes the files of a run and returns their paths.
+fn write(
+    folder: &Path,
+    experiment: &Experiment,
+    run: &Run,
+    judgement: &Judgement,
+    context: &Context,
+    report: &mut Report,
+) -> Vec<String> {
+    context.begin("writing files");
+    type Writing<'a> = Box<dyn FnOnce(&mut BufWriter<OutputFile>) -> io::Result<()> + 'a>;
+    let write_traces = |to: &mut BufWriter<OutputFile>| match formats::by_id("otlp-json") {
+        Some(format) => format.write_spans(&traces(experiment, run), to),
+        None => Ok(()),
+    };
+    let files: [(&str, Writing<'_>); 4] = [
+        ("history.jsonl", Box::new(|to| files::write_history(&run.observed.performed, experiment.cluster(), to))),
+        ("traces.otlp.jsonl", Box::new(write_traces)),
+        ("truth.json", Box::new(|to| files::write_truth(experiment, run, judgement, to))),
+        ("run.toml", Box::new(|to| to.write_all(files::run_file(experiment).as_bytes()))),
+    ];
+    let mut written = Vec::new();
+    for (name, writing) in files {
+        let path = folder.join(name);
+        let result = fs::create_dir_all(folder).and_then(|()| OutputFile::create(&path)).and_then(|file| {
+            let mut to = BufWriter::with_capacity(1 << 20, file);
+            writing(&mut to)?;
+            to.into_inner()?.finish()
+        });
+        let path = path.display().to_string();
+        if let Err(error) = result {
+            report.errors.push(InputError { path, position: None, message: error.to_string() });
+            break;
+        }
+        written.push(path);
+    }
+    written
+}

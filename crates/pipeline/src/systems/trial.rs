@@ -1,0 +1,187 @@
+//! Tests a cluster of real processes, and checks what was recorded.
+
+use super::servers;
+use super::stronger::{Stronger, try_stronger};
+use crate::check::acknowledgments;
+use crate::check::faults::TRACES_FILE;
+use crate::check::promises::SystemRun;
+use crate::check::recorded_run::{RECOVERS, options, withhold_passes};
+use crate::{CheckOptions, CheckRequest, Context, Done, Inputs};
+use causet_formats::json_text;
+use causet_harness::runner::{
+    self, ClusterUnderTest, Conducted, Disruption, HISTORY_FILE, OperationSource, RunManifest, TrialPlan,
+};
+use causet_report::outcome::{Answer, InputError, RemarkKind, Report, Unknown};
+use causet_systems::node::System;
+use std::time::Duration;
+
+/// What a cluster should guarantee.
+#[derive(Clone)]
+#[non_exhaustive]
+pub enum Guarantee {
+    /// The whole history has these properties.
+    Properties {
+        /// The id of the model.
+        model: String,
+        /// The ids of the properties.
+        properties: Vec<String>,
+    },
+    /// What an included system promises with these options, for each of its levels.
+    System(&'static dyn System, Vec<(String, String)>),
+}
+
+/// A test of real processes.
+#[non_exhaustive]
+pub struct ClusterTest {
+    /// The verb in the report.
+    pub command: &'static str,
+    /// Clients, faults and the folder.
+    pub trial: TrialPlan,
+    /// The id of the workload.
+    pub workload: String,
+    /// The guarantee to check.
+    pub guarantee: Guarantee,
+    /// The check of [`Guarantee::Properties`], if it has more than a model and properties.
+    #[doc(hidden)]
+    pub request: Option<CheckRequest>,
+    /// Whether the user has left the properties to a default, so that a pass names a stronger one that fails.
+    #[doc(hidden)]
+    pub tries_stronger: bool,
+}
+
+impl ClusterTest {
+    /// A test as `causet run` makes it.
+    pub fn new(trial: TrialPlan, workload: &str, guarantee: Guarantee) -> Self {
+        Self { command: "run", trial, workload: workload.to_owned(), guarantee, request: None, tries_stronger: false }
+    }
+
+    /// The same test with this check instead of its guarantee. The request must name its model.
+    #[must_use]
+    pub fn checked_by(self, request: CheckRequest) -> Self {
+        let (model, properties) =
+            (request.options.model.clone().unwrap_or_default(), request.options.properties.clone());
+        Self { guarantee: Guarantee::Properties { model, properties }, request: Some(request), ..self }
+    }
+
+    fn request(&self, model: &str, properties: &[String]) -> CheckRequest {
+        self.request.clone().unwrap_or_else(|| options(model, properties).into())
+    }
+
+    /// Starts the cluster, runs clients and faults, stops it, and writes the files.
+    ///
+    /// # Errors
+    /// A property does not exist, the cluster did not start, or the files can't be written.
+    pub fn record(
+        &self,
+        cluster: &mut dyn ClusterUnderTest,
+        source: Box<dyn OperationSource>,
+        context: &Context,
+    ) -> Result<Conducted, String> {
+        let mut manifest = RunManifest::default();
+        manifest.workload.clone_from(&self.workload);
+        match &self.guarantee {
+            Guarantee::Properties { model, properties } => {
+                let request = self.request(model, properties);
+                request.validate()?;
+                request.program.iter().try_for_each(|program| request.options.try_out(program, context).map(drop))?;
+                manifest.model = Some(model.clone());
+                let options = request.options.model_options.iter();
+                manifest.model_options = options.map(|(name, value)| (name.clone(), json_text(value))).collect();
+                manifest.properties.clone_from(properties);
+            }
+            Guarantee::System(system, options) => {
+                manifest.options.clone_from(options);
+                let promises = system.about().promises(options);
+                let model = promises.first().map(|first| first.model);
+                if promises.iter().all(|promise| promise.level.is_none() && Some(promise.model) == model) {
+                    manifest.model = model.map(str::to_owned);
+                    manifest.properties = promises.iter().map(|promise| promise.property.to_owned()).collect();
+                }
+            }
+        }
+        let progress = |stage: &str, worked: Duration| match stage {
+            "running" => context.at("running, seconds", Done::Items(worked.as_secs(), self.trial.duration.as_secs())),
+            _ => context.begin(stage),
+        };
+        harness::conduct(cluster, (source, manifest), &self.trial, context.stop(), &progress)
+    }
+
+    /// Checks a run against the guarantee.
+    #[doc(hidden)]
+    pub fn judge(&self, run: Conducted, context: &Context) -> Report {
+        let Conducted {
+            mut performed, mut summary, mut failures, gap, has_final_reads, caveats, claim: _claim, ..
+        } = run;
+        let history = self.trial.out.join(HISTORY_FILE).display().to_string();
+        let mut report = match &self.guarantee {
+            _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command),
+            Guarantee::Properties { model, properties } => {
+                self.request(model, properties).judge_each(&Inputs::new([&history]), context, |_| {})
+            }
+            Guarantee::System(system, options) => {
+                let run = SystemRun { system: *system, options, faults: &summary.faults, has_final_reads };
+                run.check(std::mem::take(&mut performed), &history, context)
+            }
+        };
+        failures.extend(self.check_acknowledgments(&history, context, &mut report).err());
+        if let Some(description) = &run.failed_recovery {
+            // A check of the files has found it in the manifest already.
+            if report.results.iter().all(|result| result.property != RECOVERS) {
+                CheckOptions::default().add_violated_invariant(&history, RECOVERS, description, &mut report);
+            }
+            withhold_passes(&mut report.results);
+        }
+        self.command.clone_into(&mut report.command);
+        // What the check has read from `faults.json` is known here at first hand.
+        report.cause = report.cause.take().filter(|_| context.stopped().is_some());
+        let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
+        report.remark(&history, RemarkKind::Warning, caveats.into_iter().filter(|_| is_clean && gap.is_none()));
+        let gap = gap.filter(|_| is_clean).map(|gap| Unknown::new("missing-data", gap));
+        if gap.is_some() || !failures.is_empty() {
+            withhold_passes(&mut report.results);
+        }
+        report.cause = report.cause.take().or(context.stopped().filter(|_| report.results.is_empty())).or(gap);
+        let error = |message| InputError { path: summary.system.clone(), position: None, message };
+        report.errors.extend(failures.into_iter().map(error));
+        let is_sequential = self.trial.clients == 1 && report.answer() == Some(Answer::Holds);
+        let warning = "with one client no operations overlap, so this says nothing about concurrency";
+        report.remark(&history, RemarkKind::Warning, is_sequential.then(|| warning.to_owned()));
+        if let Guarantee::Properties { model, properties } = &self.guarantee
+            && self.tries_stronger
+            && report.answer() == Some(Answer::Holds)
+        {
+            let checked = self.request(model, properties).options;
+            match try_stronger(&performed, &checked, context) {
+                Some(Stronger::Violated(level)) => summary.violated_level = Some(level.to_owned()),
+                Some(Stronger::Undecided(level)) => {
+                    let text = format!("a brief check left the stronger {level} undecided; --property checks it fully");
+                    report.remark(&history, RemarkKind::Warning, [text]);
+                }
+                None => {}
+            }
+        }
+
+        summary.around_violation = servers::around_violation(&report, &summary, &run.logs);
+        report.remark(&history, RemarkKind::Assumption, servers::disk_assumption(&summary));
+        report.remark(&history, RemarkKind::Warning, run.node_warnings);
+        if run.has_server_spans && matches!(self.guarantee, Guarantee::Properties { .. }) && context.stopped().is_none()
+        {
+            servers::add_races(&self.trial, &summary, context, &mut report);
+        }
+        report.run = Some(summary);
+        report
+    }
+
+    /// Of an included system under `power-loss`. The manifest keeps a violation for later checks, which read only the history.
+    fn check_acknowledgments(&self, history: &str, context: &Context, report: &mut Report) -> Result<(), String> {
+        let Guarantee::System(system, _) = self.guarantee else { return Ok(()) };
+        if !self.trial.faults.contains(&Disruption::PowerLoss) || context.stopped().is_some() {
+            return Ok(());
+        }
+        let Some(found) = acknowledgments::in_file(system, &self.trial.out.join(TRACES_FILE), context)? else {
+            return Ok(());
+        };
+        CheckOptions::default().add_violated_invariant(history, acknowledgments::PROPERTY, &found, report);
+        self.trial.amend_manifest(|manifest| manifest.early_acknowledgment = Some(found))
+    }
+}

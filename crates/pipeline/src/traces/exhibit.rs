@@ -1,0 +1,330 @@
+//! Collects the histories and traces that the `html` page shows, if the [`Context`] asks for them.
+
+use super::glance::exhibit_glance;
+use crate::check::why::{Checked, Surroundings};
+use crate::{Context, Data, read_bytes};
+use causet_analyses::overview::{self, Choice};
+use causet_checkers::budget::Budget;
+use causet_checkers::explain::words;
+use causet_checkers::history::{History, OPEN, Operation, Status, Value};
+use causet_checkers::isolation::step_words;
+use causet_checkers::order::Sort;
+use causet_checkers::{Prepared, Query, prepare};
+use causet_lab::{Experiment, files};
+use causet_report::outcome::{
+    Answer, CheckResult, FaultWindow, OperationStatus, Report, ShownHistory, ShownKey, ShownMoment, ShownOperation,
+    ViolatingOperation, nearest_to_marks,
+};
+use causet_systems::sim::Run;
+use causet_traces::conditions::ExceptionField;
+use causet_traces::store::{ReadPosition, SpanStore};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of operations of all histories with a violation, and of all others.
+const OPERATIONS: usize = 200_000;
+/// Maximum number of histories of each of the two kinds.
+const HISTORIES: usize = 100;
+/// Maximum length of an operation or a state, in characters.
+const TEXT: usize = 400;
+/// The limits of the search for the linearizations of one history: about a second.
+const STEPS: u64 = 10_000_000;
+const BYTES: u64 = 256 << 20;
+
+const LINEARIZABLE: &str = "linearizable";
+const TRACES: Choice = Choice { traces: 1_000, bytes: 10 << 20, latest: false };
+
+impl Context {
+    /// Whether anything is collected.
+    #[doc(hidden)]
+    pub fn has_page(&self) -> bool {
+        self.exhibits().is_some()
+    }
+
+    /// Shows some of the traces that a report is about.
+    pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &Report) {
+        if let Some(mut exhibits) = self.exhibits().filter(|_| self.stopped().is_none() && !store.is_empty()) {
+            let mut glance = self.glance();
+            exhibit_glance(store, &report.analysis, self.privacy(), &mut glance);
+            overview::exhibit_traces(store, report, TRACES, self.privacy(), &mut exhibits, &mut glance);
+        }
+    }
+
+    /// By span id, the attributes and exceptions in the first trace that was collected, perhaps with those of the resources.
+    #[doc(hidden)]
+    pub fn exhibited_attributes(&self, with_resources: bool) -> BTreeMap<String, BTreeMap<String, String>> {
+        let mut by_span = BTreeMap::new();
+        let Some(exhibits) = self.exhibits() else { return by_span };
+
+        for span in exhibits.traces.iter().take(1).flat_map(|trace| &trace.spans) {
+            let of_resource = exhibits.resources[span.resource].iter().filter(|_| with_resources);
+            let notes = (!span.notes.is_empty()).then(|| ("(note)".to_owned(), span.notes.join("; ")));
+            let of_events = span.events.iter().flat_map(|(_, _, pairs)| pairs);
+            let of_exception = of_events.filter(|(key, _)| ExceptionField::named(key).is_some());
+
+            let all = of_exception.chain(of_resource).chain(&span.attributes).cloned().chain(notes).collect();
+            by_span.insert(span.id.clone(), all);
+        }
+        by_span
+    }
+
+    /// Shows faults in the history of an input. `times` gives the call and the return of an operation by their clock.
+    pub(crate) fn exhibit_faults(
+        &self,
+        input: &str,
+        windows: &[FaultWindow],
+        times: impl Fn(&ShownHistory, &ShownOperation) -> Option<(i64, Option<i64>)>,
+    ) {
+        let Some(mut exhibits) = self.exhibits() else { return };
+        for history in exhibits.histories.iter_mut().filter(|history| history.input == input) {
+            let times: BTreeMap<u32, _> = history.operations.iter().map(|op| (op.index, times(history, op))).collect();
+            history.note_faults(windows, |operation| times[&operation.index]);
+        }
+    }
+
+    /// Shows a history that was checked, with the faults that its file records.
+    pub(crate) fn exhibit_check(
+        &self,
+        checked: &Checked<'_>,
+        surroundings: &Surroundings<'_>,
+        prepared: Option<&Prepared<'_>>,
+        witness: Option<Vec<u32>>,
+        report: &Report,
+    ) {
+        let results = &report.results[checked.first_result..];
+        // An archive is not decompressed again for each history that holds.
+        let is_cheap = surroundings.file.is_some_and(|(path, _)| path.is_file());
+        let is_violated = results.iter().any(|result| result.answer == Answer::Violated);
+        if self.exhibit_history(checked.history, checked.carrier, results, prepared, witness)
+            && (is_cheap || is_violated)
+        {
+            // An explanation warns of what is unreadable.
+            let notes = surroundings.sidenotes(self, &mut Vec::new());
+            self.exhibit_faults(&results[0].input, &notes.faults, |_, operation| operation.times());
+        }
+    }
+
+    /// Shows the history of a simulated run as its file has it.
+    pub(crate) fn exhibit_simulation(&self, experiment: &Experiment, run: &Run, results: &[CheckResult]) {
+        let data = || {
+            let mut bytes = Vec::new();
+            let written = files::write_history(&run.observed.performed, experiment.cluster(), &mut bytes);
+            written.map(|()| read_bytes("history.jsonl", &bytes, &Self::default())).unwrap_or_default()
+        };
+        self.exhibit_run(data, results, &files::windows(experiment.cluster(), run));
+    }
+
+    /// Shows the history of a run that was checked against the promises of its system, with its faults.
+    pub(crate) fn exhibit_run(&self, data: impl FnOnce() -> Data, results: &[CheckResult], faults: &[FaultWindow]) {
+        let Some(first) = results.first().filter(|_| self.has_page()) else { return };
+        for (_, history) in data().histories {
+            let model = results.iter().find(|result| result.property == LINEARIZABLE).map(|result| &*result.model);
+            let query = Query { model, ..Query::default() };
+            self.exhibit_history(
+                &history,
+                None,
+                results,
+                model.and_then(|_| prepare(&history, &query).ok()).as_ref(),
+                None,
+            );
+            self.exhibit_faults(&first.input, faults, |_, operation| operation.times());
+        }
+    }
+
+    /// Shows a history with the results of its checks. With `prepared`, it gets linearizations. Returns whether there was
+    /// room for it.
+    fn exhibit_history(
+        &self,
+        history: &History,
+        spans: Option<&SpanStore>,
+        results: &[CheckResult],
+        prepared: Option<&Prepared<'_>>,
+        witness: Option<Vec<u32>>,
+    ) -> bool {
+        let (Some(mut exhibits), Some(CheckResult { check, input, .. })) = (self.exhibits(), results.first()) else {
+            return false;
+        };
+        let operations = results.iter().flat_map(|result| &result.counterexamples).flat_map(|one| &one.operations);
+        let indices: BTreeMap<_, _> =
+            operations.filter_map(|op| Some(((op.index, op.call), locate(history, op)?))).collect();
+        let marked: BTreeSet<usize> = indices.values().map(|index| *index as usize).collect();
+        let is_alike = |shown: &&ShownHistory| shown.indices.is_empty() == marked.is_empty();
+        let alike: Vec<usize> = exhibits.histories.iter().filter(is_alike).map(|one| one.operations.len()).collect();
+        // A violation always gets its surroundings.
+        let room = OPERATIONS.saturating_sub(alike.iter().sum()).max(marked.len().min(10) * 200);
+        let is_known = exhibits.histories.iter().any(|shown| shown.check == *check && shown.input == *input);
+        if is_known || room == 0 || alike.len() >= HISTORIES || history.len() + history.failed() == 0 {
+            return false;
+        }
+        let (mut shown, keys) = copy(history, spans, &marked, room, prepared.and_then(Prepared::groups).as_ref());
+        if let Some((prepared, result)) = prepared.zip(results.iter().find(|one| one.property == LINEARIZABLE)) {
+            let witness = witness.or_else(|| self.witness(prepared, result));
+            let groups = prepared.groups();
+            let mut orders: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
+            for index in witness.into_iter().flatten() {
+                let group = groups.as_ref().and_then(|groups| groups.get(&index).copied());
+                orders.entry(group.unwrap_or(&history.operation(index).key)).or_default().push(index);
+            }
+            self.linearize(&mut shown, &keys, orders, prepared, result);
+        }
+        exhibits.histories.push(ShownHistory { check: check.clone(), input: input.clone(), indices, ..shown });
+        true
+    }
+
+    /// The linearization that `--witness` would write, if it is found quickly.
+    fn witness(&self, prepared: &Prepared<'_>, result: &CheckResult) -> Option<Vec<u32>> {
+        let steps = Some(STEPS / result.partitions.max(1));
+        let budget = Budget { stop: self.stop().clone(), steps, bytes: Some(BYTES), ..Budget::default() };
+        (result.answer == Answer::Holds && !result.is_per_key()).then(|| prepared.linearization(&budget).ok())?
+    }
+
+    /// Adds the order and the states of each key, the violated ones first, unless they disagree with the verdict: that may
+    /// allow for clocks, or for another initial state. `orders` are those of the witness; other keys are searched.
+    fn linearize(
+        &self,
+        shown: &mut ShownHistory,
+        keys: &[&Value],
+        mut orders: BTreeMap<&Value, Vec<u32>>,
+        prepared: &Prepared<'_>,
+        result: &CheckResult,
+    ) {
+        let violated: BTreeSet<&Value> =
+            result.counterexamples.iter().map(|example| example.partition.as_deref().unwrap_or(&Value::Nil)).collect();
+        if prepared.keys().eq([&Value::Nil]) && keys != [&Value::Nil] || result.answer == Answer::Unknown {
+            return;
+        }
+        let places: BTreeMap<u32, usize> = shown.operations.iter().map(|op| op.index).zip(0..).collect();
+        let mut keys: Vec<(usize, &Value)> = keys.iter().copied().enumerate().collect();
+        keys.order_by_number(|(_, key)| !violated.contains(key));
+        let mut left = STEPS;
+        for (at, key) in keys {
+            let budget =
+                Budget { stop: self.stop().clone(), steps: Some(left), bytes: Some(BYTES), ..Budget::default() };
+            let mut meter = budget.meter();
+            let replay = match orders.remove(key) {
+                Some(order) => prepared.replay_order(key, order, &mut meter),
+                None => prepared.replay(key, &mut meter),
+            };
+            left = left.saturating_sub(meter.steps());
+            if let Some(replay) = replay.filter(|replay| replay.stuck.is_some() == violated.contains(key)) {
+                (shown.keys[at].initial, shown.keys[at].stuck) = (Some(cut(replay.initial)), replay.stuck);
+                for ((index, state), step) in replay.steps.into_iter().zip(0..) {
+                    if let Some(place) = places.get(&index) {
+                        shown.operations[*place].step = Some((step, cut(state)));
+                    }
+                }
+            }
+            if left == 0 {
+                break;
+            }
+        }
+    }
+}
+
+/// The index of an operation of a counterexample. The simulator checks parts of its history, which have other indices.
+fn locate(history: &History, operation: &ViolatingOperation) -> Option<u32> {
+    let is_it = |at: &usize| {
+        history.time_ns(*at).map(|(call, _)| call) == operation.call_ns && history.function(*at) == operation.function
+    };
+    let all = 0..history.len() + history.failed();
+    let own = Some(operation.index as usize).filter(|at| all.contains(at));
+    own.into_iter().chain(all).find(is_it).map(|at| at as u32)
+}
+
+/// A transaction as `read x = 1, append 2 to y`.
+fn transaction(operation: &Operation) -> Option<String> {
+    let has_output = operation.status == Status::Ok && !operation.output.is_nil();
+    let step = |step: &Value| {
+        let Some([action, key, value]) = step.as_list() else {
+            let version = step.as_pair().filter(|(name, _)| name.as_str() == Some("commit-version"));
+            return version
+                .map(|(_, version)| format!("commit version {version}"))
+                .or_else(|| step_words(step, has_output));
+        };
+        let key = key.as_str().map_or_else(|| key.to_string(), str::to_owned);
+        match action.as_str()? {
+            "r" | "read" if !has_output => Some(format!("read {key}")),
+            "r" | "read" => Some(format!("read {key} = {}", cut(value.to_string()))),
+            "w" | "write" => Some(format!("write {key} = {value}")),
+            "append" => Some(format!("append {value} to {key}")),
+            _ => step_words(step, has_output),
+        }
+    };
+    let steps = if has_output { &operation.output } else { &operation.input }.as_list()?;
+    let steps: Vec<String> = steps.iter().map(step).collect::<Option<_>>().filter(|_| !steps.is_empty())?;
+    let outcome = match operation.status {
+        Status::Ok => "",
+        Status::Info => " → ?",
+        Status::Fail => " → failed",
+    };
+    Some(steps.join(", ") + outcome)
+}
+
+/// At most `most` operations around the marked ones, and their keys, or their `groups` of keys that are checked together.
+fn copy<'h>(
+    history: &'h History,
+    spans: Option<&SpanStore>,
+    marked: &BTreeSet<usize>,
+    most: usize,
+    groups: Option<&BTreeMap<u32, &'h Value>>,
+) -> (ShownHistory, Vec<&'h Value>) {
+    let mut order: Vec<usize> = history.by_call().collect();
+    order.order_by_number(|at| history.operation(*at as u32).call);
+    let total = order.len() as u64;
+    let mut keep = nearest_to_marks(&order.iter().map(|at| marked.contains(at)).collect::<Vec<_>>(), most).into_iter();
+    order.retain(|_| keep.next() == Some(true));
+    let key_of = |at: usize| {
+        groups.and_then(|groups| groups.get(&(at as u32)).copied()).unwrap_or(&history.operation(at as u32).key)
+    };
+    let keys: BTreeSet<&Value> = order.iter().map(|at| key_of(*at)).collect();
+    let keys: Vec<&Value> = keys.into_iter().collect();
+    let operation = |at: usize| {
+        let (op, times) = (history.operation(at as u32), history.time_ns(at));
+        let position = history.position(at);
+        let place = position.filter(|_| spans.is_none()).and_then(|bits| ReadPosition::from_bits(bits).get());
+        let place = place.map(|(unit, number)| causet_traces::causal::place("", unit, number).position);
+        ShownOperation {
+            index: at as u32,
+            process: op.process,
+            key: keys.partition_point(|key| *key < key_of(at)) as u32,
+            label: cut(transaction(op).filter(|_| !history.joins_keys()).unwrap_or_else(|| words(history, at as u32))),
+            status: match op.status {
+                Status::Ok => OperationStatus::Ok,
+                Status::Info => OperationStatus::Info,
+                Status::Fail => OperationStatus::Fail,
+            },
+            call: ShownMoment { position: op.call, time_ns: times.map(|(call, _)| call) },
+            ret: (op.ret != OPEN).then(|| ShownMoment {
+                position: op.ret,
+                time_ns: times.map(|(_, ret)| ret).filter(|ret| *ret != OPEN),
+            }),
+            line: if let Some(causet_report::outcome::Position::Line(line)) = place { Some(line) } else { None },
+            span: spans.zip(position).map(|(spans, at)| spans.span(at as usize).id()),
+            step: None,
+            is_marked: marked.contains(&at),
+        }
+    };
+    let key = |key: &&Value| ShownKey {
+        name: if key.is_nil() { String::new() } else { cut(key.to_string()) },
+        ..ShownKey::default()
+    };
+    let shown = ShownHistory {
+        total,
+        operations: order.into_iter().map(operation).collect(),
+        processes: history.processes().iter().map(|name| cut(name.to_owned())).collect(),
+        keys: keys.iter().map(key).collect(),
+        ..ShownHistory::default()
+    };
+    (shown, keys)
+}
+
+/// Omits the middle of a long text: a state that grows changes at one of its ends.
+fn cut(text: String) -> String {
+    if text.len() <= TEXT {
+        return text;
+    }
+    format!(
+        "{} … {}",
+        &text[..text.floor_char_boundary(TEXT / 2)],
+        &text[text.ceil_char_boundary(text.len() - TEXT / 2)..]
+    )
+}
