@@ -1,7 +1,7 @@
 //! From a file to its certificate: verdicts, witnesses and printed counterexamples of histories with several keys and equal
 //! timestamps are compared with an enumeration of all orders.
 
-use crate::sketch::{Desk, Sketch};
+use crate::kit::{Desk, Sketch};
 use causet::node::Random;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -145,16 +145,16 @@ fn assert_complete(example: &Value, rows: &[Row], property: &str) {
 
 /// Returns how many histories are violated only by several keys together.
 fn agree(name: &str, functions: &[&str], options: &str) -> usize {
-    let desk = Desk::new(&format!("certificates-{name}"));
+    let desk = Desk::new();
     let seeds = 0..crate::sized(400, 10_000);
     let files: BTreeMap<String, Vec<Row>> =
         seeds.map(|seed| (format!("{seed}.jsonl"), record(functions, seed))).collect();
-    files.iter().for_each(|(name, rows)| desk.write(name, &lines(rows)));
+    files.iter().for_each(|(name, rows)| _ = desk.write(name, lines(rows)));
 
     let ran = desk
         .run(&format!("check . --no-config --report json=report.json --property linearizable,sequential {options}"));
     ran.assert_exit(&[1], name);
-    let report: Value = serde_json::from_slice(&fs::read(desk.0.join("report.json")).unwrap()).unwrap();
+    let report: Value = serde_json::from_slice(&fs::read(desk.join("report.json")).unwrap()).unwrap();
     let results = report["results"].as_array().unwrap();
     assert_eq!(results.len(), 2 * files.len());
 
@@ -194,7 +194,7 @@ fn appends_and_counters_agree_with_all_orders() {
 /// Whether the independent script accepts a witness.
 fn is_verified(desk: &Desk, witness: &[Value]) -> bool {
     desk.write("order.jsonl", &lines(witness));
-    let files = ["history.jsonl", "order.jsonl"].map(|name| desk.0.join(name));
+    let files = ["history.jsonl", "order.jsonl"].map(|name| desk.join(name));
     let output = Command::new("python3").arg("examples/verify_witness.py").args(files).output().unwrap();
     assert!(output.status.success() || output.stderr.starts_with(b"invalid: "), "{output:?}");
     output.status.success()
@@ -215,11 +215,11 @@ fn is_linearization(witness: &[Value], rows: &[Row]) -> bool {
 fn a_witness_is_a_linearization_and_the_script_accepts_nothing_else() {
     let has_python = !crate::lacks(&["python3"]);
     for seed in crate::sample::seeds(16, 300) {
-        let desk = Desk::new("certificates-witness");
+        let desk = Desk::new();
         let rows = record(&["get", "get", "put", "append", "delete"], seed);
         desk.write("history.jsonl", &lines(&rows));
         let ran = desk.run(&format!("check history.jsonl --no-config --witness witness.jsonl {KV}"));
-        let written = fs::read_to_string(desk.0.join("witness.jsonl"));
+        let written = fs::read_to_string(desk.join("witness.jsonl"));
         assert_eq!(written.is_ok(), holds(&rows, "linearizable"), "{seed}: {ran:?}");
         ran.assert_exit(&[i32::from(written.is_err())], seed);
 
@@ -240,7 +240,7 @@ fn a_witness_is_a_linearization_and_the_script_accepts_nothing_else() {
 
 #[test]
 fn a_witness_is_of_one_linearizable_history() {
-    let desk = Desk::new("certificates-usage");
+    let desk = Desk::new();
     for name in ["a.jsonl", "b.jsonl"] {
         desk.write(name, r#"{"process":"a","f":"get","key":"x","output":null,"call":1,"return":2}"#);
     }
@@ -253,13 +253,13 @@ fn a_witness_is_of_one_linearizable_history() {
         "missing/w",
     ] {
         desk.run(&format!("check a.jsonl --no-config --witness {rest}")).assert_exit(&[2], rest);
-        assert!(!desk.0.join("w").exists(), "{rest}");
+        assert!(!desk.join("w").exists(), "{rest}");
     }
 }
 
 #[test]
 fn a_process_that_is_inferred_from_a_service_orders_no_ties() {
-    let desk = Desk::new("certificates-inferred");
+    let desk = Desk::new();
     for is_declared in [false, true] {
         let calls = [("a", "put", "x"), ("b", "put", "y"), ("a", "get", "y"), ("b", "get", "x")];
         let spans = (1..).zip(calls).map(|(id, (service, f, key))| {

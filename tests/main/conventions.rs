@@ -464,7 +464,7 @@ fn a_correct_server_is_never_violated() {
 
 #[test]
 fn convert_applies_the_rules_of_the_configuration() {
-    let desk = crate::sketch::Desk::new("convert-rules");
+    let desk = crate::kit::Desk::new();
     desk.write("causet.toml", "[extract]\nrule-sets = ['database']");
     for (commands, converted, checked) in [("GET k -> b", 0, 0), ("GET k -> a", 0, 1), ("GET k -> a | INCR j", 3, 1)] {
         let spans = script(&format!("SET k a | SET k b | {commands}"), command);

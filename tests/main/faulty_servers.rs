@@ -178,7 +178,7 @@ fn tallies_know_whether_they_lack_the_faults() {
 
 #[test]
 fn the_leaders_of_different_shards_are_no_rivals() {
-    let desk = crate::sketch::Desk::new("shards");
+    let desk = crate::kit::Desk::new();
     for seed in 811..813 {
         desk.run(&format!("simulate spanner --seed {seed} --faults none --ops 40 --out run")).assert_exit(&[0], seed);
         desk.run("analyze run/traces.otlp.jsonl --fail-on medium").assert_exit(&[0], seed);

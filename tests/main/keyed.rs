@@ -1,6 +1,6 @@
 //! Rules by key: against a direct evaluation on random spans, under the laws of verdicts, and on recordings.
 
-use crate::sketch::{Desk, MS, Sketch};
+use crate::kit::{Desk, MS, Sketch};
 use causet::node::Random;
 use causet::outcome::Answer;
 use causet::pipeline::{Context, Inputs, Plan, Scale};
@@ -73,11 +73,11 @@ fn judged(desk: &Desk, steps: &[Step], in_partitions: bool) -> Vec<(Answer, Stri
     desk.record(&steps.iter().map(|step| step.span.clone()).chain([first, last]).collect::<Vec<_>>());
     let text = "[traces]\ninputs = 'spans.jsonl'\n".to_owned()
         + &*RULES.map(|that| format!("[[expect]]\nthat = '{that}'\n")).concat();
-    let plan = Plan::new(causet::config::parse(&desk.0.join("causet.toml"), text).unwrap()).unwrap();
+    let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
 
     let tiny = Scale { partition_spans: 2, ..crate::partitions::TINY };
     let full = match in_partitions {
-        true => plan.run_at(&Inputs::default(), (tiny, &desk.0), &Context::default()),
+        true => plan.run_at(&Inputs::default(), (tiny, &desk), &Context::default()),
         false => plan.run(&Inputs::default(), &Context::default()),
     };
     assert_eq!(full.report.errors, []);
@@ -90,7 +90,7 @@ fn answer(holds: bool) -> Answer {
 
 #[test]
 fn rules_agree_with_a_direct_evaluation_also_in_partitions() {
-    let desk = Desk::new("keyed-exact");
+    let desk = Desk::new();
     let mut seen = BTreeSet::new();
     for seed in 0..500 / crate::stride() as u64 {
         let steps = steps(&mut Random::new(seed), ["web", "worker"], Some(4));
@@ -108,7 +108,7 @@ fn rules_agree_with_a_direct_evaluation_also_in_partitions() {
 
 #[test]
 fn a_coarse_clock_or_a_sample_gives_the_true_answer_or_none() {
-    let desk = Desk::new("keyed-partial");
+    let desk = Desk::new();
     let mut seen = BTreeSet::new();
     for seed in 0..500 / crate::stride() as u64 {
         let mut random = Random::new(seed);
@@ -134,7 +134,7 @@ fn step(id: u64, name: &'static str, start_ms: u64, end_ms: u64) -> Sketch {
 
 #[test]
 fn what_is_not_recorded_decides_nothing() {
-    let desk = Desk::new("keyed-unknown");
+    let desk = Desk::new();
     let cause = step(1, "a", 10, 12);
     let last = step(9, "last", 50, 51);
     for (others, expected, text) in [
@@ -159,7 +159,7 @@ fn what_is_not_recorded_decides_nothing() {
 
 #[test]
 fn a_recording_may_begin_between_the_steps_of_a_key() {
-    let desk = Desk::new("keyed-late");
+    let desk = Desk::new();
     for seed in 0..6 {
         let mut random = Random::new(seed);
         let lead_ms = random.between(15, 60);
@@ -180,7 +180,7 @@ fn a_recording_may_begin_between_the_steps_of_a_key() {
 
 #[test]
 fn a_key_is_as_private_as_its_attribute() {
-    let desk = Desk::new("keyed-private");
+    let desk = Desk::new();
     for name in ["url.full", "db.statement", "http.request.header.cookie"] {
         desk.record(&[1, 2].map(|id| step(id, "a", id, id + 1).with(name, "reset?secret")));
         let ran = desk.expect(&format!(r#"unique("a", by = "other | {name}")"#));
@@ -190,7 +190,7 @@ fn a_key_is_as_private_as_its_attribute() {
 
 #[test]
 fn a_violation_shows_one_key_on_a_timeline() {
-    let desk = Desk::new("keyed-timeline");
+    let desk = Desk::new();
     desk.record(&[step(1, "job", 1, 21), step(2, "job", 11, 40)]);
     let text = desk.expect(r#"exclusive("job", by = "key")"#).text;
 
@@ -201,7 +201,7 @@ fn a_violation_shows_one_key_on_a_timeline() {
 
 #[test]
 fn a_call_that_two_libraries_record_counts_once() {
-    let desk = Desk::new("keyed-nested");
+    let desk = Desk::new();
     let outer = step(1, "send", 1, 9).of("app", 4);
     for (attempts, expected) in [(1, 0), (2, 1)] {
         let inner = (2..2 + attempts).map(|id| step(id, "send", id, id + 1).of("app", 4).below(&outer));
@@ -212,7 +212,7 @@ fn a_call_that_two_libraries_record_counts_once() {
 
 #[test]
 fn the_ends_of_a_call_count_once_and_a_count_needs_its_deadline() {
-    let desk = Desk::new("keyed-count");
+    let desk = Desk::new();
     let client = step(2, "b", 3, 9).of("app", 3);
     desk.record(&[step(1, "a", 1, 2), step(3, "b", 4, 8).of("bank", 2).below(&client), client]);
     desk.expect(r#"unique("b", by = "key")"#).assert_exit(&[0], "one call");
@@ -240,7 +240,7 @@ fn mistakes_have_a_position() {
 
 #[test]
 fn two_models_fit_into_one_gate() {
-    let desk = Desk::new("keyed-models");
+    let desk = Desk::new();
     let store = "[[check]]\nmodel = 'kv'\nwhere = '\"put\" or \"get\"'\n";
     let queue = "[[check]]\nmodel = 'fifo-queue'\nwhere = 'attribute(\"causet.op.f\") ~ \"*queue\"'\n";
     for (read, expected) in [(2, 1), (1, 0)] {
@@ -261,7 +261,7 @@ fn two_models_fit_into_one_gate() {
 
 #[test]
 fn the_rules_of_the_manual_tell_the_shop_from_its_fixed_twin() {
-    let desk = Desk::new("keyed-shop");
+    let desk = Desk::new();
     let manual = std::fs::read_to_string("docs/reference/rules-by-key.md").unwrap();
     let rules: Vec<&str> = manual.lines().filter(|line| line.starts_with("that = ")).collect();
     for (bug, rule) in [("no-compensation", rules[0]), ("no-event", rules[1])] {
@@ -269,7 +269,7 @@ fn the_rules_of_the_manual_tell_the_shop_from_its_fixed_twin() {
             desk.write("causet.toml", &format!("[[expect]]\n{}", rule.replace("db.statement", attribute)));
             for (twin, expected) in [("", 1), ("-fixed", 0)] {
                 let name = format!("{language}-{bug}{twin}.otlp.zst");
-                std::fs::copy(format!("testdata/races/shop/{name}"), desk.0.join(&name)).unwrap();
+                std::fs::copy(format!("testdata/races/shop/{name}"), desk.join(&name)).unwrap();
                 let ran = desk.run(&format!("gate {name}"));
                 ran.assert_exit(&[expected], &name);
                 assert!(!ran.text.contains("= 105"), "a parameter is private: {}", ran.text);

@@ -39,6 +39,7 @@ mod install;
 mod isolation;
 mod jepsen_runs;
 mod keyed;
+mod kit;
 mod laws;
 mod licenses;
 mod logs;
@@ -75,7 +76,6 @@ mod scripts;
 #[cfg(all(unix, feature = "serve"))]
 mod serving;
 mod simulation;
-mod sketch;
 mod structure;
 mod tidy;
 mod trace_context;

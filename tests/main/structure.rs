@@ -1,7 +1,7 @@
 //! Changes of a handler's calls fail `diff` and the gate after a few requests, and noise does not.
 
 use crate::inputs::random;
-use crate::sketch::{self, Desk, MS, Sketch};
+use crate::kit::{self, Desk, MS, Sketch};
 use causet::store::{Any, NewSpan, StoreBuilder};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -294,8 +294,8 @@ fn ten_visits(misses: u64, rejections: u64) -> Vec<Sketch> {
     for at in 1..=10 {
         let start = at * 10 * MS;
         let status = if at + rejections > 10 { 403 } else { 200 };
-        let visit = Sketch::new(at, "GET /item", start, start + 5 * MS).of("shop", sketch::SERVER);
-        let load = Sketch::new(100 + at, "load", start + MS, start + 2 * MS).of("shop", sketch::CLIENT);
+        let visit = Sketch::new(at, "GET /item", start, start + 5 * MS).of("shop", kit::SERVER);
+        let load = Sketch::new(100 + at, "load", start + MS, start + 2 * MS).of("shop", kit::CLIENT);
         spans.extend((at <= misses).then(|| load.below(&visit)));
         spans.push(visit.with("http.response.status_code", status));
     }
@@ -305,12 +305,12 @@ fn ten_visits(misses: u64, rejections: u64) -> Vec<Sketch> {
 #[test]
 fn a_cache_with_many_misses_and_a_handler_that_seldom_succeeds() {
     for misses in 1..5 {
-        let desk = Desk::new(&format!("structure-shares-{misses}"));
-        let _ = fs::remove_file(desk.0.join("causet-structure.txt"));
+        let desk = Desk::new();
+        let _ = fs::remove_file(desk.join("causet-structure.txt"));
         desk.write("causet.toml", "[analyze]");
         desk.record(&ten_visits(misses, 1));
-        fs::rename(desk.0.join("spans.jsonl"), desk.0.join("base")).unwrap();
-        expect(&desk.0, "baseline structure base", &[0], "1 handler");
+        fs::rename(desk.join("spans.jsonl"), desk.join("base")).unwrap();
+        expect(&desk, "baseline structure base", &[0], "1 handler");
 
         desk.write("causet.toml", "");
         for (head, code) in [(ten_visits(misses + 2, 2), 0), (ten_visits(10, 1), 1), (ten_visits(0, 9), 1)] {
@@ -318,25 +318,25 @@ fn a_cache_with_many_misses_and_a_handler_that_seldom_succeeds() {
             desk.run("diff base spans.jsonl --fail-on medium").assert_exit(&[code], misses);
             desk.run("gate spans.jsonl").assert_exit(&[code], misses);
         }
-        expect(&desk.0, "baseline structure spans.jsonl", &[0], "+   mostly-fails");
-        expect(&desk.0, "gate spans.jsonl", &[0], "holds");
+        expect(&desk, "baseline structure spans.jsonl", &[0], "+   mostly-fails");
+        expect(&desk, "gate spans.jsonl", &[0], "holds");
     }
 }
 
 #[test]
 fn forum_with_real_spans() {
-    let desk = Desk::new("structure-forum");
-    let _ = fs::remove_file(desk.0.join("causet-structure.txt"));
+    let desk = Desk::new();
+    let _ = fs::remove_file(desk.join("causet-structure.txt"));
     desk.write("causet.toml", "[analyze]");
-    fs::copy("testdata/forum/base.otlp.zst", desk.0.join("base")).unwrap();
-    expect(&desk.0, "baseline structure base", &[0], "handlers");
+    fs::copy("testdata/forum/base.otlp.zst", desk.join("base")).unwrap();
+    expect(&desk, "baseline structure base", &[0], "handlers");
 
     let changed = ["cache", "context", "double", "n1", "new", "noauth", "seq", "swallow", "swap"];
     let changed = changed.map(|name| (name.to_owned(), 1, 1));
     let unchanged = (1..=14).map(|run| (format!("same{run}"), 0, 0));
     let busy = (1..=6).map(|run| (format!("busy{run}"), 3, 0));
     for (name, of_diff, of_gate) in crate::sample::one_in(5, unchanged.chain(busy).chain(changed)) {
-        fs::copy(format!("testdata/forum/{name}.otlp.zst"), desk.0.join("head")).unwrap();
+        fs::copy(format!("testdata/forum/{name}.otlp.zst"), desk.join("head")).unwrap();
         desk.run(DIFF).assert_exit(&[of_diff], &name);
         desk.run("gate head").assert_exit(&[of_gate], &name);
     }

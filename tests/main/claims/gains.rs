@@ -3,8 +3,8 @@
 use super::spans::{items, quantile};
 use super::traffic::{BACKENDS, Site};
 use super::{analyze, write};
+use crate::kit::{Desk, MS, Sketch};
 use crate::sample::seeds;
-use crate::sketch::{Desk, MS, Sketch};
 use serde_json::{Value, json};
 
 fn p95_ms(spans: &[Sketch]) -> f64 {
@@ -19,7 +19,7 @@ fn promised_ms(report: &Value, is_row: impl Fn(&Value) -> bool) -> Option<f64> {
 
 #[test]
 fn a_faster_backend_gains_what_was_promised() {
-    let (desk, mut checked) = (Desk::new("claims-gains"), 0);
+    let (desk, mut checked) = (Desk::new(), 0);
     for system in seeds(3, 30) {
         let site = Site { requests: 200, ..Site::new(system) };
         write(&desk, &site.record(1), "spans.jsonl");
@@ -56,7 +56,7 @@ fn agent(model_ms: u64, tool_ms: u64, is_beside_agent: bool) -> Vec<Sketch> {
 
 #[test]
 fn a_call_that_two_libraries_record_gains_as_one() {
-    let desk = Desk::new("claims-twins");
+    let desk = Desk::new();
     let with_library = |span: &Sketch| {
         let mut request: Value = serde_json::from_str(&span.line()).unwrap();
         let library = if span.name == "completion" { "model" } else { "agents" };

@@ -7,8 +7,8 @@ mod processes;
 mod spans;
 mod traffic;
 
+use crate::kit::{Desk, Sketch};
 use crate::sample::{one_in, seeds};
-use crate::sketch::{Desk, Sketch};
 use causet_report::outcome::{Comparison, RootCause};
 use oracle::{Claim, Hearing};
 use serde_json::Value;
@@ -38,10 +38,10 @@ fn recordings() -> Vec<(PathBuf, Option<PathBuf>)> {
 
 /// Puts a recording on the desk as OTLP/JSON, and returns that.
 fn import(desk: &Desk, recording: &Path, name: &str) -> String {
-    fs::copy(recording, desk.0.join("recording.zst")).unwrap();
-    let _ = fs::remove_file(desk.0.join(name));
+    fs::copy(recording, desk.join("recording.zst")).unwrap();
+    let _ = fs::remove_file(desk.join(name));
     desk.run(&format!("convert recording.zst --to otlp-json={name}")).assert_exit(&[0], recording);
-    fs::read_to_string(desk.0.join(name)).unwrap()
+    fs::read_to_string(desk.join(name)).unwrap()
 }
 
 fn write(desk: &Desk, spans: &[Sketch], name: &str) -> Spans {
@@ -52,7 +52,7 @@ fn write(desk: &Desk, spans: &[Sketch], name: &str) -> Spans {
 
 fn analyze(desk: &Desk, arguments: &str) -> Value {
     desk.run(&format!("analyze {arguments} --no-config --report json=report.json")).assert_exit(&[0], arguments);
-    serde_json::from_slice(&fs::read(desk.0.join("report.json")).unwrap()).unwrap()
+    serde_json::from_slice(&fs::read(desk.join("report.json")).unwrap()).unwrap()
 }
 
 fn first_cause(report: &Value) -> Option<RootCause> {
@@ -123,7 +123,7 @@ fn sentences_that_were_wrong() {
 
 #[test]
 fn the_spans_of_recordings_confirm_the_first_cause() {
-    let (desk, mut record) = (Desk::new("claims-recordings"), Record::default());
+    let (desk, mut record) = (Desk::new(), Record::default());
     // One recording always has something to confirm.
     let sure = (PathBuf::from("testdata/rides/locked-table.jsonl.zst"), None);
     for (recording, reference) in BTreeSet::from_iter(one_in(30, recordings()).into_iter().chain([sure])) {
@@ -143,7 +143,7 @@ fn the_spans_of_recordings_confirm_the_first_cause() {
 
 #[test]
 fn the_slow_traces_of_steady_traffic_only_differ_from_the_others() {
-    let (desk, mut record) = (Desk::new("claims-selections"), Record::default());
+    let (desk, mut record) = (Desk::new(), Record::default());
     for system in seeds(3, 30) {
         let (site, case) = (Site::new(system), &format!("system {system}"));
         let input = write(&desk, &site.record(1), "spans.jsonl");
@@ -167,7 +167,7 @@ fn the_slow_traces_of_steady_traffic_only_differ_from_the_others() {
 
 #[test]
 fn steady_higher_load_neither_begins_nor_ends() {
-    let (desk, mut record) = (Desk::new("claims-load"), Record::default());
+    let (desk, mut record) = (Desk::new(), Record::default());
     for system in seeds(3, 60) {
         let (quiet, case) = (Site::new(system), &format!("system {system}"));
         let factor = [1.8, 2.5, 4.0][system as usize / 3 % 3];
@@ -189,7 +189,7 @@ fn steady_higher_load_neither_begins_nor_ends() {
 
 #[test]
 fn a_slowdown_is_only_over_if_the_slowest_spans_are_normal_too() {
-    let (desk, mut record) = (Desk::new("claims-over"), Record::default());
+    let (desk, mut record) = (Desk::new(), Record::default());
     // In these systems, half of the calls of the first backend hit a cache.
     for system in seeds(1, 10).map(|seed| 3 * seed) {
         let quiet = Site::new(system);
@@ -197,7 +197,7 @@ fn a_slowdown_is_only_over_if_the_slowest_spans_are_normal_too() {
         for is_over in [true, false] {
             // In the first half, all calls miss the cache. Misses are slow then, and perhaps later as well.
             let mut spans = Site { requests: 800, changed: (BACKENDS[0], 6.0), ..quiet }.record(2);
-            let hits = spans.iter().filter(|it| it.service == BACKENDS[0] && it.end - it.start < crate::sketch::MS);
+            let hits = spans.iter().filter(|it| it.service == BACKENDS[0] && it.end - it.start < crate::kit::MS);
             let hits: BTreeSet<u64> = hits.map(|span| span.trace).collect();
             spans.retain(|span| !hits.contains(&span.trace));
 

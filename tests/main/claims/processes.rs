@@ -2,8 +2,8 @@
 
 use super::spans::{attribute, items};
 use super::{analyze, import, recordings};
+use crate::kit::Desk;
 use crate::sample::one_in;
-use crate::sketch::Desk;
 use causet::statistics::mixed;
 use causet::store::{NewSpan, StoreBuilder};
 use serde_json::{Value, json};
@@ -58,7 +58,7 @@ fn conclusions(report: &Value) -> Vec<String> {
 
 #[test]
 fn spreading_the_tags_of_processes_changes_no_conclusion() {
-    let (desk, mut differences) = (Desk::new("claims-processes"), Vec::new());
+    let (desk, mut differences) = (Desk::new(), Vec::new());
     for (recording, _) in one_in(45, recordings()) {
         desk.write("spread.jsonl", &spread(&import(&desk, &recording, "spans.jsonl")));
         let [whole, spread] = ["spans.jsonl", "spread.jsonl"].map(|input| conclusions(&analyze(&desk, input)));

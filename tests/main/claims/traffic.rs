@@ -1,6 +1,6 @@
 //! Random traffic in which nothing changes over time. A seed chooses the system, and another one its requests.
 
-use crate::sketch::{CLIENT, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, MS, SERVER, Sketch};
 use causet::statistics::mixed;
 
 pub const BACKENDS: [&str; 4] = ["rooms", "rates", "users", "geo"];

@@ -1,8 +1,8 @@
 //! What is found through the indexes of a store equals what is found by reading all of it.
 
 use super::{Collector, PROTOBUF, contents, folder, request};
+use crate::kit::{Desk, MS, Sketch};
 use crate::logs::{events, load, protobuf};
-use crate::sketch::{Desk, MS, Sketch};
 use causet::pipeline::{Context, Data, Filter, Inputs, Scale, read_selected};
 use causet::statistics::mixed;
 use std::fs;
@@ -57,7 +57,7 @@ fn a_trace_has_all_its_logs_or_the_corruption_is_reported() {
 
 #[test]
 fn the_latest_traces_are_those_of_a_complete_search() {
-    let (desk, store) = (Desk::new("latest-traces"), folder("latest-traces"));
+    let (desk, store) = (Desk::new(), folder("latest-traces"));
     fs::create_dir_all(&store).unwrap();
 
     // Some children begin long after their root, in a later file.

@@ -1,7 +1,7 @@
 //! `causet mcp`, spoken to in JSON-RPC. `tests/mcp/` does the same with the official client.
 
 use super::{SECRET, expect, recorded, requests};
-use crate::sketch::{Desk, Sketch};
+use crate::kit::{Desk, Sketch};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdout, Command, Stdio};
@@ -15,7 +15,7 @@ struct Agent {
 impl Agent {
     fn start(desk: &Desk, arguments: &str) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.arg("mcp").args(arguments.split(' ')).current_dir(&desk.0);
+        command.arg("mcp").args(arguments.split(' ')).current_dir(&desk);
         let mut server = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         let mut agent = Self { responses: BufReader::new(server.stdout.take().unwrap()), server, requests: 0 };
 
@@ -112,7 +112,7 @@ fn an_agent_reaches_no_other_file_no_program_and_no_private_attribute() {
         let message = agent.call(tool, &arguments).unwrap_err();
         assert!(message.contains(expected), "{tool} {arguments}: {message}");
     }
-    assert!(!desk.0.join("started").exists());
+    assert!(!desk.join("started").exists());
 
     expect(&desk, "mcp -", 2, &["expected a file"]);
     expect(&desk, "mcp missing.jsonl", 0, &["missing.jsonl"]);
@@ -154,7 +154,7 @@ fn the_pages_of_a_long_answer_are_bounded_and_add_up_to_it() {
 
 #[test]
 fn a_server_waits_for_its_input_and_answers_a_line_that_is_no_json() {
-    let desk = Desk::new("awaited-input");
+    let desk = Desk::new();
     let mut agent = Agent::start(&desk, "spans.jsonl -q");
     assert!(agent.call("search_traces", &json!({})).unwrap_err().contains("spans.jsonl"));
 
@@ -171,10 +171,10 @@ fn a_server_waits_for_its_input_and_answers_a_line_that_is_no_json() {
 
 #[test]
 fn an_agent_compares_two_files_of_a_folder_and_finds_the_line_that_raised() {
-    let desk = Desk::new("explore-folder");
-    std::fs::create_dir_all(desk.0.join("runs")).unwrap();
+    let desk = Desk::new();
+    std::fs::create_dir_all(desk.join("runs")).unwrap();
     for file in ["runs/a.zst", "runs/b.zst"] {
-        std::fs::copy("testdata/field/browse/thrown.jsonl.zst", desk.0.join(file)).unwrap();
+        std::fs::copy("testdata/field/browse/thrown.jsonl.zst", desk.join(file)).unwrap();
     }
 
     let mut agent = Agent::start(&desk, "runs");

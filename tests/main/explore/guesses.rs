@@ -84,7 +84,7 @@ fn a_condition_without_its_flag_gives_no_numbers() {
         "duration > 1s && failed",
     ] {
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["query", "spans.jsonl", condition]).current_dir(&desk.0).output().unwrap();
+        let output = command.args(["query", "spans.jsonl", condition]).current_dir(&desk).output().unwrap();
 
         assert_eq!((output.status.code(), &*output.stdout), (Some(2), &[][..]), "{condition}");
         assert!(String::from_utf8_lossy(&output.stderr).contains("follows --where"), "{condition}");
@@ -123,7 +123,7 @@ fn a_file_to_write_gets_the_option_for_its_format() {
     let desk = recorded("by-extension", &requests(6));
     let hint = expect(&desk, "analyze spans.jsonl -o page.html", 2, &[]);
     expect(&desk, &format!("analyze spans.jsonl {}", advised(&hint, "--report", ".html")), 0, &[]);
-    assert!(desk.0.join("page.html").exists());
+    assert!(desk.join("page.html").exists());
 
     let hint = expect(&desk, "convert spans.jsonl --input spans.parquet", 2, &[]);
     assert!(!hint.contains("=spans.parquet"), "{hint}");
@@ -191,7 +191,7 @@ fn an_input_is_a_filter_only_if_it_names_no_file() {
     expect(&desk, "query spans.jsonl day=1 --json", 2, &["schema_version", "follows --where"]);
 
     for (file, input) in [(&*id, &*id), ("day=1", "day=1"), ("day=1", "day=?")] {
-        std::fs::copy(desk.0.join("spans.jsonl"), desk.0.join(file)).unwrap();
+        std::fs::copy(desk.join("spans.jsonl"), desk.join(file)).unwrap();
         expect(&desk, &format!("analyze {input}"), 0, &["12 spans"]);
     }
 }

@@ -1,11 +1,11 @@
 //! Each test begins with a file that gives no result, and does what the message says. The histories have a violation, which must survive.
 
 use super::{advised, expect, recorded, requests};
-use crate::sketch::{CONSUMER, Desk, MS, SERVER, Sketch};
+use crate::kit::{CONSUMER, Desk, MS, SERVER, Sketch};
 use serde_json::{Value, json};
 
 fn desk_with(name: &str, text: &str) -> Desk {
-    let desk = Desk::new(&format!("hints-{name}"));
+    let desk = Desk::new();
     desk.write("input", text);
     desk
 }
@@ -247,7 +247,7 @@ fn a_nested_span_without_an_end_is_not_lost() {
     let child = json!({"id": "b", "name": "child", "start": start + 1, "status": "error"});
     let root = json!({"id": "a", "name": "root", "start": start, "end": start + 9, "spans": [child]});
 
-    let desk = Desk::new("hints-open-child");
+    let desk = Desk::new();
     desk.write("run.json", &json!({"id": "run", "spans": [root]}).to_string());
     expect(&desk, "query run.json --where failed", 0, &["1 of 2 spans"]);
 }
@@ -266,7 +266,7 @@ fn nested_spans_with_a_mapped_id_have_their_parent() {
 
 #[test]
 fn the_number_of_any_finding_is_explained() {
-    expect(&Desk::new("hints-number"), "explain F-47", 0, &["the number of a finding"]);
+    expect(&Desk::new(), "explain F-47", 0, &["the number of a finding"]);
 }
 
 #[test]
@@ -322,9 +322,8 @@ fn a_selection_of_spans_says_that_no_cause_was_searched_for() {
 /// Commands that reports suggest, pasted into a shell.
 #[cfg(unix)]
 mod printed {
-    use crate::sketch::{Desk, Ran};
+    use crate::kit::{Desk, Launch, Ran, binary, isolated};
     use std::collections::BTreeSet;
-    use std::process::Command;
 
     /// Files of `testdata`, and the names of their copies.
     const INPUTS: [(&str, &str); 7] = [
@@ -354,12 +353,9 @@ mod printed {
     ];
 
     fn paste(desk: &Desk, line: &str) -> Ran {
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &format!("exec 2>&1; causet() {{ \"$BINARY\" \"$@\"; }}; {line}")]).current_dir(&desk.0);
-        shell.env("BINARY", env!("CARGO_BIN_EXE_causet")).env_remove("GITHUB_STEP_SUMMARY");
-
-        let output = shell.output().unwrap();
-        Ran { code: output.status.code().unwrap(), text: String::from_utf8(output.stdout).unwrap() }
+        let mut shell = isolated("sh");
+        shell.args(["-c", &format!("exec 2>&1; causet() {{ \"$BINARY\" \"$@\"; }}; {line}")]).current_dir(desk);
+        shell.env("BINARY", binary()).ran()
     }
 
     /// The commands that follow a label, or have a line of their own.
@@ -371,9 +367,9 @@ mod printed {
 
     #[test]
     fn no_suggested_command_ends_in_an_error() {
-        let desk = Desk::new("hints-printed");
+        let desk = Desk::new();
         for (source, name) in INPUTS {
-            std::fs::copy(format!("testdata/{source}"), desk.0.join(name)).unwrap();
+            std::fs::copy(format!("testdata/{source}"), desk.join(name)).unwrap();
         }
 
         let mut followed = BTreeSet::new();

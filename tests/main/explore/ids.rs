@@ -1,7 +1,7 @@
 //! `causet explain` knows the ids that reports print.
 
 use super::expect;
-use crate::sketch::Desk;
+use crate::kit::Desk;
 use causet::outcome::{Answer, Certainty, Mechanism, RaceKind};
 use causet_checkers::isolation::Anomaly;
 use regex::Regex;
@@ -57,7 +57,7 @@ fn every_id_is_explained() {
         assert!(ids.len() > before, "the pattern for {path} is outdated");
     }
 
-    let desk = Desk::new("explore-ids");
+    let desk = Desk::new();
     let mut unexplained = BTreeSet::from_iter(ids);
     unexplained.retain(|id| desk.run(&format!("explain {id}")).code != 0);
     assert_eq!(unexplained, BTreeSet::new(), "add a row to docs/reference/report-ids.md or json-ids.md");
@@ -65,7 +65,7 @@ fn every_id_is_explained() {
 
 #[test]
 fn an_anomaly_is_explained_in_the_words_of_its_report() {
-    let desk = Desk::new("explore-anomalies");
+    let desk = Desk::new();
     for anomaly in Anomaly::ALL {
         expect(&desk, &format!("explain {}", anomaly.id()), 0, &[anomaly.summary()]);
     }
@@ -79,7 +79,7 @@ fn an_anomaly_is_explained_in_the_words_of_its_report() {
 
 #[test]
 fn an_id_is_explained_although_a_page_or_a_command_has_its_name() {
-    let desk = Desk::new("explore-shared-ids");
+    let desk = Desk::new();
     expect(&desk, "explain clocks", 0, &["how far the violation depends on the clocks"]);
     expect(&desk, "explain order", 0, &["causet order --help", "the order of two statements"]);
     expect(&desk, "explain returned-befor", 2, &["`returned-before`"]);

@@ -9,7 +9,7 @@ mod search;
 mod selections;
 mod words;
 
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 
 const SECRET: &str = "hunter2-secret";
 
@@ -32,7 +32,7 @@ fn requests(count: u64) -> Vec<Sketch> {
 
 /// A folder with these spans in `spans.jsonl` and in `spans.parquet`.
 fn recorded(name: &str, spans: &[Sketch]) -> Desk {
-    let desk = Desk::new(&format!("explore-{name}"));
+    let desk = Desk::new();
     desk.record(spans);
     desk.run("convert spans.jsonl --to parquet=spans.parquet").assert_exit(&[0], name);
     desk

@@ -1,8 +1,8 @@
 //! `query --traces`, `--where` in other verbs, `--trace-id -v`, `--json` and the log.
 
 use super::{SECRET, expect, recorded, requests};
+use crate::kit::{Desk, MS, Sketch};
 use crate::partitions::TINY;
-use crate::sketch::{Desk, MS, Sketch};
 use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Filter, Inputs, QueryOptions, Scale, TraceOrder};
 use serde_json::Value;
 use std::cmp::Reverse;
@@ -14,7 +14,7 @@ fn json(desk: &Desk, command: &str) -> Value {
 }
 
 fn inputs(desk: &Desk, file: &str) -> Inputs {
-    Inputs::new([desk.0.join(file).display().to_string()])
+    Inputs::new([desk.join(file).display().to_string()])
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn partitions_select_the_same_although_most_lack_the_name() {
     let mut spans = requests(600);
     spans.push(Sketch::new(5000, "rare", spans[1].start, spans[1].end).below(&spans[1]));
     let desk = recorded("partitions", &spans);
-    let (inputs, spill) = (inputs(&desk, "spans.jsonl"), (TINY, &*desk.0));
+    let (inputs, spill) = (inputs(&desk, "spans.jsonl"), (TINY, &*desk));
     let context = Context::default().with_conditions(&["operation == 'rare' or duration > 600ms".to_owned()]).unwrap();
 
     let options = AnalyzeOptions::default();
@@ -154,7 +154,7 @@ fn json_is_short_for_a_report() {
         );
     }
     assert_eq!(json(&desk, "analyze spans.jsonl --report html=page.html")["command"], "analyze");
-    assert!(desk.0.join("page.html").exists());
+    assert!(desk.join("page.html").exists());
 }
 
 #[test]
@@ -177,11 +177,11 @@ fn the_log_says_what_was_read_and_chosen() {
 
 #[test]
 fn a_page_states_its_cause_once() {
-    let desk = Desk::new("explore-cause");
-    std::fs::copy("testdata/rides/locked-table.jsonl.zst", desk.0.join("rides.zst")).unwrap();
+    let desk = Desk::new();
+    std::fs::copy("testdata/rides/locked-table.jsonl.zst", desk.join("rides.zst")).unwrap();
     let report = json(&desk, "analyze rides.zst --report html=page.html");
 
-    let page = std::fs::read_to_string(desk.0.join("page.html")).unwrap();
+    let page = std::fs::read_to_string(desk.join("page.html")).unwrap();
     let visible = page.split_once("<main>").unwrap().1.split_once("<script").unwrap().0;
     let reason = report["root_causes"][0]["reason"].as_str().unwrap().rsplit('`').next().unwrap();
     assert_eq!(visible.matches("postgresql is the").count(), 1);

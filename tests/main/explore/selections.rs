@@ -1,8 +1,8 @@
 //! The short forms of searches, groups in any order, and the comparison of a selection with the other traces.
 
 use super::{SECRET, expect, recorded, requests};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use crate::partitions::TINY;
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
 use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, QueryOptions, Scale};
 use causet_report::outcome::Report;
 use serde_json::Value;
@@ -17,8 +17,8 @@ fn query(path: &str, change: impl FnOnce(&mut QueryOptions)) -> Result<Report, S
 }
 
 fn copied(name: &str, path: &str) -> Desk {
-    let desk = Desk::new(&format!("explore-{name}"));
-    std::fs::copy(path, desk.0.join("spans.zst")).unwrap();
+    let desk = Desk::new();
+    std::fs::copy(path, desk.join("spans.zst")).unwrap();
     desk
 }
 
@@ -35,7 +35,7 @@ fn searches_find_the_same_traces_in_any_format() {
 
     for line in std::fs::read_to_string("testdata/field/browse/searches.txt").unwrap().lines() {
         let (traces, search) = line.split_once(' ').unwrap();
-        for path in [THROWN, desk.0.join("spans.parquet").to_str().unwrap()] {
+        for path in [THROWN, desk.join("spans.parquet").to_str().unwrap()] {
             let report = query(path, |options| options.conditions.push(search.to_owned())).unwrap();
             assert_eq!(report.filtered.as_ref().unwrap().matching.traces.to_string(), traces, "{search} in {path}");
         }
@@ -143,12 +143,12 @@ fn the_cause_of_a_selection_is_no_finding() {
 
 #[test]
 fn a_selection_keeps_its_cause_in_partitions() {
-    let desk = Desk::new("explore-selection-in-parts");
+    let desk = Desk::new();
     let context = Context::default().with_conditions(&[">400ms".to_owned()]).unwrap();
     let options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
     let scale = Scale { sample_spans: Scale::of(&context).sample_spans, fitting_spans: 500, ..TINY };
 
-    let report = pipeline::analyze_in_partitions(&options, (&Inputs::new([ONE_SLOW]), &[]), (scale, &desk.0), &context);
+    let report = pipeline::analyze_in_partitions(&options, (&Inputs::new([ONE_SLOW]), &[]), (scale, &desk), &context);
     assert_eq!(report.unwrap().unwrap().analysis.root_causes[0].instance.as_deref(), Some("menu-2"));
 }
 
@@ -157,7 +157,7 @@ fn a_page_hides_a_stack_that_is_configured_as_private() {
     let desk = copied("private-stack", THROWN);
     expect(&desk, "analyze spans.zst --report html=-", 0, &["ZeroDivisionError at portions.py"]);
 
-    std::fs::write(desk.0.join("causet.toml"), "[private]\nattributes = ['exception.stacktrace']\n").unwrap();
+    std::fs::write(desk.join("causet.toml"), "[private]\nattributes = ['exception.stacktrace']\n").unwrap();
     let page = expect(&desk, "analyze spans.zst --report html=-", 0, &["ZeroDivisionError at ‹"]);
     assert!(!page.contains("Traceback"));
 }

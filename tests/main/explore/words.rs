@@ -1,7 +1,7 @@
 //! A search finds what reports show, and nothing that they hide. The same words in a gate keep their narrower meaning.
 
 use super::{SECRET, expect, recorded, requests};
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use causet::pipeline::{self, Context, Inputs, QueryOptions, Scale};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -12,7 +12,7 @@ fn found(desk: &Desk, search: &str) -> u64 {
     let [in_json, in_parquet] = ["spans.jsonl", "spans.parquet"].map(|file| {
         let (mut options, context) = (QueryOptions::default(), Context::default());
         options.conditions.push(search.to_owned());
-        let inputs = Inputs::new([desk.0.join(file).display().to_string()]);
+        let inputs = Inputs::new([desk.join(file).display().to_string()]);
         let report = pipeline::query_inputs(&inputs, &options, Scale::of(&context), &|_| {}, &context);
         report.unwrap().filtered.as_ref().unwrap().matching.spans
     });
@@ -42,7 +42,7 @@ fn orders(name: &str) -> Desk {
         format!("{line}\n")
     };
 
-    let desk = Desk::new(&format!("explore-{name}"));
+    let desk = Desk::new();
     let all = [(1, "shop-1", 409, "cache miss"), (2, "shop-12", 200, "Cache miss again"), (3, "shop-12", 200, "hit")];
     desk.write("spans.jsonl", &all.map(line).concat());
     expect(&desk, "convert spans.jsonl --to parquet=spans.parquet", 0, &[]);
@@ -126,8 +126,8 @@ fn conditions_in_a_gate_select_no_further_spans() {
 #[test]
 fn each_value_that_a_trace_shows_finds_that_trace() {
     const RECORDING: &str = "testdata/rides/refused-connections.jsonl.zst";
-    let (desk, context) = (Desk::new("explore-shown-values"), Context::default());
-    std::fs::copy(RECORDING, desk.0.join("spans.zst")).unwrap();
+    let (desk, context) = (Desk::new(), Context::default());
+    std::fs::copy(RECORDING, desk.join("spans.zst")).unwrap();
     let trace = "f4148c598cdd9df66bc1f6264e16c952";
     expect(&desk, &format!("convert spans.zst --trace-id {trace} --to otlp-json=trace.jsonl"), 0, &[]);
 
@@ -140,7 +140,7 @@ fn each_value_that_a_trace_shows_finds_that_trace() {
         lines.filter(|line| !line.contains(['‹', '…', '"']) && !line.starts_with('[')).collect();
     assert!(values.len() > 40, "{values:?}");
 
-    let inputs = Inputs::new([desk.0.join("trace.jsonl").display().to_string()]);
+    let inputs = Inputs::new([desk.join("trace.jsonl").display().to_string()]);
     for value in values {
         let mut options = QueryOptions::default();
         options.conditions.push(format!("\"{value}\""));
@@ -177,12 +177,12 @@ fn a_phrase_does_not_spell_out_a_hidden_error_message() {
     let attribute = json!({"key": "exception.message", "value": {"stringValue": message}});
     span["events"] = json!([{"name": "exception", "attributes": [attribute]}]);
 
-    let desk = Desk::new("explore-hidden-phrase");
+    let desk = Desk::new();
     desk.write("spans.jsonl", &format!("{line}\n"));
     let found = |attributes: &str| {
         desk.write("causet.toml", &format!("[private]\nattributes = [{attributes}]\n"));
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["query", "spans.jsonl", "--where", "\"card of K\""]).current_dir(&desk.0).output();
+        let output = command.args(["query", "spans.jsonl", "--where", "\"card of K\""]).current_dir(&desk).output();
         output.unwrap().status.code()
     };
     assert_eq!([found("'user.*'"), found("'exception.*'")], [Some(0), Some(4)]);

@@ -1,7 +1,7 @@
 //! What an input has is read, and what it lacks is said.
 
 use super::{STALE, content, expect, folder, read};
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use serde_json::{Value, json};
 use std::fs;
 use std::ops::Range;
@@ -32,10 +32,10 @@ fn a_search_is_complete_with_all_its_pages() {
             format!("{}\n", json!({"hits": {"total": total, "hits": hits}}))
         };
         let texts: Vec<String> = pages.iter().cloned().map(page).collect();
-        let desk = Desk::new("pages-of-a-search");
+        let desk = Desk::new();
         desk.write("causet.toml", NO_ERRORS);
         desk.write("all", &texts.concat());
-        texts.iter().zip('a'..).for_each(|(text, name)| desk.write(&format!("page-{name}.json"), text));
+        texts.iter().zip('a'..).for_each(|(text, name)| _ = desk.write(format!("page-{name}.json"), text));
 
         for command in ["gate all", "gate page-*"] {
             desk.run(command).assert_exit(&[code], (command, total, &pages));
@@ -65,7 +65,7 @@ fn ids_may_be_names_but_not_damaged() {
 #[test]
 fn spans_inside_a_span_are_read_or_skipped() {
     let child = |status: &str| json!({"span_id": "b2", "name": "step", "start_time": "2026-01-01T00:00:00Z", "duration_ms": 2, "status": status});
-    let desk = Desk::new("listed-spans");
+    let desk = Desk::new();
     desk.write("causet.toml", NO_ERRORS);
 
     for (field, list, code) in [
@@ -88,7 +88,7 @@ fn spans_inside_a_span_are_read_or_skipped() {
 
 #[test]
 fn an_omitted_result_is_a_violation_only_if_it_means_null() {
-    let desk = Desk::new("omitted-results");
+    let desk = Desk::new();
     for (operations, code) in [
         (&[r#""read""#, r#""write","input":1"#][..], 0),
         (&[r#""write","input":1"#, r#""read""#], 3),
@@ -113,7 +113,7 @@ fn an_omitted_result_is_a_violation_only_if_it_means_null() {
 
 #[test]
 fn an_omitted_result_may_be_the_initial_zero() {
-    let desk = Desk::new("omitted-zero");
+    let desk = Desk::new();
     let line = |(at, rest)| format!(r#"{{"process":1,"f":{rest},"call":{at}0,"return":{at}5}}"#);
     let operations = [r#""read""#, r#""write","input":1"#, r#""read","output":1"#];
     desk.write("h.jsonl", &(1..).zip(operations).map(line).collect::<Vec<_>>().join("\n"));
@@ -126,7 +126,7 @@ fn an_omitted_result_may_be_the_initial_zero() {
 
 #[test]
 fn a_title_above_a_table_is_passed_over_but_a_cut_row_is_not() {
-    let desk = Desk::new("titles");
+    let desk = Desk::new();
     desk.write("causet.toml", "[history]\ncolumns = ['client', 'op', 'key', 'value', 'start', 'end']");
     for (above, code) in
         [("Run 12\n", 0), ("Run 12,,,,,", 0), ("Run 12, node 3", 0), ("# a,b,c,d,e,1", 0), ("a,put,k,2", 2)]
@@ -138,7 +138,7 @@ fn a_title_above_a_table_is_passed_over_but_a_cut_row_is_not() {
 
 #[test]
 fn loops_that_run_beside_each_other_do_not_add_up() {
-    let desk = Desk::new("several-loops");
+    let desk = Desk::new();
     for (offset, share) in [(400 * MS, "80 %"), (0, "40 %")] {
         let request = Sketch::new(1, "GET /", 0, 1000 * MS).of("web", SERVER);
         let query = |at: u64| {
@@ -148,7 +148,7 @@ fn loops_that_run_beside_each_other_do_not_add_up() {
                 .with("db.statement", ["SELECT a FROM b", "SELECT c FROM d"][at as usize % 2])
         };
         desk.record(&(0..40).map(query).chain([request.clone()]).collect::<Vec<_>>());
-        expect(&desk.0, "analyze spans.jsonl", 0, &[&format!("40 sequential calls by 1 span: {share}")]);
+        expect(&desk, "analyze spans.jsonl", 0, &[&format!("40 sequential calls by 1 span: {share}")]);
     }
 }
 
@@ -183,7 +183,7 @@ fn standard_input_under_a_limit_keeps_its_name_and_leaves_no_file() {
 
 #[test]
 fn more_work_on_a_busy_machine_is_inconclusive() {
-    let desk = Desk::new("more-work");
+    let desk = Desk::new();
     for (name, factor) in [("base", 1), ("head", 3)] {
         let request = |id: u64| {
             let start = id * 1000 * MS;
@@ -193,5 +193,5 @@ fn more_work_on_a_busy_machine_is_inconclusive() {
         };
         desk.write(name, &(1..=360).map(request).collect::<String>());
     }
-    expect(&desk.0, "diff base head --fail-on medium", 3, &["general-slowdown", "more work"]);
+    expect(&desk, "diff base head --fail-on medium", 3, &["general-slowdown", "more work"]);
 }

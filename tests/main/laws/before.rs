@@ -1,6 +1,6 @@
 //! "Before" has one definition. Executions with known true times are recorded with coarse clocks, offsets and late ends.
 
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use causet::calls::Family;
 use causet::causal::before::{Before, ClockEvidence, SpanTimes};
 use causet::node::Random;
@@ -25,7 +25,7 @@ fn request(random: &mut Random, id: u64, service: &'static str, offset: u64, wri
 
 #[test]
 fn the_gate_and_order_find_the_true_order_of_awaited_calls() {
-    let desk = Desk::new("before-awaited");
+    let desk = Desk::new();
     for seed in crate::sample::one_in(5, 0..12) {
         let mut random = Random::new(seed);
         let service = ["node", "python"][seed as usize % 2];
@@ -47,7 +47,7 @@ fn the_gate_and_order_find_the_true_order_of_awaited_calls() {
 
 #[test]
 fn no_verb_orders_what_a_coarse_clock_can_not_tell() {
-    let desk = Desk::new("before-coarse");
+    let desk = Desk::new();
     for seed in 0..8 {
         // The read is recorded after the write that it missed. In truth it is concurrent, unless it is delayed.
         let mut random = Random::new(seed);

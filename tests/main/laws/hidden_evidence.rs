@@ -2,12 +2,10 @@
 //!
 //! Where a release passes partial input on purpose, the last line of the report names the gap.
 
-use crate::released_verdicts::under_test;
-use crate::sketch::{CLIENT, Desk, MS, Ran, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, Launch, MS, SERVER, Sketch, causet};
 use Expected::{Names, NoPass, Violated};
 use Hiding::*;
 use std::collections::BTreeSet;
-use std::fs;
 use std::ops::Range;
 
 /// These give no verdict on a system. `demo`, `view`, `mcp` and `baseline` show or store those of other verbs.
@@ -47,7 +45,7 @@ enum Expected {
 struct Judge {
     command: &'static str,
     /// Runs the command on a failing input. `None` if a server or a feature is missing.
-    run: fn(&Trial) -> Option<Ran>,
+    run: fn(&Trial) -> Option<Ending>,
     rows: &'static [&'static [(Hiding, Expected)]],
 }
 
@@ -131,7 +129,7 @@ const JUDGES: &[Judge] = &[
 
 #[test]
 fn every_verb_is_in_the_table() {
-    let help = Desk::new("hidden-evidence-verbs").run("--help").text;
+    let help = Desk::new().run("--help").text;
     let (groups, _) = help.split_once("\nOptions:").unwrap();
     let entries = groups.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
     let verbs: BTreeSet<_> = entries.filter(|word| !["", "causet"].contains(word)).collect();
@@ -146,8 +144,8 @@ fn hidden_evidence_does_not_pass() {
     let mut failures = Vec::new();
     for judge in JUDGES {
         for (hiding, expected) in [(Nothing, Violated)].into_iter().chain(judge.rows.concat()) {
-            let trial = Trial { desk: Desk::new("hidden-evidence"), command: judge.command, hiding };
-            let Some(Ran { code, text }) = (judge.run)(&trial) else { break };
+            let trial = Trial { desk: Desk::new(), command: judge.command, hiding };
+            let Some(Ending { code, text }) = (judge.run)(&trial) else { break };
 
             // A mistake in the command line prints no report, and so fits no row.
             let last = text.lines().last().unwrap_or_default();
@@ -166,6 +164,12 @@ fn hidden_evidence_does_not_pass() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
+/// The exit code of a judge, and its report.
+struct Ending {
+    code: i32,
+    text: String,
+}
+
 /// One row of one judge.
 struct Trial {
     desk: Desk,
@@ -175,38 +179,36 @@ struct Trial {
 
 impl Trial {
     fn command(&self) -> std::process::Command {
-        let mut command = under_test();
-        command.args(self.command.split(' ')).current_dir(&self.desk.0);
-        command.env("NO_COLOR", "1").env_remove("GITHUB_STEP_SUMMARY");
+        let mut command = causet(self.command);
+        command.current_dir(&self.desk);
         if let Options(options) = self.hiding {
             command.args(options);
         }
         command
     }
 
-    fn run(&self, arguments: &[&str]) -> Ran {
-        let output = self.command().args(arguments).output().unwrap();
-        Ran { code: output.status.code().unwrap(), text: String::from_utf8(output.stdout).unwrap() }
+    fn run(&self, arguments: &[&str]) -> Ending {
+        let ran = self.command().args(arguments).ran();
+        Ending { code: ran.code, text: ran.stdout }
     }
 
     /// The harmless part stays readable, so that there is something to pass on.
-    fn on_files(&self, harmless: &str, evidence: &str) -> Ran {
-        fs::create_dir(self.desk.0.join("in")).unwrap();
+    fn on_files(&self, harmless: &str, evidence: &str) -> Ending {
         self.desk.write("in/harmless.jsonl", harmless);
         match self.hiding {
             CorruptLines => {
                 let stumps: Vec<_> = evidence.lines().map(cut).collect();
                 self.desk.write("in/harmless.jsonl", &format!("{harmless}{}\n", stumps.join("\n")));
             }
-            Truncated => self.desk.write("in/evidence.jsonl", cut(evidence)),
-            Emptied => self.desk.write("in/evidence.jsonl", ""),
+            Truncated => _ = self.desk.write("in/evidence.jsonl", cut(evidence)),
+            Emptied => _ = self.desk.write("in/evidence.jsonl", ""),
             Sampled => {}
-            _ => self.desk.write("in/evidence.jsonl", evidence),
+            _ => _ = self.desk.write("in/evidence.jsonl", evidence),
         }
         self.run(&[])
     }
 
-    fn on_traces(&self, mut evidence: Vec<Sketch>) -> Ran {
+    fn on_traces(&self, mut evidence: Vec<Sketch>) -> Ending {
         let mut harmless = requests(0..20, "/look", 200, &[READ]);
         let correct = requests(20..40, "/buy", 200, &[&format!("{READ} FOR UPDATE"), WRITE]);
         self.desk.write("base.jsonl", &(lines(&harmless) + &lines(&correct)));
@@ -257,7 +259,7 @@ fn requests(numbers: Range<u64>, route: &'static str, status: u16, statements: &
     spans
 }
 
-fn wrong_read(trial: &Trial) -> Option<Ran> {
+fn wrong_read(trial: &Trial) -> Option<Ending> {
     let harmless = r#"{"process":"a","f":"write","input":1,"call":0,"return":9}
 {"process":"a","f":"read","output":1,"call":10,"return":19}
 "#;
@@ -268,27 +270,27 @@ fn wrong_read(trial: &Trial) -> Option<Ran> {
     Some(trial.on_files(harmless, &format!("{harmless}{read}\n")))
 }
 
-fn failed_requests(trial: &Trial) -> Option<Ran> {
+fn failed_requests(trial: &Trial) -> Option<Ending> {
     Some(trial.on_traces(requests(20..40, "/buy", 500, &[READ, WRITE])))
 }
 
-fn lost_lock(trial: &Trial) -> Option<Ran> {
+fn lost_lock(trial: &Trial) -> Option<Ending> {
     Some(trial.on_traces(requests(20..40, "/buy", 200, &[READ, WRITE])))
 }
 
 /// The second request reads before the first commits, and writes after that.
-fn lost_update(trial: &Trial) -> Option<Ran> {
+fn lost_update(trial: &Trial) -> Option<Ending> {
     let buy = |numbers| requests(numbers, "/buy", 200, &["BEGIN", READ, WRITE, "COMMIT"]);
     let earlier = |span: Sketch| Sketch { start: span.start - 70 * MS, end: span.end - 70 * MS, ..span };
     Some(trial.on_traces(buy(20..21).into_iter().chain(buy(21..22).into_iter().map(earlier)).collect()))
 }
 
-fn known_bug(trial: &Trial) -> Option<Ran> {
+fn known_bug(trial: &Trial) -> Option<Ending> {
     Some(trial.run(&[]))
 }
 
 /// The node `n1` always gives the same id.
-fn repeated_ids(trial: &Trial) -> Option<Ran> {
+fn repeated_ids(trial: &Trial) -> Option<Ending> {
     const NODE: &str = r#"
 while read -r line; do
     src=${line#*\"src\":}; dest=${line#*\"dest\":}; type=${line#*\"type\":\"}; id=${line#*\"msg_id\":}
@@ -307,7 +309,7 @@ done
 }
 
 #[cfg(feature = "collect")]
-fn exported_stale_read(trial: &Trial) -> Option<Ran> {
+fn exported_stale_read(trial: &Trial) -> Option<Ending> {
     use crate::collect::Collector;
 
     let state = if trial.hiding == Sampled { HALF_SAMPLED } else { "" };
@@ -337,19 +339,19 @@ fn exported_stale_read(trial: &Trial) -> Option<Ran> {
             |export: &String| collector.post("/v1/traces", "content-type: application/json\r\n", export.as_bytes());
         if exports.iter().all(|export| matches!(post(export), Some((200 | 400, ..)))) {
             let text = std::io::read_to_string(&mut collector.notes).unwrap();
-            return Some(Ran { code: collector.process.wait().unwrap().code().unwrap(), text });
+            return Some(Ending { code: collector.process.wait().unwrap().code().unwrap(), text });
         }
     }
     panic!("the collector took no exports");
 }
 
 #[cfg(not(feature = "collect"))]
-fn exported_stale_read(_: &Trial) -> Option<Ran> {
+fn exported_stale_read(_: &Trial) -> Option<Ending> {
     None
 }
 
 #[cfg(all(unix, feature = "provoke"))]
-fn racy_application(trial: &Trial) -> Option<Ran> {
+fn racy_application(trial: &Trial) -> Option<Ending> {
     use crate::provoke::application::{Application, Reply, Workers};
     use crate::provoke::{Database, Recorder};
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -376,17 +378,17 @@ fn racy_application(trial: &Trial) -> Option<Ran> {
     recorder.send("POST /atomic", "");
     recorder.send("POST /racy", "");
     let ending = recorder.finish();
-    Some(Ran { code: ending.code.unwrap(), text: ending.out })
+    Some(Ending { code: ending.code.unwrap(), text: ending.out })
 }
 
 #[cfg(not(all(unix, feature = "provoke")))]
-fn racy_application(_: &Trial) -> Option<Ran> {
+fn racy_application(_: &Trial) -> Option<Ending> {
     None
 }
 
 /// PostgreSQL is not serializable by default.
 #[cfg(all(unix, feature = "provoke"))]
-fn weak_isolation(trial: &Trial) -> Option<Ran> {
+fn weak_isolation(trial: &Trial) -> Option<Ending> {
     let database = crate::provoke::Database::postgres()?;
     let run = || trial.run(&[&database.url]);
 
@@ -396,6 +398,6 @@ fn weak_isolation(trial: &Trial) -> Option<Ran> {
 }
 
 #[cfg(not(all(unix, feature = "provoke")))]
-fn weak_isolation(_: &Trial) -> Option<Ran> {
+fn weak_isolation(_: &Trial) -> Option<Ending> {
     None
 }

@@ -1,6 +1,6 @@
 //! A part is not the whole. Parts of a correct execution are never violated, and a fault that no missing part explains stays one.
 
-use crate::sketch::{Desk, MS, Sketch};
+use crate::kit::{Desk, MS, Sketch};
 use causet::node::Random;
 use std::collections::VecDeque;
 
@@ -52,7 +52,7 @@ const MODELS: [&str; 6] = ["kv", "map", "set", "fifo-queue", "stack", "mutex"];
 
 #[test]
 fn a_sample_of_a_correct_execution_is_not_violated() {
-    let desk = Desk::new("partial-sampled");
+    let desk = Desk::new();
     for (seed, model) in (0..).zip(MODELS) {
         let mut random = Random::new(seed);
         let whole = execution(model, &mut random);
@@ -68,7 +68,7 @@ fn a_sample_of_a_correct_execution_is_not_violated() {
 
 #[test]
 fn a_recording_may_begin_at_any_time() {
-    let desk = Desk::new("partial-late");
+    let desk = Desk::new();
     for (seed, model) in (0..crate::sized(MODELS.len() as u64, 18)).zip(MODELS.into_iter().cycle()) {
         let mut random = Random::new(seed);
         let mut late = execution(model, &mut random).split_off(random.between(5, 25) as usize);
@@ -84,7 +84,7 @@ fn a_recording_may_begin_at_any_time() {
 
 #[test]
 fn a_store_that_was_not_emptied_has_a_value_for_each_key() {
-    let desk = Desk::new("partial-used");
+    let desk = Desk::new();
     for seed in 0..6 {
         let mut random = Random::new(seed);
         let mut operations = Vec::new();
@@ -111,7 +111,7 @@ fn a_store_that_was_not_emptied_has_a_value_for_each_key() {
 
 #[test]
 fn a_lost_root_makes_no_request_look_fast() {
-    let desk = Desk::new("partial-root");
+    let desk = Desk::new();
     for seed in 0..4 {
         let calls = Random::new(seed).between(3, 9);
         let root = Sketch::new(99, "request", 0, 0);
@@ -127,7 +127,7 @@ fn a_lost_root_makes_no_request_look_fast() {
 
 #[test]
 fn reads_without_any_output_prove_nothing() {
-    let desk = Desk::new("partial-reads");
+    let desk = Desk::new();
     for (output, read_key, expected) in
         [("", 1, 3), ("", 2, 3), ("output = '{rows?}'", 2, 3), ("output = '{value}'", 1, 0)]
     {
@@ -146,7 +146,7 @@ fn reads_without_any_output_prove_nothing() {
 
 #[test]
 fn prefetch_excuses_only_the_order_between_consumers() {
-    let desk = Desk::new("partial-prefetch");
+    let desk = Desk::new();
     for (handled, expected) in
         [([("a", 2), ("b", 1), ("b", 3)], 0), ([("a", 2), ("b", 3), ("b", 1)], 1), ([("a", 1), ("b", 1), ("b", 2)], 1)]
     {

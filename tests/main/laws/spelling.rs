@@ -1,6 +1,6 @@
 //! Spelling does not matter. One execution is recorded in several ways; each gives the true verdict, or `unknown`.
 
-use crate::sketch::{CLIENT, Desk, MS, Sketch};
+use crate::kit::{CLIENT, Desk, MS, Sketch};
 use causet::node::Random;
 
 /// In ascending order.
@@ -43,7 +43,7 @@ fn put(key: &str, value: impl std::fmt::Display) -> String {
 
 #[test]
 fn numbers_are_ordered_by_value_and_never_against_text() {
-    let desk = Desk::new("spelling-numbers");
+    let desk = Desk::new();
     for seed in 0..24 {
         let mut random = Random::new(seed);
         let low = random.below(10) as usize;
@@ -62,7 +62,7 @@ fn numbers_are_ordered_by_value_and_never_against_text() {
 
 #[test]
 fn several_keys_pass_the_guards_of_one() {
-    let desk = Desk::new("spelling-keys");
+    let desk = Desk::new();
     for seed in 0..6 {
         let old = Random::new(seed).between(2, 99);
         let new = old + 1;
@@ -98,7 +98,7 @@ fn several_keys_pass_the_guards_of_one() {
 
 #[test]
 fn our_field_names_pass_the_guards_of_others() {
-    let desk = Desk::new("spelling-fields");
+    let desk = Desk::new();
     let [granted, refused, released] =
         [r#""f":"acquire","output":true"#, r#""f":"acquire","output":false"#, r#""f":"release""#];
     for field in ["process", "client"] {
@@ -112,7 +112,7 @@ fn our_field_names_pass_the_guards_of_others() {
 
 #[test]
 fn a_status_of_a_database_is_no_http_status() {
-    let desk = Desk::new("spelling-codes");
+    let desk = Desk::new();
     let mut random = Random::new(1);
     for (system, expected) in [("mongodb", 3), ("microsoft.sql_server", 3), ("clickhouse", 3), ("elasticsearch", 0)] {
         let code = random.between(200, 299);

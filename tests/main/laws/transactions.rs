@@ -1,6 +1,6 @@
 //! The five laws for those who read statements: races, rules by key, the structure, and the severities of detectors.
 
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use causet::node::Random;
 use causet::outcome::{Answer, Severity};
 use causet::pipeline::{Context, Inputs, Plan, Scale};
@@ -75,7 +75,7 @@ struct Verdicts {
 
 /// A desk with the structure of a run without faults.
 fn desk(name: &str, spelling: Spelling) -> Desk {
-    let desk = Desk::new(name);
+    let desk = Desk::new();
     desk.write("causet.toml", CONFIGURATION);
     desk.record(&record(0, &[], spelling));
     desk.run("baseline structure").assert_exit(&[0], name);
@@ -83,8 +83,8 @@ fn desk(name: &str, spelling: Spelling) -> Desk {
 }
 
 fn verdicts_at(desk: &Desk, scale: Scale) -> Verdicts {
-    let configuration = causet::config::parse(&desk.0.join("causet.toml"), CONFIGURATION.to_owned()).unwrap();
-    let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, &desk.0), &Context::default());
+    let configuration = causet::config::parse(&desk.join("causet.toml"), CONFIGURATION.to_owned()).unwrap();
+    let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, &desk), &Context::default());
     assert_eq!(report.errors, []);
 
     let report = causet_report::outcome::Report::from(report);

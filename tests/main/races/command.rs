@@ -1,6 +1,6 @@
 //! The verb, the gate and the reports.
 
-use crate::sketch::{CLIENT, Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -100,8 +100,8 @@ fn lost_updates(routes: &[(&'static str, &str)]) -> Vec<Sketch> {
 
 #[test]
 fn an_accepted_race_hides_no_other() {
-    let desk = Desk::new("races-others");
-    _ = fs::remove_file(desk.0.join("causet-baseline.json"));
+    let desk = Desk::new();
+    _ = fs::remove_file(desk.join("causet-baseline.json"));
     desk.record(&lost_updates(&[("buy", "accounts"), ("sell", "accounts")]));
     for (operation, code) in [("buy", 1), ("sell", 1), ("{buy,sell}", 0)] {
         let ran = desk

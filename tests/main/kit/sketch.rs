@@ -1,9 +1,6 @@
-//! Spans that a test makes up, and a folder in which it runs the verbs on them.
+//! Spans that a test makes up, as OTLP/JSON.
 
 use serde_json::{Value, json};
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
 
 pub const MS: u64 = 1_000_000;
 pub const SERVER: u8 = 2;
@@ -63,71 +60,22 @@ impl Sketch {
             "endTimeUnixNano": (origin + self.end).to_string(),
             "attributes": attributes(&self.attributes),
         });
-        let group = json!({"resource": {"attributes": attributes(&resource)}, "scopeSpans": [{"spans": [span]}]});
-        format!("{}\n", json!({"resourceSpans": [group]}))
+        otlp_line(&resource, &[span])
     }
 }
 
-fn attributes(pairs: &[(&str, Value)]) -> Value {
+/// A line of OTLP/JSON with the spans of one resource, for spans that a [`Sketch`] cannot describe.
+pub fn otlp_line(resource: &[(&str, Value)], spans: &[Value]) -> String {
+    let group = json!({"resource": {"attributes": attributes(resource)}, "scopeSpans": [{"spans": spans}]});
+    format!("{}\n", json!({"resourceSpans": [group]}))
+}
+
+/// Strings and numbers as attributes of OTLP/JSON.
+pub fn attributes(pairs: &[(&str, Value)]) -> Value {
     let typed = pairs.iter().map(|(key, value)| match value {
         Value::String(text) => json!({"key": key, "value": {"stringValue": text}}),
         number if number.is_f64() => json!({"key": key, "value": {"doubleValue": number}}),
         number => json!({"key": key, "value": {"intValue": number.to_string()}}),
     });
     typed.collect()
-}
-
-pub struct Desk(pub PathBuf);
-
-#[derive(Debug)]
-pub struct Ran {
-    pub code: i32,
-    pub text: String,
-}
-
-impl Desk {
-    pub fn new(name: &str) -> Self {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("sketches").join(name);
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).unwrap();
-        Self(folder)
-    }
-
-    pub fn write(&self, name: &str, text: &str) {
-        fs::write(self.0.join(name), text).unwrap();
-    }
-
-    /// Writes `spans.jsonl`.
-    pub fn record(&self, spans: &[Sketch]) {
-        self.write("spans.jsonl", &spans.iter().map(Sketch::line).collect::<String>());
-    }
-
-    /// `CAUSET_UNDER_TEST` names another binary, such as a release on which a test should fail.
-    pub fn run(&self, line: &str) -> Ran {
-        let binary = std::env::var("CAUSET_UNDER_TEST").unwrap_or_else(|_| env!("CARGO_BIN_EXE_causet").to_owned());
-        let mut command = Command::new(binary);
-        command.args(line.split_whitespace()).current_dir(&self.0).env_remove("GITHUB_STEP_SUMMARY");
-        let output = command.output().unwrap();
-        Ran {
-            code: output.status.code().unwrap(),
-            text: String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-        }
-    }
-
-    /// Runs a gate on `spans.jsonl`. The configuration continues its section `[traces]`.
-    pub fn gate(&self, configuration: &str) -> Ran {
-        self.write("gate.toml", &format!("[traces]\ninputs = ['spans.jsonl']\n{configuration}\n"));
-        self.run("gate --config gate.toml")
-    }
-
-    pub fn expect(&self, expectation: &str) -> Ran {
-        self.gate(&format!("[[expect]]\nthat = '{expectation}'"))
-    }
-}
-
-impl Ran {
-    #[track_caller]
-    pub fn assert_exit(&self, codes: &[i32], case: impl std::fmt::Debug) {
-        assert!(codes.contains(&self.code), "{case:?}: exit {}, expected {codes:?}\n{}", self.code, self.text);
-    }
 }

@@ -1,0 +1,23 @@
+//! Seeded random numbers. The generator is the simulator's, whose sequence is the same on every platform and in every version.
+
+pub use causet::node::Random;
+
+/// The draws that only tests need.
+pub trait Draws {
+    /// A position in a list of this length; 0 if the list is empty.
+    fn index(&mut self, length: usize) -> usize;
+
+    fn choose<T: Copy>(&mut self, items: &[T]) -> T {
+        items[self.index(items.len())]
+    }
+
+    fn one_in(&mut self, cases: usize) -> bool {
+        self.index(cases) == 0
+    }
+}
+
+impl Draws for Random {
+    fn index(&mut self, length: usize) -> usize {
+        self.below(length as u64) as usize
+    }
+}
