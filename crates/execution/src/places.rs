@@ -73,16 +73,16 @@ pub(super) fn places(spans: &SpanStore, calls: &Family, draft: &mut Draft<'_>) -
 /// In the order of their first spans.
 fn origins<'a>(spans: &'a SpanStore, calls: &Family) -> Vec<Origin<'a>> {
     let origin = |(at, resource): (usize, &Resource)| {
-        let integer = |name: &str| spans.integer(spans.attributes().find(resource.attributes, spans.key(name)?)?);
+        let identity = &spans.process_identities()[at];
         let (host, instance) = (spans.text(resource.host), spans.text(resource.process().1));
-        let id = integer("process.pid").map(|pid| (host, pid));
+        let id = identity.pid.map(|pid| (host, pid));
         let is_anonymous = id.is_some_and(|(host, pid)| instance == format!("{host}:{pid}"));
         Origin {
             at,
             service: spans.text(resource.service),
             home: if is_anonymous { host } else { instance },
             is_anonymous,
-            process: Process { id, incarnation: integer("causet.incarnation").map(i64::unsigned_abs) },
+            process: Process { id, incarnation: identity.incarnation.map(i64::unsigned_abs) },
             life: (u64::MAX, 0),
             serves: false,
         }

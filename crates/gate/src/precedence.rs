@@ -1,8 +1,9 @@
 //! Whether the spans of one trace are preceded by others: by the causal order, or else by their clocks.
 
-use crate::causal::before::{ClockId, ClockOrder, Finished, SpanMoments, SpanTimes};
+use crate::causal::before::{ClockOrder, Finished, SpanMoments, SpanTimes};
 use crate::causal::{CausalGraph, EventId};
 use crate::store::SpanStore;
+use causet_traces::store::ClockId;
 use foldhash::HashSet;
 use std::collections::BTreeMap;
 

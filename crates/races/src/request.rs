@@ -1,8 +1,9 @@
 //! A request with its accesses: all that the search keeps of the spans.
 
 use crate::value::{Scalar, Value};
-use causet_traces::causal::before::{ClockId, Moment};
+use causet_traces::causal::before::Moment;
 use causet_traces::statements::{SqlIsolation, SqlVerb, TableUse, Template, UseRole};
+use causet_traces::store::ClockId;
 use causet_traces::transactions::DatabaseEngine;
 pub(crate) use causet_traces::transactions::WriteFate as Fate;
 use std::ops::Deref;

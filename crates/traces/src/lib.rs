@@ -17,6 +17,8 @@ pub mod latency;
 #[doc(hidden)]
 pub mod private;
 #[doc(hidden)]
+pub mod semconv;
+#[doc(hidden)]
 pub mod statements;
 pub mod store;
 pub mod trace_context;

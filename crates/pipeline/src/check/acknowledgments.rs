@@ -56,7 +56,7 @@ fn events(spans: &SpanStore) -> Vec<Event<'_>> {
             let kind = text(rows, "causet.event.kind");
             events.push(Event {
                 node: spans.text(span.process().1),
-                incarnation: integer(span.resource().attributes, "causet.incarnation").unwrap_or(0),
+                incarnation: span.process_identity().incarnation.unwrap_or(0),
                 seq,
                 kind,
                 message: text(rows, "message"),

@@ -65,7 +65,7 @@ fn measured(history: &History, spans: &SpanStore) -> Result<Clocks, String> {
     let mut of_process: Vec<Option<StoredSpan<'_>>> = vec![None; history.processes().len()];
     for (operation, span) in (0..).zip(spans_of(history)) {
         let (process, span) = (history.operation(operation).process as usize, spans.span(span));
-        if of_process[process].get_or_insert(span).resource().process() != span.resource().process() {
+        if of_process[process].get_or_insert(span).process_identity().clock != span.process_identity().clock {
             return Err(format!(
                 "the operations of {} have times of several clocks",
                 history.process(operation as usize)
@@ -137,7 +137,7 @@ fn by_own_clock(
     for (operation, span) in spans_of(history).enumerate() {
         let process = history.operation(operation as u32).process as usize;
         of_process[process].push(operation);
-        clocks[process].insert(spans.span(span).resource().process());
+        clocks[process].insert(spans.span(span).process_identity().clock);
     }
     let unordered = clocks.iter().position(|clocks| clocks.len() > 1);
     let unordered = unordered.map(|process| history.processes().get(process as u32).to_owned());

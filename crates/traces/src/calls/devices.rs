@@ -2,7 +2,7 @@
 
 use super::{Call, Family};
 use crate::statistics::{grouped, sorted};
-use crate::store::{Any, Resource, SpanKind, SpanStore, StoredSpan};
+use crate::store::{Any, ClockId, Resource, SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use fixedbitset::FixedBitSet;
 use foldhash::HashSet;
@@ -31,6 +31,15 @@ impl Family {
     #[doc(hidden)]
     pub fn devices(&self, store: &SpanStore) -> &Devices {
         self.devices.get_or_init(|| Devices::new(store, self))
+    }
+
+    /// The clock that timed a span. Devices without an instance all have one name, so only a trace is known to have one clock.
+    #[inline]
+    #[doc(hidden)]
+    pub fn clock(&self, span: StoredSpan<'_>) -> ClockId {
+        let clock = span.process_identity().clock;
+        let is_anonymous_device = span.process().1 == Sym::EMPTY && self.devices(span.store()).has(span);
+        if is_anonymous_device { ClockId::named((clock, span.trace_id())) } else { clock }
     }
 }
 

@@ -10,13 +10,11 @@
 //! [`SpanTimes`] reads moments and [`ClockEvidence`] from a store. Both outlive it, and the evidence of several stores merges.
 //! The resulting [`ClockOrder`] compares moments of any traces.
 
-use super::resolution::{MILLISECOND, Resolutions, process_name};
+use super::resolution::{MILLISECOND, Resolutions};
 use crate::calls::{Call, Family, got_response};
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{ClockId, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
-use foldhash::quality::FixedState;
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::BuildHasher;
 use std::time::Duration;
 
 /// Chains of calls take cubic time, so with more clocks only direct calls bound an offset.
@@ -24,11 +22,6 @@ const MAX_CHAINED_CLOCKS: usize = 256;
 
 /// Beyond any difference of two timestamps.
 const UNBOUNDED: i128 = 1 << 80;
-
-/// The clock of a process. It has the same id in every store.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[doc(hidden)]
-pub struct ClockId(u64);
 
 /// When something happened: between two readings of a clock, in nanoseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -118,30 +111,17 @@ pub struct SpanTimes<'a> {
     store: &'a SpanStore,
     family: &'a Family,
     resolutions: Resolutions,
-    /// By resource.
-    clocks: Vec<ClockId>,
 }
 
 impl<'a> SpanTimes<'a> {
     /// O(spans).
     pub fn new(store: &'a SpanStore, family: &'a Family) -> Self {
-        let names = store.resources().iter().map(|resource| (process_name(store, resource), store.text(resource.host)));
-        let clocks = names.map(|name| ClockId(FixedState::default().hash_one(name))).collect();
-        Self { store, family, resolutions: Resolutions::new(store), clocks }
-    }
-
-    fn clock(&self, span: StoredSpan<'_>) -> ClockId {
-        let clock = self.clocks[span.resource_id().index()];
-        // All browsers and phones have one name, so only a trace is known to have one clock.
-        match span.process().1 == Sym::EMPTY && self.family.devices(self.store).has(span) {
-            true => ClockId(FixedState::default().hash_one((clock, span.trace_id()))),
-            false => clock,
-        }
+        Self { store, family, resolutions: Resolutions::new(store) }
     }
 
     fn moment(&self, span: StoredSpan<'_>, earliest: u64, is_recorded: bool) -> Moment {
         let latest = if is_recorded { earliest.saturating_add(self.resolutions.lateness(span)) } else { u64::MAX };
-        Moment { clock: self.clock(span), earliest, latest }
+        Moment { clock: self.family.clock(span), earliest, latest }
     }
 
     /// When a span started.
@@ -182,16 +162,13 @@ impl<'a> SpanTimes<'a> {
     /// What the store shows about the offsets of its clocks. O(spans · log processes).
     pub fn evidence(&self) -> ClockEvidence {
         let mut evidence = ClockEvidence::default();
-        for (resource, clock) in self.store.resources().iter().zip(&self.clocks) {
-            let host = self.store.text(resource.host);
-            if !host.is_empty() && !host.starts_with("localhost") {
-                evidence.hosts.insert(*clock, FixedState::default().hash_one(host));
-            }
+        for process in self.store.process_identities().iter().filter(|process| process.machine != Sym::EMPTY) {
+            evidence.hosts.insert(process.clock, ClockId::named(self.store.text(process.machine)));
         }
 
         for call in Call::all(self.store, self.family) {
-            let caller = self.clock(call.caller);
-            let callee = self.clock(call.callee);
+            let caller = self.family.clock(call.caller);
+            let callee = self.family.clock(call.callee);
             let Some(offset) = self.offset(call).filter(|_| caller != callee) else { continue };
             evidence.bound(caller, callee, offset.most);
             if let Some(least) = offset.least {
@@ -227,8 +204,8 @@ type Leads = BTreeMap<(ClockId, ClockId), i128>;
 #[doc(hidden)]
 pub struct ClockEvidence {
     leads: Leads,
-    /// The processes of one host read one clock.
-    hosts: HashMap<ClockId, u64>,
+    /// The processes of one machine read one clock.
+    hosts: HashMap<ClockId, ClockId>,
 }
 
 impl ClockEvidence {
@@ -309,7 +286,7 @@ fn chained(leads: &Leads) -> Leads {
 #[doc(hidden)]
 pub struct ClockOrder {
     leads: HashMap<(ClockId, ClockId), i128>,
-    hosts: HashMap<ClockId, u64>,
+    hosts: HashMap<ClockId, ClockId>,
     /// The clocks without a constant offset, each with the largest one that was seen.
     unsteady: HashMap<ClockId, i128>,
     uncertainty: Option<i128>,

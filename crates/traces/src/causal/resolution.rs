@@ -4,7 +4,7 @@
 //! span may have run up to 1 ms later than recorded. Java's SDK does the same for a whole tree of spans if the JVM's clock
 //! has milliseconds.
 
-use crate::store::{Any, Resource, SpanStore, StoredSpan};
+use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
 
 pub(crate) const MILLISECOND: u64 = 1_000_000;
@@ -31,8 +31,8 @@ impl Resolutions {
     pub fn new(store: &SpanStore) -> Self {
         // Some formats have a resource for each span, so the evidence is pooled by process.
         let mut numbers = HashMap::default();
-        let processes: Vec<usize> = (store.resources().iter().enumerate())
-            .map(|(at, resource)| *numbers.entry(process_name(store, resource)).or_insert(at))
+        let processes: Vec<usize> = (store.process_identities().iter().enumerate())
+            .map(|(at, identity)| *numbers.entry(identity.clock).or_insert(at))
             .collect();
 
         let mut timestamps = vec![Timestamps::default(); processes.len()];
@@ -47,8 +47,8 @@ impl Resolutions {
         }
 
         let has_precise_start = timestamps.iter().any(|own| own.round_starts < own.starts);
-        let coarse = store.resources().iter().zip(processes).map(|(resource, process)| {
-            timestamps[process].are_coarse(text(store, resource, "telemetry.sdk.language"), has_precise_start)
+        let coarse = store.process_identities().iter().zip(processes).map(|(identity, process)| {
+            timestamps[process].are_coarse(store.text(identity.language), has_precise_start)
         });
         Self(coarse.collect())
     }
@@ -60,27 +60,14 @@ impl Resolutions {
 }
 
 impl Timestamps {
-    fn are_coarse(self, language: Option<&str>, any_has_precise_start: bool) -> bool {
+    fn are_coarse(self, language: &str, any_has_precise_start: bool) -> bool {
         match language {
-            Some("nodejs" | "webjs") => self.round_starts > 0,
-            Some("java") if self.round_starts < self.starts => self.roots > 0 && self.round_roots == self.roots,
+            "nodejs" | "webjs" => self.round_starts > 0,
+            "java" if self.round_starts < self.starts => self.roots > 0 && self.round_roots == self.roots,
             // If every time of every process is truncated alike, what ends before another span starts did come first.
             _ if !self.has_precise_end && !any_has_precise_start => false,
-            Some(_) => self.round_starts == self.starts,
-            None => self.round_starts == self.starts && self.starts >= MIN_ROUND_STARTS,
+            "" => self.round_starts == self.starts && self.starts >= MIN_ROUND_STARTS,
+            _ => self.round_starts == self.starts,
         }
-    }
-}
-
-/// An instance id is unique only within the namespace and the name of its service.
-pub(crate) fn process_name<'a>(store: &'a SpanStore, resource: &Resource) -> [&'a str; 3] {
-    let (service, instance) = resource.process();
-    [text(store, resource, "service.namespace").unwrap_or_default(), store.text(service), store.text(instance)]
-}
-
-fn text<'a>(store: &'a SpanStore, resource: &Resource, name: &str) -> Option<&'a str> {
-    match store.attributes().pairs(resource.attributes).find(|(key, _)| store.text(*key) == name)? {
-        (_, Any::Str(value)) => Some(store.text(value)),
-        _ => None,
     }
 }

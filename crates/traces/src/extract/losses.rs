@@ -2,7 +2,6 @@
 
 use super::extraction::{Extraction, nanos};
 use crate::calls::Family;
-use crate::causal::resolution::process_name;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::history::Loss;
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,8 +68,7 @@ impl Extraction {
         for (at, own) in by_resource {
             let resource = &store.resources()[at];
             // Processes without an instance id can't be told apart, and share the empty name.
-            let name =
-                if resource.instance == Sym::EMPTY { String::new() } else { process_name(store, resource).join("/") };
+            let name = if resource.instance == Sym::EMPTY { String::new() } else { store.full_process_name(at) };
             by_process.entry(name).or_insert(own).widen(own);
         }
         by_process
@@ -139,13 +137,12 @@ impl Sequences {
 
         let mut changed = BTreeSet::new();
         for (at, runs) in by_resource {
-            let resource = &store.resources()[at];
-            let [_, service, instance] = process_name(store, resource).map(str::to_owned);
-            let incarnation = match super::rules::named(store, resource.attributes, &["causet.incarnation"]) {
-                Some(Any::Int(number)) => number,
-                _ => 0,
+            let (service, instance) = store.resources()[at].process();
+            let lane = Lane {
+                service: store.text(service).to_owned(),
+                instance: store.text(instance).to_owned(),
+                incarnation: store.process_identities()[at].incarnation.unwrap_or(0),
             };
-            let lane = Lane { service, instance, incarnation };
             self.lanes.entry(lane.clone()).or_default().extend(runs);
             changed.insert(lane);
         }

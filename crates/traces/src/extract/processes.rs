@@ -2,9 +2,9 @@
 //!
 //! The operation of a span with a coarse clock ends as late as the span may have, so that no order is invented.
 
-use super::{Draft, rules};
+use super::Draft;
 use crate::causal::resolution::{MILLISECOND, Resolutions};
-use crate::store::{Resource, SpanStore, StoredSpan, Sym};
+use crate::store::{SpanStore, StoredSpan};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// By resource.
@@ -19,8 +19,8 @@ pub(super) struct Processes {
 impl Processes {
     /// `is_partial`: whether more spans will come, whose processes may have the same short name.
     pub(super) fn new(store: &SpanStore, is_partial: bool) -> Self {
-        let identities: Vec<String> = store.resources().iter().map(|resource| identity(store, resource)).collect();
-        let short: Vec<String> = store.resources().iter().map(|resource| short_name(store, resource)).collect();
+        let identities: Vec<String> = (0..store.resources().len()).map(|at| store.full_process_name(at)).collect();
+        let short: Vec<String> = (0..store.resources().len()).map(|at| store.short_process_name(at)).collect();
         let mut bearers: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (name, identity) in short.iter().zip(&identities) {
             bearers.entry(name).or_default().insert(identity);
@@ -44,21 +44,6 @@ impl Processes {
     pub(super) fn lateness(&self, span: StoredSpan<'_>) -> u64 {
         self.resolutions.lateness(span)
     }
-}
-
-fn short_name(store: &SpanStore, resource: &Resource) -> String {
-    match (resource.instance, resource.host) {
-        (Sym::EMPTY, Sym::EMPTY) => store.text(resource.service).to_owned(),
-        (Sym::EMPTY, host) => format!("{}@{}", store.text(resource.service), store.text(host)),
-        (instance, _) => store.text(instance).to_owned(),
-    }
-}
-
-/// An instance id is unique only within the namespace and the name of its service.
-fn identity(store: &SpanStore, resource: &Resource) -> String {
-    let namespace = rules::named(store, resource.attributes, &["service.namespace"]).map(|any| super::text(store, any));
-    let service = (resource.instance != Sym::EMPTY).then(|| store.text(resource.service).to_owned());
-    namespace.into_iter().chain(service).chain([short_name(store, resource)]).collect::<Vec<_>>().join("/")
 }
 
 /// Keeps the order of each client that `is_sequential`: its operation ended before its next one began. The recorded start

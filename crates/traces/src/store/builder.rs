@@ -278,8 +278,8 @@ impl StoreBuilder {
             return id;
         }
         let id = store.resources.len() as u32;
-        let [service, instance, host] = identity(self, new.attributes);
-        self.store.resources.push(Resource { service, instance, host, ..new });
+        let named = store.name_resource(new, &mut self.strings);
+        store.resources.push(named);
         self.store.processes.take();
         let (store, hasher) = (&self.store, &self.hasher);
         let rehash = |&at: &u32| hash_resource(hasher, store, &store.resources[at as usize]);
@@ -570,30 +570,4 @@ pub(super) fn hash_rows(store: &SpanStore, rows: Rows, state: &mut impl Hasher) 
             }
         }
     }
-}
-
-/// The service name, the instance id and the host name from a resource's attributes.
-fn identity(builder: &mut StoreBuilder, attributes: Rows) -> [Sym; 3] {
-    let pairs: Vec<Attribute> = builder.store.attributes.pairs(attributes).collect();
-    let find = |builder: &StoreBuilder, name: &str| {
-        pairs.iter().find(|(key, _)| builder.store.text(*key) == name).map(|(_, value)| *value)
-    };
-    let text = |builder: &StoreBuilder, name: &str| match find(builder, name) {
-        Some(Any::Str(sym)) => sym,
-        _ => Sym::EMPTY,
-    };
-    let service = text(builder, "service.name");
-    let mut instance = text(builder, "service.instance.id");
-    if instance == Sym::EMPTY {
-        instance = text(builder, "k8s.pod.name");
-    }
-    let host = text(builder, "host.name");
-    if instance == Sym::EMPTY
-        && host != Sym::EMPTY
-        && let Some(Any::Int(pid)) = find(builder, "process.pid")
-    {
-        let joined = format!("{}:{pid}", builder.store.text(host));
-        instance = builder.string(&joined);
-    }
-    [service, instance, host]
 }

@@ -17,6 +17,7 @@ mod duplicates;
 mod encoded;
 mod excerpt;
 pub mod frames;
+mod identity;
 mod lists;
 mod logs;
 mod order;
@@ -43,6 +44,8 @@ pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilde
 pub use compact::{Slice, Slicer};
 #[doc(hidden)]
 pub use excerpt::{attribute_keys, trace_key};
+#[doc(hidden)]
+pub use identity::{ClockId, ProcessIdentity};
 pub use lists::Lists;
 #[doc(hidden)]
 pub use logs::LogKeys;
@@ -52,6 +55,8 @@ pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent
 #[doc(hidden)]
 pub use outline::{OUTLINE_RULES, OutlineBuilder};
 pub use position::{PositionUnit, ReadPosition};
+#[doc(hidden)]
+pub use processes::ClockName;
 #[doc(hidden)]
 pub use repeated::{Part, Progress};
 pub use spans::{

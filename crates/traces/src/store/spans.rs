@@ -1,6 +1,7 @@
 //! The span store's columns and the views that read them.
 
 use super::attributes::{Any, Attributes, Rows};
+use super::identity::ProcessIdentity;
 use super::lists::Lists;
 use super::position::{PositionUnit, ReadPosition};
 use super::strings::{Strings, Sym};
@@ -35,10 +36,10 @@ pub struct Resource {
     pub entities: Rows,
     /// `service.name`; empty if the resource has none.
     pub service: Sym,
-    /// Identifies one running process of the service: `service.instance.id`, else `k8s.pod.name`, else `host.name` with
+    /// Identifies one running process of the service: `service.instance.id`, else `k8s.pod.name`, else the host with
     /// `process.pid`; empty if the resource has none of them.
     pub instance: Sym,
-    /// `host.name`; empty if the resource has none.
+    /// `host.name`, else `hostname`, `host.id`, `k8s.node.name`, `host.ip` or `ip`; empty if the resource has none of them.
     pub host: Sym,
 }
 
@@ -130,8 +131,8 @@ pub struct SpanStore {
     pub(super) strings: Strings,
     pub(super) attributes: Attributes,
     pub(super) resources: Vec<Resource>,
-    /// By resource: the one that stands for its process.
-    pub(super) processes: OnceLock<Vec<ResourceId>>,
+    /// By resource.
+    pub(super) processes: OnceLock<Vec<ProcessIdentity>>,
     pub(super) scopes: Vec<Scope>,
     pub(super) traces: Vec<u128>,
     pub(super) traits: Vec<SpanTraits>,
@@ -269,6 +270,12 @@ impl SpanStore {
     /// The symbol of a key, if any attribute has it. O(distinct keys).
     pub fn key(&self, name: &str) -> Option<Sym> {
         self.attributes.keys().find(|key| self.strings.bytes(*key) == name.as_bytes())
+    }
+
+    /// The symbols of those keys that any attribute has, in the given order.
+    #[doc(hidden)]
+    pub fn keys(&self, names: &[&str]) -> Vec<Sym> {
+        names.iter().filter_map(|name| self.key(name)).collect()
     }
 
     /// The symbol of a name, if any span event has it. O(events).

@@ -8,7 +8,7 @@
 use crate::detect::prelude::*;
 use crate::outcome::fingerprint;
 use crate::statistics::collected;
-use crate::store::{Any, Resource, SpanStore, Sym};
+use crate::store::{ClockName, SpanStore};
 use crate::units::show_duration;
 use std::collections::BTreeMap;
 
@@ -45,8 +45,8 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let mut tally = Tally::default();
     for ((a, b), (counts, early)) in calls {
         let counts = Counts { found: early.examples(view.store, |_| Note::default()), ..counts };
-        let [[a, lasting_a], [b, lasting_b]] = [a, b].map(|host| hosts.names[host].clone());
-        tally.add([a, b, lasting_a, lasting_b], counts);
+        let [a, b] = [a, b].map(|host| hosts.names[host].clone());
+        tally.add([a.shown, b.shown, a.lasting, b.lasting], counts);
     }
     tally
 }
@@ -165,43 +165,22 @@ fn skewed(side: usize, group: &[Skew<'_>], thresholds: &Thresholds) -> Option<Fi
     Some(Finding { fingerprint: fingerprint(&["clock-skew", x.min(y), x.max(y)]), ..found })
 }
 
-/// The clock of a span: that of its host, if the resource names one; otherwise of its instance or service.
+/// The clocks of a store, numbered in the order of their names.
 struct Hosts {
-    /// The names of all clocks in order, each with a name that stays the same across runs: the host, or else the
-    /// service, because instance names change.
-    names: Vec<[String; 2]>,
+    names: Vec<ClockName>,
     /// The clock of each resource.
     of: Vec<usize>,
 }
 
 impl Hosts {
     fn new(store: &SpanStore) -> Self {
-        let keys: Vec<Sym> = HOST.iter().filter_map(|name| store.key(name)).collect();
-        let name = |resource: &Resource| {
-            let service = store.text(resource.service).to_owned();
-            match (host(store, resource, &keys), store.text(resource.instance)) {
-                (Some(host), _) => [host.clone(), host],
-                (None, "") => [service.clone(), service],
-                (None, instance) => [format!("{service}/{instance}"), service],
-            }
-        };
-        let by_resource: Vec<[String; 2]> = store.resources().iter().map(name).collect();
+        let by_resource = store.clock_names();
         let mut names = by_resource.clone();
         names.sort();
         names.dedup();
         let of = by_resource.iter().map(|name| names.binary_search(name).expect("it is one of them")).collect();
         Self { names, of }
     }
-}
-
-/// Attributes that name a host, by priority. A pod has its own host name but uses the clock of its node.
-const HOST: [&str; 4] = ["k8s.node.name", "host.id", "host.name", "host.ip"];
-
-fn host(store: &SpanStore, resource: &Resource, keys: &[Sym]) -> Option<String> {
-    keys.iter().find_map(|key| match store.attributes().find(resource.attributes, *key)? {
-        Any::Str(sym) if !store.text(sym).is_empty() => Some(store.text(sym).to_owned()),
-        _ => None,
-    })
 }
 
 #[cfg(test)]

@@ -77,12 +77,10 @@ impl Parties {
         let parties = |services: &BTreeSet<Sym>| own().map(|of| of.with_instance_of(services)).collect::<Vec<_>>();
         let (ends, parties) = (parties(&clusters), parties(&replicated));
 
-        let [node, zone, version] =
-            ["k8s.node.name", "cloud.availability_zone", "service.version"].map(|name| store.key(name));
+        let [zone, version] = ["cloud.availability_zone", "service.version"].map(|name| store.key(name));
         let mut locations = Locations::new();
-        for (party, resource) in parties.iter().zip(store.resources()) {
-            // In Kubernetes, `host.name` is usually the pod.
-            let host = text(store, resource, node).or(Some(resource.host)).filter(|host| *host != Sym::EMPTY);
+        for ((party, resource), process) in parties.iter().zip(store.resources()).zip(store.process_identities()) {
+            let host = Some(process.machine).filter(|host| *host != Sym::EMPTY);
             locations.extend(host.map(|host| ((*party, Column::Host), host)));
             locations.extend(text(store, resource, zone).map(|zone| ((*party, Column::Zone), zone)));
         }

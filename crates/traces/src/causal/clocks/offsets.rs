@@ -6,14 +6,14 @@
 
 use crate::calls::{Call, Family};
 use crate::causal::before::SpanTimes;
-use crate::store::{SpanStore, StoredSpan, Sym};
+use crate::store::{ClockId, SpanStore, StoredSpan};
 use std::collections::BTreeMap;
 
 /// How much more may have to be added to one process's times than to another's, at most, in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub struct ClockOffsets {
-    /// Processes; see [`StoredSpan::process`].
-    processes: BTreeMap<(Sym, Sym), usize>,
+    /// The number of each process, by its clock.
+    processes: BTreeMap<ClockId, usize>,
     /// The smallest bound for each pair of processes with calls between them: the first one minus the second one.
     bounds: BTreeMap<(usize, usize), i64>,
 }
@@ -38,7 +38,7 @@ impl ClockOffsets {
 
     fn number(&mut self, span: StoredSpan<'_>) -> usize {
         let next = self.processes.len();
-        *self.processes.entry(span.process()).or_insert(next)
+        *self.processes.entry(span.process_identity().clock).or_insert(next)
     }
 
     fn bound(&mut self, from: usize, to: usize, most: i128) {
@@ -53,8 +53,9 @@ impl ClockOffsets {
     /// # Errors
     /// If no constant differences fit all calls: a clock was changed while the traces were recorded.
     pub fn from(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
-        let same = |other: &StoredSpan<'_>| (other.process() == span.process()).then_some(0);
-        let Some(&start) = self.processes.get(&span.process()) else {
+        let same =
+            |other: &StoredSpan<'_>| (other.process_identity().clock == span.process_identity().clock).then_some(0);
+        let Some(&start) = self.processes.get(&span.process_identity().clock) else {
             return Ok(others.iter().map(same).collect());
         };
         let mut most = vec![None; self.processes.len()];
@@ -69,7 +70,7 @@ impl ClockOffsets {
                 }
             }
             if is_done {
-                let of = |other: &StoredSpan<'_>| match self.processes.get(&other.process()) {
+                let of = |other: &StoredSpan<'_>| match self.processes.get(&other.process_identity().clock) {
                     Some(&at) => most[at],
                     None => same(other),
                 };

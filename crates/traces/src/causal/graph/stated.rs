@@ -6,7 +6,7 @@ use super::EdgeKind;
 use super::problems::look_at_all;
 use crate::calls::{Family, SpanIndex};
 use crate::causal::diagnose::{Diagnoses, TraceProblem};
-use crate::store::{SpanStore, StoredSpan, Sym};
+use crate::store::{ClockId, SpanStore, StoredSpan};
 use causet_checkers::order::component_roots;
 use foldhash::{HashMap, HashMapExt};
 
@@ -141,30 +141,24 @@ impl Layout {
     }
 }
 
-/// By span: its process, identified by service, instance and host. Browsers and phones without an instance are one in each
-/// trace, because nothing says that two traces have the same clock.
+/// By span: the number of its clock, which orders the events of a process. Also returns how many there are.
 fn processes(store: &SpanStore, family: &Family) -> (Vec<u32>, usize) {
-    let mut numbers: HashMap<[Sym; 3], u32> = HashMap::new();
-    let of_resource: Vec<u32> = store
-        .resources()
-        .iter()
-        .map(|resource| {
-            let next = numbers.len() as u32;
-            *numbers.entry([resource.service, resource.instance, resource.host]).or_insert(next)
-        })
-        .collect();
-    let (devices, mut count, mut of_trace) = (family.devices(store), numbers.len(), HashMap::new());
-    let process = |span: StoredSpan<'_>| match of_resource[span.resource_id().index()] {
-        process if devices.has(span) && span.process().1 == Sym::EMPTY => {
-            *of_trace.entry((process, span.trace())).or_insert_with(|| {
-                count += 1;
-                count as u32 - 1
-            })
-        }
-        process => process,
+    let mut numbers: HashMap<ClockId, u32> = HashMap::new();
+    let mut number = |clock: ClockId| {
+        let next = numbers.len() as u32;
+        *numbers.entry(clock).or_insert(next)
     };
-    let by_span = store.iter().map(process).collect();
-    (by_span, count)
+    let of_resource: Vec<u32> = store.process_identities().iter().map(|process| number(process.clock)).collect();
+
+    // Only the clock of a device varies within a resource.
+    let devices = family.devices(store);
+    let by_span = store
+        .iter()
+        .map(
+            |span| if devices.has(span) { number(family.clock(span)) } else { of_resource[span.resource_id().index()] },
+        )
+        .collect();
+    (by_span, numbers.len())
 }
 
 /// Passes on the events of a span that can be ordered by the clock of its process.
