@@ -12,7 +12,7 @@ use super::share::Share;
 use super::suspect::{Facts, Suspect};
 use crate::calls::Operation;
 use crate::change::{Slowdown, severity_of_failures};
-use crate::outcome::{Confidence, Impact, Severity};
+use crate::outcome::{Confidence, Impact, Quotation, Severity};
 
 /// Maximum number of changes whose spans are the examples of a cause.
 const MAX_EXAMPLES: usize = 8;
@@ -122,7 +122,7 @@ pub(crate) enum Remark {
     /// An operation, or the key and value of an attribute, that takes this share of the suspect's time since the onset.
     NewLoad {
         operation: Option<String>,
-        attribute: Option<[String; 2]>,
+        attribute: Option<Quotation>,
         share: f64,
     },
 
@@ -210,6 +210,16 @@ impl<'a> Cause<'a> {
     pub(super) fn severity(&self) -> Option<Severity> {
         let graver = self.graver.as_ref().map(|graver| graver.story.severity());
         Some(self.story.severity()).max(graver).filter(|_| self.is_likely())
+    }
+
+    /// The values in its sentence that may be sensitive.
+    pub(super) fn quotations(&self) -> Vec<Quotation> {
+        let remarks = self.second.iter().chain([&self.story]).flat_map(|story| &story.remarks);
+        let own = remarks.filter_map(|remark| match remark {
+            Remark::NewLoad { attribute, .. } => attribute.clone(),
+            _ => None,
+        });
+        own.chain(self.graver.as_deref().map(Self::quotations).unwrap_or_default()).collect()
     }
 
     /// For a selection, drops what is only true of a change over time.

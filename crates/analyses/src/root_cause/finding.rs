@@ -66,6 +66,7 @@ fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
         slowdown => slowdown.shift().map_or(0, |shift| shift.calls.counts[1]),
     };
 
+    let quotations = cause.quotations();
     let cause = root_cause(cause);
     let place = cause.instance.as_ref().map_or_else(String::new, |instance| format!("on {instance}, "));
     let first = cause.exemplars.first().cloned().unwrap_or_default();
@@ -73,6 +74,7 @@ fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
         rule: rule.to_owned(),
         severity: Severity::Low,
         title: format!("{place}{title}"),
+        quotations,
         count,
         fingerprint: cause.fingerprint(rule),
         instance: cause.instance,

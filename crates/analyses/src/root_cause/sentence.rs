@@ -234,9 +234,8 @@ fn remark(remark: &Remark, story: &Story<'_>) -> String {
             format!("; it is concentrated on {}", scope(*column, &quoted(value)))
         }
 
-        // `private/report.rs` finds the value by these words.
         Remark::NewLoad { operation, attribute, share } => {
-            let source = attribute.as_ref().map(|[key, value]| format!(" from {key}={value}")).unwrap_or_default();
+            let source = attribute.as_ref().map(|attribute| format!(" from {attribute}")).unwrap_or_default();
             let operation = operation.as_ref().map(|name| format!(": `{name}`")).unwrap_or_default();
             format!("; new load{source}{operation} takes {:.0} % of its time", 100.0 * share)
         }

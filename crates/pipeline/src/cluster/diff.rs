@@ -24,10 +24,10 @@ pub fn diff_in_partitions(
         report.filtered.iter_mut().for_each(|filtered| filtered.findings = 0);
         "diff".clone_into(&mut report.command);
         report.inputs.splice(..0, base);
-        let Analysis { mut findings, root_causes, compared, changes, tables, .. } =
+        let Analysis { mut findings, root_causes, quotations, compared, changes, tables, .. } =
             std::mem::take(&mut report.analysis);
         findings.retain(|finding| [root_cause::FINDING.id, root_cause::PASSING.id].contains(&&*finding.rule));
-        report.analysis = Analysis { findings, root_causes, compared, ..Analysis::default() };
+        report.analysis = Analysis { findings, root_causes, quotations, compared, ..Analysis::default() };
         if let Some((changes, tables)) = changes.zip(tables) {
             add_changes(
                 Changes { distinctions: tables.distinctions, timeline: tables.timeline, ..changes },

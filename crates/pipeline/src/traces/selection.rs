@@ -61,6 +61,7 @@ impl SelectionContrast {
         let has_reference = analysis.compared.as_ref().is_some_and(|compared| !compared.searched);
         if !has_reference && has_cause(&self.causes) && (is_by_symptom || !has_cause(analysis)) {
             analysis.root_causes = self.causes.root_causes;
+            analysis.quotations = self.causes.quotations;
             analysis.affected = self.causes.affected;
             analysis.compared = self.causes.compared;
             analysis.steady = false;

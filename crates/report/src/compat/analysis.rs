@@ -2,8 +2,8 @@
 
 use super::Convert;
 use crate::outcome::{
-    self, CausalSummary, Changes, Comparison, Dependency, Distinction, Evidence, Numbered, OperationStats, RootCause,
-    Severity, SlowTrace, SpanRef, Speedup, Summary, Timeline, WaitKind, Waterfall, numbered,
+    self, CausalSummary, Changes, Comparison, Dependency, Distinction, Evidence, Numbered, OperationStats, Quotation,
+    RootCause, Severity, SlowTrace, SpanRef, Speedup, Summary, Timeline, WaitKind, Waterfall, numbered,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -87,7 +87,33 @@ pub struct Finding {
     pub fingerprint: String,
 }
 
-mirror!(Finding { rule, severity, title, span, count, since_ns, cause, exemplars, evidence, fingerprint });
+mirror!(
+    Finding { rule, severity, title, span, count, since_ns, cause, exemplars, evidence, fingerprint },
+    complete lift_quotations
+);
+
+/// Precedes a key in the name of the evidence that counts its calls.
+const QUOTED_KEY: &str = "calls-with-key:";
+
+/// Declares that the title of a finding quotes a key. Detectors return the released form, which has no other room for that.
+pub fn quoted_key(key: &Quotation, calls: u64) -> Evidence {
+    Evidence {
+        name: format!("{QUOTED_KEY}{}", key.value),
+        value: calls as f64,
+        baseline: None,
+        unit: "spans".to_owned(),
+    }
+}
+
+fn lift_quotations(mut finding: outcome::Finding) -> outcome::Finding {
+    for number in std::mem::take(&mut finding.evidence) {
+        match number.name.strip_prefix(QUOTED_KEY) {
+            Some(key) => finding.quotations.push(Quotation { attribute: None, value: key.to_owned() }),
+            None => finding.evidence.push(number),
+        }
+    }
+    finding
+}
 
 /// The tables of the overview.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -32,7 +32,7 @@ mod gate;
 mod labels;
 mod report;
 
-pub use analysis::{Analysis, Bottleneck, Finding, Tables};
+pub use analysis::{Analysis, Bottleneck, Finding, Tables, quoted_key};
 pub use gate::{Expectation, Gap, Gate, detail_with_timeline};
 pub use report::{FullReport, Report};
 

@@ -2,7 +2,9 @@
 
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
-use super::{Changes, Comparison, Confidence, Finding, RootCause, ServerAccount, ServerFault, SpanRef, Waterfall};
+use super::{
+    Changes, Comparison, Confidence, Finding, Quotation, RootCause, ServerAccount, ServerFault, SpanRef, Waterfall,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -17,6 +19,10 @@ pub struct Analysis {
     pub findings: Vec<Finding>,
     /// Suspected root causes, the most likely first.
     pub root_causes: Vec<RootCause>,
+    /// What their reasons quote, as in a finding. [`RootCause`] is released and can't gain the field, so move the two together.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub quotations: Vec<Quotation>,
     /// The traces that the first cause explains. Only the page shows them.
     #[serde(skip)]
     #[doc(hidden)]

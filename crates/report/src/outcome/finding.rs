@@ -1,6 +1,6 @@
 //! Findings of detectors and the root causes that rankers suspect.
 
-use super::SpanRef;
+use super::{Quotation, SpanRef};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -37,6 +37,10 @@ pub struct Finding {
     pub severity: Severity,
     /// The problem in one line.
     pub title: String,
+    /// What the title quotes. Redaction consumes it, so no printed report has this field.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub quotations: Vec<Quotation>,
     /// The clearest example. Its service and operation are those of the finding.
     #[serde(flatten)]
     pub span: SpanRef,

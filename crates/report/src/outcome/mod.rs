@@ -25,6 +25,7 @@ mod merge;
 mod order;
 mod provoked;
 mod query;
+mod quotation;
 mod race;
 mod race_verdict;
 mod remarks;
@@ -80,6 +81,7 @@ pub use provoked::{
     RowDifferenceKind,
 };
 pub use query::{MatchingTrace, QueryRow, SelectionValue};
+pub use quotation::Quotation;
 pub use race::{
     Certainty, MissingFact, Race, RaceCoverage, RaceExample, RaceKind, RaceRequest, RaceStep, UnexaminedStatement,
 };

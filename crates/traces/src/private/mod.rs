@@ -13,6 +13,7 @@
 //! unlike a hash with a random key, it leaves reports reproducible.
 //!
 //! Code that shows an attribute asks [`Privacy::attribute`], and code that shows a value of a statement [`Privacy::stand_in`].
+//! An analysis that puts a value into a sentence declares it as a [`Quotation`](causet_report::outcome::Quotation).
 //! A finished report passes through [`Privacy::conceal`].
 
 mod quotes;

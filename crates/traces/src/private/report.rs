@@ -1,12 +1,9 @@
 //! Conceals the private values in a finished report. It visits the serialized report, so that it covers new fields too.
 
 use super::Privacy;
-use crate::outcome::Report;
+use causet_report::outcome::{Quotation, Report};
 use serde_json::Value;
 use std::mem::take;
-use std::ops::Range;
-
-const NEW_LOAD: &str = "; new load from ";
 
 /// Whether a field has what the user wrote, or an id.
 fn is_verbatim(field: &str, value: &Value) -> bool {
@@ -20,33 +17,17 @@ fn is_verbatim(field: &str, value: &Value) -> bool {
     }
 }
 
-/// A value in a sentence of `hot-key`, or about the new load of a root cause. Only the words around it mark it, since another
-/// process may have written the sentence.
-struct Quotation<'a> {
-    /// `None` for the key of a call.
-    attribute: Option<&'a str>,
-    value: Range<usize>,
-}
-
-impl<'a> Quotation<'a> {
-    fn find(text: &'a str) -> Option<Self> {
-        let (attribute, rest, length) = match text.split_once(" calls have the key `") {
-            Some((_, rest)) => (None, rest, rest.rfind('`')),
-            None => {
-                let (name, rest) = text.split_once(NEW_LOAD)?.1.split_once('=')?;
-                let before_operation = rest.rfind("` takes ").and_then(|end| rest[..end].rfind(": `"));
-                (Some(name), rest, before_operation.or_else(|| rest.rfind(" takes ")))
-            }
-        };
-
-        let start = text.len() - rest.len();
-        Some(Self { attribute, value: start..start + length.unwrap_or(rest.len()) })
-    }
-}
-
 impl Privacy {
     /// Replaces the private values in a report on spans that [`Privacy::learn`] has seen.
     pub fn conceal(&self, report: &mut Report) {
+        for finding in &mut report.analysis.findings {
+            finding.title = self.sentence(&finding.title, &take(&mut finding.quotations));
+        }
+        let quotations = take(&mut report.analysis.quotations);
+        for cause in &mut report.analysis.root_causes {
+            cause.reason = self.sentence(&cause.reason, &quotations);
+        }
+
         if self.shows_values {
             return;
         }
@@ -73,7 +54,7 @@ impl Privacy {
     fn conceal_value(&self, value: &mut Value) -> bool {
         let mut is_changed = false;
         match value {
-            Value::String(text) if !may_be_keyword(text) => is_changed = replace(self.sentence(text), text),
+            Value::String(text) if !may_be_keyword(text) => is_changed = replace(self.text(text), text),
             Value::Array(items) => items.iter_mut().for_each(|item| is_changed |= self.conceal_value(item)),
             Value::Object(fields) => {
                 let attribute = fields.get("attribute").and_then(Value::as_str).map(str::to_owned);
@@ -90,22 +71,21 @@ impl Privacy {
         is_changed
     }
 
-    fn sentence(&self, text: &str) -> String {
-        // A cause may join two reasons, each with a quotation.
-        if let Some((second, _)) = text.match_indices(NEW_LOAD).nth(1) {
-            return self.clause(&text[..second]) + &self.clause(&text[second..]);
-        }
-        self.clause(text)
-    }
-
-    fn clause(&self, text: &str) -> String {
-        let Some(Quotation { attribute, value }) = Quotation::find(text) else { return self.text(text) };
-
-        let shown = match attribute {
-            Some(name) => self.attribute(name, &text[value.clone()], None),
-            None => self.stand_in(&text[value.clone()]),
+    /// Redacts the quotations in a sentence, from left to right. One may begin with another, so the longest counts.
+    fn sentence(&self, text: &str, quotations: &[Quotation]) -> String {
+        let found =
+            quotations.iter().filter_map(|quotation| Some((text.split_once(&quotation.to_string())?, quotation)));
+        let Some(((before, after), quotation)) = found.min_by_key(|((before, after), _)| (before.len(), after.len()))
+        else {
+            return text.to_owned();
         };
-        [self.text(&text[..value.start]), shown, self.text(&text[value.end..])].concat()
+
+        let value = match &quotation.attribute {
+            Some(name) => self.attribute(name, &quotation.value, None),
+            None => self.stand_in(&quotation.value),
+        };
+        let shown = Quotation { attribute: quotation.attribute.clone(), value };
+        format!("{before}{shown}{}", self.sentence(after, quotations))
     }
 }
 

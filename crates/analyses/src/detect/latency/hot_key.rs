@@ -4,6 +4,8 @@ use crate::calls::Databases;
 use crate::detect::prelude::*;
 use crate::statistics::collected;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use causet_report::compat::quoted_key;
+use causet_report::outcome::Quotation;
 use std::collections::BTreeMap;
 
 /// The detector.
@@ -46,9 +48,14 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let affected = (share * counts.calls as f64).round() as u64;
         let found = Examples { count: affected, since: None, spans: counts.keys.examples(key, [service, operation]) };
         let severity = if share >= thresholds.get("medium-share") { Severity::Medium } else { Severity::Low };
-        // `private/report.rs` finds the key by these words.
-        let title = format!("{:.0} % of {} calls have the key `{key}`", share * 100.0, counts.calls);
-        let evidence = vec![evidence("share", share, "ratio"), evidence("calls", counts.calls as f64, "spans")];
+
+        let key = Quotation { attribute: None, value: (*key).to_owned() };
+        let title = format!("{:.0} % of {} calls have the key {key}", share * 100.0, counts.calls);
+        let evidence = vec![
+            evidence("share", share, "ratio"),
+            evidence("calls", counts.calls as f64, "spans"),
+            quoted_key(&key, affected),
+        ];
         let counts = Counts { found, ..Counts::default() };
         is_hot.then(|| finding(&DETECTOR, [service, operation], &counts, (severity, title, evidence)))
     };

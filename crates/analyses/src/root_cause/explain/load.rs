@@ -7,6 +7,7 @@ use crate::root_cause::cause::Remark;
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::statistics::chance_of_rise;
 use crate::store::{Any, SpanKind, StoredSpan, Sym};
+use causet_report::outcome::Quotation;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of traces that are read.
@@ -95,7 +96,8 @@ pub(crate) fn newcomer(
     let ns = operation.map(|(_, load)| load.ns).or(value.map(|(ns, _)| ns))?;
     Some(Remark::NewLoad {
         operation: operation.map(|(name, _)| name.to_owned()),
-        attribute: value.map(|(_, names)| names.map(str::to_owned)),
+        attribute: value
+            .map(|(_, [key, value])| Quotation { attribute: Some(key.to_owned()), value: value.to_owned() }),
         share: ns as f64 / all.ns as f64,
     })
 }
