@@ -6,6 +6,7 @@ mod backend_server;
 #[cfg(feature = "backends")]
 mod backends;
 mod denied;
+mod envelopes;
 mod exporters;
 mod limits;
 mod logs;

@@ -6,6 +6,7 @@ pub(super) mod edn_forms;
 pub(super) mod fressian;
 pub(super) mod json;
 pub(super) mod json_cursor;
+pub(super) mod json_stream;
 pub(super) mod json_tokens;
 pub(super) mod literal;
 pub(super) mod parquet_rows;

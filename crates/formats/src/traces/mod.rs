@@ -12,6 +12,7 @@ pub(super) mod records;
 mod scalars;
 mod shared_spans;
 pub(super) mod shiviz;
+mod streamed;
 pub(super) mod zipkin;
 
 #[doc(hidden)]

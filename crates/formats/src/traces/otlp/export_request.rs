@@ -3,12 +3,15 @@
 //! The bodies have the same form as files, so the readers of `otlp-proto` and `otlp-json` decode them. A receiver must
 //! also distinguish a malformed request from one with some invalid spans (OTLP 1.x, "Partial Success").
 
-use super::json_direct::{self, Recent};
-use super::json_parts::{self, ListNames};
-use super::{json_salvage, proto, proto_fields};
+use super::json_decode::Place;
+use super::json_store::StoreVisitor;
+use super::json_walk::{self, Group, Item, MalformedAt, Visitor};
+use super::{proto, proto_fields};
 use crate::Reading;
 use crate::store::SpanStore;
 use crate::syntax::json_cursor::JsonCursor;
+
+pub use super::json_walk::Signal;
 
 /// Bytes that the general decoders hold for each value of a span, resource or scope while they decode or encode it.
 pub(super) const DECODED_VALUE_BYTES: usize = 128;
@@ -24,28 +27,6 @@ pub enum Wire {
     Protobuf,
     /// OTLP/JSON.
     Json,
-}
-
-/// What a request contains. Each signal is a list of groups by resource, then by scope.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Signal {
-    /// Spans.
-    Traces,
-    /// Data points of metrics.
-    Metrics,
-    /// Log records.
-    Logs,
-}
-
-impl Signal {
-    /// The names of the nested lists in OTLP/JSON.
-    fn lists(self) -> ListNames {
-        match self {
-            Self::Traces => json_parts::TRACES,
-            Self::Metrics => json_parts::METRICS,
-            Self::Logs => json_parts::LOGS,
-        }
-    }
 }
 
 /// The spans of a request.
@@ -94,9 +75,8 @@ pub fn decode_traces_within<E>(
         // Most commas are between values; only if they are many, those in strings are worth excluding.
         let is_dense = memchr::memchr_iter(b',', &bytes).count() * STORED_VALUE_BYTES > 2 * bytes.len();
         reserve(transient + bytes.len().max(if is_dense { json_values(&bytes) * STORED_VALUE_BYTES } else { 0 }))?;
-        if json_direct::document(&bytes, 0, 1, &mut Recent::of_request(), &mut reading).is_none() {
-            json_salvage::document(&bytes, 0, 1, &mut reading);
-        }
+        // `parts` has found the request well-formed.
+        _ = json_walk::request(&bytes, Signal::Traces, &mut StoreVisitor::of_request(&mut reading));
     } else {
         let mut reserved = bytes.len();
         let mut result = reserve(transient + reserved);
@@ -146,14 +126,28 @@ pub(super) fn parts(
     if wire == Wire::Protobuf {
         return protobuf_parts(bytes, 0, 0, part);
     }
-    let (mut cursor, lists) = (JsonCursor { text: bytes, at: 0 }, signal.lists());
-    let is_walked = cursor.next() == b'{' && json_parts::walk(&mut cursor, &lists, part).is_some();
-    if is_walked && cursor.next() == 0 && cursor.at == bytes.len() {
-        return Ok(());
-    }
+    let Err(MalformedAt(offset)) = json_walk::request(bytes, signal, &mut JsonParts(part)) else { return Ok(()) };
     check_json(bytes)?;
-    let [groups, scopes, items] = lists.map(|names| names[0]);
-    Err(format!("byte {}: expected `{groups}`, `{scopes}` and `{items}` as nested lists of objects", cursor.at))
+    let [groups, scopes, items] = [0, 1, 2].map(|level| signal.lists()[level]);
+    Err(format!("byte {offset}: expected `{groups}`, `{scopes}` and `{items}` as nested lists of objects"))
+}
+
+/// Hands each part to the function of [`parts`], without decoding it.
+struct JsonParts<'a>(&'a mut dyn FnMut(&[u8], bool));
+
+impl Visitor for JsonParts<'_> {
+    fn item(&mut self, item: &Item<'_>) {
+        self.0(item.text, true);
+    }
+
+    fn end(&mut self, group: &Group<'_>, _: &Place) {
+        self.0(&group.text, false);
+        self.0(&group.schema_url, false);
+    }
+
+    fn unknown(&mut self, text: &[u8]) {
+        self.0(text, false);
+    }
 }
 
 /// The parts of a request (level 0), of a group (1) or of a scope (2). Their field numbers are the same for every signal.

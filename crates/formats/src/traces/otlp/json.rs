@@ -8,19 +8,15 @@
 //! Guarantee: every span of the input is either in the store or reported in `skipped`. If some fields of a complete
 //! span are malformed, the other fields are still read. Specification: OTLP 1.x, "JSON Protobuf Encoding".
 
-use super::json_decode::{Level, OTLP_LISTS, Sink, without_position};
-use super::json_direct::{self, Recent};
-use super::json_groups::Document;
-use super::{json_parts, json_salvage};
+use super::json_store::StoreVisitor;
+use super::json_walk::{self, Envelope};
 use crate::stream::at::BOM;
 use crate::stream::blocks::{BLOCK, Block, Blocks};
 use crate::stream::in_order;
-use crate::stream::lines::is_comment;
-use crate::syntax::json_cursor::JsonCursor;
+use crate::syntax::json_stream::{JsonStream, starts_document};
 use crate::{Reading, Source};
 use serde::de::IgnoredAny;
-use std::cell::Cell;
-use std::io::{self, BufReader, Read};
+use std::io::{self, Read};
 
 pub(crate) fn skip_bom(source: &mut Source) -> io::Result<()> {
     if source.peek(BOM.len())? == BOM {
@@ -29,7 +25,13 @@ pub(crate) fn skip_bom(source: &mut Source) -> io::Result<()> {
     Ok(())
 }
 
-// ---- blocks of lines, in parallel ------------------------------------------------------------------------------
+/// Reads documents in any layout on one thread. The source is at line `line`.
+pub(super) fn stream(source: &mut Source, line: u64, envelope: Envelope, into: &mut Reading) -> io::Result<()> {
+    let offset = source.offset();
+    let mut json = JsonStream::of_source(source, offset, line);
+    json_walk::documents(&mut json, envelope, &mut StoreVisitor::of_stream(into));
+    json.failure.map_or(Ok(()), Err)
+}
 
 /// Longer lines are streamed instead of buffered.
 const LONGEST_LINE: usize = 64 << 20;
@@ -43,11 +45,12 @@ struct Records {
     ends: Vec<(usize, u64)>,
 }
 
-pub(super) fn lines(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+/// Reads blocks of lines in parallel.
+pub(super) fn lines(source: &mut Source, envelope: Envelope, into: &mut Reading) -> io::Result<()> {
     let line = source.first_line;
     let mut lines = Lines { blocks: Blocks::new(source), line, borrowed: 0 };
     let size = |records: &Records| records.text.len() + size_of_val(&*records.ends);
-    in_order::decode(|| lines.next(), size, decode_records, into)?;
+    in_order::decode(|| lines.next(), size, |records, into| decode_records(records, envelope, into), into)?;
     // The rest is empty, or a line that is too long to buffer.
     let Lines { blocks, line, .. } = lines;
     let rest = blocks.rest().to_vec();
@@ -57,7 +60,7 @@ pub(super) fn lines(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let source = blocks.source;
     source.unread(&rest);
     drop(rest);
-    stream::<Document>(source, line, OTLP_LISTS, into)
+    stream(source, line, envelope, into)
 }
 
 struct Lines<'a> {
@@ -118,10 +121,6 @@ impl Lines<'_> {
     }
 }
 
-fn starts_document(byte: u8) -> bool {
-    byte == b'{' || byte == b'['
-}
-
 /// The start of the last line that begins a document; `None` if that is the first line.
 fn last_document_start(bytes: &[u8]) -> Option<usize> {
     memchr::memrchr_iter(b'\n', bytes)
@@ -142,160 +141,18 @@ fn record_ends(text: &[u8]) -> Vec<(usize, u64)> {
     ends
 }
 
-fn decode_records(Records { text, offset, line: first, ends }: &Records, into: &mut Reading) {
-    let (mut start, mut line, mut recent) = (0, *first, Recent::default());
+fn decode_records(Records { text, offset, line: first, ends }: &Records, envelope: Envelope, into: &mut Reading) {
+    let mut visitor = StoreVisitor::of_block(into);
+    let (mut start, mut line) = (0, *first);
     for (end, lines) in ends {
-        let record = text[start..*end].trim_ascii_end();
-        decode_documents(record, offset + start as u64, line, &mut recent, into);
+        let mut json = JsonStream::of_text(text[start..*end].trim_ascii_end(), offset + start as u64, line);
+        json_walk::documents(&mut json, envelope, &mut visitor);
         (start, line) = (*end, first + lines);
     }
 }
 
-/// Decodes the documents of one record. After damage, the rest of the record is skipped.
+/// Decodes the documents of one record.
 pub(crate) fn decode_record(record: &[u8], offset: u64, line: u64, into: &mut Reading) {
-    decode_documents(record, offset, line, &mut Recent::default(), into);
-}
-
-fn decode_documents(record: &[u8], offset: u64, line: u64, recent: &mut Recent, into: &mut Reading) {
-    let (mut at, mut counted, mut line) = (0, 0, line);
-    loop {
-        // A file that was truncated while a process was writing to it begins with zero bytes.
-        at += record[at..].iter().take_while(|byte| byte.is_ascii_whitespace() || **byte == 0).count();
-        if at == record.len() {
-            return;
-        }
-        if !starts_document(record[at])
-            && (is_comment(&record[at..record.len().min(at + 3)]) || record[at..].starts_with(BOM))
-        {
-            let is_mark = record[at..].starts_with(BOM);
-            at += if is_mark { BOM.len() } else { memchr::memchr(b'\n', &record[at..]).unwrap_or(record.len() - at) };
-            continue;
-        }
-        line += memchr::memchr_iter(b'\n', &record[counted..at]).count() as u64;
-        counted = at;
-        let (text, offset) = (&record[at..], offset + at as u64);
-        let direct = json_direct::document(text, offset, line, recent, into);
-        let Some(length) = direct.or_else(|| decode_document(text, offset, line, into)) else { return };
-        at += length;
-    }
-}
-
-/// Decodes the document at the start of `text`, and returns its length; `None` at the end of the text and after damage.
-pub(crate) fn decode_document(text: &[u8], offset: u64, line: u64, into: &mut Reading) -> Option<usize> {
-    let (mark, ignored) = (into.spans.mark(), into.ignored);
-    let earlier = std::mem::take(&mut into.skipped);
-    let mut document = serde_json::Deserializer::from_slice(text);
-    document.disable_recursion_limit();
-    let result = <Document>::decode(&mut Sink::of_file(into, offset, line), &mut document);
-    let skipped = std::mem::replace(&mut into.skipped, earlier);
-    let is_well_formed = || {
-        let mut cursor = JsonCursor { text, at: 0 };
-        text.starts_with(b"{") && json_parts::walk(&mut cursor, &json_parts::TRACES, &mut |_, _| {}).is_some()
-    };
-    if result.is_err() && is_well_formed() {
-        into.spans.reset(&mark);
-        into.ignored = ignored;
-        return json_salvage::document(text, offset, line, into).filter(|end| *end < text.trim_ascii_end().len());
-    }
-    into.skipped.append(skipped);
-    if let Err(error) = result {
-        into.skipped.push(place_of(&error, text, offset, line), reason(&error));
-        return None;
-    }
-    // Several documents on one line: the next one begins where the end of the first was expected.
-    let behind = document.end().err()?;
-    Some(reached(&behind, text).saturating_sub(1).max(1))
-}
-
-fn place_of(error: &serde_json::Error, slice: &[u8], offset: u64, line: u64) -> String {
-    let lines_before = error.line().saturating_sub(1) as u64;
-    format!("line {}, byte {}", line + lines_before, offset + reached(error, slice) as u64)
-}
-
-/// Number of bytes that serde_json had read when the error occurred.
-fn reached(error: &serde_json::Error, slice: &[u8]) -> usize {
-    let line_start = match error.line().saturating_sub(1) {
-        0 => 0,
-        n => memchr::memchr_iter(b'\n', slice).nth(n - 1).map_or(0, |newline| newline + 1),
-    };
-    line_start + error.column()
-}
-
-fn reason(error: &serde_json::Error) -> String {
-    format!("damaged JSON: {}", without_position(error))
-}
-
-// ---- one document after another, streamed ----------------------------------------------------------------------
-
-/// A reader that counts the bytes consumed by a parser.
-struct Counting<'l, R> {
-    inner: R,
-    offset: u64,
-    line: &'l Cell<u64>,
-}
-
-impl<R: Read> Read for Counting<'_, R> {
-    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let n = self.inner.read(buf)?;
-        self.offset += n as u64;
-        self.line.set(self.line.get() + memchr::memchr_iter(b'\n', &buf[..n]).count() as u64);
-        Ok(n)
-    }
-}
-
-impl<R: Read> Counting<'_, R> {
-    fn byte(&mut self) -> io::Result<Option<u8>> {
-        let mut byte = [0];
-        Ok((self.read(&mut byte)? == 1).then_some(byte[0]))
-    }
-}
-
-/// Streams documents in any layout, starting at line `line`; `lists` has the names used in positions. After damage,
-/// resumes at the next line that begins a document or an element of one.
-pub(crate) fn stream<L: Level>(
-    source: &mut Source,
-    line: u64,
-    lists: &'static [&'static str],
-    into: &mut Reading,
-) -> io::Result<()> {
-    let (offset, line) = (source.offset(), Cell::new(line));
-    let mut input = Counting { inner: BufReader::with_capacity(1 << 18, source), offset, line: &line };
-    let mut first = input.byte()?;
-    let mut damaged = false;
-    loop {
-        // After damage, separators and closing brackets of the damaged document are meaningless.
-        let says_nothing = |byte: u8| byte.is_ascii_whitespace() || damaged && b",]}".contains(&byte);
-        while first.is_some_and(says_nothing) {
-            first = input.byte()?;
-        }
-        let Some(byte) = first else { return Ok(()) };
-        let mut sink = Sink::of_file(into, input.offset - 1, line.get());
-        sink.place.lists = lists;
-        sink.line = Some(&line);
-        let mut document = serde_json::Deserializer::from_reader(io::Cursor::new([byte]).chain(&mut input));
-        document.disable_recursion_limit();
-        let result = L::decode(&mut sink, &mut document);
-        drop(document);
-        first = match result {
-            Ok(()) => input.byte()?,
-            Err(error) if error.is_io() => return Err(error.into()),
-            Err(error) => {
-                into.skipped.push(format!("line {}, byte {}", line.get(), input.offset), reason(&error));
-                damaged = true;
-                next_document_start(&mut input)?
-            }
-        };
-    }
-}
-
-/// Skips to the next line that begins a document, and returns its first byte.
-fn next_document_start(input: &mut Counting<'_, impl Read>) -> io::Result<Option<u8>> {
-    let mut at_line_start = false;
-    while let Some(byte) = input.byte()? {
-        if at_line_start && starts_document(byte) {
-            return Ok(Some(byte));
-        }
-        at_line_start = byte == b'\n';
-    }
-    Ok(None)
+    let mut json = JsonStream::of_text(record, offset, line);
+    json_walk::documents(&mut json, Envelope::Plain, &mut StoreVisitor::of_block(into));
 }

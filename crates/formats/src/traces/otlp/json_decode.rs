@@ -1,16 +1,14 @@
-//! Decodes OTLP/JSON documents span by span into the store.
+//! OTLP's messages as serde decodes them from JSON, and the [`Sink`] that receives them.
 //!
-//! The outer levels are decoded element by element into a [`Sink`], so that documents of any size can be streamed and
-//! spans before damaged data are kept. Each span is decoded completely, and then stored or skipped.
+//! The readers of other trace formats convert their spans to these messages.
 
 use crate::Reading;
 use crate::store::{PositionUnit, ReadPosition};
 use crate::syntax::json::Decode;
 use crate::syntax::json::{At, KeyValue, List, Scalar, Text, message};
-use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::de::{Deserialize, Deserializer, Error as _};
 use std::cell::Cell;
 use std::fmt;
-use std::marker::PhantomData;
 
 /// The decoder's position: the document, and the element in it.
 #[derive(Clone, Copy)]
@@ -58,70 +56,6 @@ impl Sink<'_> {
             self.position = ReadPosition::new(PositionUnit::Line, line.get());
         }
     }
-}
-
-/// A list whose elements are decoded one by one into the sink.
-pub(crate) struct Each<'s, 'a, L> {
-    sink: &'s mut Sink<'a>,
-    level: PhantomData<L>,
-}
-
-/// What the elements of such a list are.
-pub(crate) trait Level {
-    /// The position's index that counts the elements.
-    const INDEX: Option<usize>;
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error>;
-}
-
-/// Creates the level for decoding a list into `sink`.
-pub(crate) fn each<'s, 'a, L: Level>(sink: &'s mut Sink<'a>) -> Each<'s, 'a, L> {
-    Each { sink, level: PhantomData }
-}
-
-impl<'de, L: Level> DeserializeSeed<'de> for Each<'_, '_, L> {
-    type Value = ();
-    fn deserialize<D: Deserializer<'de>>(self, input: D) -> Result<(), D::Error> {
-        input.deserialize_any(self)
-    }
-}
-
-impl<'de, L: Level> Visitor<'de> for Each<'_, '_, L> {
-    type Value = ();
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
-        while map.next_entry::<IgnoredAny, IgnoredAny>()?.is_some() {}
-        self.sink.skip("an object where a list was expected".to_owned());
-        Ok(())
-    }
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a list")
-    }
-    fn visit_unit<E>(self) -> Result<(), E> {
-        Ok(())
-    }
-    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
-        struct Item<'s, 'a, L>(&'s mut Sink<'a>, PhantomData<L>);
-        impl<'de, L: Level> DeserializeSeed<'de> for Item<'_, '_, L> {
-            type Value = ();
-            fn deserialize<D: Deserializer<'de>>(self, input: D) -> Result<(), D::Error> {
-                L::decode(self.0, input)
-            }
-        }
-        let mut count = 0;
-        loop {
-            if let Some(index) = L::INDEX {
-                self.sink.place.indices[index] = count;
-            }
-            if items.next_element_seed(Item::<L>(self.sink, PhantomData))?.is_none() {
-                return Ok(());
-            }
-            count += 1;
-        }
-    }
-}
-
-message! {
-    ScopeMetrics { metrics: List<IgnoredAny> = "metrics", }
-    ResourceMetrics { scopes: List<ScopeMetrics<'de>> = "scopeMetrics" | "scope_metrics" | "instrumentationLibraryMetrics", }
 }
 
 message! {
@@ -177,21 +111,47 @@ message! {
     }
 }
 
-/// One span: stored if its ids and times are valid, else skipped with the reason.
-pub(crate) struct Span;
+/// A message that was decoded from the start of a text.
+pub(super) struct Decoded<T> {
+    pub(super) value: T,
+    /// What was expected of a field that was read as absent.
+    pub(super) fault: Cell<Option<&'static str>>,
+    /// The number of bytes that the message took.
+    pub(super) length: usize,
+}
 
-impl Level for Span {
-    const INDEX: Option<usize> = Some(2);
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        sink.begin_span();
-        let fault = Cell::new(None);
-        let span = SpanFields::decode(input, At::top(&fault))?;
-        sink.tell(&fault);
-        if let Err(reason) = sink.span(&span) {
-            sink.skip(format!("span skipped: {reason}"));
-        }
-        Ok(())
+impl<T> Decoded<T> {
+    /// The message, if all of its fields were read.
+    pub(super) fn flawless(&self) -> Result<&T, String> {
+        self.fault.get().map_or(Ok(&self.value), |expected| Err(format!("expected {expected}")))
     }
+}
+
+impl<'de, T: Decode<'de>> Deserialize<'de> for Decoded<T> {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        let fault = Cell::new(None);
+        let value = T::decode(input, At::top(&fault))?;
+        Ok(Self { value, fault, length: 0 })
+    }
+}
+
+/// Decodes the message at the start of a text.
+pub(super) fn leading<'t, T: Decode<'t>>(text: &'t [u8]) -> serde_json::Result<Decoded<T>> {
+    let mut json = serde_json::Deserializer::from_slice(text);
+    // `At` limits the depth.
+    json.disable_recursion_limit();
+
+    let mut messages = json.into_iter::<Decoded<T>>();
+    let mut message = messages.next().unwrap_or_else(|| Err(serde_json::Error::custom("expected a value")));
+    if let Ok(message) = &mut message {
+        message.length = messages.byte_offset();
+    }
+    message
+}
+
+/// The reason to report for JSON that could not be parsed.
+pub(crate) fn damage(error: &serde_json::Error) -> String {
+    format!("damaged JSON: {}", without_position(error))
 }
 
 /// serde_json's message without its line and column.

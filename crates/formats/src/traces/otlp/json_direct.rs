@@ -1,21 +1,13 @@
-//! Decodes OTLP/JSON lines directly into the store: the fast path for the form in which exporters write them.
+//! Decodes a span of OTLP/JSON directly into the store: the fast path for the form in which exporters write it.
 //!
-//! A span that has any other form, from an enum's name to a missing id, is decoded by `otlp_json_decode.rs`, and so are
-//! resources and scopes, which rarely change. If the document itself has another form, or is damaged, the store is reset,
-//! and the caller decodes the whole document again. A test compares both paths on random and damaged documents.
+//! It declines any other form, from an enum's name to a missing id, and the caller then uses serde. A test compares both
+//! paths on random and damaged documents.
 
-use super::json_decode::{Level, Place, Sink, Span};
 use super::json_sink::{is_none, span_id, trace_id};
 use crate::Reading;
-use crate::store::{
-    Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, StoreBuilder, Sym,
-};
-use crate::syntax::json::{At, Decode};
+use crate::store::{Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, Sym};
 use crate::syntax::json_cursor::{JsonCursor, object};
 use crate::traces::scalars::base64;
-use memchr::memmem::Finder;
-use std::cell::Cell;
-use std::sync::LazyLock;
 
 /// Maximum nesting depth of values; deeper ones are rare.
 const MAX_DEPTH: usize = 8;
@@ -23,29 +15,10 @@ const MAX_DEPTH: usize = 8;
 /// What was seen before, because it is likely to come again.
 #[derive(Default)]
 pub(super) struct Recent {
-    /// Whether the documents are requests to a receiver, in which ids must not be names.
-    is_of_request: bool,
     /// The trace id of the last span, as text with quotes and as a number.
     trace: Option<([u8; 34], u128)>,
     /// Items of the lists and maps that are being read.
     pairs: Vec<(Sym, Packed)>,
-}
-
-impl Recent {
-    pub(super) fn of_request() -> Self {
-        Self { is_of_request: true, ..Self::default() }
-    }
-}
-
-/// A longer resource or scope is parsed to find its end.
-const MAX_GUESSED_BYTES: usize = 8 << 10;
-
-/// The text up to the field `scopeSpans` or `spans`, which usually follows a resource or a scope.
-fn likely_owner(text: &[u8]) -> Option<&[u8]> {
-    // Both names end so. A wrong guess is no known text, and is then parsed.
-    static LIST: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(r#"pans":"#));
-    let name = LIST.find(&text[..text.len().min(MAX_GUESSED_BYTES)])?;
-    Some(&text[..=text[..name].iter().rposition(|byte| *byte == b'}')?])
 }
 
 /// Adds the events and links of the next span, from lists that may be absent. After `None`, `into` has not changed.
@@ -55,8 +28,7 @@ pub(crate) fn events_and_links(events: &[u8], links: &[u8], into: &mut Reading) 
     }
 
     let mark = into.spans.mark();
-    let place = Sink::of_row(into, 0).place;
-    let mut reader = Reader { recent: &mut Recent::default(), into, place };
+    let mut reader = Reader { recent: &mut Recent::default(), into };
     let done = reader.whole_list(events, Reader::event).and_then(|()| reader.whole_list(links, Reader::link));
     if done.is_none() {
         into.spans.reset(&mark);
@@ -64,29 +36,22 @@ pub(crate) fn events_and_links(events: &[u8], links: &[u8], into: &mut Reading) 
     done
 }
 
-/// Decodes the document at the start of `text`, and returns its length. `None` if it has to be decoded by serde; then
-/// `into` has not changed.
-pub(super) fn document(text: &[u8], offset: u64, line: u64, recent: &mut Recent, into: &mut Reading) -> Option<usize> {
+/// Stores the span at the start of `text`, and returns its length. After `None`, `into` has not changed.
+pub(super) fn span(text: &[u8], line: u64, recent: &mut Recent, into: &mut Reading) -> Option<usize> {
     let mark = into.spans.mark();
-    let skipped = std::mem::take(&mut into.skipped);
-    let place = Sink::of_document(into, offset, line).place;
     let mut cursor = JsonCursor { text, at: 0 };
-    recent.pairs.clear();
-    let done = Reader { recent, into, place }.document(&mut cursor);
-    let new = std::mem::replace(&mut into.skipped, skipped);
+    let done = Reader { recent, into }.span(&mut cursor, line);
     if done.is_none() {
         into.spans.reset(&mark);
-        *recent = Recent { is_of_request: recent.is_of_request, ..Recent::default() };
+        recent.pairs.clear();
         return None;
     }
-    into.skipped.append(new);
     Some(cursor.at)
 }
 
 struct Reader<'r> {
     recent: &'r mut Recent,
     into: &'r mut Reading,
-    place: Place,
 }
 
 #[inline(always)]
@@ -109,102 +74,7 @@ fn read_span_id(cursor: &mut JsonCursor<'_>) -> Option<u64> {
     })
 }
 
-fn decoded<'t, T: Decode<'t>>(text: &'t [u8], at: At<'_>) -> Option<T> {
-    let mut json = serde_json::Deserializer::from_slice(text);
-    json.disable_recursion_limit();
-    T::decode(&mut json, at).ok()
-}
-
 impl Reader<'_> {
-    fn document(&mut self, cursor: &mut JsonCursor<'_>) -> Option<()> {
-        let mut has_spans = false;
-        // Logs, metrics and unknown documents have other names.
-        object!(cursor, {
-            "resourceSpans" => {
-                has_spans = true;
-                self.place.indices[0] = 0;
-                cursor.list(|cursor| {
-                    self.resource_spans(cursor)?;
-                    self.place.indices[0] += 1;
-                    Some(())
-                })?;
-            },
-        });
-        has_spans.then_some(())
-    }
-
-    fn resource_spans(&mut self, cursor: &mut JsonCursor<'_>) -> Option<()> {
-        let first = self.into.spans.len();
-        let ([text, url], known) = self.group(
-            cursor,
-            ["resource", "scopeSpans"],
-            1,
-            |store, text| store.known_json.resources.get(text),
-            Self::scope_spans,
-        )?;
-        let id = known
-            .filter(|id| self.is_text(url, self.into.spans.store().resources()[id.index()].schema_url))
-            .or_else(|| {
-                let id = self.silently(|sink, at| Some(sink.resource(&decoded(text, at)?, &decoded(url, at)?)))?;
-                Some(self.into.spans.known_json.resources.insert(text, id))
-            })?;
-        self.into.spans.set_resource(first..self.into.spans.len(), id);
-        Some(())
-    }
-
-    fn scope_spans(&mut self, cursor: &mut JsonCursor<'_>) -> Option<()> {
-        let first = self.into.spans.len();
-        let ([text, url], known) =
-            self.group(cursor, ["scope", "spans"], 2, |store, text| store.known_json.scopes.get(text), Self::span)?;
-        let id = known
-            .filter(|id| self.is_text(url, self.into.spans.store().scopes()[id.index()].schema_url))
-            .or_else(|| {
-                let id = self.silently(|sink, at| Some(sink.scope(&decoded(text, at)?, &decoded(url, at)?)))?;
-                Some(self.into.spans.known_json.scopes.insert(text, id))
-            })?;
-        self.into.spans.set_scope(first..self.into.spans.len(), id);
-        Some(())
-    }
-
-    /// Reads the elements of `ResourceSpans` or `ScopeSpans`. Returns the texts of the resource or scope, which may come
-    /// after its spans, and of the schema URL; and the id that the first text had before.
-    fn group<'t, I>(
-        &mut self,
-        cursor: &mut JsonCursor<'t>,
-        [owner, list]: [&str; 2],
-        level: usize,
-        find: fn(&StoreBuilder, &[u8]) -> Option<I>,
-        item: fn(&mut Self, &mut JsonCursor<'_>) -> Option<()>,
-    ) -> Option<([&'t [u8]; 2], Option<I>)> {
-        let mut known = None;
-        let mut texts = [&b"{}"[..], b"\"\""];
-        // Other names are perhaps old ones of the list.
-        object!(cursor, {
-            owner => {
-                cursor.next();
-                let likely = likely_owner(&cursor.text[cursor.at..]).unwrap_or_default();
-                known = find(&self.into.spans, likely);
-                cursor.at += if known.is_some() { likely.len() } else { 0 };
-                texts[0] = if known.is_some() { likely } else { cursor.skip()? };
-            },
-            list => {
-                self.place.indices[level] = 0;
-                cursor.list(|cursor| {
-                    item(self, cursor)?;
-                    self.place.indices[level] += 1;
-                    Some(())
-                })?;
-            },
-            "schemaUrl" => texts[1] = cursor.skip()?,
-        });
-        Some((texts, known.or_else(|| find(&self.into.spans, texts[0]))))
-    }
-
-    /// Whether a JSON value is this text, without escapes.
-    fn is_text(&self, json: &[u8], text: Sym) -> bool {
-        matches!(json, [b'"', inner @ .., b'"'] if inner == self.into.spans.store().text(text).as_bytes() && !inner.contains(&b'\\'))
-    }
-
     fn whole_list(&mut self, text: &[u8], item: fn(&mut Self, &mut JsonCursor<'_>) -> Option<()>) -> Option<()> {
         let mut cursor = JsonCursor { text, at: 0 };
         if !text.is_empty() {
@@ -213,32 +83,8 @@ impl Reader<'_> {
         (cursor.at == text.len()).then_some(())
     }
 
-    /// Calls `decode`, but fails if it reports anything: the order of reports is that of the fields in the text.
-    fn silently<I>(&mut self, decode: impl FnOnce(&mut Sink<'_>, At<'_>) -> Option<I>) -> Option<I> {
-        let (fault, before) = (Cell::new(None), self.into.skipped.total());
-        let mut sink = Sink::of_document(self.into, self.place.offset, self.place.line);
-        let decoded = decode(&mut sink, At::top(&fault));
-        decoded.filter(|_| fault.get().is_none() && self.into.skipped.total() == before)
-    }
-
-    fn span(&mut self, cursor: &mut JsonCursor<'_>) -> Option<()> {
-        let (start, mark) = (cursor.at, self.into.spans.mark());
-        if self.usual_span(cursor).is_some() {
-            return Some(());
-        }
-        self.into.spans.reset(&mark);
-        self.recent.pairs.clear();
-        cursor.at = start;
-        let mut json = serde_json::Deserializer::from_slice(cursor.skip()?);
-        json.disable_recursion_limit();
-        let mut sink = Sink::of_document(self.into, self.place.offset, self.place.line);
-        sink.place = self.place;
-        sink.reads_names = !self.recent.is_of_request;
-        Span::decode(&mut sink, &mut json).ok()
-    }
-
-    fn usual_span(&mut self, cursor: &mut JsonCursor<'_>) -> Option<()> {
-        let position = ReadPosition::new(PositionUnit::Line, self.place.line);
+    fn span(&mut self, cursor: &mut JsonCursor<'_>, line: u64) -> Option<()> {
+        let position = ReadPosition::new(PositionUnit::Line, line);
         let mut new = NewSpan { position, ..NewSpan::default() };
         // In the order in which most exporters write them. Other names are unknown, or have an underscore.
         object!(cursor, {

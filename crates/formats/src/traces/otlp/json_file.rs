@@ -2,9 +2,7 @@
 
 use super::frames::{self, Encoding};
 use super::json::{lines, skip_bom, stream};
-use super::json_decode::OTLP_LISTS;
-use super::json_groups::Document;
-use super::json_wrapped;
+use super::json_walk::Envelope;
 use crate::stream::at::BOM;
 use crate::{Format, Reading, Source, Writes};
 use serde::de::IgnoredAny;
@@ -23,7 +21,7 @@ fn recognises(head: &[u8]) -> bool {
         ["\"resourceSpans\"", "\"resource_spans\"", "\"resourceLogs\"", "\"resource_logs\"", "\"resourceMetrics\""];
     let names_otlp = known.iter().any(|name| memchr::memmem::find(head, name.as_bytes()).is_some());
     names_otlp
-        || json_wrapped::recognises(head)
+        || !matches!(Envelope::of_file(head), Envelope::Plain)
         || frames::recognise(head) == Some(Encoding::Json)
         || text.trim_ascii_end() == b"{}"
 }
@@ -35,23 +33,29 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     if frames::recognise(&head).is_some() {
         return frames::read(source, into);
     }
-    if json_wrapped::recognises(&head) {
-        return json_wrapped::read(source, &head, into);
+
+    let envelope = Envelope::of_file(&head);
+    if spans_lines(&head, envelope) {
+        return stream(source, source.first_line, envelope, into);
     }
-    let first_line = head.split(|&byte| byte == b'\n').next().unwrap_or_default().trim_ascii();
-    if spans_lines(first_line, &head) {
-        return stream::<Document>(source, source.first_line, OTLP_LISTS, into);
-    }
-    lines(source, into)
+    lines(source, envelope, into)
 }
 
-/// Whether documents span several lines: pretty-printed, or a list with a document on each line.
-fn spans_lines(first_line: &[u8], head: &[u8]) -> bool {
-    if first_line == b"{" || first_line.starts_with(b"[") {
+/// Whether documents may span several lines: pretty-printed, or a list with a document on each line.
+fn spans_lines(head: &[u8], envelope: Envelope) -> bool {
+    let mut lines = head.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii);
+    let first = lines.next().unwrap_or_default();
+    if first == b"{" || first.starts_with(b"[") {
         return true;
     }
+
+    let is_unfinished = serde_json::from_slice::<IgnoredAny>(first).is_err_and(|error| error.is_eof());
+    if !is_unfinished || !matches!(envelope, Envelope::Plain) {
+        return is_unfinished;
+    }
+
     // An unfinished line continues on the next one, unless that begins a new document; then the first is truncated.
-    let unfinished = serde_json::from_slice::<IgnoredAny>(first_line).is_err_and(|error| error.is_eof());
-    let second_line = head.split(|&byte| byte == b'\n').nth(1).unwrap_or_default().trim_ascii_start();
-    unfinished && !second_line.is_empty() && !second_line.starts_with(b"{\"resource")
+    let second = lines.next().unwrap_or_default();
+    let begins_document = second.starts_with(b"{\"resource") && !second.starts_with(b"{\"resource\"");
+    !second.is_empty() && !begins_document
 }

@@ -1,21 +1,13 @@
 //! OTLP's log records as JSON. Each becomes its protobuf message, so that both encodings mean the same.
 
-use super::json_decode::{Level, ResourceFields, ScopeFields, Sink};
-use super::json_parts::{LOGS, deserializer, fields, is_among, items};
+use super::json_decode::{Decoded, ResourceFields, ScopeFields, leading, without_position};
 use super::json_sink::{is_none, span_id, trace_id};
-use super::logs;
-use crate::syntax::json::{AnyValue, At, Decode, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
-use crate::syntax::json_cursor::JsonCursor;
+use crate::syntax::json::{AnyValue, Decode, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
 use crate::traces::scalars::base64;
 use opentelemetry_proto::tonic::common::v1 as common;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::logs::v1::{LogRecord, SeverityNumber};
 use opentelemetry_proto::tonic::resource::v1::Resource;
-use serde::de::Deserializer;
-use std::cell::Cell;
-
-/// The names of the lists in positions.
-pub(super) const LOG_LISTS: &[&str] = &["resourceLogs", "scopeLogs", "logRecords"];
 
 message! {
     LogFields {
@@ -33,46 +25,10 @@ message! {
     }
 }
 
-pub(super) struct Record;
-
-impl Level for Record {
-    const INDEX: Option<usize> = Some(2);
-    fn decode<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D) -> Result<(), D::Error> {
-        let fault = Cell::new(None);
-        let fields = LogFields::decode(input, At::top(&fault))?;
-        logs::add(checked(&fault).and_then(|()| record(&fields)), &sink.place, sink.into);
-        Ok(())
-    }
-}
-
-/// Reads a list of `ResourceLogs` (level 0), of `ScopeLogs` (1) or of records (2) in which serde failed: each record is
-/// delimited first, so that a value of a wrong type costs only its record.
-pub(super) fn read_list(cursor: &mut JsonCursor<'_>, level: usize, sink: &mut Sink<'_>) -> Option<()> {
-    let lists = std::mem::replace(&mut sink.place.lists, LOG_LISTS);
-    sink.place.indices[level] = 0;
-    let end = items(cursor, |cursor| {
-        match LOGS.get(level + 1) {
-            None => logs::add(record_of(cursor.skip()?), &sink.place, sink.into),
-            Some(names) => fields(cursor, |name, cursor| match is_among(name, names) {
-                true => read_list(cursor, level + 1, sink),
-                false => cursor.skip().map(drop),
-            })?,
-        }
-        sink.place.indices[level] += 1;
-        Some(())
-    });
-    sink.place.lists = lists;
-    end
-}
-
-fn checked(fault: &Cell<Option<&'static str>>) -> Result<(), String> {
-    fault.get().map_or(Ok(()), |expected| Err(format!("expected {expected}")))
-}
-
 fn decoded<'t, T: Decode<'t>>(text: &'t [u8]) -> Result<T, String> {
-    let fault = Cell::new(None);
-    let value = T::decode(&mut deserializer(text), At::top(&fault));
-    checked(&fault).and(value.map_err(|error| super::json_decode::without_position(&error)))
+    let message: Decoded<T> = leading(text).map_err(|error| without_position(&error))?;
+    message.flawless()?;
+    Ok(message.value)
 }
 
 pub(super) fn record_of(text: &[u8]) -> Result<LogRecord, String> {
@@ -95,7 +51,7 @@ pub(super) fn scope_of(text: &[u8]) -> Result<common::InstrumentationScope, Stri
     })
 }
 
-fn record(fields: &LogFields<'_>) -> Result<LogRecord, String> {
+pub(super) fn record(fields: &LogFields<'_>) -> Result<LogRecord, String> {
     let time = |name, time: &Scalar<'_>| time.unsigned().map_err(|reason| format!("{name}: {reason}"));
     let [trace, span] = [&fields.trace_id.0, &fields.span_id.0];
     let named = match &fields.severity_number {

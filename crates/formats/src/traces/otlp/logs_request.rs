@@ -3,10 +3,10 @@
 //! Only records that name a span are accepted for storage, whole and with their resource and scope.
 
 use super::export_request::{DECODED_VALUE_BYTES, SMALL_PART_BYTES, Signal, Wire, parts, values_of};
-use super::json_parts::{LOGS, fields, is_among, items};
+use super::json_decode::Place;
+use super::json_walk::{self, Group, Item, Owner, Visitor};
 use super::{logs, logs_json, proto_fields};
 use crate::store::SpanLog;
-use crate::syntax::json_cursor::JsonCursor;
 use opentelemetry_proto::tonic::logs::v1::LogRecord;
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use prost::Message;
@@ -65,7 +65,7 @@ impl LogsRequest {
         let mut decoder = Decoder { request: Self::default(), proceed: &mut proceed };
         match wire {
             Wire::Protobuf => decoder.protobuf(bytes, 0),
-            Wire::Json => _ = decoder.json(&mut JsonCursor { text: bytes, at: 0 }, 0),
+            Wire::Json => _ = json_walk::request(bytes, Signal::Logs, &mut decoder),
         }
         let request = decoder.request;
         result.map(|()| request)
@@ -125,31 +125,7 @@ impl Decoder<'_> {
             3 => schema_url = &bytes[range],
             _ => {}
         });
-        self.end(level, first, || Ok(owner.to_vec()), schema_url);
-    }
-
-    fn json(&mut self, cursor: &mut JsonCursor<'_>, level: usize) -> Option<()> {
-        if level == 3 {
-            return cursor.skip().map(|text| self.record(|| logs_json::record_of(text)));
-        }
-        let (first, mut owner, mut schema_url) = (self.request.records.len(), &b"null"[..], Vec::new());
-        fields(cursor, |name, cursor| {
-            match name {
-                _ if is_among(name, LOGS[level]) => items(cursor, |cursor| self.json(cursor, level + 1))?,
-                b"resource" | b"scope" | b"instrumentationLibrary" => owner = cursor.skip()?,
-                b"schemaUrl" | b"schema_url" => {
-                    schema_url = serde_json::from_slice::<String>(cursor.skip()?).unwrap_or_default().into_bytes();
-                }
-                _ => _ = cursor.skip()?,
-            }
-            Some(())
-        })?;
-        let encoded = || match level {
-            1 => logs_json::resource_of(owner).map(|resource| resource.encode_to_vec()),
-            _ => logs_json::scope_of(owner).map(|scope| scope.encode_to_vec()),
-        };
-        self.end(level, first, encoded, &schema_url);
-        Some(())
+        self.keep_owner(level, first, || Ok(owner.to_vec()), schema_url);
     }
 
     fn record(&mut self, decode: impl FnOnce() -> Result<LogRecord, String>) {
@@ -173,7 +149,13 @@ impl Decoder<'_> {
     }
 
     /// Keeps the resource or the scope of the records from `first` on, if there are any. Fields come in any order.
-    fn end(&mut self, level: usize, first: usize, owner: impl FnOnce() -> Result<Vec<u8>, String>, schema_url: &[u8]) {
+    fn keep_owner(
+        &mut self,
+        level: usize,
+        first: usize,
+        owner: impl FnOnce() -> Result<Vec<u8>, String>,
+        schema_url: &[u8],
+    ) {
         let request = &mut self.request;
         if level == 0 || request.records.len() == first || !(self.proceed)(request.bytes) {
             return;
@@ -195,5 +177,24 @@ impl Decoder<'_> {
         } else {
             request.scopes.push((request.resources.len(), fields));
         }
+    }
+}
+
+impl Visitor for Decoder<'_> {
+    fn item(&mut self, item: &Item<'_>) {
+        self.record(|| logs_json::record_of(item.text));
+    }
+
+    fn end(&mut self, group: &Group<'_>, _: &Place) {
+        let schema_url: String = serde_json::from_slice(&group.schema_url).unwrap_or_default();
+        let encoded = || match group.owner {
+            Owner::Resource => logs_json::resource_of(&group.text).map(|resource| resource.encode_to_vec()),
+            Owner::Scope => logs_json::scope_of(&group.text).map(|scope| scope.encode_to_vec()),
+        };
+        self.keep_owner(group.owner as usize + 1, group.first, encoded, schema_url.as_bytes());
+    }
+
+    fn stored(&self) -> usize {
+        self.request.records.len()
     }
 }

@@ -6,11 +6,9 @@ pub(crate) mod json;
 pub(super) mod json_decode;
 pub(super) mod json_direct;
 pub(crate) mod json_file;
-mod json_groups;
-mod json_parts;
-mod json_salvage;
 pub(super) mod json_sink;
-mod json_wrapped;
+mod json_store;
+mod json_walk;
 #[doc(hidden)]
 pub mod json_write;
 #[doc(hidden)]

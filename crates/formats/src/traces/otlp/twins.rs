@@ -1,8 +1,12 @@
 //! Compares the fast paths of the OTLP readers with serde and prost, on random changes to documents and messages.
 
 use super::json;
+use super::json_decode::{Place, without_position};
 use super::json_direct::{self, Recent};
+use super::json_store::StoreVisitor;
+use super::json_walk::{self, Envelope, Group, Item, Signal, Visitor};
 use super::{proto, proto_direct, proto_fields};
+use crate::syntax::json_stream::JsonStream;
 use crate::testing::{json, sample, write};
 use crate::{OTLP_SAMPLE, Reading};
 
@@ -44,6 +48,46 @@ fn content(reading: Reading) -> impl PartialEq + std::fmt::Debug {
     (json(&store), positions, sizes, reading.skipped, reading.ignored)
 }
 
+/// Delimits every part and decodes it with serde.
+struct WithoutShortcuts<'a> {
+    store: StoreVisitor<'a>,
+    /// Whether the direct decoder would have taken a span.
+    has_usual_span: bool,
+}
+
+impl Visitor for WithoutShortcuts<'_> {
+    fn item(&mut self, item: &Item<'_>) {
+        if item.signal != Signal::Traces {
+            return self.store.item(item);
+        }
+        self.has_usual_span |=
+            json_direct::span(item.text, 1, &mut Recent::default(), &mut Reading::default()).is_some();
+        if let Err(error) = self.store.span_by_serde(item) {
+            self.skipped(item.place.to_string(), format!("span skipped: {}", without_position(&error)));
+        }
+    }
+
+    fn end(&mut self, group: &Group<'_>, place: &Place) {
+        self.store.into.spans.known_json = Default::default();
+        self.store.end(group, place);
+    }
+
+    fn stored(&self) -> usize {
+        self.store.stored()
+    }
+
+    fn skipped(&mut self, position: String, reason: String) {
+        self.store.skipped(position, reason);
+    }
+}
+
+/// Returns whether the text has a span for the direct decoder.
+fn decode_by_serde(text: &[u8], line: u64, into: &mut Reading) -> bool {
+    let mut visitor = WithoutShortcuts { store: StoreVisitor::of_block(into), has_usual_span: false };
+    json_walk::documents(&mut JsonStream::of_text(text, 7, line), Envelope::Plain, &mut visitor);
+    visitor.has_usual_span
+}
+
 #[test]
 fn direct_json_equals_serde() {
     let quirks = include_str!("../../../testdata/otlp-quirks.jsonl").lines().map(|line| {
@@ -54,21 +98,17 @@ fn direct_json_equals_serde() {
     let documents: Vec<String> = OTLP_SAMPLE.lines().map(str::to_owned).chain(short).collect();
     let (mut state, mut direct, special) = (1, 0, b"\"\\{}[],:0-9.en \n\x01\xff");
     for round in 0..1000 {
-        let mut recent = Recent::default();
         let (mut fast, mut slow) = (Reading::default(), Reading::default());
         // The same state in several documents, some of which are damaged.
+        let mut visitor = StoreVisitor::of_block(&mut fast);
         for line in 1..4 {
             let document = &documents[if round % 2 == 0 { 0 } else { below(&mut state, documents.len()) }];
             let text = changed(&mut state, document.as_bytes(), special);
             if !text.starts_with(b"{") {
                 continue;
             }
-            let length = json_direct::document(&text, 7, line, &mut recent, &mut fast);
-            direct += u32::from(length.is_some());
-            let length = length.or_else(|| json::decode_document(&text, 7, line, &mut fast));
-            let expected = json::decode_document(&text, 7, line, &mut slow);
-            // serde does not say where the last document ends.
-            assert_eq!(length.filter(|length| *length < text.trim_ascii_end().len()), expected);
+            json_walk::documents(&mut JsonStream::of_text(&text, 7, line), Envelope::Plain, &mut visitor);
+            direct += u32::from(decode_by_serde(&text, line, &mut slow));
         }
         assert_eq!(content(fast), content(slow), "round {round}");
     }
@@ -88,8 +128,8 @@ fn known_attributes_do_not_hide_the_depth() {
     }
     let text = format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{}]}}]}}]}}"#, spans.join(","));
     let (mut fast, mut slow) = (Reading::default(), Reading::default());
-    assert!(json_direct::document(text.as_bytes(), 0, 1, &mut Recent::default(), &mut fast).is_some());
-    json::decode_document(text.as_bytes(), 0, 1, &mut slow);
+    json::decode_record(text.as_bytes(), 7, 1, &mut fast);
+    assert!(decode_by_serde(text.as_bytes(), 1, &mut slow));
     assert!(!slow.skipped.is_empty());
     assert_eq!(content(fast), content(slow));
 }
@@ -123,11 +163,10 @@ fn other_lists_with_the_same_bytes_are_others() {
         }
         proto::span(7, bytes, &mut slow);
     }
-    let start =
-        r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"name":"n","attributes":[{"key":"q","value":{"intValue":1}},"#;
+    let start = r#"{"name":"n","attributes":[{"key":"q","value":{"intValue":1}},"#;
     for end in [&attribute("q", "r")[..3], &field(9, &attribute("q", "r"))[..5], b""] {
         let text = [start.as_bytes(), end].concat();
-        assert_eq!(json_direct::document(&text, 0, 1, &mut Recent::default(), &mut fast), None);
+        assert_eq!(json_direct::span(&text, 1, &mut Recent::default(), &mut fast), None);
     }
     assert_eq!(content(fast), content(slow));
 }

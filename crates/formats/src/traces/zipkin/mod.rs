@@ -11,10 +11,11 @@ mod write;
 
 use super::jaeger::{DROPPED, KINDS, STATUS_CODES, Tags, nanoseconds, plain, times};
 use super::otlp;
-use super::otlp::json_decode::{EventFields, Level, LinkFields, ResourceFields, Sink, SpanFields, each};
+use super::otlp::json_decode::{EventFields, LinkFields, ResourceFields, Sink, SpanFields};
 use super::records::is_span;
 use super::scalars::{padded, text};
 use super::shared_spans::part_shared;
+use super::streamed::{Level, each, stream};
 use crate::calls::undecided::{UNDECIDED_KEY, UNREAD_KEY};
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Text, message};
 use crate::syntax::records::{Notation, SAMPLE, leading};
@@ -119,7 +120,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let first = into.spans.len();
     otlp::json::skip_bom(source)?;
     super::named_ids::note(source, ["traceId", "id"])?;
-    otlp::json::stream::<Spans<0>>(source, source.first_line, &["spans"], into)?;
+    stream::<Spans<0>>(source, source.first_line, &["spans"], into)?;
     part_shared(into, first);
     Ok(())
 }
