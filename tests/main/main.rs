@@ -63,6 +63,7 @@ mod public_data;
 mod pushdown;
 mod query;
 mod questions;
+mod quotations;
 mod races;
 mod recordings;
 mod released;

@@ -1,4 +1,4 @@
-//! A report as a flat list of cases, for formats that consist of test cases, alerts or annotations.
+//! The problems and passes of a report in words, for formats that consist of test cases, alerts or annotations.
 
 use super::changes;
 use super::headline::headline;
@@ -7,9 +7,9 @@ use super::numbers::{count, counted, duration};
 use super::pairs;
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use crate::outcome::{
-    Answer, CallChange, CheckResult, Excuse, ExcuseKind, Expectation, ExpectationKind, FaultDuring, FaultWindow,
-    Finding, OperationValue, PairOutcome, ProvokedPair, Race, Report, Severity, SpanRef, TestChange, Unknown,
-    ViolatingOperation, Violation, fingerprint,
+    Answer, CallChange, CheckResult, Expectation, ExpectationKind, FaultDuring, FaultWindow, Finding, OperationValue,
+    Problem, ProvokedPair, Race, Report, Severity, Source, SpanRef, TestChange, Unknown, ViolatingOperation, Violation,
+    Weight,
 };
 use causet_checkers::order::Sort;
 
@@ -48,17 +48,6 @@ pub(super) struct Case<'a> {
     pub seconds: f64,
 }
 
-/// How a case affects the verdict.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Weight<'a> {
-    Counts,
-    /// A finding in a report without a severity threshold.
-    Found,
-    /// It does not fail the run: it is below the threshold, or tolerated.
-    Tolerated,
-    Excused(&'a Excuse),
-}
-
 /// How prominently a case is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Level {
@@ -83,9 +72,10 @@ pub(super) fn story_length(cases: usize) -> usize {
 }
 
 /// Rules that are not in a registry.
-pub(super) const OWN_RULES: [(&str, &str); 4] = [
+pub(super) const OWN_RULES: [(&str, &str); 5] = [
     ("change", "No call became worse"),
     ("expectation", "The traces meet an [[expect]] of causet.toml"),
+    ("sweep", "No run of a sweep fails"),
     ("completeness", "The data is complete"),
     ("input", "The inputs can be read"),
 ];
@@ -135,11 +125,6 @@ impl Case<'_> {
         self.fails() || self.weight == Weight::Found
     }
 
-    /// Whether a `[[suppress]]` hides it.
-    pub(super) fn is_suppressed(&self) -> bool {
-        matches!(self.weight, Weight::Excused(excuse) if excuse.kind == ExcuseKind::Suppressed)
-    }
-
     /// Why it does not fail the gate, such as `baseline: known problem`; empty if it does.
     pub(super) fn note(&self) -> String {
         match self.weight {
@@ -153,59 +138,21 @@ impl Case<'_> {
 /// All cases, in the order of the report; at least one.
 pub(super) fn cases(report: &Report) -> Vec<Case<'_>> {
     let mut all: Vec<Case<'_>> = Vec::new();
-    for result in &report.results {
-        let first = all.len();
-        of_result(&mut all, report, result);
-        for case in all[first..].iter_mut().filter(|case| case.answer != Answer::Unknown) {
-            case.condition = report.condition([result]);
-            for line in [&mut case.headline, &mut case.why] {
-                line.extend(case.condition.iter().map(|condition| format!(", {condition}")));
-            }
+    let mut previous = None;
+    for problem in report.problems_and_passes().into_iter().filter(|problem| !is_passing_change(problem)) {
+        let mut case = describe(report, problem);
+        // The advice for a check follows its first case.
+        if let Some(result) = problem.result().filter(|result| previous != Some(std::ptr::from_ref(*result))) {
+            case.text.extend(report.choices(result).into_iter().map(|line| line + "\n"));
+            previous = Some(std::ptr::from_ref(result));
         }
-        all[first].text.extend(report.choices(result).into_iter().map(|line| line + "\n"));
+        all.push(case);
     }
-    all.extend(report.races.iter().flatten().map(|race| of_race(report, race)));
-    all.extend(report.pairs.iter().flatten().map(|pair| of_pair(report, pair)));
-    all.extend(report.test_changes.iter().flatten().map(of_test_change));
-    if let Some(gate) = &report.gate {
-        let is_listed = |each: &&Expectation| {
-            each.kind == ExpectationKind::Tests && each.answer != Answer::Holds
-                || each.is_race() && (report.pairs.is_some() || report.races.is_some() && each.answer != Answer::Holds)
-        };
-        all.extend(
-            gate.expectations
-                .iter()
-                .filter(|each| !is_listed(each))
-                .map(|each| of_expectation(report, &gate.config, each)),
-        );
-    }
-    let findings = &report.analysis.findings;
-    all.extend(findings.iter().map(|finding| of_finding(report, finding)));
+
     let limit = report.fail_on.filter(|_| report.diff.is_none());
-    if let Some(limit) = limit.filter(|limit| findings.iter().all(|each| !each.reaches(*limit))) {
+    if let Some(limit) = limit.filter(|limit| report.analysis.findings.iter().all(|each| !each.reaches(*limit))) {
         let name = format!("no finding of severity {limit} or above");
         all.push(plain("findings", "findings", name, Answer::Holds, String::new()));
-    }
-    if let Some((diff, limit)) = report.diff.as_ref().zip(report.fail_on) {
-        all.extend(diff.calls.iter().filter(|call| call.severity >= Some(limit)).map(of_change));
-    }
-    if let Some(gate) = &report.gate {
-        all.extend(gate.gaps.iter().map(|gap| Case {
-            path: if gap.line.is_some() { &gate.config } else { &gap.place }.clone(),
-            line: gap.line.unwrap_or(1),
-            ..plain("inputs", "completeness", gap.place.clone(), gap.answer, gap.message.clone())
-        }));
-    }
-    for error in &report.errors {
-        let why = match &error.position {
-            Some(position) => format!("{position}: {}", error.message),
-            None => error.message.clone(),
-        };
-        let case = plain("inputs", "input", error.path.clone(), Answer::Error, why);
-        all.push(Case { path: error.path.clone(), headline: error.to_string(), ..case });
-    }
-    if let Some(Unknown { kind, detail }) = &report.cause {
-        all.push(plain("inputs", "completeness", kind.clone(), Answer::Unknown, format!("{kind}: {detail}")));
     }
 
     // A format that only counts its cases must not pass where the run does not.
@@ -220,6 +167,45 @@ pub(super) fn cases(report: &Report) -> Vec<Case<'_>> {
         all.push(plain("inputs", "completeness", report.command.clone(), answer, why));
     }
     all
+}
+
+/// Whether it is a call that became worse but fails no job. [`cases`] omits these.
+pub(super) fn is_passing_change(problem: &Problem<'_>) -> bool {
+    matches!(problem.source, Source::Call(_)) && !problem.fails()
+}
+
+/// Puts a problem or a pass into words.
+pub(super) fn describe<'a>(report: &Report, problem: Problem<'a>) -> Case<'a> {
+    let config = report.gate.as_ref().map_or("", |gate| &gate.config);
+    match problem.source {
+        Source::Check(result)
+        | Source::Violation(result, _)
+        | Source::UndecidedKeys(result)
+        | Source::OtherKeys(result) => of_result(report, problem, result),
+        Source::Race(race) => of_race(report, problem, race),
+        Source::Pair(pair) => of_pair(problem, pair),
+        Source::TestChange(change) => of_test_change(problem, change),
+        Source::Expectation(expectation) => of_expectation(config, problem, expectation),
+        Source::Finding(finding) => of_finding(report, problem, finding),
+        Source::Call(call) => of_change(problem, call),
+        Source::FailedRuns(_, row) => {
+            let why = format!("{} of {} failed", count(row.failed), counted(row.seeds, "run"));
+            Case { headline: format!("{}: {why}", problem.place()), ..outline("runs", problem, why) }
+        }
+        Source::Gap(gap) => Case {
+            path: if gap.line.is_some() { config.to_owned() } else { gap.place.clone() },
+            line: gap.line.unwrap_or(1),
+            ..outline("inputs", problem, gap.message.clone())
+        },
+        Source::Error(error) => {
+            let why = match &error.position {
+                Some(position) => format!("{position}: {}", error.message),
+                None => error.message.clone(),
+            };
+            Case { path: error.path.clone(), headline: error.to_string(), ..outline("inputs", problem, why) }
+        }
+        Source::Incomplete(Unknown { kind, detail }) => outline("inputs", problem, format!("{kind}: {detail}")),
+    }
 }
 
 /// Cases, the most severe first.
@@ -254,45 +240,57 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
     }
 }
 
-/// One case for each key that violates the property, and one for all others.
-fn of_result<'a>(all: &mut Vec<Case<'a>>, report: &'a Report, result: &'a CheckResult) {
-    let what = super::lattice::question(result);
-    let weight = match report.excuse_of(result) {
-        _ if !result.counts && result.answer != Answer::Error => Weight::Tolerated,
-        Some(excuse) if result.answer == Answer::Violated => Weight::Excused(excuse),
-        _ => Weight::Counts,
-    };
-    let group = if result.check.is_empty() { result.property.clone() } else { result.check.clone() };
-    let whole = Case {
-        weight,
-        severity: Severity::Critical,
-        path: result.input.clone(),
-        fingerprint: result.fingerprint.clone(),
-        seconds: result.elapsed_ms / 1e3,
-        ..plain(&group, &result.property, format!("{} {what}", result.input), result.answer, String::new())
-    };
-    if result.answer == Answer::Violated && !result.counterexamples.is_empty() {
-        let whole = Case { part_of: Some(whole.name.clone()), ..whole };
-        all.extend(result.counterexamples.iter().map(|example| of_example(report, result, &what, &whole, example)));
-        if result.undecided > 0 {
-            let (name, why) = (format!("{}, undecided keys", whole.name), undecided(result));
-            let weight = if result.undecided_counts { Weight::Counts } else { Weight::Tolerated };
-            let headline = format!("{what} is unknown in {}: {why}", result.input);
-            let fingerprint = String::new();
-            all.push(Case { name, answer: Answer::Unknown, weight, headline, why, fingerprint, ..whole.clone() });
-        }
-        let others = result.partitions.saturating_sub(result.counterexamples.len() as u64 + result.undecided);
-        if others > 0 {
-            let name = format!("{}, the other keys", whole.name);
-            all.push(Case { name, answer: Answer::Holds, weight: Weight::Counts, ..whole });
-        }
-        return;
+/// A case with what all problems have.
+fn outline<'a>(group: &str, problem: Problem<'a>, why: String) -> Case<'a> {
+    Case {
+        weight: problem.weight,
+        severity: problem.severity(),
+        fingerprint: problem.fingerprint(),
+        ..plain(group, problem.rule(), problem.place(), problem.answer, why)
     }
+}
+
+/// A check, or some of its keys.
+fn of_result<'a>(report: &Report, problem: Problem<'a>, result: &CheckResult) -> Case<'a> {
+    let what = super::lattice::question(result);
+    let name = format!("{} {what}", result.input);
+    let group = if result.check.is_empty() { &result.property } else { &result.check };
+    let part = Case {
+        name: name.clone(),
+        part_of: Some(name.clone()),
+        path: result.input.clone(),
+        seconds: result.elapsed_ms / 1e3,
+        ..outline(group, problem, String::new())
+    };
+
+    let headline = |why: &str| format!("{what} is {} in {}: {why}", problem.answer.id(), result.input);
+    let mut case = match problem.source {
+        Source::Violation(_, example) => of_example(result, &what, part, example),
+        Source::OtherKeys(_) => Case { name: format!("{name}, the other keys"), ..part },
+        Source::UndecidedKeys(_) => {
+            let why = undecided(result);
+            Case { name: format!("{name}, undecided keys"), headline: headline(&why), why, ..part }
+        }
+        _ => {
+            let why = reason(report, result);
+            Case { part_of: None, headline: headline(&why), why, ..part }
+        }
+    };
+
+    case.condition = report.condition([result]).filter(|_| case.answer != Answer::Unknown);
+    for line in [&mut case.headline, &mut case.why] {
+        line.extend(case.condition.iter().map(|condition| format!(", {condition}")));
+    }
+    case
+}
+
+/// The reason for the verdict of a check without counterexamples.
+fn reason(report: &Report, result: &CheckResult) -> String {
     // The violated invariant is not named in the result, but in the failures of the run.
     let wrong = report.simulation().into_iter().flat_map(|simulation| &simulation.wrong);
     let wrong = wrong.filter(|wrong| wrong.property == result.property || result.property.starts_with(&wrong.by));
     let wrong: Vec<String> = wrong.map(|wrong| format!("{}: {}", wrong.property, wrong.detail)).collect();
-    let why = match (&result.cause, result.answer) {
+    match (&result.cause, result.answer) {
         (Some(Unknown { kind, detail }), _) => match &result.undecided_keys[..] {
             [] | [_] => format!("{kind}: {detail}"),
             keys => format!("{kind}: {detail}; undecided keys: {}", some_keys(keys, KEYS)),
@@ -300,19 +298,11 @@ fn of_result<'a>(all: &mut Vec<Case<'a>>, report: &'a Report, result: &'a CheckR
         (None, Answer::Empty) => "no operation to check".to_owned(),
         _ if !wrong.is_empty() => wrong.join("; "),
         _ => format!("{} operations", result.operations),
-    };
-    let headline = format!("{what} is {} in {}: {why}", result.answer.id(), result.input);
-    all.push(Case { headline, why, ..whole });
+    }
 }
 
 /// The case for one key that violates the property.
-fn of_example<'a>(
-    report: &'a Report,
-    result: &CheckResult,
-    what: &str,
-    whole: &Case<'a>,
-    example: &'a Violation,
-) -> Case<'a> {
+fn of_example<'a>(result: &CheckResult, what: &str, part: Case<'a>, example: &'a Violation) -> Case<'a> {
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
     let why = example.conclusion().text;
     let span = |operation: &ViolatingOperation| {
@@ -320,19 +310,13 @@ fn of_example<'a>(
         Some(SpanRef { span_id, operation: operation.function.clone(), ..SpanRef::default() })
     };
     let mut case = Case {
-        name: format!("{}{key}", whole.name),
+        name: format!("{}{key}", part.name),
         headline: format!("{why}; {what} is violated in {}", result.input),
         why,
-        weight: match report.excuse(&example.fingerprint) {
-            _ if whole.weight == Weight::Tolerated => Weight::Tolerated,
-            Some(excuse) => Weight::Excused(excuse),
-            None => Weight::Counts,
-        },
-        fingerprint: example.fingerprint.clone(),
         text: explanation(example),
         spans: example.operations.iter().filter_map(span).collect(),
         counterexample: Some(example),
-        ..whole.clone()
+        ..part
     };
     let failed = example.operations.iter().find(|operation| Some(operation.index) == example.failed_at);
     let place = failed.into_iter().chain(&example.operations).find_map(|operation| operation.place.as_ref());
@@ -429,7 +413,7 @@ pub(super) fn title_of(evidence: &str, service: &str) -> String {
     format!("{}{statistic}", what.replace('-', " "))
 }
 
-fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -> Case<'a> {
+fn of_expectation<'a>(config: &str, problem: Problem<'a>, each: &Expectation) -> Case<'a> {
     let mut text = if each.expression == each.name { String::new() } else { format!("{}\n", each.expression) };
     let is_change = each.kind == ExpectationKind::Handler && each.answer == Answer::Violated;
     let group = if is_change { "changes" } else { "expectations" };
@@ -443,71 +427,48 @@ fn of_expectation<'a>(report: &'a Report, config: &str, each: &'a Expectation) -
         put!(text, "trace {trace_id} span {span_id}: {service} {operation}");
     });
     Case {
-        weight: match report.excuse(&each.fingerprint) {
-            Some(excuse) if each.is_excusable() => Weight::Excused(excuse),
-            _ => Weight::Counts,
-        },
+        rule: "expectation",
+        name: each.name.clone(),
         headline: format!("{}: {}", each.name, each.summary()),
         path: config.to_owned(),
         line: each.line.max(1),
         spans: each.exemplars.clone(),
-        fingerprint: each.fingerprint.clone(),
         text,
         facts,
-        ..plain(group, "expectation", each.name.clone(), each.answer, each.summary())
+        ..outline(group, problem, each.summary())
     }
 }
 
-pub(super) fn of_race<'a>(report: &'a Report, race: &'a Race) -> Case<'a> {
+fn of_race<'a>(report: &Report, problem: Problem<'a>, race: &'a Race) -> Case<'a> {
     let requests = &race.example.requests;
     let mut places =
         requests.iter().flat_map(|request| &request.steps).filter_map(|step| step.code.as_ref()?.rsplit_once(':'));
     let first_input = report.inputs.iter().find(|input| input.spans > 0).map_or("", |input| &input.path);
     let (path, line) = places.next_back().unwrap_or((first_input, "1"));
 
-    let name = format!("{}: {}", race.kind.id(), race.object);
     Case {
-        weight: match race.answer() {
-            Some(_) => report.excuse(&race.fingerprint).map_or(Weight::Counts, Weight::Excused),
-            None => Weight::Tolerated,
-        },
+        name: format!("{}: {}", problem.rule(), race.object),
         text: super::races::details(race, super::races::STATEMENT_WIDTH).join("\n") + "\n",
         path: path.to_owned(),
         line: line.parse().unwrap_or(1),
         spans: requests.iter().map(|request| request.span.clone()).collect(),
         race: Some(race),
-        fingerprint: race.fingerprint.clone(),
-        ..plain("races", race.kind.id(), name, race.answer().unwrap_or(Answer::Unknown), race.title())
+        ..outline("races", problem, race.title())
     }
 }
 
-fn of_pair<'a>(report: &'a Report, pair: &'a ProvokedPair) -> Case<'a> {
-    let answer = match pair.outcome {
-        _ if pair.race.is_some() => Answer::Violated,
-        PairOutcome::Serializable => Answer::Holds,
-        _ => Answer::Unknown,
-    };
+fn of_pair<'a>(problem: Problem<'a>, pair: &'a ProvokedPair) -> Case<'a> {
     let why = pair.race.as_ref().map(|race| pairs::consequences(race).join("; ")).or(pair.reason.clone());
     let write = pair.race.as_ref().and_then(|race| race.lines.last());
 
     Case {
         path: write.and_then(|write| write.path.clone()).unwrap_or_default(),
         line: write.map_or(1, |write| write.line.max(1)),
-        weight: match report.excuse(&pair.fingerprint) {
-            Some(excuse) => Weight::Excused(excuse),
-            None if answer == Answer::Holds || pairs::counts(report, pair) => Weight::Counts,
-            None => Weight::Tolerated,
-        },
-        severity: pair.severity.unwrap_or(if pair.outcome == PairOutcome::WrongData {
-            Severity::High
-        } else {
-            Severity::Medium
-        }),
+        name: pair.title(),
         headline: pairs::headline(pair),
         text: pairs::details(pair).iter().map(|line| format!("{line}\n")).collect(),
         pair: Some(pair),
-        fingerprint: pair.fingerprint.clone(),
-        ..plain("races", pair.outcome.id(), pair.title(), answer, why.unwrap_or_default())
+        ..outline("races", problem, why.unwrap_or_default())
     }
 }
 
@@ -519,48 +480,38 @@ pub(super) fn tests_of(change: &TestChange) -> String {
     }
 }
 
-fn of_test_change(change: &TestChange) -> Case<'_> {
+fn of_test_change<'a>(problem: Problem<'a>, change: &TestChange) -> Case<'a> {
     let code = change.code.as_deref().unwrap_or_default();
     let (path, line) = code.rsplit_once(':').unwrap_or((code, "1"));
-    let severity = change.kind.severity();
-    let is_tolerated = severity.is_some() && change.answer == Answer::Holds;
-    let answer = if is_tolerated { Answer::Violated } else { change.answer };
 
     Case {
-        weight: if is_tolerated { Weight::Tolerated } else { Weight::Counts },
-        severity: severity.unwrap_or(Severity::Low),
         headline: format!("{}, in {}", change.title, tests_of(change)),
         text: change.code.iter().map(|code| format!("at {code}\n")).collect(),
         path: path.to_owned(),
         line: line.parse().unwrap_or(1),
         spans: vec![change.example.clone()],
-        fingerprint: change.fingerprint.clone(),
-        ..plain("changes", "change", change.title.clone(), answer, format!("in {}", tests_of(change)))
+        ..outline("changes", problem, format!("in {}", tests_of(change)))
     }
 }
 
 /// A call that became worse.
-pub(super) fn of_change(call: &CallChange) -> Case<'_> {
-    let CallChange { caller, service, example, .. } = call;
-    let caller = caller.as_ref().map_or_else(String::new, |caller| format!("{caller} → "));
-    let name = format!("{caller}{service} {}", call.title());
+fn of_change<'a>(problem: Problem<'a>, call: &CallChange) -> Case<'a> {
+    let example = &call.example;
     let why = changes::sentence(call);
     let place = example.place.as_ref().map(|place| (place.input.clone(), place.line()));
     let (path, line) = place.unwrap_or((String::new(), 1));
     Case {
-        severity: call.severity.unwrap_or(Severity::Low),
-        headline: format!("{name}: {why}"),
+        headline: format!("{}: {why}", problem.place()),
         text: format!("for example span {} of trace {}\n", example.span_id, example.trace_id),
         facts: Some(String::new()),
         path,
         line,
         spans: vec![example.clone()],
-        fingerprint: fingerprint(&["change", &name]),
-        ..plain("changes", "change", name, Answer::Violated, why)
+        ..outline("changes", problem, why)
     }
 }
 
-fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
+fn of_finding<'a>(report: &Report, problem: Problem<'a>, finding: &Finding) -> Case<'a> {
     let Finding { rule, severity, title, span, .. } = finding;
     let SpanRef { service, operation, .. } = span;
     let group = if rule == Finding::STRUCTURE { "changes" } else { "findings" };
@@ -578,20 +529,13 @@ fn of_finding<'a>(report: &'a Report, finding: &'a Finding) -> Case<'a> {
     let place = span.place.as_ref().map(|place| (place.input.clone(), place.line()));
     let (path, line) = place.or_else(first_input).unwrap_or_default();
     Case {
-        weight: match report.excuse(&finding.fingerprint) {
-            Some(excuse) => Weight::Excused(excuse),
-            None if report.fail_on.is_some_and(|limit| finding.reaches(limit)) => Weight::Counts,
-            None if report.fail_on.is_none() && report.gate.is_none() && !finding.is_informational() => Weight::Found,
-            None => Weight::Tolerated,
-        },
-        severity: *severity,
+        name: format!("{rule}: {service} {operation}"),
         headline: format!("{service} {operation}: {title}"),
         path,
         line: line.max(1),
         spans: finding.exemplars.clone(),
-        fingerprint: finding.fingerprint.clone(),
         text,
         facts: Some(facts),
-        ..plain(group, rule, format!("{rule}: {service} {operation}"), Answer::Violated, title.clone())
+        ..outline(group, problem, title.clone())
     }
 }

@@ -1,8 +1,8 @@
 //! `ndjson`: the report as JSON lines, one object per line, each with a `type`.
 
 use super::{Look, Renderer, Syntax, json};
-use crate::outcome::Report;
-use serde_json::{Value, to_value};
+use crate::outcome::{Report, Source};
+use serde_json::{Value, json, to_value};
 
 pub(super) const RENDERER: Renderer = Renderer::new("ndjson", include_str!("docs/ndjson.md"), Syntax::Json, render);
 
@@ -27,6 +27,7 @@ fn render(report: &Report, _: &Look) -> String {
 
 /// One object for each line. The last is about the whole run.
 pub(super) fn objects(report: &Report) -> Vec<Value> {
+    let problems = report.problems_and_passes();
     let mut report = to_value(json::document(report)).expect("a report is plain data");
     let mut objects = Vec::new();
     let mut line = |kind: &str, mut object: Value| {
@@ -54,6 +55,25 @@ pub(super) fn objects(report: &Report) -> Vec<Value> {
     ] {
         if let Some(Value::Array(items)) = report.pointer_mut(list).map(Value::take) {
             items.into_iter().for_each(|item| line(kind, item));
+        }
+    }
+    for problem in problems {
+        match problem.source {
+            Source::TestChange(change) => line("test_change", json!(change)),
+            Source::FailedRuns(_, row) => line("failed_runs", json!(row)),
+            Source::Gap(gap) => line("gap", json!(gap)),
+            // The lists above have these, in the form and the order of the `json` report.
+            Source::Check(_)
+            | Source::Violation(..)
+            | Source::UndecidedKeys(_)
+            | Source::OtherKeys(_)
+            | Source::Expectation(_)
+            | Source::Race(_)
+            | Source::Pair(_)
+            | Source::Finding(_)
+            | Source::Call(_) => {}
+            // The last line has these.
+            Source::Error(_) | Source::Incomplete(_) => {}
         }
     }
     for kind in ["order", "run", "race_coverage", "pair_coverage"] {

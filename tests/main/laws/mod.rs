@@ -4,6 +4,7 @@ mod before;
 mod hidden_evidence;
 mod monotonic;
 mod partial;
+mod problems;
 #[cfg(target_os = "linux")]
 mod resources;
 mod ruling;

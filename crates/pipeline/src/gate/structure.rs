@@ -188,9 +188,7 @@ impl Run<'_> {
 
     /// For a run whose tests have errors that the file lacks.
     pub(super) fn suggest_accepting_errors(&mut self) {
-        let findings = &self.report.analysis.findings;
-        let mut counting = findings.iter().filter(|finding| self.report.excuse(&finding.fingerprint).is_none());
-        if self.plan.fail_on.is_some_and(|limit| counting.any(|finding| finding.reaches(limit))) {
+        if self.report.reaches_threshold() {
             let message = format!("if the tests intend their errors, {} accepts them", self.accepting_command());
             self.warn("traces".to_owned(), message);
         }

@@ -1,9 +1,9 @@
 //! `junit`: test cases as JUnit XML, for CI systems.
 
-use crate::cases::{Case, Weight, cases, story_length};
+use crate::cases::{Case, cases, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::markup::{escape, shorten};
-use crate::outcome::{Answer, Report};
+use crate::outcome::{Answer, Report, Weight};
 use crate::{Look, Renderer, Syntax};
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;

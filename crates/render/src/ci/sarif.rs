@@ -1,9 +1,9 @@
 //! `sarif`: alerts in the Static Analysis Results Interchange Format, version 2.1.0.
 
-use crate::cases::{Case, OWN_RULES, Weight, cases, story_length};
+use crate::cases::{Case, OWN_RULES, cases, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::numbers::count;
-use crate::outcome::{Answer, ExcuseKind, Report, SpanRef};
+use crate::outcome::{Answer, ExcuseKind, Report, SpanRef, Weight};
 use crate::printable::printable;
 use crate::registry::Entry;
 use crate::{Look, Renderer, Syntax};

@@ -109,7 +109,7 @@ pub(super) fn of_levels(out: &mut String, cards: &[Card<'_>], links: Links<'_>, 
 
 /// The races, also those that are predicted or in the baseline.
 pub(super) fn of_races(out: &mut String, cards: &[Card<'_>], links: Links<'_>, most: Most) {
-    let races = cards.iter().filter(|card| card.case.race.is_some() && !card.case.is_suppressed());
+    let races = cards.iter().filter(|card| card.case.race.is_some() && !card.case.weight.is_suppressed());
     list(out, &races.collect::<Vec<_>>(), links, most);
 }
 

@@ -36,13 +36,13 @@ mod why;
 
 pub(super) use parts::{Links, name, table};
 
-use super::cases::{Case, Level, Weight, cases, of_race};
+use super::cases::{Case, Level, cases, describe};
 use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, counted, share};
 use super::text::{distinctions, root_causes};
 use super::{Look, Renderer, Syntax, filtered, lattice};
-use crate::outcome::{Answer, Confidence, Report, Severity, Summary};
+use crate::outcome::{Answer, Confidence, Problem, Report, Severity, Source, Summary, Weight};
 use cards::Card;
 use parts::{Fold, NAME, Page};
 
@@ -83,7 +83,14 @@ fn render(report: &Report, _: &Look) -> String {
 /// The content of the page, with its data.
 fn main(report: &Report, setting: &Setting<'_>) -> String {
     let mut all = cases(report);
-    all.extend(report.glance.races.iter().map(|race| of_race(report, race)));
+    // These races are no part of the verdict, but look as they would in the report of `causet races`.
+    for race in &report.glance.races {
+        let answer = race.answer();
+        all.push(describe(
+            report,
+            Problem::new(Source::Race(race), answer.unwrap_or(Answer::Unknown), answer.is_some()),
+        ));
+    }
     let cards = cards::of(report, &all);
     let mut most = Most { cases: 100, rows: 200, text: 10_000 };
     let markup = loop {

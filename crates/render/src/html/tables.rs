@@ -45,7 +45,7 @@ fn story(out: &mut String, report: &Report, most: usize) {
 
 /// All cases, unless the cards already show all of them.
 fn judged(out: &mut String, all: &[Case<'_>], most: usize) {
-    let shown: Vec<&Case<'_>> = all.iter().filter(|case| !case.is_suppressed()).collect();
+    let shown: Vec<&Case<'_>> = all.iter().filter(|case| !case.weight.is_suppressed()).collect();
     if shown.iter().any(|case| !case.is_open()) {
         let row = |case: &&Case<'_>| {
             // If a check has no name, the group is the property, which the name of the case already contains.

@@ -3,7 +3,7 @@
 mod document;
 mod escape;
 
-use super::cases::{Case, by_severity, cases, of_change};
+use super::cases::{Case, by_severity, cases, describe, is_passing_change};
 use super::headline::{condition, coverage, headline, ignored_files, warnings};
 use super::markup::shorten;
 use super::printable::printable;
@@ -57,7 +57,8 @@ pub(super) fn summary(report: &Report) -> String {
     comment.list("Problems", entries(&open, Topic::Problems));
     comment.list("Notes", notes(report));
 
-    let known = all.iter().filter(|case| case.answer != Answer::Holds && !case.is_open() && !case.is_suppressed());
+    let known =
+        all.iter().filter(|case| case.answer != Answer::Holds && !case.is_open() && !case.weight.is_suppressed());
     comment.fold("Details", open.iter().filter(|case| !case.text.is_empty()).map(|case| details(case)).collect());
     comment.fold("Known or tolerated", by_severity(known).into_iter().map(entry).collect());
 
@@ -78,10 +79,7 @@ fn verdict(report: &Report) -> String {
 
 /// Calls that became worse but fail no job are no cases of other reports. A reviewer wants to see them anyway.
 fn changes_that_pass(report: &Report) -> Vec<Case<'_>> {
-    let limit = report.fail_on.filter(|_| report.diff.is_some());
-    let calls = report.diff.iter().chain(&report.analysis.changes).flat_map(|changes| &changes.calls);
-    let passing = calls.filter(|call| call.severity.is_some_and(|severity| limit.is_none_or(|limit| severity < limit)));
-    passing.map(of_change).collect()
+    report.problems().filter(is_passing_change).map(|problem| describe(report, problem)).collect()
 }
 
 /// The lines with which the text report begins, if they name a cause.

@@ -19,6 +19,10 @@ pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &
     if is_calm || has_cause {
         super::root_causes::text(out, report, look);
     }
+    // The lines above name changes of structure and causes, but a brief slowdown can fail the run too.
+    super::gate::findings(out, report, look, |problem| {
+        problem.fails() && ![Finding::STRUCTURE, Finding::CAUSE].contains(&problem.rule())
+    });
     super::overview::account(out, report, look);
     if is_calm || changes.significant > 0 {
         put!(out, "{}", summary(changes, has_cause));

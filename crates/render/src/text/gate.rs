@@ -2,19 +2,22 @@
 
 use super::more;
 use crate::Look;
-use crate::outcome::{Answer, ExcuseKind, ExpectationKind, Gate, Report, SpanRef};
+use crate::outcome::{Answer, ExpectationKind, Finding, Gate, Problem, Report, Source, SpanRef, Weight};
 use crate::style::{BAD, DIM, ODD, mark};
+use causet_checkers::order::Sort;
 
 /// Everything except the results of checks.
 pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) {
-    for expectation in gate.expectations.iter().filter(|each| !each.is_race() && each.kind != ExpectationKind::Tests) {
-        let excuse = report.excuse(&expectation.fingerprint).filter(|_| expectation.answer == Answer::Violated);
-        if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
+    for problem in report.problems_and_passes() {
+        let Source::Expectation(expectation) = problem.source else { continue };
+        // The sections of races and tests have their own totals.
+        let is_total =
+            problem.answer == Answer::Holds && (expectation.is_race() || expectation.kind == ExpectationKind::Tests);
+        if is_total || look.verbosity <= 0 && problem.weight.is_suppressed() {
             continue;
         }
-        let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(expectation.answer) };
-        let known =
-            excuse.map_or_else(String::new, |excuse| format!("  {DIM}{}: {}{DIM:#}", excuse.kind.id(), excuse.reason));
+        let (style, sign) = if problem.weight == Weight::Counts { mark(problem.answer) } else { (DIM, '~') };
+        let known = excuse(problem);
         let condition = expectation.condition.as_ref().map(|condition| format!(", {condition}")).unwrap_or_default();
         put!(out, "{style}{sign} {:<8}{style:#} {}{condition}{known}", expectation.answer.id(), expectation.name);
         if look.verbosity < 0 || (expectation.answer == Answer::Holds && look.verbosity == 0) {
@@ -28,7 +31,7 @@ pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) 
             put!(out, "    {DIM}trace {trace_id} span {span_id}: {service} {operation}{DIM:#}");
         }
     }
-    findings(out, report, look);
+    findings(out, report, look, |problem| !problem.weight.is_suppressed());
     for gap in &gate.gaps {
         let (style, sign) = mark(gap.answer);
         put!(out, "{style}{sign} {:<8}{style:#} {}: {}", gap.answer.id(), gap.place, gap.message);
@@ -45,29 +48,30 @@ pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) 
     }
 }
 
-fn findings(out: &mut String, report: &Report, look: &Look) {
+/// The selected findings with their ids. Under a limit, those that fail the run take precedence.
+pub(super) fn findings(out: &mut String, report: &Report, look: &Look, is_selected: fn(&Problem<'_>) -> bool) {
+    let all = report.problems().filter(|problem| matches!(problem.source, Source::Finding(_)));
+    let mut shown: Vec<(usize, Problem<'_>)> = (1..).zip(all).filter(|(_, problem)| is_selected(problem)).collect();
     let limit = look.limit.unwrap_or(usize::MAX);
-    let shown = report.analysis.findings.iter().enumerate().filter(|(_, finding)| {
-        report.excuse(&finding.fingerprint).is_none_or(|excuse| excuse.kind == ExcuseKind::Baseline)
-    });
-    let shown: Vec<_> = shown.collect();
-    for (at, finding) in shown.iter().take(limit) {
-        let known = report.excuse(&finding.fingerprint).is_some();
-        let counts = !known && report.fail_on.is_some_and(|limit| finding.reaches(limit));
-        let (style, sign) = if counts { (BAD, '✗') } else { (DIM, '·') };
-        let known = if known { format!("  {DIM}baseline: known problem{DIM:#}") } else { String::new() };
-        let (severity, rule, span) = (finding.severity, &finding.rule, &finding.span);
-        let place = format!("{} {}", span.service, span.operation);
-        put!(
-            out,
-            "{style}{sign} F-{} {severity}{style:#} {rule}: {}: {}{known}",
-            at + 1,
-            place.trim_end(),
-            finding.title
-        );
-        if counts && look.verbosity >= 0 {
+    if shown.len() > limit {
+        shown.order_by_key(|(id, problem)| (!problem.fails(), *id));
+    }
+
+    for &(id, problem) in shown.iter().take(limit) {
+        let Source::Finding(Finding { severity, rule, title, span, .. }) = problem.source else { continue };
+        let (style, sign) = if problem.fails() { (BAD, '✗') } else { (DIM, '·') };
+        put!(out, "{style}{sign} F-{id} {severity}{style:#} {rule}: {}: {title}{}", problem.place(), excuse(problem));
+        if problem.fails() && look.verbosity >= 0 {
             put!(out, "    {DIM}trace {} span {}{DIM:#}", span.trace_id, span.span_id);
         }
     }
     more(out, shown.len().saturating_sub(limit) as u64);
+}
+
+/// Why a problem is accepted, for the end of its line.
+fn excuse(problem: Problem<'_>) -> String {
+    match problem.weight {
+        Weight::Excused(excuse) => format!("  {DIM}{}: {}{DIM:#}", excuse.kind.id(), excuse.reason),
+        _ => String::new(),
+    }
 }

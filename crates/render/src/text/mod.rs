@@ -194,8 +194,9 @@ fn results(out: &mut String, report: &Report, look: &Look) {
     let (mut told, mut remarked, mut advised) = (0, BTreeSet::new(), BTreeSet::new());
     for result in &report.results {
         let excuse = report.excuse_of(result);
-        // Suppressed results are only counted in the last line.
-        if look.verbosity <= 0 && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
+        // Suppressed results are only counted in the last line, unless their undecided keys fail the run.
+        let passes = report.effect_of(result) == Answer::Holds;
+        if look.verbosity <= 0 && passes && excuse.is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed) {
             continue;
         }
         let (style, sign, word) = match mark(result.answer) {

@@ -1,6 +1,6 @@
 //! The problems in a report as a flat list, which can be saved and compared with that of another report.
 
-use super::{Answer, ExcuseKind, ExpectationKind, PairOutcome, Report, Severity};
+use super::{Answer, ExpectationKind, PairOutcome, Problem, Report, Severity, Source};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -26,6 +26,29 @@ pub struct Issue {
 }
 
 impl Issue {
+    /// `None` if a baseline can't accept the problem.
+    fn of(problem: Problem<'_>) -> Option<Self> {
+        let kind = match problem.source {
+            Source::Finding(_) => "finding",
+            Source::Check(_) | Source::Violation(..) if problem.answer == Answer::Violated => "violation",
+            _ => match problem.entry.filter(|entry| entry.is_excusable())?.kind {
+                ExpectationKind::Configured => "expectation",
+                ExpectationKind::Race | ExpectationKind::Provoked => "race",
+                // A change of structure is accepted in its own file.
+                ExpectationKind::Handler | ExpectationKind::Tests => return None,
+            },
+        };
+
+        Some(Self {
+            kind: kind.to_owned(),
+            rule: problem.rule().to_owned(),
+            check: problem.result().map(|result| result.check.clone()).unwrap_or_default(),
+            place: problem.place(),
+            severity: matches!(problem.source, Source::Finding(_)).then(|| problem.severity()),
+            fingerprint: problem.fingerprint(),
+        })
+    }
+
     /// Whether it depends on timing, so that a run without it does not show that it is fixed.
     #[doc(hidden)]
     pub fn is_race(&self) -> bool {
@@ -92,48 +115,7 @@ pub fn distinct(mut issues: Vec<Issue>) -> Vec<Issue> {
 impl Report {
     /// All problems that are not suppressed.
     pub fn issues(&self) -> Vec<Issue> {
-        let findings = self.analysis.findings.iter().map(|finding| Issue {
-            kind: "finding".to_owned(),
-            rule: finding.rule.clone(),
-            check: String::new(),
-            place: format!("{} {}", finding.span.service, finding.span.operation).trim().to_owned(),
-            severity: Some(finding.severity),
-            fingerprint: finding.fingerprint.clone(),
-        });
-        let violated = self.results.iter().filter(|result| result.answer == Answer::Violated);
-        let violations = violated.flat_map(|result| {
-            let keys = result.counterexamples.iter().map(|example| example.partition.as_ref()).chain([None]);
-            result.fingerprints().zip(keys).map(move |(fingerprint, key)| Issue {
-                kind: "violation".to_owned(),
-                rule: result.property.clone(),
-                check: result.check.clone(),
-                place: match key {
-                    Some(key) => format!("{} in {}, key {key}", result.model, result.known_as),
-                    None => format!("{} in {}", result.model, result.known_as),
-                },
-                severity: None,
-                fingerprint: fingerprint.to_owned(),
-            })
-        });
-        // A change of structure is accepted in its own file.
-        let expectations = self
-            .expectations()
-            .iter()
-            .filter(|each| !matches!(each.kind, ExpectationKind::Handler | ExpectationKind::Tests));
-        let failed = expectations.filter(|each| each.is_excusable()).map(|expectation| Issue {
-            kind: if expectation.is_race() { "race" } else { "expectation" }.to_owned(),
-            rule: expectation.name.clone(),
-            check: String::new(),
-            place: match expectation.kind {
-                ExpectationKind::Provoked => expectation.summary(),
-                _ => expectation.expression.clone(),
-            },
-            severity: None,
-            fingerprint: expectation.fingerprint.clone(),
-        });
-        let suppressed =
-            |issue: &Issue| self.excuse(&issue.fingerprint).is_some_and(|excuse| excuse.kind == ExcuseKind::Suppressed);
-        distinct(findings.chain(violations).chain(failed).filter(|issue| !suppressed(issue)).collect())
+        distinct(self.problems().filter(|problem| !problem.weight.is_suppressed()).filter_map(Issue::of).collect())
     }
 }
 

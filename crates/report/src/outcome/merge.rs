@@ -48,6 +48,7 @@ impl Report {
             self.pairs = other.pairs;
             self.pair_coverage = other.pair_coverage;
         }
+        self.test_changes = self.test_changes.take().or(other.test_changes);
         if self.rows.is_none() {
             (self.by, self.measures, self.rows) = (other.by, other.measures, other.rows);
         }

@@ -23,6 +23,7 @@ mod issue;
 mod live_run;
 mod merge;
 mod order;
+mod problem;
 mod provoked;
 mod query;
 mod quotation;
@@ -32,6 +33,7 @@ mod remarks;
 mod report;
 mod root_cause;
 mod ruling;
+mod sections;
 mod servers;
 mod simulation;
 mod span;
@@ -76,6 +78,7 @@ pub use live_run::{
     ServerCoverage, ShrunkRun, StableLatencies, ViolationPeriod,
 };
 pub use order::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
+pub use problem::{Problem, Source, Weight};
 pub use provoked::{
     PairCoverage, PairOutcome, ProvokedLine, ProvokedPair, ProvokedRace, ProvokedRequest, RowDifference,
     RowDifferenceKind,

@@ -1,6 +1,6 @@
 //! From the problems and the coverage of all judges to the verdict, the exit code and the last line of a report.
 
-use super::{Answer, CheckResult, Coverage, Expectation, Judge, LabReport, Report};
+use super::{Answer, CheckResult, Coverage, Expectation, Judge, Problem, Report, Source};
 use std::collections::BTreeSet;
 
 /// The verdict of a run, with its ground.
@@ -77,13 +77,7 @@ impl Ruling {
 impl Report {
     /// The verdict of the whole run, with its ground.
     pub fn ruling(&self) -> Ruling {
-        let gaps = self.gate.iter().flat_map(|gate| &gate.gaps).map(|gap| gap.answer);
-        let error = (!self.errors.is_empty()).then_some(Answer::Error);
-        let has_failed_run =
-            matches!(&self.lab, Some(LabReport::Sweep(sweep)) if sweep.rows.iter().any(|row| row.failed > 0));
-        let violation = (self.reaches_threshold() || has_failed_run).then_some(Answer::Violated);
-
-        Ruling::new(self.judged().chain(gaps).chain(error).chain(violation), self.coverage())
+        Ruling::new(self.problems().map(|problem| problem.effect()), self.coverage())
     }
 
     /// The verdict alone.
@@ -103,34 +97,17 @@ impl Report {
 
     /// The verdict of each result and expectation. Known, suppressed and tolerated violations count as `holds`.
     pub fn judged(&self) -> impl Iterator<Item = Answer> + '_ {
-        let expectations = self.expectations().iter().map(|expectation| match expectation.answer {
-            _ if expectation.is_excusable() && self.excuse(&expectation.fingerprint).is_some() => Answer::Holds,
-            answer => answer,
-        });
+        let expectations = self.expectations().iter().map(|entry| self.weigh_expectation(entry).effect());
         self.results.iter().map(|result| self.effect_of(result)).chain(expectations)
     }
 
-    pub(super) fn effect_of(&self, result: &CheckResult) -> Answer {
-        match result.answer {
-            Answer::Error => Answer::Error,
-            _ if !result.counts => Answer::Holds,
-            // Even if the violated keys are excused, undecided keys leave the result unknown.
-            Answer::Violated if self.excuse_of(result).is_some() => match result.undecided {
-                1.. if result.undecided_counts => Answer::Unknown,
-                _ => Answer::Holds,
-            },
-            answer => answer,
-        }
+    /// What a check contributes to the verdict of the run.
+    pub fn effect_of(&self, result: &CheckResult) -> Answer {
+        self.parts_of(result).iter().map(Problem::effect).fold(Answer::Holds, Answer::max)
     }
 
     /// Whether a finding or a changed call has the severity of `fail_on`.
     pub fn reaches_threshold(&self) -> bool {
-        let Some(limit) = self.fail_on.filter(|_| self.analysis.summary.is_some() || self.diff.is_some()) else {
-            return false;
-        };
-        let findings = self.analysis.findings.iter().filter(|finding| self.excuse(&finding.fingerprint).is_none());
-        let changes = self.diff.iter().flat_map(|diff| &diff.calls).filter_map(|call| call.severity);
-        let severities = findings.filter(|finding| !finding.is_informational()).map(|finding| finding.severity);
-        severities.chain(changes).any(|severity| severity >= limit)
+        self.problems().any(|problem| matches!(problem.source, Source::Finding(_) | Source::Call(_)) && problem.fails())
     }
 }
