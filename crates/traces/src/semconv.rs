@@ -1,7 +1,7 @@
 //! The attribute keys of OpenTelemetry's semantic conventions, with their older spellings.
 //!
-//! Each list holds the keys for one fact in order of precedence, starting with the current spelling. Code that reads a fact takes
-//! the whole list, so that no analysis knows fewer spellings than another. A key with only one spelling need not be listed.
+//! Each list holds the keys for one fact in order of precedence. Code that reads a fact takes the whole list,
+//! so that no analysis knows fewer spellings than another. A key with only one spelling need not be listed.
 
 /// The keys under which one fact may be recorded.
 pub type Spellings = &'static [&'static str];
@@ -16,3 +16,114 @@ pub const HOST: Spellings = &["host.name", "hostname", "host.id", "k8s.node.name
 pub const NODE: Spellings = &["k8s.node.name"];
 /// Ids that tell replicas apart without saying where they run.
 pub const CONTAINER: Spellings = &["container.id", "k8s.pod.uid", "faas.instance", "client-uuid"];
+/// The environment of a deployment.
+pub const ENVIRONMENT: Spellings = &["deployment.environment.name", "deployment.environment"];
+
+/// The service that a client calls.
+pub const PEER_SERVICE: Spellings = &["service.peer.name", "peer.service"];
+/// The server as the client names it.
+pub const SERVER_ADDRESS: Spellings = &["server.address", "net.peer.name"];
+/// The port of that server.
+pub const SERVER_PORT: Spellings = &["server.port", "net.peer.port"];
+/// The server, else the other end of the socket, which may be a proxy.
+pub const REMOTE_ADDRESS: Spellings = &["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"];
+/// The port of the server, else of the other end of the socket.
+pub const REMOTE_PORT: Spellings = &["server.port", "net.peer.port", "network.peer.port"];
+/// Where a request came from.
+pub const CLIENT_ADDRESS: Spellings = &["client.address", "http.client_ip"];
+/// In a server span: the port of the client.
+pub const CLIENT_PORT: Spellings = &["client.port", "net.peer.port", "network.peer.port"];
+
+/// The method of a request.
+pub const HTTP_METHOD: Spellings = &["http.request.method", "http.method"];
+/// The status code of a response.
+pub const HTTP_STATUS: Spellings = &["http.response.status_code", "http.status_code"];
+/// How often a request was sent before.
+pub const HTTP_RESEND_COUNT: Spellings = &["http.request.resend_count", "http.resend_count"];
+/// The absolute URL.
+pub const URL: Spellings = &["url.full", "http.url"];
+/// The path. The older attribute includes the query.
+pub const URL_PATH: Spellings = &["url.path", "http.target"];
+/// The scheme, such as `https`.
+pub const URL_SCHEME: Spellings = &["url.scheme", "http.scheme"];
+/// The `User-Agent` header.
+pub const USER_AGENT: Spellings = &["user_agent.original", "http.user_agent"];
+/// The RPC protocol, such as `grpc`.
+pub const RPC_SYSTEM: Spellings = &["rpc.system.name", "rpc.system"];
+/// The status of an RPC, from the most specific key to the least.
+pub const RPC_STATUS: Spellings = &["rpc.grpc.status_code", "rpc.response.status_code", "rpc.status_code"];
+
+/// The database product, such as `postgresql`.
+pub const DB_SYSTEM: Spellings = &["db.system.name", "db.system"];
+/// The name of the database, or its index in Redis.
+pub const DB_NAMESPACE: Spellings = &["db.namespace", "db.redis.database_index", "db.name"];
+/// The table or collection.
+pub const DB_COLLECTION: Spellings = &["db.collection.name", "db.sql.table"];
+/// The verb or command.
+pub const DB_OPERATION: Spellings = &["db.operation.name", "db.operation"];
+/// The text of a statement.
+pub const DB_STATEMENT: Spellings = &["db.query.text", "db.statement", "sql.query"];
+/// The number of commands in a batch.
+pub const DB_BATCH_SIZE: Spellings = &["db.operation.batch.size", "db.redis.pipeline_length", "db.redis.num_cmd"];
+
+/// What a span does with a message.
+pub const MESSAGING_OPERATION: Spellings =
+    &["messaging.operation.type", "messaging.operation", "messaging.operation.name"];
+/// The queue or topic.
+pub const DESTINATION: Spellings = &["messaging.destination.name", "messaging.source.name", "messaging.destination"];
+/// The partition of a topic.
+pub const PARTITION: Spellings = &[
+    "messaging.destination.partition.id",
+    "messaging.kafka.destination.partition",
+    "messaging.kafka.source.partition",
+    "messaging.kafka.partition",
+];
+/// The consumers that share the messages of a destination.
+pub const CONSUMER_GROUP: Spellings = &[
+    "messaging.consumer.group.name",
+    "messaging.destination.subscription.name",
+    "messaging.kafka.consumer.group",
+    "messaging.kafka.consumer_group",
+    "messaging.rocketmq.client_group",
+    "messaging.eventhubs.consumer.group",
+    "messaging.servicebus.destination.subscription_name",
+];
+/// The id of a message.
+pub const MESSAGE_ID: Spellings = &["messaging.message.id", "messaging.message_id"];
+/// The key of a Kafka record.
+pub const MESSAGE_KEY: Spellings = &["messaging.kafka.message.key", "messaging.kafka.message_key"];
+/// The offset of a Kafka record.
+pub const MESSAGE_OFFSET: Spellings = &["messaging.kafka.offset", "messaging.kafka.message.offset"];
+/// The routing key of an AMQP message.
+pub const ROUTING_KEY: Spellings = &["messaging.rabbitmq.destination.routing_key", "messaging.rabbitmq.routing_key"];
+
+/// The source file that created a span.
+pub const CODE_FILE: Spellings = &["code.file.path", "code.filepath"];
+/// The line in that file.
+pub const CODE_LINE: Spellings = &["code.line.number", "code.lineno"];
+
+/// The facts for which a condition that uses one spelling is told about the others.
+const RENAMED: &[Spellings] = &[
+    ENVIRONMENT,
+    PEER_SERVICE,
+    SERVER_ADDRESS,
+    SERVER_PORT,
+    HTTP_METHOD,
+    HTTP_STATUS,
+    URL,
+    URL_PATH,
+    URL_SCHEME,
+    USER_AGENT,
+    RPC_SYSTEM,
+    RPC_STATUS,
+    DB_SYSTEM,
+    DB_OPERATION,
+    // Without the keys of single libraries.
+    &["db.namespace", "db.name"],
+    &["db.query.text", "db.statement"],
+];
+
+/// Whether the conventions renamed one key to the other.
+pub(crate) fn is_renamed(one: &str, other: &str) -> bool {
+    RENAMED.iter().any(|keys| keys.contains(&one) && keys.contains(&other))
+}

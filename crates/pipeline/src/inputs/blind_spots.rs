@@ -3,6 +3,7 @@
 use super::repair::repairs_of;
 use causet_report::outcome::{Coverage, Judge, Repair, Report};
 use causet_traces::calls::Family;
+use causet_traces::semconv;
 use causet_traces::store::repair::Repaired;
 use causet_traces::store::{SpanStore, StoredSpan, Sym};
 
@@ -23,8 +24,8 @@ impl BlindSpots {
 
     /// For a report that has the repairs already.
     pub(crate) fn add_calls(&mut self, store: &SpanStore, family: &Family) {
-        let systems = ["db.system.name", "db.system"].map(|name| store.key(name));
-        let texts = ["db.query.text", "db.statement", "sql.query"].map(|name| store.key(name));
+        let systems = store.keys(semconv::DB_SYSTEM);
+        let texts = store.keys(semconv::DB_STATEMENT);
 
         self.orphans += family.orphans(store).filter(|span| has_any(*span, &systems)).count() as u64;
         self.without_text +=
@@ -44,6 +45,6 @@ impl BlindSpots {
     }
 }
 
-fn has_any(span: StoredSpan<'_>, keys: &[Option<Sym>]) -> bool {
-    keys.iter().flatten().any(|key| span.attribute(*key).is_some())
+fn has_any(span: StoredSpan<'_>, keys: &[Sym]) -> bool {
+    keys.iter().any(|key| span.attribute(*key).is_some())
 }

@@ -9,6 +9,7 @@ use causet_analyses::root_cause::{self, Explained, Traffic};
 use causet_report::outcome::{Analysis, Confidence, RootCause, SelectionValue};
 use causet_report::statistics::mixed;
 use causet_traces::calls::Family;
+use causet_traces::semconv;
 use causet_traces::store::SpanStore;
 use foldhash::{HashMap, HashSet};
 
@@ -17,8 +18,8 @@ const MAX_SPANS_OF_SIDE: usize = 50_000;
 /// A sample has about this many traces at least, however large they are.
 const MIN_SAMPLED_TRACES: usize = 500;
 /// These mostly have the port that a client happened to get.
-const CONNECTION_KEYS: [&str; 3] = ["client.port", "net.peer.port", "network.peer.port"];
-const INSTANCE_KEYS: [&str; 3] = ["service.instance.id", "k8s.pod.name", "host.name"];
+const CONNECTION_KEYS: &[&str] = semconv::CLIENT_PORT;
+const INSTANCE_KEYS: [&[&str]; 2] = [semconv::INSTANCE, semconv::HOST_NAME];
 
 pub(crate) struct SelectionContrast {
     causes: Analysis,
@@ -101,7 +102,7 @@ fn with_consumers(store: &SpanStore, is_marked: Vec<bool>) -> Vec<bool> {
 fn name_instance<'a>(cause: &mut RootCause, mut values: impl Iterator<Item = &'a SelectionValue>) {
     let only = values.find(|each| {
         each.service.as_ref() == Some(&cause.service)
-            && INSTANCE_KEYS.contains(&&*each.attribute)
+            && INSTANCE_KEYS.iter().any(|keys| keys.contains(&&*each.attribute))
             && each.selected_with == each.selected
     });
     cause.instance = cause.instance.take().or_else(|| only.map(|each| each.value.clone()));

@@ -3,6 +3,7 @@
 use crate::request::{Http, Message, Refusal, ReturnedIds};
 use crate::value::{Scalar, digest};
 use causet_traces::calls::{Databases, Failures};
+use causet_traces::semconv;
 use causet_traces::statements::TableUse;
 use causet_traces::store::repair::without_ids;
 use causet_traces::store::{Any, SpanKind, SpanStore, StoredSpan};
@@ -37,34 +38,21 @@ impl Attributes {
             places: CodePlaces::new(store),
             databases: Databases::new(store),
             failures: Failures::new(store),
-            system: names(&["db.system.name", "db.system"]),
-            namespace: names(&["db.namespace", "db.name"]),
+            system: names(semconv::DB_SYSTEM),
+            namespace: names(semconv::DB_NAMESPACE),
             ids: names(&["causet.db.ids"]),
             id_column: names(&["causet.db.id_column"]),
             route: names(&["graphql.operation.name", "http.route"]),
-            method: names(&["http.request.method", "http.method"]),
-            status: names(&["http.response.status_code", "http.status_code"]),
-            url: names(&["url.full", "http.url", "url.path", "http.target"]),
+            method: names(semconv::HTTP_METHOD),
+            status: names(semconv::HTTP_STATUS),
+            url: names(&[semconv::URL, semconv::URL_PATH].concat()),
             location: names(&["http.response.header.location"]),
-            destination: names(&["messaging.destination.name", "messaging.source.name", "messaging.destination"]),
-            routing_key: names(&["messaging.rabbitmq.destination.routing_key", "messaging.rabbitmq.routing_key"]),
-            partition: names(&[
-                "messaging.destination.partition.id",
-                "messaging.kafka.destination.partition",
-                "messaging.kafka.source.partition",
-                "messaging.kafka.partition",
-            ]),
-            message_id: names(&["messaging.message.id", "messaging.message_id"]),
-            offset: names(&["messaging.kafka.offset", "messaging.kafka.message.offset"]),
-            group: names(&[
-                "messaging.consumer.group.name",
-                "messaging.destination.subscription.name",
-                "messaging.kafka.consumer.group",
-                "messaging.kafka.consumer_group",
-                "messaging.rocketmq.client_group",
-                "messaging.eventhubs.consumer.group",
-                "messaging.servicebus.destination.subscription_name",
-            ]),
+            destination: names(semconv::DESTINATION),
+            routing_key: names(semconv::ROUTING_KEY),
+            partition: names(semconv::PARTITION),
+            message_id: names(semconv::MESSAGE_ID),
+            offset: names(semconv::MESSAGE_OFFSET),
+            group: names(semconv::CONSUMER_GROUP),
         }
     }
 

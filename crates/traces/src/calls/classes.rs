@@ -6,6 +6,7 @@
 use super::conventions::PEERS;
 use super::failure::{CONTRADICTION_KEY, UNDECIDED_KEY};
 use super::protocols::CODE_KEYS;
+use crate::semconv;
 use crate::store::chunks::in_chunks;
 use crate::store::classes::{Classes, Classifier};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
@@ -14,43 +15,23 @@ use std::hash::Hash;
 use std::ops::Index;
 
 /// The attributes that define a class, beside the response codes.
-const CLASS_KEYS: &[&str] = &[
-    "asgi.event.type",
-    CONTRADICTION_KEY,
-    UNDECIDED_KEY,
-    "error",
-    "error.type",
-    "celery.task_name",
-    "graphql.operation.name",
-    "http.method",
-    "http.request.method",
-    "http.route",
-    "http.scheme",
-    "url.scheme",
-    "url.template",
-    "rpc.method",
-    "rpc.service",
-    "rpc.system",
-    "rpc.system.name",
-    "db.collection.name",
-    "db.operation",
-    "db.operation.name",
-    "db.query.summary",
-    "db.query.text",
-    "db.sql.table",
-    "db.statement",
-    "db.system",
-    "db.system.name",
-    "sql.query",
-    "messaging.destination.name",
-    "messaging.operation",
-    "messaging.operation.name",
-    "messaging.operation.type",
-    "messaging.system",
+const CLASS_KEYS: &[&[&str]] = &[
+    &[CONTRADICTION_KEY, UNDECIDED_KEY, "error", "error.type"],
+    &["asgi.event.type", "celery.task_name", "graphql.operation.name", "http.route", "url.template"],
+    &["rpc.method", "rpc.service", "db.query.summary", "messaging.system"],
+    semconv::HTTP_METHOD,
+    semconv::URL_SCHEME,
+    semconv::RPC_SYSTEM,
+    semconv::DB_COLLECTION,
+    semconv::DB_OPERATION,
+    semconv::DB_STATEMENT,
+    semconv::DB_SYSTEM,
+    semconv::DESTINATION,
+    semconv::MESSAGING_OPERATION,
 ];
 
 /// These and [`PEERS`] count only for clients and producers. A server has its caller in them, with another port for each connection.
-const PEER_KEYS: &[&str] = &["net.peer.port", "network.peer.address", "network.peer.port", "server.port"];
+const PEER_KEYS: &[&[&str]] = &[semconv::REMOTE_ADDRESS, semconv::REMOTE_PORT];
 
 impl SpanStore {
     /// The classes of the spans, computed once. O(spans).
@@ -63,10 +44,10 @@ impl SpanStore {
 
 fn classify(store: &SpanStore) -> Classes {
     let attributes = store.attributes();
-    let names = CLASS_KEYS.iter().copied().chain(CODE_KEYS.map(|(name, _)| name));
-    let mut keys: Vec<Sym> = names.filter_map(|name| store.key(name)).collect();
+    let mut keys: Vec<Sym> = store.keys(&CLASS_KEYS.concat());
+    keys.extend(CODE_KEYS.iter().flat_map(|(names, _)| store.keys(names)));
     let of_visits = attributes.projection(&keys);
-    keys.extend(PEER_KEYS.iter().chain(&PEERS).filter_map(|name| store.key(name)));
+    keys.extend(PEER_KEYS.iter().chain(&PEERS).flat_map(|names| store.keys(names)));
     let of_calls = attributes.projection(&keys);
 
     let exception = store.event_name("exception");

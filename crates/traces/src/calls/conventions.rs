@@ -1,19 +1,13 @@
 //! Whom a span calls.
 
 use super::Family;
+use crate::semconv;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 use std::net::Ipv4Addr;
 
 /// Attributes that name the other side of a call, from the most specific to the least.
-pub(super) const PEERS: [&str; 7] = [
-    "service.peer.name",
-    "peer.service",
-    "server.address",
-    "net.peer.name",
-    "db.system.name",
-    "db.system",
-    "messaging.system",
-];
+pub(super) const PEERS: [&[&str]; 4] =
+    [semconv::PEER_SERVICE, semconv::SERVER_ADDRESS, semconv::DB_SYSTEM, &["messaging.system"]];
 /// On one machine, or behind a sidecar, all servers have these addresses.
 const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 
@@ -27,7 +21,7 @@ pub struct Peers(Vec<Sym>);
 impl Peers {
     /// The attributes that occur in a store.
     pub fn new(store: &SpanStore) -> Self {
-        Self(PEERS.iter().filter_map(|name| store.key(name)).collect())
+        Self(store.keys(&PEERS.concat()))
     }
 
     /// The other side that a calling span names.

@@ -3,6 +3,7 @@
 
 use super::conventions::is_loopback;
 use super::{Family, Peers};
+use crate::semconv;
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::collections::BTreeSet;
@@ -61,7 +62,7 @@ impl Family {
 impl Addresses {
     fn new(store: &SpanStore) -> Self {
         let (peers, mut numbers) = (Peers::new(store), HashMap::<(Sym, Option<i64>), u32>::default());
-        let ports: Vec<Sym> = ["server.port", "net.peer.port"].iter().filter_map(|name| store.key(name)).collect();
+        let ports: Vec<Sym> = store.keys(semconv::SERVER_PORT);
         let (mut hosts, mut texts) = (vec![Sym::EMPTY], vec![String::new()]);
         let number = |span: StoredSpan<'_>| {
             let Some(host) = peers.named(store, span) else { return 0 };

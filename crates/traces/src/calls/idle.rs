@@ -4,6 +4,7 @@
 //! A receive within a request or within the handling of a message is not idle, because somebody waits for its result.
 
 use super::Family;
+use crate::semconv;
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 use fixedbitset::FixedBitSet;
@@ -30,9 +31,7 @@ const BLOCKING: [&str; 17] = [
     "PollForDecisionTask",
 ];
 /// Attributes whose first word is the command.
-const COMMANDS: [&str; 5] = ["db.operation.name", "db.operation", "db.query.text", "db.statement", "rpc.method"];
-/// Attributes with the kind of a messaging operation, the most reliable first.
-const MESSAGING: [&str; 3] = ["messaging.operation.type", "messaging.operation", "messaging.operation.name"];
+const COMMANDS: [&[&str]; 3] = [semconv::DB_OPERATION, semconv::DB_STATEMENT, &["rpc.method"]];
 
 /// The idle times of a store, by the positions of spans.
 #[derive(Clone, Debug, Default)]
@@ -118,11 +117,7 @@ struct Connections {
 
 impl Connections {
     fn new(store: &SpanStore) -> Self {
-        let find = |names: [&str; 2]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self {
-            codes: find(["http.response.status_code", "http.status_code"]),
-            schemes: find(["url.scheme", "http.scheme"]),
-        }
+        Self { codes: store.keys(semconv::HTTP_STATUS), schemes: store.keys(semconv::URL_SCHEME) }
     }
 
     fn has(&self, span: StoredSpan<'_>) -> bool {
@@ -142,8 +137,11 @@ struct Receives {
 
 impl Receives {
     fn new(store: &SpanStore) -> Self {
-        let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
-        Self { commands: find(&COMMANDS), messaging: find(&MESSAGING), system: store.key("messaging.system") }
+        Self {
+            commands: store.keys(&COMMANDS.concat()),
+            messaging: store.keys(semconv::MESSAGING_OPERATION),
+            system: store.key("messaging.system"),
+        }
     }
 
     fn has(&self, span: StoredSpan<'_>) -> bool {

@@ -1,6 +1,7 @@
 //! The spans that belong together without being parent and child: one links to the other, or both have the id of one message.
 
 use super::{Family, SpanIndex};
+use crate::semconv;
 use crate::statistics::sorted;
 use crate::store::{Any, Lists, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
@@ -108,7 +109,8 @@ fn by_message_id(store: &SpanStore, family: &Family) -> Vec<Link> {
     }
 
     let ids = MessageIds::new(store);
-    let destination = |span: StoredSpan<'_>| span.attribute(store.key("messaging.destination.name")?);
+    let destinations = store.keys(semconv::DESTINATION);
+    let destination = |span: StoredSpan<'_>| destinations.iter().find_map(|key| span.attribute(*key));
     let mut senders: HashMap<Sym, Option<StoredSpan<'_>>> = HashMap::default();
     for sender in store.iter().filter(|span| span.kind() == SpanKind::Producer) {
         let Some(id) = ids.of(sender) else { continue };

@@ -1,6 +1,7 @@
 //! What the response code of a protocol says about its span, by OpenTelemetry's semantic conventions for HTTP, gRPC, Connect, Dubbo,
 //! JSON-RPC and databases.
 
+use crate::semconv;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 
 /// gRPC's names, by code. Connect has the same in lower case.
@@ -47,15 +48,12 @@ impl Protocol {
     }
 }
 
-pub(super) const CODE_KEYS: [(&str, Protocol); 8] = [
-    ("http.response.status_code", Protocol::Http),
-    ("http.status_code", Protocol::Http),
-    ("rpc.grpc.status_code", Protocol::Rpc),
-    ("rpc.response.status_code", Protocol::Rpc),
-    ("rpc.status_code", Protocol::Rpc),
-    ("rpc.connect_rpc.error_code", Protocol::Rpc),
-    ("rpc.jsonrpc.error_code", Protocol::JsonRpc),
-    ("db.response.status_code", Protocol::Database),
+pub(super) const CODE_KEYS: [(&[&str], Protocol); 5] = [
+    (semconv::HTTP_STATUS, Protocol::Http),
+    (semconv::RPC_STATUS, Protocol::Rpc),
+    (&["rpc.connect_rpc.error_code"], Protocol::Rpc),
+    (&["rpc.jsonrpc.error_code"], Protocol::JsonRpc),
+    (&["db.response.status_code"], Protocol::Database),
 ];
 
 /// The better first.
@@ -79,9 +77,12 @@ pub(super) struct ResponseCodes {
 impl ResponseCodes {
     pub(super) fn new(store: &SpanStore) -> Self {
         Self {
-            keys: CODE_KEYS.iter().filter_map(|(name, protocol)| Some((store.key(name)?, *protocol))).collect(),
-            databases: ["db.system.name", "db.system"].iter().filter_map(|name| store.key(name)).collect(),
-            systems: ["rpc.system.name", "rpc.system"].iter().filter_map(|name| store.key(name)).collect(),
+            keys: CODE_KEYS
+                .iter()
+                .flat_map(|&(names, protocol)| store.keys(names).into_iter().map(move |key| (key, protocol)))
+                .collect(),
+            databases: store.keys(semconv::DB_SYSTEM),
+            systems: store.keys(semconv::RPC_SYSTEM),
         }
     }
 

@@ -2,14 +2,14 @@
 
 use super::call::FAR;
 use super::{Call, Family};
+use crate::semconv;
 use crate::statements::databases::text;
 use crate::statistics::{hashed, mixed};
 use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
 
-/// Attributes that tell apart the requests of one span name, the most specific first. They are part of the class of a span …
+/// Attributes that tell apart the requests of one span name, the most specific first. They are part of the class of a span,
+/// unlike its path, which may contain ids.
 const ROUTES: [&str; 3] = ["graphql.operation.name", "http.route", "rpc.method"];
-/// … and these are not, since they may have ids.
-const PATHS: [&str; 2] = ["url.path", "http.target"];
 
 /// Tells which requests of a store do the same work.
 ///
@@ -45,12 +45,11 @@ impl Family {
 
 impl RequestKinds {
     fn new(store: &SpanStore) -> Self {
-        let keys = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
-        let routes: Vec<Sym> = keys(&ROUTES);
+        let routes: Vec<Sym> = store.keys(&ROUTES);
         let kinds = Self {
-            paths: keys(&PATHS),
-            templates: keys(&["http.route"]),
-            urls: keys(&["url.path", "http.target", "url.full", "http.url"]),
+            paths: store.keys(semconv::URL_PATH),
+            templates: store.keys(&["http.route"]),
+            urls: store.keys(&[semconv::URL_PATH, semconv::URL].concat()),
             by_class: Vec::new(),
         };
 

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 /// Whether the conventions define an attribute as a part of the outcome. It may be absent while all is well.
 pub fn is_outcome_key(key: &str) -> bool {
-    key == "error" || key == "error.type" || CODE_KEYS.iter().any(|(known, _)| *known == key)
+    key == "error" || key == "error.type" || CODE_KEYS.iter().any(|(known, _)| known.contains(&key))
 }
 
 /// How many of some spans are undecided, and why the first one is.

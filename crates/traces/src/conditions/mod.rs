@@ -31,7 +31,7 @@ use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
 use crate::private::Privacy;
 use crate::registry::suggest;
-use crate::statements::databases::STATEMENT_ATTRIBUTES;
+use crate::semconv;
 use crate::statistics::sorted;
 pub use crate::store::attribute_keys;
 use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
@@ -155,7 +155,7 @@ impl<'a> Names<'a> {
     /// The name of a span that was not read may quote its statement, and no report could find the values in it.
     fn has_unread_statements(&self) -> bool {
         let mut keys = self.store.whole.iter().flat_map(|whole| &whole.keys);
-        keys.any(|key| STATEMENT_ATTRIBUTES.contains(&self.store.text(*key)))
+        keys.any(|key| semconv::DB_STATEMENT.contains(&self.store.text(*key)))
     }
 
     fn known(&self, what: &str, all: &[Sym], name: &str, at: usize) -> Result<Sym, SyntaxError> {
@@ -221,36 +221,11 @@ impl<'a> Names<'a> {
     }
 }
 
-/// Attributes that OpenTelemetry's semantic conventions renamed.
-const RENAMED: [(&str, &str); 18] = [
-    ("db.name", "db.namespace"),
-    ("db.operation", "db.operation.name"),
-    ("db.statement", "db.query.text"),
-    ("db.system", "db.system.name"),
-    ("http.method", "http.request.method"),
-    ("http.scheme", "url.scheme"),
-    ("http.status_code", "http.response.status_code"),
-    ("http.target", "url.path"),
-    ("http.url", "url.full"),
-    ("http.user_agent", "user_agent.original"),
-    ("net.peer.name", "server.address"),
-    ("net.peer.port", "server.port"),
-    ("peer.service", "service.peer.name"),
-    ("rpc.grpc.status_code", "rpc.response.status_code"),
-    ("rpc.grpc.status_code", "rpc.status_code"),
-    ("rpc.response.status_code", "rpc.status_code"),
-    ("rpc.system", "rpc.system.name"),
-    ("deployment.environment", "deployment.environment.name"),
-];
-
 /// Whether one key was probably meant as the other: one edit away, the same but for case and separators, or renamed.
 #[doc(hidden)]
 pub fn is_similar(known: &str, key: &str) -> bool {
     let plain = |key: &str| key.to_lowercase().replace(['.', '_', '-'], "");
-    strsim::osa_distance(known, key) == 1
-        || plain(known) == plain(key)
-        || RENAMED.contains(&(known, key))
-        || RENAMED.contains(&(key, known))
+    strsim::osa_distance(known, key) == 1 || plain(known) == plain(key) || semconv::is_renamed(known, key)
 }
 
 /// A condition as a function of the spans of a store: see [`Condition::answer`].

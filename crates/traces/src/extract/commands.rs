@@ -4,6 +4,7 @@
 
 use super::Reader;
 use super::redis::Effect;
+use crate::semconv;
 use crate::statements::CommandLine;
 use crate::store::{Any, StatusCode, StoredSpan};
 use causet_checkers::history::{Status, Value};
@@ -87,8 +88,6 @@ pub(super) struct CommandEffect {
     pub response: Option<Value>,
 }
 
-const BATCH_SIZE: [&str; 3] = ["db.operation.batch.size", "db.redis.pipeline_length", "db.redis.num_cmd"];
-
 /// Errors by which clients in Go report that a key does not exist.
 const MISSES: [&str; 5] =
     ["redis: nil", "redis nil message", "valkey nil message", "redigo: nil returned", "memcache: cache miss"];
@@ -96,11 +95,11 @@ const MISSES: [&str; 5] =
 impl Reader<'_> {
     /// The call that a span records.
     pub(super) fn client_call(&self, span: StoredSpan<'_>, names: &mut Names) -> Result<ClientCall, String> {
-        let operation = self.attribute_text(span, &["db.operation.name", "db.operation"]).unwrap_or_default();
+        let operation = self.attribute_text(span, semconv::DB_OPERATION).unwrap_or_default();
         let prefix = operation.split(' ').next().unwrap_or_default().to_ascii_uppercase();
-        let size = self.attribute_text(span, &BATCH_SIZE).and_then(|size| size.parse::<usize>().ok());
+        let size = self.attribute_text(span, semconv::DB_BATCH_SIZE).and_then(|size| size.parse::<usize>().ok());
         let is_grouped = size.is_some() || ["MULTI", "PIPELINE", "BATCH"].contains(&&*prefix);
-        let (lines, doubt) = match self.attribute_text(span, &["db.query.text", "db.statement"]) {
+        let (lines, doubt) = match self.attribute_text(span, semconv::DB_STATEMENT) {
             Some(text) if !text.trim().is_empty() => self.command_lines(span, &text, is_grouped),
             _ if size == Some(0) => (Vec::new(), None),
             _ => (unrecorded(span, &operation, is_grouped).into_iter().collect(), None),
@@ -116,7 +115,7 @@ impl Reader<'_> {
             status => status,
         };
         let is_disputed = status == Status::Info && stated.is_none() && output.is_some() && span.end() != 0;
-        let system = self.attribute_text(span, &["db.system.name", "db.system"]).unwrap_or_default();
+        let system = self.attribute_text(span, semconv::DB_SYSTEM).unwrap_or_default();
         let mut steps = steps(&lines, output, is_batch, system == "memcached", names);
         if steps.len() > 1 && status == Status::Ok {
             self.doubt_order(&mut steps);
@@ -132,9 +131,7 @@ impl Reader<'_> {
         Ok(ClientCall {
             span: span.index(),
             server: names.intern(&self.server(span, &system)),
-            database: self
-                .attribute_text(span, &["db.namespace", "db.redis.database_index", "db.name"])
-                .map(|name| names.intern(&name)),
+            database: self.attribute_text(span, semconv::DB_NAMESPACE).map(|name| names.intern(&name)),
             status,
             is_disputed,
             steps: steps.try_into().map_or_else(Steps::Many, Steps::One),
@@ -213,11 +210,10 @@ impl Reader<'_> {
 
     /// `host:port`, spelled in one way.
     fn server(&self, span: StoredSpan<'_>, system: &str) -> String {
-        let address =
-            self.attribute_text(span, &["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"]);
+        let address = self.attribute_text(span, semconv::REMOTE_ADDRESS);
         let Some(address) = address.map(|address| address.to_lowercase()) else { return String::new() };
         let host = if ["127.0.0.1", "::1"].contains(&&*address) { "localhost" } else { &address };
-        let port = self.attribute_text(span, &["server.port", "net.peer.port", "network.peer.port"]);
+        let port = self.attribute_text(span, semconv::REMOTE_PORT);
         format!("{host}:{}", port.as_deref().unwrap_or(if system == "memcached" { "11211" } else { "6379" }))
     }
 

@@ -5,29 +5,12 @@
 //! names its message, or links to the messages of its batch.
 
 use super::{Doubt, Extraction, Origin, Reader, SpanOperation, rules};
+use crate::semconv;
 use crate::store::{Rows, SpanKind, StoredSpan};
 use causet_checkers::history::{Completion, Status, Value};
 use causet_checkers::order::Sort;
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
-
-const ID: [&str; 2] = ["messaging.message.id", "messaging.message_id"];
-const DESTINATION: [&str; 3] = ["messaging.destination.name", "messaging.source.name", "messaging.destination"];
-const PARTITION: [&str; 4] = [
-    "messaging.destination.partition.id",
-    "messaging.kafka.destination.partition",
-    "messaging.kafka.source.partition",
-    "messaging.kafka.partition",
-];
-const GROUP: [&str; 7] = [
-    "messaging.consumer.group.name",
-    "messaging.destination.subscription.name",
-    "messaging.kafka.consumer.group",
-    "messaging.kafka.consumer_group",
-    "messaging.rocketmq.client_group",
-    "messaging.eventhubs.consumer.group",
-    "messaging.servicebus.destination.subscription_name",
-];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Action {
@@ -105,8 +88,7 @@ pub(super) fn extract(
 
 impl<'a> Reader<'a> {
     fn action(&self, span: StoredSpan<'_>) -> Option<Action> {
-        let names = ["messaging.operation.type", "messaging.operation", "messaging.operation.name"];
-        match (self.attribute_text(span, &names).as_deref(), span.kind()) {
+        match (self.attribute_text(span, semconv::MESSAGING_OPERATION).as_deref(), span.kind()) {
             (Some("create"), _) => Some(Action::Create),
             // In the oldest conventions, only consumers name their operation.
             (Some("send" | "publish"), _) | (None, SpanKind::Producer) => Some(Action::Send),
@@ -129,7 +111,7 @@ impl<'a> Reader<'a> {
         let own = span.attributes();
         let count =
             self.attribute_text(span, &["messaging.batch.message_count"]).and_then(|count| count.parse::<usize>().ok());
-        let id = |span: StoredSpan<'_>| first(&[span.attributes()], &ID).map(|any| self.value(any));
+        let id = |span: StoredSpan<'_>| first(&[span.attributes()], semconv::MESSAGE_ID).map(|any| self.value(any));
         // A library and the client below it may both record the same call.
         let repeats = |parent: &StoredSpan<'_>| self.action(*parent) == Some(action) && id(*parent) == id(span);
         let is_nested = id(span).is_some() && by_id.get(&(span.trace_id(), span.parent())).is_some_and(repeats);
@@ -137,14 +119,20 @@ impl<'a> Reader<'a> {
         if count == Some(0) || status == Status::Fail || is_nested {
             return Ok(Vec::new());
         }
-        let group = self.attribute_text(span, &GROUP).filter(|_| matches!(action, Action::Receive | Action::Process));
+        let group = self
+            .attribute_text(span, semconv::CONSUMER_GROUP)
+            .filter(|_| matches!(action, Action::Receive | Action::Process));
         let transfer = |sources: &[Rows]| {
             let text = |names: &[&str]| first(sources, names).map(|any| super::text(self.store, any));
-            let id =
-                first(sources, &ID).map(|any| self.value(any)).filter(|id| !id.is_nil() && id.as_str() != Some(""));
+            let id = first(sources, semconv::MESSAGE_ID)
+                .map(|any| self.value(any))
+                .filter(|id| !id.is_nil() && id.as_str() != Some(""));
             let (span, group) = (span.index(), group.clone().unwrap_or_default());
             let is_batch = id.is_none() && count.is_some_and(|count| count > 1);
-            (text(&DESTINATION), Transfer { span, action, status, id, partition: text(&PARTITION), group, is_batch })
+            (
+                text(semconv::DESTINATION),
+                Transfer { span, action, status, id, partition: text(semconv::PARTITION), group, is_batch },
+            )
         };
         let mut transfers = Vec::new();
         if id(span).is_some() || action == Action::Create {

@@ -26,6 +26,7 @@ pub use sets::{RULE_SETS, RuleSet, rule_set};
 
 use crate::calls::Sampling;
 use crate::calls::undecided::CONTRADICTION_KEY;
+use crate::semconv;
 use crate::store::{Any, Rows, SpanStore, StatusCode, StoredSpan, Sym};
 use causet_checkers::history::{Completion, History, OPEN, Status, Value};
 use causet_checkers::vocabulary::operations::{is_observation, reads_keys};
@@ -258,7 +259,7 @@ impl<'a> Reader<'a> {
             return rule.convention.map(SpanReading::Convention);
         }
         self.may_be_operation(span).then(|| {
-            let unnamed = match self.attribute_text(span, &["db.system.name", "db.system"]) {
+            let unnamed = match self.attribute_text(span, semconv::DB_SYSTEM) {
                 Some(_) => {
                     "no rule reads this database call; add `[extract]` with `rule-sets = [\"database\"]` to causet.toml"
                 }

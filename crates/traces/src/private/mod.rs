@@ -23,7 +23,7 @@ mod urls;
 
 pub use urls::is_route_pattern;
 
-use crate::statements::databases::STATEMENT_ATTRIBUTES;
+use crate::semconv;
 use crate::statements::replace_values;
 use crate::store::repair::without_ids;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
@@ -157,7 +157,7 @@ impl Privacy {
 
     /// Some instrumentation names a span after its statement, or after the beginning of it.
     fn learn_names(&self, store: &SpanStore) {
-        let keys: Vec<Sym> = STATEMENT_ATTRIBUTES.iter().filter_map(|name| store.key(name)).collect();
+        let keys: Vec<Sym> = store.keys(semconv::DB_STATEMENT);
         if keys.is_empty() {
             return;
         }
@@ -229,7 +229,7 @@ fn quoted_statement<'a>(name: &'a str, statement: &str) -> Option<&'a str> {
 fn database_system(span: StoredSpan<'_>) -> &str {
     let store = span.store();
     let mut pairs = store.attributes().pairs(span.attributes());
-    match pairs.find(|(key, _)| matches!(store.text(*key), "db.system.name" | "db.system" | "db.type")) {
+    match pairs.find(|(key, _)| semconv::DB_SYSTEM.contains(&store.text(*key)) || store.text(*key) == "db.type") {
         Some((_, Any::Str(system))) => store.text(system),
         _ => "",
     }

@@ -1,11 +1,10 @@
 //! The attributes that make a span a call to a database.
 
+use crate::semconv;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 
 /// The statements of these systems are a command and its keys, which can't be told from names.
 pub(super) const KEY_VALUE_STORES: [&str; 3] = ["redis", "valkey", "memcached"];
-
-pub(crate) const STATEMENT_ATTRIBUTES: [&str; 3] = ["db.query.text", "db.statement", "sql.query"];
 
 /// These end the names of the spans in which drivers get a connection, such as `pg-pool.connect` or `HikariDataSource.getConnection`.
 const CONNECTING: [&str; 4] = ["connect", "connection", "acquire", "checkout"];
@@ -26,7 +25,7 @@ struct TextKeys(Vec<Sym>);
 
 impl TextKeys {
     fn new(store: &SpanStore) -> Self {
-        Self(STATEMENT_ATTRIBUTES.iter().filter_map(|name| store.key(name)).collect())
+        Self(store.keys(semconv::DB_STATEMENT))
     }
 
     /// The statement as it was recorded; empty if there is none.
@@ -59,12 +58,11 @@ pub(crate) fn text(span: StoredSpan<'_>, keys: &[Sym]) -> Option<Sym> {
 impl Databases {
     /// Finds the attributes in a store.
     pub fn new(store: &SpanStore) -> Self {
-        let find = |names: &[&str]| names.iter().filter_map(|name| store.key(name)).collect();
         Self {
-            systems: find(&["db.system.name", "db.system"]),
-            operations: find(&["db.operation.name", "db.operation"]),
-            subjects: find(&["db.query.summary", "db.collection.name", "db.sql.table"]),
-            codes: find(&["db.response.status_code", "error.type"]),
+            systems: store.keys(semconv::DB_SYSTEM),
+            operations: store.keys(semconv::DB_OPERATION),
+            subjects: store.keys(&[&["db.query.summary"][..], semconv::DB_COLLECTION].concat()),
+            codes: store.keys(&["db.response.status_code", "error.type"]),
             statements: TextKeys::new(store),
         }
     }

@@ -140,6 +140,7 @@ mod tests {
             include_str!("../calls/classes.rs"),
             include_str!("../calls/failure.rs"),
             include_str!("../calls/protocols.rs"),
+            include_str!("../semconv.rs"),
             include_str!("duplicates.rs"),
             include_str!("repair/ids.rs"),
             include_str!("repair/mod.rs"),
@@ -151,7 +152,7 @@ mod tests {
         let hash =
             bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
         assert!(
-            hash == 0x4110_e994_1c57_c734,
+            hash == 0xf597_c48b_a31b_105d,
             "put {hash:#x} here; if any span is judged differently now, also into OUTLINE_RULES"
         );
     }

@@ -2,6 +2,7 @@
 
 use super::spans::Urls;
 use super::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::semconv;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation that calls more servers sends webhooks, or crawls the web: they are data, not parts of the system.
@@ -10,7 +11,7 @@ pub(super) const SERVERS: usize = 20;
 impl Urls {
     /// Adds the servers of all URLs to the strings of a store. O(spans) if any span has a URL.
     pub(super) fn index(store: &mut SpanStore, mut intern: impl FnMut(&mut SpanStore, &str) -> Sym) {
-        store.urls.keys = ["url.full", "http.url"].iter().filter_map(|name| store.key(name)).collect();
+        store.urls.keys = store.keys(semconv::URL);
         if store.urls.keys.is_empty() {
             return;
         }

@@ -3,6 +3,7 @@
 use super::digest;
 use super::layers::Layers;
 use super::transaction::DatabaseEngine;
+use crate::semconv;
 use crate::statements::{DEFAULT_SCHEMA, SqlIsolation, SqlVerb};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use std::borrow::Cow;
@@ -13,7 +14,7 @@ pub struct AttributeNames(Vec<Sym>);
 impl AttributeNames {
     /// Those that occur in the store.
     pub fn new(store: &SpanStore, names: &[&str]) -> Self {
-        Self(names.iter().filter_map(|name| store.key(name)).collect())
+        Self(store.keys(names))
     }
 
     /// Whether no span has the attribute.
@@ -59,8 +60,8 @@ impl CodePlaces {
     /// Finds the attributes in a store.
     pub fn new(store: &SpanStore) -> Self {
         Self {
-            file: AttributeNames::new(store, &["code.file.path", "code.filepath"]),
-            line: AttributeNames::new(store, &["code.line.number", "code.lineno"]),
+            file: AttributeNames::new(store, semconv::CODE_FILE),
+            line: AttributeNames::new(store, semconv::CODE_LINE),
         }
     }
 
@@ -106,10 +107,10 @@ impl Attributes {
     pub(super) fn new(store: &SpanStore) -> Self {
         let names = |names: &[&str]| AttributeNames::new(store, names);
         Self {
-            system: names(&["db.system.name", "db.system"]),
-            host: names(&["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"]),
-            port: names(&["server.port", "net.peer.port", "network.peer.port"]),
-            database: names(&["db.namespace", "db.name", "db.redis.database_index"]),
+            system: names(semconv::DB_SYSTEM),
+            host: names(semconv::REMOTE_ADDRESS),
+            port: names(semconv::REMOTE_PORT),
+            database: names(semconv::DB_NAMESPACE),
             row_count: names(&["db.response.returned_rows"]),
             affected_rows: names(&["db.rows_affected", "pgx.rows_affected"]),
             transaction: names(&["causet.db.transaction"]),

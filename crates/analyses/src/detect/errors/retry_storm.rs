@@ -3,6 +3,7 @@
 use crate::calls::Operation;
 use crate::detect::prelude::*;
 use crate::store::{SpanStore, StoredSpan, Sym};
+use causet_traces::semconv;
 use foldhash::{HashSet, HashSetExt};
 
 /// The detector.
@@ -27,11 +28,9 @@ const STEPS: &[(&str, Severity)] =
 /// Attributes that count retries within a span.
 const WITHIN: [&str; 1] = ["retry.count"];
 /// Attributes that mark a span as a retry if their value is at least this.
-const ITSELF: [(&str, i64); 4] = [
-    ("http.request.resend_count", 1),
-    ("http.resend_count", 1),
-    ("messaging.gcp_pubsub.message.delivery_attempt", 2),
-    ("messaging.servicebus.message.delivery_count", 2),
+const ITSELF: [(&[&str], i64); 2] = [
+    (semconv::HTTP_RESEND_COUNT, 1),
+    (&["messaging.gcp_pubsub.message.delivery_attempt", "messaging.servicebus.message.delivery_count"], 2),
 ];
 
 /// Indices in [`Counts::sums`]: all retries, retries within spans, and spans that repeat a failed sibling.
@@ -87,7 +86,10 @@ impl Said {
         let find = |name: &str| store.key(name);
         Self {
             within: WITHIN.iter().filter_map(|name| find(name)).collect(),
-            itself: ITSELF.iter().filter_map(|(name, least)| Some((find(name)?, *least))).collect(),
+            itself: ITSELF
+                .iter()
+                .flat_map(|&(names, least)| store.keys(names).into_iter().map(move |key| (key, least)))
+                .collect(),
         }
     }
 

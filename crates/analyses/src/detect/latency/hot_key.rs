@@ -6,6 +6,7 @@ use crate::statistics::collected;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_report::compat::quoted_key;
 use causet_report::outcome::Quotation;
+use causet_traces::semconv;
 use std::collections::BTreeMap;
 
 /// The detector.
@@ -63,7 +64,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 }
 
 /// Attributes with the key of a call.
-const KEYS: [&str; 3] = ["causet.op.key", "messaging.kafka.message.key", "messaging.kafka.message_key"];
+const KEYS: [&[&str]; 2] = [&["causet.op.key"], semconv::MESSAGE_KEY];
 
 /// The attributes that are read, as symbols of a store.
 struct Keys {
@@ -73,7 +74,7 @@ struct Keys {
 
 impl Keys {
     fn new(store: &SpanStore) -> Self {
-        Self { keys: KEYS.iter().filter_map(|name| store.key(name)).collect(), databases: Databases::new(store) }
+        Self { keys: store.keys(&KEYS.concat()), databases: Databases::new(store) }
     }
 
     fn of<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {

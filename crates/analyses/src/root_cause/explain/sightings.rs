@@ -12,6 +12,7 @@ use crate::root_cause::scope::{self, Case, Separator};
 use crate::root_cause::shift::Shift;
 use crate::store::{Any, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_traces::semconv;
 use foldhash::HashSet;
 
 /// Maximum number of spans whose texts are read.
@@ -20,10 +21,8 @@ const MAX_DESCRIBED: usize = 1000;
 const MAX_CASES: usize = 4000;
 
 /// The attributes of a root span that say who sent the request.
-const CLIENTS: [(Column, [&str; 2]); 2] = [
-    (Column::UserAgent, ["user_agent.original", "http.user_agent"]),
-    (Column::ClientAddress, ["client.address", "http.client_ip"]),
-];
+const CLIENTS: [(Column, &[&str]); 2] =
+    [(Column::UserAgent, semconv::USER_AGENT), (Column::ClientAddress, semconv::CLIENT_ADDRESS)];
 
 /// A span that a clue is about.
 pub(crate) struct Sighting<'a> {
