@@ -208,7 +208,7 @@ impl Access {
 
     /// Whether it is a write, or an unknown command.
     pub(crate) fn may_write(&self) -> bool {
-        self.is_write() || self.is_key_value() && self.used().role == UseRole::NotUnderstood
+        self.is_write() || self.used().may_write
     }
 
     pub(crate) fn returned_ids(&self) -> Option<&ReturnedIds> {

@@ -1,11 +1,9 @@
 //! The commands in the span of a Redis, Valkey or Memcached client: one, or those of a pipeline or transaction.
-//!
-//! Attributes have the names of OpenTelemetry's conventions for database spans, or their older names.
 
 use super::Reader;
 use super::redis::Effect;
 use crate::semconv;
-use crate::statements::CommandLine;
+use crate::statements::redis::{CommandLine, SpanCommands};
 use crate::store::{Any, StatusCode, StoredSpan};
 use causet_checkers::history::{Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -95,15 +93,19 @@ const MISSES: [&str; 5] =
 impl Reader<'_> {
     /// The call that a span records.
     pub(super) fn client_call(&self, span: StoredSpan<'_>, names: &mut Names) -> Result<ClientCall, String> {
-        let operation = self.attribute_text(span, semconv::DB_OPERATION).unwrap_or_default();
-        let prefix = operation.split(' ').next().unwrap_or_default().to_ascii_uppercase();
-        let size = self.attribute_text(span, semconv::DB_BATCH_SIZE).and_then(|size| size.parse::<usize>().ok());
-        let is_grouped = size.is_some() || ["MULTI", "PIPELINE", "BATCH"].contains(&&*prefix);
-        let (lines, doubt) = match self.attribute_text(span, semconv::DB_STATEMENT) {
-            Some(text) if !text.trim().is_empty() => self.command_lines(span, &text, is_grouped),
-            _ if size == Some(0) => (Vec::new(), None),
-            _ => (unrecorded(span, &operation, is_grouped).into_iter().collect(), None),
+        let framing = self.framings.of(span);
+        let size = framing.batch_size;
+        let SpanCommands { lines, is_ambiguous } = match self.attribute_text(span, semconv::DB_STATEMENT) {
+            Some(text) if !text.trim().is_empty() => framing.split(&text),
+            _ if size == Some(0) => SpanCommands::default(),
+            _ => {
+                let operation = self.attribute_text(span, semconv::DB_OPERATION).unwrap_or_default();
+                let lines = unrecorded(span, &operation, framing.is_grouped).into_iter().collect();
+                SpanCommands { lines, is_ambiguous: false }
+            }
         };
+        let doubt = is_ambiguous.then_some("has arguments with white space that are not quoted");
+
         let is_batch = size.is_some() || lines.len() > 1;
         let is_miss = !is_batch && lines.iter().all(|line| line.name.starts_with("GET")) && self.is_miss(span);
         let output =
@@ -137,33 +139,8 @@ impl Reader<'_> {
             steps: steps.try_into().map_or_else(Steps::Many, Steps::One),
             is_batch,
             may_be_queued: false,
-            is_in_transaction: prefix == "MULTI",
+            is_in_transaction: framing.is_in_transaction,
         })
-    }
-
-    /// The commands of a statement, and why they may be split in the wrong places.
-    fn command_lines(
-        &self,
-        span: StoredSpan<'_>,
-        text: &str,
-        is_grouped: bool,
-    ) -> (Vec<CommandLine>, Option<&'static str>) {
-        const SPACES: &str = "has arguments with white space that are not quoted";
-        let lines = || text.lines().filter_map(CommandLine::parse).collect::<Vec<_>>();
-        let Some(whole) = CommandLine::parse(text) else { return (Vec::new(), None) };
-        let length =
-            self.attribute_text(span, &["db.redis.args_length"]).and_then(|length| length.parse::<usize>().ok());
-        match (length, text.trim().contains('\n')) {
-            (Some(length), _) if !is_grouped => {
-                let doubt = (length != whole.length()).then_some(SPACES);
-                (vec![whole], doubt)
-            }
-            (_, true) if is_grouped => (lines(), None),
-            (_, false) if is_grouped => (CommandLine::parse_batch(text), None),
-            // Either a pipeline, or a value with a line feed.
-            (_, true) if whole.name != "EVAL" => (lines(), Some(SPACES)),
-            _ => (vec![whole], None),
-        }
     }
 
     /// All operations of a span get its interval, which does not show their order. That loses nothing for a read that returns

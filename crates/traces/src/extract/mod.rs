@@ -27,6 +27,7 @@ pub use sets::{RULE_SETS, RuleSet, rule_set};
 use crate::calls::Sampling;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::semconv;
+use crate::statements::redis::FramingKeys;
 use crate::store::{Any, Rows, SpanStore, StatusCode, StoredSpan, Sym};
 use causet_checkers::history::{Completion, History, OPEN, Status, Value};
 use causet_checkers::vocabulary::operations::{is_observation, reads_keys};
@@ -173,6 +174,7 @@ struct Reader<'a> {
     status: Option<Sym>,
     process: Option<Sym>,
     thread: Option<Sym>,
+    framings: FramingKeys,
     /// Service and name of spans that carry operations, if attributes of other spans were dropped.
     carriers: HashSet<(Sym, Sym)>,
 }
@@ -195,6 +197,7 @@ impl<'a> Reader<'a> {
             status: key("causet.op.status"),
             process: key("causet.op.process"),
             thread: key("thread.id"),
+            framings: FramingKeys::new(store),
         }
     }
 

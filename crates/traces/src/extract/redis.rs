@@ -1,8 +1,6 @@
 //! What a command of Redis, Valkey or Memcached does to string keys, as far as the text in a span shows it.
-//!
-//! A command that is in none of the lists here may write each key that it names.
 
-use crate::statements::CommandLine;
+use crate::statements::redis::{CommandClass, CommandLine};
 
 /// What a command does.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,35 +65,8 @@ const REDACTED: &str = "is redacted";
 const NOT_MODELED: &str = "is not understood";
 const UNEXPECTED_ARGUMENTS: &str = "has arguments that are not understood";
 
-/// Commands that change no key, and whose responses are not checked. `CONNECT` is a span of Node's instrumentations.
-const HARMLESS: &str = "ACL ASKING AUTH BGREWRITEAOF BGSAVE BITCOUNT BITFIELD_RO BITPOS CLIENT CLUSTER COMMAND CONFIG CONNECT \
-    DBSIZE DEBUG DUMP ECHO EVALSHA_RO EVAL_RO EXISTS EXPIRETIME FAILOVER FCALL_RO FUNCTION GEODIST GEOHASH GEOPOS \
-    GEORADIUSBYMEMBER_RO GEORADIUS_RO GEOSEARCH GETBIT GETRANGE GETS HELLO HEXISTS HGET HGETALL HKEYS HLEN HMGET HPTTL \
-    HRANDFIELD HSCAN HSTRLEN HTTL HVALS INFO KEYS LASTSAVE LATENCY LCS LINDEX LLEN LOLWUT LPOS LRANGE MEMORY MODULE MONITOR \
-    OBJECT PEXPIRETIME PFCOUNT PING PSUBSCRIBE PTTL PUBLISH PUBSUB PUNSUBSCRIBE QUIT RANDOMKEY READONLY READWRITE REPLICAOF \
-    RESET ROLE SAVE SCAN SCARD SCRIPT SDIFF SENTINEL SHUTDOWN SINTER SINTERCARD SISMEMBER SLAVEOF SLOWLOG SMEMBERS SMISMEMBER \
-    SORT_RO SPUBLISH SRANDMEMBER SSCAN SSUBSCRIBE STATS STRLEN SUBSCRIBE SUBSTR SUNION SUNSUBSCRIBE TIME TOUCH TTL TYPE \
-    UNSUBSCRIBE UNWATCH VERSION WAIT WAITAOF XINFO XLEN XPENDING XRANGE XREAD XREVRANGE ZCARD ZCOUNT ZDIFF ZINTER ZINTERCARD \
-    ZLEXCOUNT ZMSCORE ZRANDMEMBER ZRANGE ZRANGEBYLEX ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYLEX ZREVRANGEBYSCORE ZREVRANK \
-    ZSCAN ZSCORE ZUNION";
-
-/// Commands that may change or replace the string in their first argument.
-const WRITES_FIRST: &str = "ADD APPEND BITFIELD CAS DECR DECRBY DELEX DELIFEQ GEOSEARCHSTORE GETDEL GETSET INCR INCRBY \
-    INCRBYFLOAT PFADD PFMERGE PREPEND REPLACE RESTORE SDIFFSTORE SETBIT SETNX SETRANGE SINTERSTORE SUNIONSTORE ZDIFFSTORE \
-    ZINTERSTORE ZRANGESTORE ZUNIONSTORE";
-
-/// Commands that write hashes, lists, sets and streams. On a string they fail.
-const WRITES_COLLECTION: &str = "BLMOVE BLPOP BRPOP BRPOPLPUSH BZPOPMAX BZPOPMIN GEOADD HDEL HEXPIRE HGETDEL HGETEX HINCRBY \
-    HINCRBYFLOAT HMSET HPERSIST HPEXPIRE HSET HSETEX HSETNX LINSERT LMOVE LPOP LPUSH LPUSHX LREM LSET LTRIM RPOP RPOPLPUSH \
-    RPUSH RPUSHX SADD SMOVE SPOP SREM XACK XADD XAUTOCLAIM XCLAIM XDEL XSETID XTRIM ZADD ZINCRBY ZPOPMAX ZPOPMIN ZREM \
-    ZREMRANGEBYLEX ZREMRANGEBYRANK ZREMRANGEBYSCORE";
-
 const SECOND: i64 = 1_000_000_000;
 const MILLISECOND: i64 = 1_000_000;
-
-fn is_among(list: &str, name: &str) -> bool {
-    list.split(' ').any(|known| known == name)
-}
 
 impl CommandLine {
     fn argument(&self, at: usize) -> Option<String> {
@@ -119,7 +90,6 @@ impl CommandLine {
             "MSET" if count > 0 && count.is_multiple_of(2) => (0..count).step_by(2).map(|at| self.put(at)).collect(),
             "MSETNX" if count > 0 && count.is_multiple_of(2) => vec![self.opaque((0..count).step_by(2), NOT_MODELED)],
             "DEL" | "UNLINK" | "DELETE" if count > 0 => (0..count).map(|at| self.delete(at)).collect(),
-            "EXPIRE" | "PEXPIRE" | "EXPIREAT" | "PEXPIREAT" | "PERSIST" => vec![self.expire()],
             "FLUSHDB" | "FLUSHALL" => vec![Effect::Flush { all_databases: self.name == "FLUSHALL" }],
             "FLUSH_ALL" if count == 0 => vec![Effect::Flush { all_databases: true }],
             "MSET" | "MSETNX" | "FLUSH_ALL" | "SWAPDB" => vec![Effect::anything(NOT_MODELED)],
@@ -128,19 +98,19 @@ impl CommandLine {
             "MOVE" => vec![self.opaque([0], NOT_MODELED).in_any_database()],
             "COPY" => vec![self.opaque([1], NOT_MODELED).in_any_database()],
             "MIGRATE" => vec![self.unknown().in_any_database()],
-            "EVAL" | "EVALSHA" | "FCALL" => vec![self.script()],
             "SELECT" => vec![Effect::Select(self.argument(0).unwrap_or_else(|| "?".to_owned()))],
             "WATCH" => vec![Effect::Watch],
             "MULTI" => vec![Effect::Multi],
             "EXEC" | "DISCARD" => vec![Effect::EndOfTransaction],
             "TOUCH" if is_memcached => vec![self.opaque([0], NOT_MODELED)],
-            name if is_among(WRITES_FIRST, name) => vec![self.opaque([0], NOT_MODELED)],
-            name if is_among(WRITES_COLLECTION, name) => match self.argument(0) {
-                Some(_) => vec![self.opaque([0], NOT_MODELED)],
-                None => vec![self.unjudged(REDACTED)],
+            _ => match self.class() {
+                CommandClass::NoValue | CommandClass::Read => Vec::new(),
+                CommandClass::Expiry => vec![self.expire()],
+                CommandClass::Script => vec![self.script()],
+                CommandClass::WriteCollection if self.argument(0).is_none() => vec![self.unjudged(REDACTED)],
+                CommandClass::WriteFirstKey | CommandClass::WriteCollection => vec![self.opaque([0], NOT_MODELED)],
+                CommandClass::WriteOtherKeys | CommandClass::Unknown => vec![self.unknown()],
             },
-            name if is_among(HARMLESS, name) => Vec::new(),
-            _ => vec![self.unknown()],
         }
     }
 

@@ -3,9 +3,10 @@
 //! A row is a key, or a field or member of one. Its value is in a column that is named after the type of the key.
 
 use super::lexer::Slot;
+use super::redis::{CommandClass, CommandLine, Framing};
 use super::{
-    ColumnAssignment, CommandLine, IfPresent, RowCondition, SlotValue, SqlOperand, SqlVerb, StatementStep, TableUse,
-    Template, UseRole,
+    ColumnAssignment, IfPresent, RowCondition, SlotValue, SqlOperand, SqlVerb, StatementStep, TableUse, Template,
+    UseRole,
 };
 use std::sync::Arc;
 
@@ -13,25 +14,38 @@ use std::sync::Arc;
 pub const KEY_COLUMN: &str = "key";
 const FIELD_COLUMN: &str = "field";
 
-/// The commands in the text of one span.
-pub(super) fn split(text: &str) -> Vec<CommandLine> {
-    let Some(mut whole) = CommandLine::parse(text) else { return Vec::new() };
+/// The first command in the text of a span, and the later ones that use a key or affect a transaction.
+pub(super) fn relevant(text: &str, framing: Framing) -> Vec<CommandLine> {
+    let mut lines = framing.split(text).lines;
 
-    if matches!(&*whole.name, "EVAL" | "EVALSHA" | "FCALL") {
-        // Of a script, only the keys are kept. Its source is not quoted, but ends with a bracket or `end` before their number.
-        let count_at = |at: usize| whole.arguments.get(at)?.as_ref()?.parse::<usize>().ok();
-        let ends_source = |word: &String| word.ends_with([')', ']', ';']) || word == "end";
-        let mut counts = (1..whole.arguments.len()).rev().filter_map(|at| Some((at, count_at(at)?)));
-        let keys = counts.find(|(at, _)| *at == 1 || whole.arguments[at - 1].as_ref().is_some_and(ends_source));
-        whole.arguments =
-            keys.map_or(vec![None], |(at, count)| whole.arguments[at + 1..].iter().take(count).cloned().collect());
-        return vec![whole];
+    // Unless the batch size confirms the split, a line may be the rest of a script or of a value.
+    let is_confirmed = framing.batch_size == Some(lines.len());
+    if !is_confirmed && lines.len() > 1 && lines[0].name == "EVAL" {
+        lines = CommandLine::parse(text).into_iter().collect();
     }
 
-    // A line that is no command is the rest of a value.
-    let mut lines = text.trim().lines().filter_map(CommandLine::parse);
+    let mut lines = lines.into_iter();
     let first = lines.next();
-    first.into_iter().chain(lines.filter(|line| steps(line, 0).is_some_and(|steps| !steps.is_empty()))).collect()
+    let later = lines.filter(|line| match steps(line, 0) {
+        Some(steps) => !steps.is_empty(),
+        None => is_confirmed || line.class() != CommandClass::Unknown,
+    });
+    first.into_iter().chain(later).map(without_script_source).collect()
+}
+
+/// Keeps only the keys of a script. Its source is not quoted, but ends with a bracket or `end` before their number.
+fn without_script_source(line: CommandLine) -> CommandLine {
+    if line.class() != CommandClass::Script {
+        return line;
+    }
+
+    let count_at = |at: usize| line.arguments.get(at)?.as_ref()?.parse::<usize>().ok();
+    let ends_source = |word: &String| word.ends_with([')', ']', ';']) || word == "end";
+    let mut counts = (1..line.arguments.len()).rev().filter_map(|at| Some((at, count_at(at)?)));
+    let keys = counts.find(|(at, _)| *at == 1 || line.arguments[at - 1].as_ref().is_some_and(ends_source));
+    let arguments =
+        keys.map_or(vec![None], |(at, count)| line.arguments[at + 1..].iter().take(count).cloned().collect());
+    CommandLine { arguments, ..line }
 }
 
 /// A text that is equal for commands with the same template.
@@ -49,7 +63,11 @@ pub(super) fn template(lines: &[CommandLine]) -> Template {
     let mut first_slot = 0;
     for line in lines {
         // Nearly all commands name their key first.
-        let unknown = || TableUse { role: UseRole::NotUnderstood, ..Uses { line, first_slot }.key(0) };
+        let unknown = || TableUse {
+            role: UseRole::NotUnderstood,
+            may_write: line.class() != CommandClass::Read,
+            ..Uses { line, first_slot }.key(0)
+        };
         all.extend(steps(line, first_slot).unwrap_or_else(|| vec![StatementStep::Use(Arc::new(unknown()))]));
         first_slot += line.arguments.len();
     }
@@ -118,7 +136,7 @@ fn delete(row: TableUse) -> TableUse {
     TableUse { verb: SqlVerb::Delete, ..row }
 }
 
-/// `None` for an unknown command.
+/// `None` for a command whose rows are not modeled.
 fn steps(line: &CommandLine, first_slot: usize) -> Option<Vec<StatementStep>> {
     let of = Uses { line, first_slot };
     let relative = SqlOperand::Increment;
@@ -157,13 +175,11 @@ fn steps(line: &CommandLine, first_slot: usize) -> Option<Vec<StatementStep>> {
         "ZADD" | "ZINCRBY" => vec![of.write(of.field(line.arguments.len().max(2) - 1), "sorted set", relative)],
 
         // A script is atomic. It counts as a delete with a condition, which is how a lock is released.
-        "EVAL" | "EVALSHA" | "FCALL" => {
+        _ if line.class() == CommandClass::Script => {
             of.positions(0, 1).map(|at| TableUse { role: UseRole::Script, ..delete(of.key(at)) }).collect()
         }
 
-        // These concern the connection, a channel or a lifetime, and no value.
-        "AUTH" | "CLIENT" | "CONFIG" | "HELLO" | "INFO" | "SCRIPT" | "PUBLISH" | "SUBSCRIBE" | "EXPIRE" | "PEXPIRE"
-        | "EXPIREAT" | "PEXPIREAT" | "PERSIST" | "TTL" | "PTTL" => Vec::new(),
+        _ if matches!(line.class(), CommandClass::NoValue | CommandClass::Expiry) => Vec::new(),
         _ if line.arguments.is_empty() => Vec::new(),
         _ => return None,
     };

@@ -4,7 +4,6 @@
 //! `balance` gets slot 0 in the rows whose `id` is slot 1, and the values `[30, 7]`. Literals and placeholders are both slots,
 //! so statements that differ only in their values are parsed once.
 
-mod command_line;
 mod commands;
 pub(crate) mod databases;
 mod expressions;
@@ -12,6 +11,7 @@ mod languages;
 mod lexer;
 mod nesting;
 mod parameters;
+pub(crate) mod redis;
 mod required;
 mod schema;
 mod sql;
@@ -19,7 +19,6 @@ mod tables;
 mod template;
 mod text;
 
-pub(crate) use command_line::CommandLine;
 pub use commands::KEY_COLUMN;
 pub(crate) use languages::{masked_shape, replace_values};
 pub use required::{Clause, ColumnTest, Predicate, RequiredConditions, TableColumn};
@@ -32,6 +31,7 @@ use databases::Databases;
 use foldhash::HashMap;
 use lexer::{Flavor, Slot};
 use parameters::ParameterKeys;
+use redis::{Framing, FramingKeys};
 use std::sync::Arc;
 
 /// The schema of names that have none.
@@ -58,8 +58,9 @@ struct Prepared {
 pub struct Statements {
     databases: Databases,
     parameters: ParameterKeys,
-    /// By system and text.
-    texts: HashMap<(Sym, Sym), Prepared>,
+    framings: FramingKeys,
+    /// By system and text, and for commands by their framing.
+    texts: HashMap<(Sym, Sym, Option<Framing>), Prepared>,
     /// By system and text without values.
     templates: HashMap<(Sym, String), Arc<Template>>,
     tokenized_bytes: usize,
@@ -71,6 +72,7 @@ impl Statements {
         Self {
             databases: Databases::new(store),
             parameters: ParameterKeys::new(store),
+            framings: FramingKeys::new(store),
             texts: HashMap::default(),
             templates: HashMap::default(),
             tokenized_bytes: 0,
@@ -98,12 +100,13 @@ impl Statements {
     }
 
     fn bind(&mut self, span: StoredSpan<'_>, text: Sym) -> BoundStatement {
-        let key = (self.databases.named_system(span), text);
+        let framing = self.databases.is_key_value_store(span).then(|| self.framings.of(span));
+        let key = (self.databases.named_system(span), text, framing);
         if !self.texts.contains_key(&key) {
             if self.texts.len() == MAX_CACHED_TEXTS {
                 self.texts.clear();
             }
-            let prepared = self.prepare(span, span.store().text(text));
+            let prepared = self.prepare(span, span.store().text(text), framing);
             self.texts.insert(key, prepared);
         }
 
@@ -140,12 +143,12 @@ impl Statements {
         sql::required_conditions(&lexer::lex(text, flavor), flavor)
     }
 
-    fn prepare(&mut self, span: StoredSpan<'_>, text: &str) -> Prepared {
+    fn prepare(&mut self, span: StoredSpan<'_>, text: &str, framing: Option<Framing>) -> Prepared {
         self.tokenized_bytes += text.len();
         let system = self.databases.named_system(span);
 
-        if self.databases.is_key_value_store(span) {
-            let lines = commands::split(text);
+        if let Some(framing) = framing {
+            let lines = commands::relevant(text, framing);
             let known = self.templates.entry((system, commands::signature(&lines)));
             let template = Arc::clone(known.or_insert_with(|| Arc::new(commands::template(&lines))));
             return Prepared { template, slots: commands::slots(lines) };

@@ -137,7 +137,7 @@ pub enum UseRole {
     Value,
     /// It is a key of a script of Redis.
     Script,
-    /// It stands for a read that can't be parsed, or for an unknown command, which may also write.
+    /// It stands for a read that can't be parsed, or for a command whose rows are not modeled.
     NotUnderstood,
 }
 
@@ -178,6 +178,8 @@ pub struct TableUse {
     pub verb: SqlVerb,
     /// What it is to its statement.
     pub role: UseRole,
+    /// Whether it stands for a command that is not understood, and is not known to be read-only.
+    pub may_write: bool,
     /// The qualifier of the table's name.
     pub schema: Option<String>,
     /// Empty for a key-value store.

@@ -3,6 +3,8 @@
 //! The text follows the syntax of `redis-cli`. Instrumentations redact arguments as `?`, or replace the last ones by
 //! `[2 other arguments]`.
 
+use super::catalog::CommandClass;
+
 /// A statement of at least this length that ends with `...` was truncated.
 const TRUNCATED_LENGTH: usize = 200;
 
@@ -33,7 +35,7 @@ impl CommandLine {
     }
 
     /// The commands of a batch on one line, where `; ` separates them unless it is quoted.
-    pub(crate) fn parse_batch(text: &str) -> Vec<Self> {
+    pub(super) fn parse_batch(text: &str) -> Vec<Self> {
         let mut commands = Vec::new();
         let (mut command, mut rest) = (text, text);
         let mut has_quotes = true;
@@ -61,8 +63,12 @@ impl CommandLine {
         Self { name: name.to_ascii_uppercase(), arguments: vec![None; 2] }
     }
 
+    pub(crate) fn class(&self) -> CommandClass {
+        CommandClass::of(&self.name)
+    }
+
     /// The number of words, with the name.
-    pub(crate) fn length(&self) -> usize {
+    pub(super) fn length(&self) -> usize {
         self.arguments.len() + 1
     }
 }
