@@ -1,24 +1,18 @@
 //! The names of requests in reports and baselines: a method, a path, and perhaps an operation, as in `POST /graphql addItem`.
 
-use causet_traces::store::repair::{ID_PLACEHOLDER, without_ids};
+use causet_traces::ids::{ID_PLACEHOLDER, has_code, is_numeric_code, is_token, is_uuid, without_numeric_ids};
 use std::net::IpAddr;
 
-/// From this length on, a mix of letters and digits is a token.
-const MIN_TOKEN_LENGTH: usize = 16;
-/// The length of a one-time code.
-const MIN_CODE_LENGTH: usize = 6;
-/// Longer than the words of a path, even if several are written as one.
-const MIN_UNBROKEN_LENGTH: usize = 24;
 const TOKEN_PLACEHOLDER: &str = "{token}";
 
 /// The name of a request without what differs between the runs of a test: `POST /orders/{id}`.
 pub(crate) fn route_of(name: &str) -> String {
-    template(without_secrets(name))
+    without_numeric_ids(&without_secrets(name))
 }
 
 /// The route of a method and a path in the baselines of 0.1.4.
 pub(crate) fn released_route_of(name: &str) -> String {
-    template(released_name(name))
+    without_numeric_ids(&released_name(name))
 }
 
 /// What the suppressions of 0.1.4 were matched with.
@@ -35,66 +29,29 @@ pub(crate) fn without_secrets(name: &str) -> String {
     parts.collect::<Vec<_>>().join(" ")
 }
 
-fn template(name: String) -> String {
-    without_ids(&name).map_or(name, |(route, _)| route)
-}
-
 fn replace_segments(path: &str, placeholder: fn(&str) -> Option<&'static str>) -> String {
     path.split('/').map(|segment| placeholder(segment).unwrap_or(segment)).collect::<Vec<_>>().join("/")
 }
 
 fn placeholder(segment: &str) -> Option<&'static str> {
     let plain: String = url::form_urlencoded::parse(segment.as_bytes()).flat_map(|(key, value)| [key, value]).collect();
-    let is_number = |text: &str| text.len() >= MIN_CODE_LENGTH && text.bytes().all(|byte| byte.is_ascii_digit());
 
     // Mail, Matrix, IP or telephone; but not `@me`. The decoder makes a space of a plus.
     let is_address = plain.split_once('@').is_some_and(|(user, host)| !user.is_empty() || host.contains(['.', ':']))
         || plain.parse::<IpAddr>().is_ok()
-        || plain.strip_prefix(['+', ' ']).is_some_and(is_number);
+        || plain.strip_prefix(['+', ' ']).is_some_and(is_numeric_code);
     if is_address {
         return Some("{address}");
     }
 
-    let has_code = plain.split(|letter: char| !letter.is_ascii_alphanumeric()).any(is_code);
     token_placeholder(segment)
-        .or(is_number(segment).then_some(ID_PLACEHOLDER))
-        .or(has_code.then_some(TOKEN_PLACEHOLDER))
-}
-
-/// Whether a word that is too short or too plain for [`is_token`] is random all the same. `v1alpha1` and `getUserById` are not.
-fn is_code(word: &str) -> bool {
-    let bytes = word.as_bytes();
-    let changes = bytes.windows(2).filter(|pair| pair[0].is_ascii_digit() != pair[1].is_ascii_digit()).count();
-    let is_one_case = !bytes.iter().any(u8::is_ascii_lowercase) || !bytes.iter().any(u8::is_ascii_uppercase);
-    let is_mixed = changes > 3
-        || changes > 0 && bytes.iter().all(u8::is_ascii_hexdigit)
-        || changes > 0 && !bytes.iter().any(u8::is_ascii_lowercase);
-
-    word.len() >= MIN_CODE_LENGTH && is_mixed || word.len() >= MIN_UNBROKEN_LENGTH && is_one_case
+        .or(is_numeric_code(segment).then_some(ID_PLACEHOLDER))
+        .or(has_code(&plain).then_some(TOKEN_PLACEHOLDER))
 }
 
 fn token_placeholder(segment: &str) -> Option<&'static str> {
     // A UUID may be the key to a private page too.
-    let is_uuid = segment.split('-').map(str::len).eq([8, 4, 4, 4, 12]);
-    if is_uuid { Some(ID_PLACEHOLDER) } else { is_token(segment).then_some(TOKEN_PLACEHOLDER) }
-}
-
-/// Whether a segment looks random: it has a long word with letters and digits, or changes often between lowercase letters, capitals
-/// and digits.
-fn is_token(segment: &str) -> bool {
-    let is_mixed =
-        |word: &str| word.contains(|letter: char| letter.is_ascii_digit()) && word.contains(char::is_alphabetic);
-    let mut words = segment.split(|letter: char| !letter.is_ascii_alphanumeric());
-    if words.any(|word| word.len() >= MIN_TOKEN_LENGTH && is_mixed(word)) {
-        return true;
-    }
-
-    let is_change = |pair: &&[u8]| {
-        let is_inside_word = pair[0].is_ascii_alphabetic() && pair[1].is_ascii_lowercase();
-        let is_alike = pair.iter().all(u8::is_ascii_uppercase) || pair.iter().all(u8::is_ascii_digit);
-        pair.iter().all(u8::is_ascii_alphanumeric) && !is_inside_word && !is_alike
-    };
-    segment.len() >= MIN_TOKEN_LENGTH && segment.as_bytes().windows(2).filter(is_change).count() * 5 >= segment.len()
+    if is_uuid(segment) { Some(ID_PLACEHOLDER) } else { is_token(segment).then_some(TOKEN_PLACEHOLDER) }
 }
 
 #[cfg(test)]

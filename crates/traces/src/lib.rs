@@ -13,6 +13,8 @@ pub mod carried;
 pub mod causal;
 pub mod conditions;
 pub mod extract;
+#[doc(hidden)]
+pub mod ids;
 pub mod latency;
 #[doc(hidden)]
 pub mod private;

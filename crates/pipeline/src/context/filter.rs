@@ -18,7 +18,8 @@ use causet_checkers::order::Sort;
 use causet_formats::traces::recorded_trace_id;
 use causet_report::outcome::{Extent, FilterFlag, Filtered, Finding, Report};
 use causet_report::units::duration;
-use causet_traces::store::repair::{ID_PLACEHOLDER, Renaming, without_ids};
+use causet_traces::ids::{ID_PLACEHOLDER, templates};
+use causet_traces::store::repair::Renaming;
 use causet_traces::store::{SpanStore, StoredSpan};
 use causet_traces::trace_context::TraceParent;
 use serde::{Deserialize, Serialize};
@@ -351,7 +352,7 @@ fn means_service(asked: &str, name: &str) -> bool {
 }
 
 fn means_operation(asked: &str, name: &str) -> bool {
-    asked == name || name.contains(ID_PLACEHOLDER) && without_ids(asked).is_some_and(|(template, _)| template == name)
+    asked == name || name.contains(ID_PLACEHOLDER) && templates(asked).any(|template| template == name)
 }
 
 /// Checks that each name occurs in some span. `unread` are the names of the spans outside of an excerpt.

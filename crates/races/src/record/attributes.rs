@@ -3,9 +3,9 @@
 use crate::request::{Http, Message, Refusal, ReturnedIds};
 use crate::value::{Scalar, digest};
 use causet_traces::calls::{Databases, Failures};
+use causet_traces::ids::without_numeric_ids;
 use causet_traces::semconv;
 use causet_traces::statements::TableUse;
-use causet_traces::store::repair::without_ids;
 use causet_traces::store::{Any, SpanKind, SpanStore, StoredSpan};
 use causet_traces::transactions::{AttributeNames, CodePlaces, Layers, as_text};
 use std::borrow::Cow;
@@ -99,7 +99,7 @@ impl Attributes {
             Some(_) => name.to_owned(),
             None => {
                 let name = name.split('?').next().unwrap_or_default();
-                without_ids(name).map_or_else(|| name.to_owned(), |(pattern, _)| pattern)
+                without_numeric_ids(name)
             }
         }
     }

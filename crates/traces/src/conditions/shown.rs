@@ -11,9 +11,9 @@
 //! module: `text("…")` in `causet.toml` must keep selecting the spans that it selected when it was written.
 
 use crate::calls::{Failures, Family};
+use crate::ids::templates;
 use crate::outcome::CallChange;
 use crate::private::Privacy;
-use crate::store::repair::without_ids;
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 
@@ -62,7 +62,7 @@ fn headings(span: StoredSpan<'_>, work: &str) -> Vec<String> {
     let process = span.store().text(span.process().1);
 
     let mut headings = vec![format!("{service} {name}")];
-    headings.extend(without_ids(name).map(|(template, _)| format!("{service} {template}")));
+    headings.extend(templates(name).map(|template| format!("{service} {template}")));
     if !process.is_empty() {
         headings.extend([format!("{service}/{process} {name}"), format!("{service} on {process}")]);
     }

@@ -23,9 +23,9 @@ mod urls;
 
 pub use urls::is_route_pattern;
 
+use crate::ids::templates;
 use crate::semconv;
 use crate::statements::replace_values;
-use crate::store::repair::without_ids;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashSet};
 use globset::GlobSet;
@@ -174,8 +174,8 @@ impl Privacy {
             let Some(quoted) = quoted_statement(span.name_text(), store.text(statement)) else { continue };
             let system = database_system(span);
             if replace_values(quoted, system, |_| "?".to_owned()) != quoted {
-                let repaired = without_ids(quoted).map(|(template, _)| template);
-                for text in repaired.as_deref().into_iter().chain([quoted]) {
+                let repaired: Vec<String> = templates(quoted).collect();
+                for text in repaired.iter().map(String::as_str).chain([quoted]) {
                     lock(&self.quotes).insert(text, Quote::Statement { system: system.to_owned() });
                 }
                 // Errors quote names with escapes, which would mislead the tokenizer.

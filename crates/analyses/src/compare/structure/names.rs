@@ -4,6 +4,7 @@ use super::{Access, Target};
 use crate::calls::{Databases, Family};
 use crate::statements::{shape, summary};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use causet_traces::ids::without_id_words;
 use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name};
 use causet_traces::transactions::AttributeNames;
 use foldhash::HashMap;
@@ -77,7 +78,10 @@ impl<'a> Names<'a> {
         let Some(route) = self.earlier_route(visit) else { return name };
 
         let method = visit.name_text().split(' ').next().unwrap_or_default();
-        Name { text: one_line(&format!("{} {method} {}", visit.service_text(), without_ids(&route))).into(), ..name }
+        Name {
+            text: one_line(&format!("{} {method} {}", visit.service_text(), without_id_words(&route))).into(),
+            ..name
+        }
     }
 
     pub(super) fn earlier_route<'s>(&self, visit: StoredSpan<'s>) -> Option<Cow<'s, str>> {
@@ -131,7 +135,7 @@ impl<'a> Names<'a> {
                 && self.spelling == Spelling::Present
                 && operation.split(' ').any(is_route_pattern);
             let operation =
-                if is_pattern { masked_name(operation) } else { strictly_masked_name(&without_ids(operation)) };
+                if is_pattern { masked_name(operation) } else { strictly_masked_name(&without_id_words(operation)) };
 
             let party = self.store.text(party);
             let party = if role == Role::Handler { party.to_owned() } else { host_name(party) };
@@ -173,33 +177,11 @@ fn access(operation: &str) -> Access {
     }
 }
 
-/// A name without the query of a URL, and with a placeholder for each UUID, number and long word with digits.
-pub(super) fn without_ids(name: &str) -> String {
-    let mut rest = name.split_once('?').filter(|(_, query)| query.contains('=')).map_or(name, |(path, _)| path);
-    let mut masked = String::new();
-    while let Some(start) = rest.find(|letter: char| letter.is_ascii_alphanumeric()) {
-        masked += &rest[..start];
-        rest = &rest[start..];
-
-        let uuid = rest.get(..36).filter(|text| text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-'));
-        let word = uuid.or_else(|| rest.split(|letter: char| !letter.is_ascii_alphanumeric()).next()).unwrap_or(rest);
-        masked += if uuid.is_some() || is_id(word) { "{id}" } else { word };
-        rest = &rest[word.len()..];
-    }
-    masked + rest
-}
-
-fn is_id(word: &str) -> bool {
-    let digits = word.bytes().filter(u8::is_ascii_digit).count();
-    let is_hexadecimal = word.bytes().all(|byte| byte.is_ascii_hexdigit());
-    digits == word.len() || word.len() >= 8 && (digits > 2 || is_hexadecimal)
-}
-
 /// A host without its port. Addresses differ between machines, so they all have one name.
 fn host_name(address: &str) -> String {
     let host = address.split(':').next().unwrap_or_default();
     let is_address = address.matches(':').count() > 1 || host.parse::<std::net::Ipv4Addr>().is_ok();
-    if is_address || host == "localhost" { "{host}".to_owned() } else { without_ids(host) }
+    if is_address || host == "localhost" { "{host}".to_owned() } else { without_id_words(host) }
 }
 
 /// Without the private parts of URLs, and without what has a meaning in a snapshot: line ends, and the separators of names.
@@ -220,7 +202,7 @@ mod tests {
     #[test]
     fn names_have_no_ids_ports_or_queries() {
         let name = "GET /v2/größe/17/0b9e6f3c-1a2b-4c5d-8e9f-0a1b2c3d4e5f/oauth2?token=abc";
-        assert_eq!(without_ids(name), "GET /v2/größe/{id}/{id}/oauth2");
+        assert_eq!(without_id_words(name), "GET /v2/größe/{id}/{id}/oauth2");
         assert_eq!(["10.0.0.7:80", "[::1]:80", "pay.example:443"].map(host_name), ["{host}", "{host}", "pay.example"]);
     }
 }

@@ -83,9 +83,8 @@ struct Said {
 
 impl Said {
     fn new(store: &SpanStore) -> Self {
-        let find = |name: &str| store.key(name);
         Self {
-            within: WITHIN.iter().filter_map(|name| find(name)).collect(),
+            within: store.keys(&WITHIN),
             itself: ITSELF
                 .iter()
                 .flat_map(|&(names, least)| store.keys(names).into_iter().map(move |key| (key, least)))

@@ -11,7 +11,7 @@ pub use super::synopsis::Name;
 #[doc(hidden)]
 pub use ids::shared_ids;
 #[doc(hidden)]
-pub use names::{ID_PLACEHOLDER, Renaming, store_of_names, telling_names, without_ids};
+pub use names::{Renaming, store_of_names, telling_names};
 
 use super::{SpanStore, Synopsis};
 use std::borrow::Cow;

@@ -1,5 +1,6 @@
 //! Repairs of the names of spans and services.
 
+use crate::ids::{self, ID_PLACEHOLDER, IdStyles, NameTemplate};
 use crate::store::synopsis::Name;
 use crate::store::urls::SERVERS;
 use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
@@ -8,9 +9,8 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What stands for an id in a name.
-#[doc(hidden)]
-pub const ID_PLACEHOLDER: &str = "{id}";
+/// How many names must differ only in random-looking segments, such as ULIDs. A few may be regions or algorithms.
+const MIN_RANDOM_IDS: usize = 8;
 
 /// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
 /// status codes.
@@ -22,31 +22,44 @@ fn min_names(id_length: usize) -> usize {
     }
 }
 
-/// A name with a placeholder for each segment of a path that is a number, a UUID or a long hexadecimal number; and the length of
-/// the longest. Nothing if it has none.
-#[doc(hidden)]
-pub fn without_ids(name: &str) -> Option<(String, usize)> {
-    let (start, path) = name.split_once('/')?;
-    let (mut template, mut longest) = (start.to_owned(), 0);
-    for segment in path.split('/') {
-        let (word, rest) = segment.split_at(segment.find([' ', '?']).unwrap_or(segment.len()));
-        let is_number = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit());
-        let is_id = is_number || word.len() >= 16 && word.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
-        template.extend(["/", if is_id { ID_PLACEHOLDER } else { word }, rest]);
-        longest = longest.max(if is_id { word.len() } else { 0 });
-    }
-    (longest > 0).then_some((template, longest))
-}
-
 /// Which names are rewritten. Traces that are compared need the same.
 #[derive(Clone, Serialize, Deserialize)]
 #[doc(hidden)]
 pub struct Renaming {
-    pub(super) templates: BTreeSet<String>,
+    pub(super) templates: Templates,
     /// The services that are told apart by their namespace.
     pub(super) services: BTreeSet<String>,
     /// Service and name of operations whose URLs name no peers, because other stores have many more of them.
     pub(super) scattered: BTreeSet<[String; 2]>,
+}
+
+/// The templates that replace span names. `/orders/{id}` may stand for numbers, and still leave `/orders/export2024` alone.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Templates {
+    numeric: BTreeSet<String>,
+    any_style: BTreeSet<String>,
+}
+
+impl Templates {
+    fn of(&self, name: &str) -> Option<&String> {
+        let general = self.any_style.get(&ids::template(name, IdStyles::Any)?.text);
+        general.or_else(|| self.numeric.get(&ids::template(name, IdStyles::Numeric)?.text))
+    }
+
+    /// Adopts the templates among the names of a reference, and drops those that it did not apply.
+    fn follow<'a>(&mut self, names: impl Iterator<Item = &'a str> + Clone) {
+        let applied = names.clone().filter(|name| name.contains(ID_PLACEHOLDER)).map(str::to_owned);
+        self.any_style.extend(applied.clone());
+        for name in names {
+            if let Some(template) = ids::template(name, IdStyles::Any) {
+                self.any_style.remove(&template.text);
+            }
+            if let Some(template) = ids::template(name, IdStyles::Numeric) {
+                self.numeric.remove(&template.text);
+            }
+        }
+        self.numeric.extend(applied);
+    }
 }
 
 impl Renaming {
@@ -73,13 +86,12 @@ impl Renaming {
     /// and what is kept there is kept.
     #[doc(hidden)]
     pub fn like<'a>(mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) -> Self {
-        for [service, name] in reference.clone() {
-            without_ids(name).inspect(|(template, _)| _ = self.templates.remove(template));
+        self.templates.follow(reference.clone().map(|[_, name]| name));
+        for [service, _] in reference.clone() {
             self.services.remove(service);
         }
         let plain: BTreeSet<&str> = reference.clone().map(|[service, _]| service).collect();
-        for [service, name] in reference {
-            self.templates.extend(name.contains(ID_PLACEHOLDER).then(|| name.to_owned()));
+        for [service, _] in reference {
             let qualified = service.split_once('/').map(|(_, service)| service);
             self.services.extend(qualified.filter(|service| !plain.contains(service)).map(str::to_owned));
         }
@@ -103,7 +115,8 @@ pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
     let mut by_template: BTreeMap<_, BTreeMap<(usize, &str), BTreeSet<&str>>> = BTreeMap::new();
     for (resource, name, server) in used {
         let (of, name) = (&store.resources[resource.index()], store.text(name));
-        let (template, id_length) = without_ids(name).unwrap_or((name.to_owned(), 0));
+        let NameTemplate { text: template, id_length } = ids::template(name, IdStyles::Numeric)
+            .unwrap_or_else(|| NameTemplate { text: name.to_owned(), id_length: 0 });
         let key = (store.text(of.service), namespace(store, of).unwrap_or_default(), template);
         by_template.entry(key).or_default().entry((id_length, name)).or_default().insert(server);
     }
@@ -139,31 +152,43 @@ pub fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
 }
 
 /// The templates of the span names with ids in some stores, such as `GET /users/{id}`.
-fn name_templates(stores: &[&SpanStore]) -> BTreeSet<String> {
+fn name_templates(stores: &[&SpanStore]) -> Templates {
     let names: BTreeSet<&str> =
         stores.iter().flat_map(|store| names(store).into_iter().map(|name| store.text(name))).collect();
-    let mut templates: BTreeMap<String, (usize, usize)> = BTreeMap::new();
-    for (template, id_length) in names.into_iter().filter_map(without_ids) {
-        let (names, longest) = templates.entry(template).or_default();
-        *names += 1;
-        *longest = id_length.max(*longest);
+
+    // By template: the number of names, and the length of their longest id.
+    let mut numeric: BTreeMap<String, (usize, usize)> = BTreeMap::new();
+    // By template: the names that remain distinct without their numeric ids.
+    let mut random: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for name in names {
+        let Some(general) = ids::template(name, IdStyles::Any) else { continue };
+        let specific = ids::template(name, IdStyles::Numeric);
+
+        let variants = random.entry(general.text).or_default();
+        if variants.len() < MIN_RANDOM_IDS {
+            variants.insert(specific.as_ref().map_or(name, |template| template.text.as_str()).to_owned());
+        }
+        if let Some(NameTemplate { text, id_length }) = specific {
+            let (count, longest) = numeric.entry(text).or_default();
+            *count += 1;
+            *longest = id_length.max(*longest);
+        }
     }
-    templates
-        .into_iter()
-        .filter(|(_, (names, longest))| *names >= min_names(*longest))
-        .map(|(template, _)| template)
-        .collect()
+
+    numeric.retain(|_, (count, longest)| *count >= min_names(*longest));
+    random.retain(|_, variants| variants.len() >= MIN_RANDOM_IDS);
+    Templates { numeric: numeric.into_keys().collect(), any_style: random.into_keys().collect() }
 }
 
 fn names(store: &SpanStore) -> BTreeSet<Sym> {
     store.traits.iter().map(|traits| traits.name).collect()
 }
 
-pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &BTreeSet<String>) -> usize {
-    if templates.is_empty() {
+pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &Templates) -> usize {
+    if templates.numeric.is_empty() && templates.any_style.is_empty() {
         return 0;
     }
-    let template = |name: Sym| Some((name, &**templates.get(&without_ids(store.text(name))?.0)?));
+    let template = |name: Sym| Some((name, templates.of(store.text(name))?.as_str()));
     let (old, new): (Vec<Sym>, Vec<&str>) = names(store).into_iter().filter_map(template).unzip();
     if old.is_empty() {
         return 0;

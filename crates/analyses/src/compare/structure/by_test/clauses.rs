@@ -3,7 +3,7 @@
 //! `owner|teams.closed:null` is `owner = … OR teams.closed IS NULL`. A column names its table, unless that is the statement's own.
 
 use super::behavior::Query;
-use crate::compare::structure::names::without_ids;
+use causet_traces::ids::without_id_words;
 use causet_traces::statements::{Clause, ColumnTest, Predicate, TableColumn};
 
 /// Without the schema, this column is taken for the primary key.
@@ -24,7 +24,7 @@ pub(super) fn spell_name(name: &str) -> String {
 
 pub(super) fn spell_column(column: &TableColumn, own_table: &str) -> String {
     let name = spell_name(&column.name);
-    if column.table == own_table { name } else { format!("{}.{name}", spell_name(&without_ids(&column.table))) }
+    if column.table == own_table { name } else { format!("{}.{name}", spell_name(&without_id_words(&column.table))) }
 }
 
 pub(super) fn spell_clause(clause: &Clause, own_table: &str) -> String {

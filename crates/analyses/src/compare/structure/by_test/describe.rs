@@ -5,9 +5,10 @@ use super::behavior::{
 };
 use super::clauses::{spell_clause, spell_column, spell_name};
 use crate::compare::structure::Visits;
-use crate::compare::structure::names::{one_line, without_ids};
+use crate::compare::structure::names::one_line;
 use causet_checkers::order::Sort;
 use causet_report::outcome::fingerprint;
+use causet_traces::ids::without_id_words;
 use causet_traces::statements::{
     RequiredConditions, SqlIsolation, SqlVerb, StatementStep, Statements, TableUse, Template, summary,
 };
@@ -238,7 +239,7 @@ fn outline(template: &Template) -> Option<Statement> {
     let assignments = main.assignments.iter().filter(|_| main.verb == SqlVerb::Update);
     let computed = assignments.clone().filter(|assignment| assignment.value.is_relative());
     Some(Statement {
-        name: format!("{} {}", main.verb.keyword(), word(&without_ids(&main.table))),
+        name: format!("{} {}", main.verb.keyword(), word(&without_id_words(&main.table))),
         filters,
         atomic: computed.map(|assignment| word(&assignment.column)).collect(),
         sets: assignments.map(|assignment| word(&assignment.column)).collect(),

@@ -1,0 +1,183 @@
+//! Recognizes the ids in names such as `GET /orders/17`.
+//!
+//! The form of a word only suggests that it is an id, and the cost of a mistake depends on the use. So one description of a word,
+//! its `WordForm`, is read with three degrees of caution:
+//!
+//! | use | replaces | because |
+//! |---|---|---|
+//! | grouping operations: [`template`] | numbers and hexadecimal ids; random ones only if they vary | merging two routes hides a regression |
+//! | snapshots: [`without_id_words`] | also long words with several digits, anywhere in a name | a name must be stable, even if it occurs once |
+//! | redaction: [`is_token`], [`has_code`] | whatever may be random | a missed token leaks |
+//!
+//! Snapshots, baselines and fingerprints contain the resulting names, so a change to a rule invalidates stored files.
+
+/// What stands for an id in a name.
+pub const ID_PLACEHOLDER: &str = "{id}";
+
+/// The length of a one-time code.
+const MIN_CODE_LENGTH: usize = 6;
+/// Longer than `sha256` and `base64`.
+const MIN_SERIAL_LENGTH: usize = 8;
+/// From this length on, a mix of letters and digits is a token.
+const MIN_TOKEN_LENGTH: usize = 16;
+/// Longer than the words of a path, even if several are written as one.
+const MIN_UNBROKEN_LENGTH: usize = 24;
+const UUID_LENGTH: usize = 36;
+
+/// The characters of a run of ASCII letters and digits.
+#[derive(Clone, Copy)]
+struct WordForm {
+    length: usize,
+    digits: usize,
+    lowercase: usize,
+    /// How often a letter follows a digit, or a digit follows a letter.
+    alternations: usize,
+    is_hexadecimal: bool,
+}
+
+impl WordForm {
+    fn of(word: &str) -> Self {
+        let pairs = word.as_bytes().windows(2);
+        Self {
+            length: word.len(),
+            digits: word.bytes().filter(u8::is_ascii_digit).count(),
+            lowercase: word.bytes().filter(u8::is_ascii_lowercase).count(),
+            alternations: pairs.filter(|pair| pair[0].is_ascii_digit() != pair[1].is_ascii_digit()).count(),
+            is_hexadecimal: is_hexadecimal(word),
+        }
+    }
+
+    /// Like `inv20240117` or `deadbeef`.
+    fn is_serial(self) -> bool {
+        self.length >= MIN_SERIAL_LENGTH && (self.digits > 2 || self.is_hexadecimal)
+    }
+
+    /// Like `K7QX2M`, and unlike `v1alpha1`.
+    fn is_code(self) -> bool {
+        let is_mixed = self.alternations > 3 || self.alternations > 0 && (self.is_hexadecimal || self.lowercase == 0);
+        self.length >= MIN_CODE_LENGTH && is_mixed
+    }
+
+    /// Very long, and not in camel case.
+    fn is_unbroken(self) -> bool {
+        self.length >= MIN_UNBROKEN_LENGTH && (self.lowercase == 0 || self.lowercase + self.digits == self.length)
+    }
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_ascii_alphanumeric())
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Allows the hyphens of a UUID.
+fn is_hexadecimal(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-')
+}
+
+/// Whether a long segment changes between lowercase letters, capitals and digits at least once in so many characters. Base62 does
+/// so about every second character, and camel case once for each word.
+fn changes_every(characters: usize, segment: &str) -> bool {
+    let changes = segment.as_bytes().windows(2).filter(|pair| {
+        let is_inside_word = pair[0].is_ascii_alphabetic() && pair[1].is_ascii_lowercase();
+        let is_alike = pair.iter().all(u8::is_ascii_uppercase) || pair.iter().all(u8::is_ascii_digit);
+        pair.iter().all(u8::is_ascii_alphanumeric) && !is_inside_word && !is_alike
+    });
+    segment.len() >= MIN_TOKEN_LENGTH && changes.count() * characters >= segment.len()
+}
+
+/// Whether a path segment has the groups of a UUID.
+pub fn is_uuid(segment: &str) -> bool {
+    segment.split('-').map(str::len).eq([8, 4, 4, 4, 12])
+}
+
+/// Whether a path segment is long, and may be random.
+pub fn is_token(segment: &str) -> bool {
+    words(segment).map(WordForm::of).any(|word| word.length >= MIN_TOKEN_LENGTH && word.alternations > 0)
+        || changes_every(5, segment)
+}
+
+/// Whether a segment that is too short or too plain for [`is_token`] may be random all the same.
+pub fn has_code(segment: &str) -> bool {
+    words(segment).map(WordForm::of).any(|word| word.is_code() || word.is_unbroken())
+}
+
+/// Whether a text is a number that is long enough for a one-time code.
+pub fn is_numeric_code(text: &str) -> bool {
+    text.len() >= MIN_CODE_LENGTH && is_number(text)
+}
+
+/// Which path segments count as ids.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum IdStyles {
+    /// Numbers, UUIDs and long hexadecimal numbers.
+    Numeric,
+    /// Also ULIDs, Nano IDs and other random-looking segments, any one of which may be a constant.
+    Any,
+}
+
+impl IdStyles {
+    fn include(self, segment: &str) -> bool {
+        let is_numeric = is_number(segment) || segment.len() >= MIN_TOKEN_LENGTH && is_hexadecimal(segment);
+        is_numeric || self == Self::Any && looks_random(segment)
+    }
+}
+
+fn looks_random(segment: &str) -> bool {
+    // Other punctuation marks a file, a host or a package.
+    let is_plain = segment.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_=".contains(&byte));
+    let mut forms = words(segment).map(WordForm::of);
+    is_plain && (forms.any(|word| word.is_code() || word.is_serial()) || changes_every(3, segment))
+}
+
+/// A name with placeholders for its ids.
+pub struct NameTemplate {
+    /// Such as `GET /orders/{id}`.
+    pub text: String,
+    /// The length of the longest id.
+    pub id_length: usize,
+}
+
+/// Replaces each path segment that is an id; `None` if the name has none.
+pub fn template(name: &str, styles: IdStyles) -> Option<NameTemplate> {
+    let (start, path) = name.split_once('/')?;
+    let mut template = NameTemplate { text: start.to_owned(), id_length: 0 };
+    for part in path.split('/') {
+        let (mut segment, rest) = part.split_at(part.find([' ', '?']).unwrap_or(part.len()));
+        if styles.include(segment) {
+            template.id_length = template.id_length.max(segment.len());
+            segment = ID_PLACEHOLDER;
+        }
+        template.text.extend(["/", segment, rest]);
+    }
+    (template.id_length > 0).then_some(template)
+}
+
+/// The templates that a repair may give a name, the more general one first.
+pub fn templates(name: &str) -> impl Iterator<Item = String> {
+    [IdStyles::Any, IdStyles::Numeric].into_iter().filter_map(move |styles| Some(template(name, styles)?.text))
+}
+
+/// The template of a name that is judged alone, or else the name.
+pub fn without_numeric_ids(name: &str) -> String {
+    template(name, IdStyles::Numeric).map_or_else(|| name.to_owned(), |template| template.text)
+}
+
+/// A name without the query of a URL, and with a placeholder for each UUID, number and long word with digits.
+pub fn without_id_words(name: &str) -> String {
+    let mut rest = name.split_once('?').filter(|(_, query)| query.contains('=')).map_or(name, |(path, _)| path);
+    let mut masked = String::new();
+    while let Some(start) = rest.find(|letter: char| letter.is_ascii_alphanumeric()) {
+        masked += &rest[..start];
+        rest = &rest[start..];
+
+        let uuid = rest.get(..UUID_LENGTH).filter(|text| is_hexadecimal(text));
+        let word = uuid.or_else(|| words(rest).next()).unwrap_or(rest);
+        let is_id = uuid.is_some() || is_number(word) || WordForm::of(word).is_serial();
+        masked += if is_id { ID_PLACEHOLDER } else { word };
+        rest = &rest[word.len()..];
+    }
+    masked + rest
+}
