@@ -77,6 +77,7 @@ mod scripts;
 #[cfg(all(unix, feature = "serve"))]
 mod serving;
 mod simulation;
+mod spellings;
 mod structure;
 mod tidy;
 mod trace_context;

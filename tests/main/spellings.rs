@@ -1,0 +1,149 @@
+//! Another spelling of the host, style of id or layout of a Redis pipeline changes no verdict.
+
+use crate::kit::{CLIENT, Desk, Draws, MS, Random, SERVER, Sketch, attributes};
+use serde_json::{Value, json};
+
+const HOST_KEYS: [&str; 6] = ["host.name", "hostname", "host.id", "k8s.node.name", "host.ip", "ip"];
+const DIGITS: &str = "0123456789";
+const HEX: &str = "0123456789abcdef";
+const BASE62: &str = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+
+/// A pattern, and the alphabet of each `#` in it: a number, a UUID, an ObjectId, a ULID, a CUID, a KSUID, a Stripe id and a
+/// booking code.
+const ID_STYLES: [(&str, &str); 8] = [
+    ("#######", DIGITS),
+    ("########-####-4###-a###-############", HEX),
+    ("########################", HEX),
+    ("01J#######################", "0123456789ABCDEFGHJKMNPQRSTVWXYZ"),
+    ("c########################", "0123456789abcdefghijklmnopqrstuvwxyz"),
+    ("2##########################", BASE62),
+    ("cus_##############", BASE62),
+    ("######", "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"),
+];
+
+/// A line of OTLP/JSON with one field of its resource group replaced.
+fn line_with(span: &Sketch, pointer: &str, value: Value) -> String {
+    let mut line: Value = serde_json::from_str(&span.line()).unwrap();
+    *line["resourceSpans"][0].pointer_mut(pointer).unwrap() = value;
+    format!("{line}\n")
+}
+
+fn on_host(spans: &[Sketch], key: &str, host: &str) -> String {
+    let resource = |span: &Sketch| attributes(&[("service.name", json!(span.service)), (key, json!(host))]);
+    spans.iter().map(|span| line_with(span, "/resource/attributes", resource(span))).collect()
+}
+
+/// A request that sends two texts to Redis, 20 ms apart.
+fn request(id: u64, service: &'static str, start: u64, texts: [&str; 2]) -> Vec<Sketch> {
+    let root = Sketch::new(id, "POST /buy", start, start + 50 * MS).of(service, SERVER);
+    let mut spans = vec![root.clone()];
+    for (number, text) in (1..).zip(texts) {
+        let sent = start + number * 20 * MS;
+        let call = Sketch::new(id + number, "query", sent, sent + 2 * MS).below(&root).of(service, CLIENT);
+        spans.push(call.with("db.system", "redis").with("server.address", "db").with("db.statement", text));
+    }
+    spans
+}
+
+#[test]
+fn a_race_is_certain_only_on_one_machine_however_it_is_named() {
+    let desk = Desk::new();
+    let mut random = Random::new(1);
+    for key in HOST_KEYS {
+        for service in ["shop", "admin"] {
+            for (host, code) in [("10.0.0.1", 1), ("10.0.0.2", 3)] {
+                let texts = ["GET stock:1", "SET stock:1 4"];
+                let first = request(10, "shop", 137, texts);
+                let second = request(20, service, random.between(4 * MS, 12 * MS), texts);
+
+                let other_key = random.choose(&HOST_KEYS);
+                desk.write("spans.jsonl", on_host(&first, key, "10.0.0.1") + &on_host(&second, other_key, host));
+                desk.run("races spans.jsonl").assert_exit(&[code], (key, other_key, service, host));
+            }
+        }
+    }
+}
+
+#[test]
+fn skew_between_replicas_is_found_however_their_hosts_are_named() {
+    let desk = Desk::new();
+    let mut random = Random::new(2);
+    for key in HOST_KEYS {
+        let skew = random.between(200 * MS, 900 * MS);
+        let call = Sketch::new(1, "GET", skew, skew + 5 * MS).of("shop", CLIENT);
+        let handler = Sketch::new(2, "GET /", MS, 2 * MS).below(&call).of("shop", SERVER);
+
+        desk.write("spans.jsonl", on_host(&[call], key, "10.0.0.1") + &on_host(&[handler], key, "10.0.0.2"));
+        desk.run("analyze spans.jsonl --fail-on medium").exits(1).says("the clock of 10.0.0.2");
+    }
+}
+
+/// A request for each name that takes about this long, and as many for a route that is always fast.
+fn traffic(names: &[String], duration: u64) -> String {
+    let mut lines = String::new();
+    for (number, name) in (1..).zip(names) {
+        let start = number * 1000 * MS;
+        let jitter = number % 7 * 1001;
+        let span = Sketch::new(2 * number, "", start, start + duration + jitter).of("shop", SERVER);
+        lines += &line_with(&span, "/scopeSpans/0/spans/0/name", json!(name));
+        lines += &Sketch::new(2 * number + 1, "GET /", start, start + 5 * MS + jitter).of("shop", SERVER).line();
+    }
+    lines
+}
+
+fn random_id(random: &mut Random, pattern: &str, alphabet: &str) -> String {
+    pattern
+        .bytes()
+        .map(|byte| char::from(if byte == b'#' { random.choose(alphabet.as_bytes()) } else { byte }))
+        .collect()
+}
+
+#[test]
+fn a_slower_route_fails_with_any_style_of_id() {
+    let desk = Desk::new();
+    let mut random = Random::new(3);
+    for (pattern, alphabet) in ID_STYLES {
+        for (file, duration) in [("base.jsonl", 5 * MS), ("same.jsonl", 5 * MS), ("slow.jsonl", 300 * MS)] {
+            let names = (0..60).map(|_| format!("GET /orders/{}/items", random_id(&mut random, pattern, alphabet)));
+            desk.write(file, traffic(&names.collect::<Vec<_>>(), duration));
+        }
+
+        for command in ["diff base.jsonl", "analyze --reference base.jsonl"] {
+            desk.run(&format!("{command} same.jsonl --fail-on medium")).assert_exit(&[0], (command, pattern));
+            desk.run(&format!("{command} slow.jsonl --fail-on medium")).exits(1).says("GET /orders/{id}/items");
+        }
+    }
+}
+
+#[test]
+fn words_and_constants_are_not_taken_for_ids() {
+    let nouns = ["User", "Order", "Cart", "Item", "Price", "Stock", "Invoice", "Coupon", "Review"];
+    let mut kept = nouns.map(|noun| format!("shop.Api/Get{noun}ByIdAndNameV2")).to_vec();
+    kept.push("GET /orders/export2024".to_owned());
+    let numbered = (100..110).flat_map(|id| [format!("GET /orders/{id}"), format!("GET /K7QX2M/{id}")]);
+
+    let desk = Desk::new();
+    desk.write("spans.jsonl", traffic(&numbered.chain(kept.clone()).collect::<Vec<_>>(), 5 * MS));
+    let report = desk.run("analyze spans.jsonl --report json --limit 0").says("/orders/{id}").says("/K7QX2M/{id}");
+    for name in kept {
+        assert!(report.stdout.contains(&name), "{name}");
+    }
+}
+
+#[test]
+fn a_command_means_the_same_anywhere_in_a_pipeline() {
+    let desk = Desk::new();
+    for (commands, code) in [
+        (["GET stock:1", "SET stock:1 4"], 1),
+        (["ZREVRANGE board:1 0 9", "ZRANK board:1 ann"], 0),
+        (["ZREVRANGE board:1 0 9", "ZREM board:1 ann"], 3),
+        (["JSON.GET cart:1", "JSON.SET cart:1 $ 4"], 3),
+    ] {
+        for (layout, size) in [("_", 1), ("TTL seen; _", 2), ("TTL seen\n_", 2), ("_; TTL seen", 2)] {
+            let [first, second] = commands.map(|command| layout.replace('_', command));
+            let requests = [10, 18].into_iter().flat_map(|id| request(id, "shop", id * MS + 137, [&first, &second]));
+            desk.record(&requests.map(|span| span.with("db.operation.batch.size", size)).collect::<Vec<_>>());
+            desk.run("races spans.jsonl").assert_exit(&[code], (commands, layout));
+        }
+    }
+}
