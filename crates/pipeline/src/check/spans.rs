@@ -162,6 +162,7 @@ impl CheckOptions {
         }
         let added = keys.len() as u64;
         result.undecided_keys.extend(keys.into_iter().cloned().map(Into::into));
+        result.undecided_keys.sort_by(|one, other| Value::cmp(one, other));
         match result.answer {
             Answer::Violated => {
                 // A baseline that accepts the violation must not accept what was not checked, even if its key is unknown.
