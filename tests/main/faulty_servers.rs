@@ -172,7 +172,8 @@ fn tallies_know_whether_they_lack_the_faults() {
     for is_final in [true, false] {
         let mut merged = Tallies::default();
         merged.merge(tallies(&spans, &Settings::default(), is_final));
-        assert_eq!((merged.servers().is_some(), merged.is_cluster_divided()), (is_final, !is_final));
+        assert_eq!(merged.servers().unwrap().faults.is_empty(), !is_final);
+        assert_eq!(merged.unexamined().any(|part| part.suspicion.is_some()), !is_final);
     }
 }
 

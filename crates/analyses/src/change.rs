@@ -145,8 +145,17 @@ pub(crate) fn shares_differ(shares: [(f64, u64); 2], chance: f64) -> bool {
 /// Cliff's delta, and the probability of such a value by chance.
 pub(crate) fn cliffs_delta([before, now]: [Durations<'_>; 2]) -> (f64, f64) {
     let delta = dominance(before.ascending_ns, now.ascending_ns);
-    let [n, m] = [before, now].map(|group| group.requests as f64);
-    (delta, two_sided(delta / ((n + m + 1.0) / (3.0 * n * m)).sqrt()))
+    (delta, p_value(delta, [before.requests, now.requests]))
+}
+
+/// The p-value if every call of one group takes longer than every call of the other.
+pub(crate) fn least_p_value(requests: [u64; 2]) -> f64 {
+    p_value(1.0, requests)
+}
+
+fn p_value(cliffs_delta: f64, requests: [u64; 2]) -> f64 {
+    let [n, m] = requests.map(|requests| requests as f64);
+    two_sided(cliffs_delta / ((n + m + 1.0) / (3.0 * n * m)).sqrt())
 }
 
 /// Whether most calls take longer or shorter, or at least the slow ones, or more of them very long.

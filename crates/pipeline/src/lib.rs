@@ -17,6 +17,7 @@ mod gate;
 mod inputs;
 mod output;
 mod released;
+mod survey;
 pub mod systems;
 mod traces;
 
@@ -36,7 +37,7 @@ pub use cluster::analyze_in_partitions;
 #[doc(hidden)]
 pub use cluster::convert_pieces::convert_in_pieces;
 #[doc(hidden)]
-pub use cluster::diff::diff_in_partitions;
+pub use cluster::diff_in_partitions;
 #[doc(hidden)]
 pub use cluster::query_inputs::query_inputs;
 pub use context::filter::{Filter, Moment, TracePrefix};

@@ -1,8 +1,9 @@
 //! Compares the calls of two groups of traces.
 
 use super::calls::{CallKind, Calls, Group};
+use super::covered::CoveredCalls;
 use crate::change::{self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, Slowdown, severity_of_failures, shares_differ};
-use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Severity};
+use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Coverage, Severity};
 use crate::statistics::{grouped, two_sided};
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
@@ -10,6 +11,13 @@ use std::collections::BTreeSet;
 
 /// What changed from one group of traces to another.
 pub fn changes(base: &Calls, head: &Calls) -> Changes {
+    covered_changes(base, head, &|_| true).0
+}
+
+/// All changes, and how far the comparison covers the calls that count for the verdict.
+#[doc(hidden)]
+pub fn covered_changes(base: &Calls, head: &Calls, counts: &dyn Fn(&CallChange) -> bool) -> (Changes, Coverage) {
+    let mut covered = CoveredCalls::new(base, head);
     let kinds: BTreeSet<&CallKind> = base.groups.keys().chain(head.groups.keys()).collect();
     let (inner, kinds): (Vec<&CallKind>, Vec<&CallKind>) = kinds.into_iter().partition(|call| call.is_inner);
     // Which inner spans there are, and how many, is up to the instrumentation. They do not affect what is said about calls.
@@ -23,6 +31,9 @@ pub fn changes(base: &Calls, head: &Calls) -> Changes {
         if !call.work.is_empty() {
             change.name_work(&call.work);
         }
+        if counts(&change) {
+            covered.add(call, &change, inner_chance);
+        }
         calls.push(change);
     }
     for (_, namesakes) in grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call))) {
@@ -35,6 +46,9 @@ pub fn changes(base: &Calls, head: &Calls) -> Changes {
             if namesakes.len() > 1 && !call.work.is_empty() {
                 change.name_work(&call.work);
             }
+            if counts(&change) {
+                covered.add(call, &change, chance);
+            }
             change
         }));
     }
@@ -43,7 +57,7 @@ pub fn changes(base: &Calls, head: &Calls) -> Changes {
         rank(a).cmp(&rank(b)).then(b.weight.total_cmp(&a.weight))
     });
     let significant = calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
-    Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }
+    (Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }, covered.finish())
 }
 
 /// A significant difference.

@@ -7,6 +7,7 @@
 mod attributes;
 mod calls;
 mod changes;
+mod covered;
 #[doc(hidden)]
 pub mod pace;
 #[doc(hidden)]
@@ -18,6 +19,8 @@ pub use attributes::distinctions;
 pub use attributes::selection_values;
 pub use calls::Calls;
 pub use changes::changes;
+#[doc(hidden)]
+pub use changes::covered_changes;
 #[doc(hidden)]
 pub use totals::CallTotals;
 

@@ -18,12 +18,15 @@ mod pairs;
 mod servers;
 mod settings;
 mod tally;
+mod unexamined;
 
 pub use consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
 #[doc(hidden)]
 pub use servers::{FAULTY_SERVER, KnownLeaders, add_server_findings, blame_servers};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
+#[doc(hidden)]
+pub use unexamined::Unexamined;
 
 use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
 use crate::causal::CausalOutline;
@@ -36,8 +39,9 @@ use causet_report::compat::Finding;
 use consensus::Cluster;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
+use servers::DividedCluster;
 use settings::threshold;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use tally::Period;
 
@@ -193,8 +197,7 @@ pub fn consensus_services(store: &SpanStore, settings: &Settings) -> Vec<String>
 /// What happened to the servers, if a store has all traces of a cluster. [`Tallies`] have this too.
 #[doc(hidden)]
 pub fn server_account(store: &SpanStore, family: &Family, settings: &Settings) -> Option<ServerAccount> {
-    let clusters = consensus::clusters(store, settings);
-    servers::account(&servers::Run::of(store, family, !clusters.is_empty())?, &clusters)
+    Tallies::of_servers(store, family, settings, true).servers
 }
 
 /// The rules that causet.toml can configure.
@@ -231,27 +234,47 @@ pub struct Tallies {
     by_detector: Vec<Tally>,
     /// The traces of a cluster are in one group, so at most one of the merged tallies has this.
     servers: Option<ServerAccount>,
-    /// Whether the traces of a cluster were in several groups all the same.
-    is_cluster_divided: bool,
+    /// What is known of a cluster whose traces were in several groups all the same.
+    divided: DividedCluster,
+    unexamined: BTreeSet<Unexamined>,
     leaders: KnownLeaders,
 }
 
 impl Tallies {
     /// Makes the tallies of all detectors.
     pub fn new(view: &View<'_>, settings: &Settings) -> Self {
-        let run = view.run.as_ref().filter(|run| view.is_final || run.stays_together);
         Self {
             by_detector: ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
-            servers: run.and_then(|run| servers::account(run, &view.clusters)),
-            is_cluster_divided: view.run.is_some() && run.is_none(),
             leaders: KnownLeaders::among(view.store, &view.clusters, |_| true),
+            ..Self::of_run(view.run.as_deref(), &view.clusters, view.is_final)
         }
     }
 
-    /// Whether faults of servers may be missing, because no group had all of their traces.
+    /// Only what happened to the servers. With `is_final`, the store has all traces.
     #[doc(hidden)]
-    pub fn is_cluster_divided(&self) -> bool {
-        self.is_cluster_divided
+    pub fn of_servers(store: &SpanStore, family: &Family, settings: &Settings, is_final: bool) -> Self {
+        let clusters = consensus::clusters(store, settings);
+        Self::of_run(servers::Run::of(store, family, !clusters.is_empty()).as_ref(), &clusters, is_final)
+    }
+
+    fn of_run(run: Option<&servers::Run<'_>>, clusters: &[Cluster], is_final: bool) -> Self {
+        let mut tallies = Self::default();
+        let Some(run) = run else { return tallies };
+
+        let account = servers::account(run, clusters);
+        if is_final || run.stays_together {
+            tallies.servers = account;
+        } else {
+            tallies.divided = DividedCluster::of_group(account);
+            tallies.unexamined.insert(DividedCluster::unexamined());
+        }
+        tallies
+    }
+
+    /// What the detectors did not examine.
+    #[doc(hidden)]
+    pub fn unexamined(&self) -> impl Iterator<Item = &Unexamined> {
+        self.unexamined.iter()
     }
 
     /// The servers that led in these traces.
@@ -263,7 +286,7 @@ impl Tallies {
     /// What happened to the servers, if the traces are those of a cluster.
     #[doc(hidden)]
     pub fn servers(&self) -> Option<&ServerAccount> {
-        self.servers.as_ref()
+        self.servers.as_ref().or(self.divided.account.as_ref())
     }
 
     /// Makes tallies of traces in normal operation, for use as a reference; `counts` selects spans by position. Any
@@ -272,17 +295,29 @@ impl Tallies {
         let reference = |detector: &Detector| detector.reference.map(|reference| reference(store, family, &counts));
         Self {
             by_detector: ALL.iter().map(|detector| reference(detector).unwrap_or_default()).collect(),
-            leaders: KnownLeaders::of(store, &counts),
-            ..Self::default()
+            ..Self::of_leaders(store, &counts)
         }
+    }
+
+    /// The part of a reference that the faults of servers need.
+    #[doc(hidden)]
+    pub fn of_leaders(store: &SpanStore, counts: impl Fn(usize) -> bool) -> Self {
+        Self { leaders: KnownLeaders::of(store, counts), ..Self::default() }
     }
 
     /// Merges the tallies of other traces, which must have been made with the same settings.
     pub fn merge(&mut self, other: Self) {
-        self.is_cluster_divided |= other.is_cluster_divided || self.servers.is_some() && other.servers.is_some();
+        if self.servers.is_some() && other.servers.is_some() {
+            self.unexamined.insert(DividedCluster::unexamined());
+        }
+        self.unexamined.extend(other.unexamined);
+        self.divided.merge(other.divided);
         self.leaders.merge(other.leaders);
         self.servers = self.servers.take().or(other.servers);
-        self.by_detector.resize(ALL.len(), Tally::default());
+        if self.by_detector.is_empty() {
+            self.by_detector = other.by_detector;
+            return;
+        }
         self.by_detector.iter_mut().zip(other.by_detector).for_each(|(ours, theirs)| ours.merge(theirs));
     }
 

@@ -4,7 +4,7 @@ use super::losses::Losses;
 use super::request::{CheckOptions, Source};
 use crate::Context;
 use crate::context::memory;
-use crate::inputs::undecided::Proviso;
+use crate::inputs::proviso::Proviso;
 use causet_checkers::Shrink;
 use causet_checkers::history::{History, Recording, Value};
 use causet_checkers::models::Options;

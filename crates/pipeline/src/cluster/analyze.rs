@@ -1,10 +1,10 @@
-//! `analyze` in partitions, on this machine.
+//! `analyze` and `diff` in partitions, on this machine.
 
 use super::local::LocalEngine;
-use super::traces::{ForDiff, Job};
+use super::traces::Job;
 use super::{Division, Worker};
 use crate::inputs::pushdown::{Catalog, Scale};
-use crate::{AnalyzeOptions, Context, Inputs};
+use crate::{AnalyzeOptions, Context, DiffOptions, Inputs};
 use causet_report::outcome::{Report, Unknown};
 use std::path::Path;
 use std::sync::PoisonError;
@@ -17,15 +17,28 @@ pub fn analyze_in_partitions(
     (scale, folder): (Scale, &Path),
     context: &Context,
 ) -> Option<Result<Report, String>> {
-    Some(in_partitions(Job::new(options, (inputs, reference)), (scale, folder), context)?.map(|(report, _)| report))
+    in_partitions(Job::new(options, (inputs, reference)), (scale, folder), context)
 }
 
-/// The same, and the accounts of the reference.
-pub(super) fn in_partitions(
+/// As [`diff`](crate::verbs::diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
+/// The temporary files are in the folder of `spill`.
+#[doc(hidden)]
+pub fn diff_in_partitions(
+    (head, base): (&Inputs, &[String]),
+    options: &DiffOptions,
+    spill: (Scale, &Path),
+    context: &Context,
+) -> Option<Result<Report, String>> {
+    let of_head = options.for_analysis();
+    let job = Job { is_diff: true, by: options.division.as_ref(), ..Job::new(&of_head, (head, base)) };
+    in_partitions(job, spill, context)
+}
+
+fn in_partitions(
     mut job: Job<'_>,
     (scale, folder): (Scale, &Path),
     context: &Context,
-) -> Option<Result<(Report, ForDiff), String>> {
+) -> Option<Result<Report, String>> {
     let Job { options, inputs, reference, .. } = job;
     options.filter.trace.is_none().then_some(())?;
     let all = Inputs { paths: [&inputs.paths[..], reference].concat(), ..inputs.clone() };
@@ -54,6 +67,6 @@ pub(super) fn in_partitions(
     Some(report.or_else(|message| {
         let cause = context.stopped().ok_or(message)?;
         let cause = Some(Unknown { detail: format!("{} before all partitions were analyzed", cause.detail), ..cause });
-        Ok((Report { cause, fail_on: options.fail_on, ..Report::new("analyze") }, ForDiff::default()))
+        Ok(Report { cause, fail_on: options.fail_on, ..Report::new(job.command()) })
     }))
 }

@@ -10,7 +10,6 @@
 
 mod analyze;
 pub(super) mod convert_pieces;
-pub(super) mod diff;
 mod histories;
 mod local;
 mod partitions;
@@ -18,10 +17,9 @@ pub(super) mod query_inputs;
 mod splits;
 mod traces;
 
-pub use analyze::analyze_in_partitions;
+pub use analyze::{analyze_in_partitions, diff_in_partitions};
 pub use histories::check;
 pub(super) use partitions::Partitions;
-pub(super) use traces::Totals;
 pub use traces::analyze;
 
 use super::{AnalyzeOptions, CheckRequest, Context, Inputs};

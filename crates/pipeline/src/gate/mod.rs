@@ -1,15 +1,17 @@
 //! Runs everything in a configuration: reads its inputs, checks the histories, and passes on the traces.
 //!
-//! A `survey` has what groups of whole traces show. Surveys merge, so that one evaluation serves memory and partitions.
+//! Groups of whole traces add to a `Survey`, as in `analyze`, and to the gate's own `observations`,
+//! so that one evaluation serves memory and partitions.
 
 pub(super) mod baseline;
 mod command;
 mod earlier_names;
+mod observations;
 pub mod plan;
 pub mod presence;
+mod rules;
 mod selection;
 mod structure;
-mod survey;
 mod traces;
 
 use super::check::faults;

@@ -1,24 +1,24 @@
 //! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
 
 use super::Run;
+use super::observations::Observations;
+use super::rules::ConfiguredRules;
 use super::selection;
 use super::structure::StructureCheck;
-use super::survey::Survey;
 use crate::check::request::{Source, absolute, known_as};
-use crate::cluster::Totals;
 use crate::inputs::blind_spots::BlindSpots;
+use crate::inputs::proviso::Proviso;
 use crate::inputs::repair::repairs_of;
-use crate::inputs::undecided::{Proviso, hidden_finding};
+use crate::survey::{Baseline, Policy, Purpose, Scope, Survey};
 use crate::traces::races::RaceOptions;
-use crate::{Data, kept};
+use crate::{Data, Filter, kept};
 use causet_analyses::compare::structure::TestRuns;
-use causet_analyses::detect::{self, Tallies};
 use causet_formats::json_value;
 use causet_gate::config::Incomplete;
 use causet_gate::judge::Evaluation;
 use causet_gate::{self as gate, Results, baseline};
 use causet_races::RecordedRequests;
-use causet_report::compat::{self, Convert};
+use causet_report::compat;
 use causet_report::outcome::{
     Answer, Certainty, Expectation, ExpectationKind, Finding, InputAccount, Report, fingerprint, path_from,
 };
@@ -34,8 +34,21 @@ impl Run<'_> {
     pub(super) fn traces(&mut self, data: &Data) {
         self.context.begin("detectors and expectations");
         let (context, mut carriers) = (self.context, 0);
-        let (mut survey, mut overview, mut repairs, mut shown) = (None::<Survey>, None, Vec::new(), None);
-        let mut totals = self.partitions.is_some().then(Totals::default);
+        let plan = self.plan;
+        let is_divided = self.partitions.is_some();
+        let policy = &Policy {
+            purpose: Purpose::Gate,
+            scope: if is_divided { Scope::Part } else { Scope::Whole },
+            thresholds: &plan.thresholds,
+            filter: &Filter::default(),
+            fail_on: plan.fail_on,
+            finds_causes: false,
+            requires_complete_traces: plan.loaded.config.traces.incomplete == Incomplete::Fail,
+        };
+
+        let mut survey = Survey::default();
+        let mut observations = Observations::default();
+        let (mut overview, mut repairs, mut shown) = (None, Vec::new(), None);
         let mut structure = self.structure_check();
         let mut unseen = BlindSpots::default();
         let mut omitted_spans = 0;
@@ -69,35 +82,37 @@ impl Run<'_> {
 
             if run.wants_traces() {
                 repairs.extend(repairs_of(&repaired));
-                match &mut totals {
-                    Some(totals) => totals.merge(Totals::tables(store, graph, &Default::default())),
-                    None if context.shows_tables() => {
-                        overview = Some(causet_analyses::overview::overview(store, graph));
-                    }
-                    None => overview = Some(causet_analyses::overview::totals(store)),
-                }
+                overview = (!is_divided).then(|| match context.shows_tables() {
+                    true => causet_analyses::overview::overview(store, graph),
+                    false => causet_analyses::overview::totals(store),
+                });
             }
 
             // A search that nobody has asked for must not take the memory that the gate is short of.
-            if race_options.is_some() || totals.is_none() && causet_races::can_show_races(&repaired.store) {
+            if race_options.is_some() || !is_divided && causet_races::can_show_races(&repaired.store) {
                 recording.merge(race_options.clone().unwrap_or_default().record(&repaired.store, family, context));
-            } else if totals.is_some() && !may_have_races {
+            } else if is_divided && !may_have_races {
                 may_have_races = causet_races::has_overlapping_writes(store);
             }
 
             carriers += run.unchecked_carriers(read);
-            let seen = Survey::of(run.plan, store, graph, totals.is_none());
-            match &mut survey {
-                Some(survey) => survey.merge(seen),
-                None => (survey, shown) = (Some(seen), (totals.is_some() && context.has_page()).then(|| store.clone())),
+            survey.merge(Survey::of(store, graph, policy));
+            observations.add(plan, store, graph.family());
+            if is_divided && context.has_page() {
+                shown.get_or_insert_with(|| store.clone());
             }
         });
-        let Some(survey) = survey.filter(|_| is_whole) else { return };
+        if !is_whole {
+            return;
+        }
+
         if self.wants_traces() {
-            self.report.analysis = overview.unwrap_or_default();
-            totals.into_iter().for_each(|totals| totals.replace_in(&mut self.report));
+            match overview {
+                Some(exact) => self.report.analysis = exact,
+                None => survey.move_totals_to(&mut self.report.analysis),
+            }
             self.report.add_repairs(repairs);
-            survey.incomplete.describe().into_iter().for_each(|message| self.note_incomplete("traces", message));
+            observations.incomplete.describe().into_iter().for_each(|message| self.note_incomplete("traces", message));
         }
         self.unchecked_operations(carriers);
         self.operations(data);
@@ -113,15 +128,13 @@ impl Run<'_> {
         if context.stopped().is_some() {
             return;
         }
-        self.report.analysis.findings = self.findings(&survey.tallies, &survey);
-        self.report.analysis.servers = survey.tallies.servers().cloned();
-        self.unseen_findings(&survey);
-        self.unseen_faults(&survey);
+
+        let rules = ConfiguredRules { plan, inner_names: &observations.inner_names, context };
+        let worst = survey.conclude(Baseline::default(), policy, &rules, context, &mut self.report);
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
         self.excuse(false);
-        let worst = self.worst_findings(&survey);
-        self.expectations(&survey, &data.spans, worst.as_deref());
+        self.expectations(&survey, &observations, &data.spans, worst.as_deref());
         self.excuse(true);
         if let Some(structure) = &structure {
             self.compare_structure(structure, omitted_spans);
@@ -212,88 +225,6 @@ impl Run<'_> {
         self.gap(Answer::Unknown, self.config(), format!("{carry} that no check uses; {advice}"));
     }
 
-    fn findings(&self, tallies: &Tallies, survey: &Survey) -> Vec<Finding> {
-        let settings = self.plan.loaded.config.analyze.clone().unwrap_or_default().detectors;
-        let setting = |rule: &str| settings.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting);
-        let mut findings = tallies.judge(None, &self.plan.thresholds);
-        findings.retain(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled));
-        let is_known = |finding: &compat::Finding| {
-            self.plan
-                .baseline
-                .iter()
-                .flat_map(|known| &known.entries)
-                .any(|entry| entry.fingerprint == finding.fingerprint)
-                || self.plan.suppressions.iter().any(|suppression| suppression.covers(&finding.rule, &finding.span))
-        };
-        let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
-        for finding in &mut findings {
-            survey.inner_names.restore(finding, &current, is_known);
-            if let Some(severity) = setting(&finding.rule).and_then(|setting| setting.severity) {
-                finding.severity = severity;
-            }
-        }
-        detect::rank(&mut findings);
-        let short = tallies.short_faults(&self.plan.thresholds).into_iter();
-        findings.extend(short.filter(|finding| setting(&finding.rule).is_none_or(|setting| setting.enabled)));
-
-        let mut findings = findings.convert();
-        let servers =
-            tallies.servers().filter(|_| setting(Finding::FAULTY_SERVER).is_none_or(|setting| setting.enabled));
-        detect::add_server_findings(servers, &self.plan.thresholds, &mut findings);
-        findings
-    }
-
-    /// If faults of servers can fail the gate, it is inconclusive where nothing has looked for them.
-    fn unseen_faults(&mut self, survey: &Survey) {
-        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
-        let is_asked = self.plan.thresholds.fault_severity().is_some()
-            || expressions.any(|that| that.contains(Finding::FAULTY_SERVER));
-        if is_asked && survey.tallies.is_cluster_divided() {
-            let message = "`faulty-server` needs all traces at once, and they exceed the memory; raise --max-memory";
-            self.gap(Answer::Unknown, "traces".to_owned(), message.to_owned());
-        }
-    }
-
-    /// If findings fail the gate, spans that are missing or have not ended make it inconclusive: there may be findings about
-    /// them.
-    fn unseen_findings(&mut self, survey: &Survey) {
-        let accepts = self.plan.loaded.config.traces.incomplete == Incomplete::Warn;
-        let Some(severity) = self.plan.fail_on.filter(|_| !accepts) else { return };
-        let tell = |number: usize, [one, many]: [&str; 2]| match number {
-            0 => None,
-            1 => Some(format!("1 span {one}")),
-            _ => Some(format!("{number} spans {many}")),
-        };
-        let parts = [
-            tell(survey.missing, ["is missing", "are missing"]),
-            tell(survey.open, ["has no known duration", "have no known duration"]),
-        ];
-        let parts: Vec<String> = parts.into_iter().flatten().collect();
-        if !parts.is_empty() {
-            let message = format!(
-                "{}, so that a finding of severity {severity} or above may be missing too",
-                parts.join(" and ")
-            );
-            self.gap(Answer::Unknown, "traces".to_owned(), message);
-        }
-    }
-
-    /// The findings that would count if the undecided spans have failed. One that would fail the gate makes it inconclusive.
-    fn worst_findings(&mut self, survey: &Survey) -> Option<Vec<Finding>> {
-        let (worst, undecided) = (self.findings(survey.worst.as_ref()?, survey), survey.undecided.describe()?);
-        // Suppressions and the baseline apply to them too.
-        let (found, gate) = (std::mem::replace(&mut self.report.analysis.findings, worst), self.report.gate.clone());
-        self.excuse(false);
-        let mut worst = std::mem::replace(&mut self.report.analysis.findings, found);
-        worst.retain(|finding| self.report.excuse(&finding.fingerprint).is_none());
-        self.report.gate = gate;
-        let found = &self.report.analysis.findings;
-        if let Some(message) = self.plan.fail_on.and_then(|limit| hidden_finding(&undecided, found, &worst, limit)) {
-            self.gap(Answer::Unknown, "traces".to_owned(), message);
-        }
-        Some(worst)
-    }
-
     /// An answer with what it rests on: fields that nothing has read, and attributes that no span has.
     fn qualified(
         &self,
@@ -339,35 +270,36 @@ impl Run<'_> {
     }
 
     /// Of the store, only the keys of the attributes are used.
-    fn expectations(&mut self, survey: &Survey, store: &SpanStore, worst: Option<&[Finding]>) {
-        let unread = Proviso::of_unread(survey.unread.iter().map(String::as_str), self.context.reading());
-        match &unread {
-            Some(unread) if unread.is_denied => self.gap(Answer::Unknown, "traces".to_owned(), unread.message()),
-            Some(unread) => self.warn("traces".to_owned(), unread.message()),
-            None => {}
-        }
+    fn expectations(
+        &mut self,
+        survey: &Survey,
+        observations: &Observations,
+        store: &SpanStore,
+        worst: Option<&[Finding]>,
+    ) {
+        let unread = survey.unread(self.context);
         let counts = |finding: &&Finding| self.report.excuse(&finding.fingerprint).is_none();
         let findings: Vec<Finding> = self.report.analysis.findings.iter().filter(counts).cloned().collect();
         let violated = self.report.results.iter().filter(|result| result.answer == Answer::Violated);
         let violations = violated.filter(|result| self.report.excuse_of(result).is_none()).count() as u64;
         let violations = (!self.plan.checks.is_empty()).then_some(violations);
-        if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing > 0 {
-            let message = format!("the parents of some spans are missing: {} in all", survey.missing);
+        if self.plan.loaded.config.traces.incomplete == Incomplete::Warn && survey.missing_spans > 0 {
+            let message = format!("the parents of some spans are missing: {} in all", survey.missing_spans);
             self.note_incomplete("traces", message);
         }
         let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
-        if survey.hidden_failures > 0 && expressions.any(|that| that.contains("requests.error_rate")) {
+        if observations.hidden_failures > 0 && expressions.any(|that| that.contains("requests.error_rate")) {
             let message = format!(
                 "`requests.error_rate` takes a root span without a status for a success, although its call failed in {}; \
                  use `errors.rate` of the called service",
-                causet_report::units::counted(survey.hidden_failures as u64, "trace"),
+                causet_report::units::counted(observations.hidden_failures as u64, "trace"),
             );
             self.warn("traces".to_owned(), message);
         }
         for message in self.plan.expectations.iter().flat_map(|planned| planned.that.other_names(store)) {
             self.warn("traces".to_owned(), message);
         }
-        let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&survey.evidence);
+        let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&observations.evidence);
         for ((planned, expect), evidence) in all {
             let with = |findings: &[Finding]| {
                 planned.that.judged(

@@ -3,19 +3,17 @@
 use super::listing::{TraceList, TraceOrder};
 use super::selection::{SelectionContrast, explained};
 use crate::context::filter::Selection;
-use crate::inputs::repair::leaked_contexts;
-use crate::inputs::undecided::{Proviso, hidden_finding};
+use crate::survey::{Baseline, Policy, Purpose, Scope, Survey, Unconfigured, compare_calls};
 use crate::traces::glance;
 use crate::traces::races::exhibit_races;
 use crate::{Context, Data, Filter};
-use causet_analyses::compare::{Calls, changes, distinctions};
-use causet_analyses::detect::{self, Settings, Tallies, View};
+use causet_analyses::compare::{Calls, distinctions};
+use causet_analyses::detect::{Settings, Tallies};
 use causet_analyses::overview::{
     LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
 };
 use causet_analyses::root_cause::{self, Traffic};
-use causet_report::compat::Convert;
-use causet_report::outcome::{Analysis, Finding, ProblemCount, Report, Severity, Summary, Tables, Unknown};
+use causet_report::outcome::{Analysis, ProblemCount, Report, Severity, Summary, Tables, Unknown};
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalOutline;
 use causet_traces::extract;
@@ -47,6 +45,19 @@ impl AnalyzeOptions {
     /// In a selection of traces, a change may be due to the selection.
     pub(crate) fn searches(&self) -> bool {
         self.search && !self.filter.selects_spans()
+    }
+
+    /// How `analyze` judges traces that are all in memory.
+    pub(crate) fn policy(&self) -> Policy<'_> {
+        Policy {
+            purpose: Purpose::Analyze,
+            scope: Scope::Whole,
+            thresholds: &self.thresholds,
+            filter: &self.filter,
+            fail_on: self.fail_on,
+            finds_causes: self.normal.is_some() || self.searches(),
+            requires_complete_traces: false,
+        }
     }
 
     /// Compares with the selected spans, by position: all spans of some traces of normal operation.
@@ -114,15 +125,11 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
         list.add(&store, &Vec::from_iter(0..store.len() as u32));
         report.traces = Some(list.finish());
     }
-    look(&store, part, &options, context, &mut report);
-    if let Some(contrast) = contrast.filter(|_| report.cause.is_none()) {
-        report.selection_values = Some(contrast.explain(&mut report.analysis, context));
-    }
-    report.note_completeness();
-    note_undecided(&store, &options, context, &mut report);
-    Proviso::note(&store, context);
-    if options.fail_on.is_some() && report.cause.is_none() {
-        report.cause = Proviso::denial(&store, context.reading()).map(|detail| Unknown::new("missing-data", &detail));
+
+    let policy = &options.policy();
+    if let Some(survey) = look(&store, part, &options, policy, context, &mut report) {
+        survey.conclude(Baseline::of_tallies(options.reference.as_ref()), policy, &Unconfigured, context, &mut report);
+        report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, context));
     }
 
     exhibit_races(&data.spans, &store, &report, context);
@@ -135,37 +142,25 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
     Ok(report)
 }
 
-/// Undecided spans leave the verdict unknown if their failures would be a finding that fails the run.
-fn note_undecided(store: &SpanStore, options: &AnalyzeOptions, context: &Context, report: &mut Report) {
-    let Some(undecided) = report.cause.is_none().then(|| store.describe_undecided(0..store.len())).flatten() else {
-        return;
-    };
-    let hidden = options.fail_on.and_then(|limit| {
-        let store = store.with_undecided_failed()?;
-        let graph = CausalOutline::new(&store);
-        let view = View::new(&store, &graph, &options.thresholds);
-        let mut worst: Vec<Finding> = detect::detect(&view, options.reference.as_ref(), &options.thresholds).convert();
-        worst.retain(|finding| options.filter.shows(finding));
-        hidden_finding(&undecided, &report.analysis.findings, &worst, limit)
-    });
-    match hidden {
-        Some(detail) => report.cause = Some(Unknown::new("missing-data", &detail)),
-        None => context.note(&undecided),
-    }
-}
-
 /// Links that can only be found while the traces omitted by a filter are still there.
 #[derive(Default)]
-#[doc(hidden)]
-pub struct Part {
+pub(crate) struct Part {
     /// Links of the selected trace.
     links: Option<LinksOfTrace>,
     /// Links to spans that are not in the data.
     missing_links: Option<Option<ProblemCount>>,
 }
 
-/// Fills the report, and checks the limits between the steps.
-pub fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &Context, report: &mut Report) {
+/// Fills the report with what needs its traces together: the overview, root causes and changed calls. Returns their survey,
+/// unless a limit was reached between the steps.
+pub(crate) fn look(
+    store: &SpanStore,
+    part: Part,
+    options: &AnalyzeOptions,
+    policy: &Policy<'_>,
+    context: &Context,
+    report: &mut Report,
+) -> Option<Survey> {
     let stopped =
         |step: &str| context.stopped().map(|cause| Unknown { detail: format!("{} {step}", cause.detail), ..cause });
     let spans = store.len() as u64;
@@ -173,32 +168,34 @@ pub fn look(store: &SpanStore, part: Part, options: &AnalyzeOptions, context: &C
     report.analysis = Analysis { summary, tables: Some(Tables::default()), ..Analysis::default() };
     report.cause = stopped(&format!("after reading {spans} spans"));
     if report.cause.is_some() {
-        return;
+        return None;
     }
     context.begin("overview and findings");
     let (graph, overlaps) = rayon::join(|| CausalOutline::new(store), || causet_races::has_overlapping_writes(store));
     report.has_overlapping_writes = overlaps;
 
     // The overview begins with the causal order, which needs no table of calls, while the search for causes builds that table.
-    let (seen, found) = rayon::join(
+    let (seen, survey) = rayon::join(
         || {
-            report.repairs.extend(leaked_contexts(store, graph.family()));
             let seen = overview(store, &graph, part, &options.filter, context);
             crate::context::memory::release_freed();
             seen
         },
-        || stopped("before the detectors ran").map_or_else(|| Ok(findings(store, &graph, options, context)), Err),
+        || {
+            report.cause = stopped("before the detectors ran");
+            report
+                .cause
+                .is_none()
+                .then(|| survey_with_causes(store, &graph, options, policy, context, &mut report.analysis))
+        },
     );
-    let found = found.unwrap_or_else(|cause| {
-        report.cause = Some(cause);
-        Analysis::default()
-    });
-    report.analysis = Analysis { summary: seen.summary, tables: seen.tables, trace: seen.trace, ..found };
-    options.filter.hide_findings(report);
-    let calls = options.calls.as_ref().filter(|_| options.filter.trace.is_none());
-    if let (Some(calls), None) = (calls, &report.cause) {
-        report.analysis.changes = Some(changes(calls, &Calls::new(store, graph.family(), |_| true)));
+    let analysis = &mut report.analysis;
+    *analysis = Analysis { summary: seen.summary, tables: seen.tables, trace: seen.trace, ..std::mem::take(analysis) };
+
+    if let Some(calls) = options.calls.as_ref().filter(|_| survey.is_some() && options.filter.trace.is_none()) {
+        compare_calls(calls, &Calls::new(store, graph.family(), |_| true), policy, analysis);
     }
+    survey
 }
 
 /// What the traces look like.
@@ -222,46 +219,24 @@ fn overview(store: &SpanStore, graph: &CausalOutline, part: Part, filter: &Filte
     analysis
 }
 
-/// What is wrong, and where it began.
-fn findings(store: &SpanStore, graph: &CausalOutline, options: &AnalyzeOptions, context: &Context) -> Analysis {
-    let compares = options.normal.is_some() || options.searches();
-    let mut analysis = Analysis::default();
+/// Surveys the traces, and meanwhile adds their root causes to the analysis.
+fn survey_with_causes(
+    store: &SpanStore,
+    graph: &CausalOutline,
+    options: &AnalyzeOptions,
+    policy: &Policy<'_>,
+    context: &Context,
+    analysis: &mut Analysis,
+) -> Survey {
     // The search for causes begins first: it takes longest, and most of it runs on one thread.
-    let ((), (tallies, mut findings)) = rayon::join(
+    let ((), survey) = rayon::join(
         || {
-            if compares {
-                root_cause::compare_with_findings(
-                    store,
-                    graph.family(),
-                    options.normal.as_ref(),
-                    explained(context),
-                    &mut analysis,
-                );
+            if policy.finds_causes {
+                let explained = explained(policy.purpose, context);
+                root_cause::compare_with_findings(store, graph.family(), options.normal.as_ref(), explained, analysis);
             }
         },
-        || {
-            let view = View::new(store, graph, &options.thresholds).of_all_traces(true);
-            let tallies = Tallies::new(&view, &options.thresholds);
-            let judged = tallies.judge(options.reference.as_ref(), &options.thresholds);
-            let findings: Vec<Finding> = [judged, tallies.short_faults(&options.thresholds)].concat().convert();
-            (tallies, findings)
-        },
+        || Survey::of(store, graph, policy),
     );
-    analysis.servers = tallies.servers().filter(|_| options.filter.trace.is_none()).cloned();
-    if compares {
-        detect::blame_servers(&mut analysis, options.reference.as_ref().map(Tallies::leaders));
-    }
-    detect::add_server_findings(analysis.servers.as_ref(), &options.thresholds, &mut findings);
-    let causes = root_cause::take_findings(&mut analysis);
-    findings.append(&mut analysis.findings);
-    insert_causes(&mut findings, causes);
-    Analysis { findings, ..analysis }
-}
-
-/// A cause comes before its symptoms of the same severity.
-pub(crate) fn insert_causes(findings: &mut Vec<Finding>, causes: Vec<Finding>) {
-    for cause in causes.into_iter().rev() {
-        let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
-        findings.insert(place, cause);
-    }
+    survey
 }

@@ -4,6 +4,7 @@
 //! it: the slowest traces of a healthy system have a cause too. So it adds no finding, and leaves the exit code as it is.
 
 use crate::Context;
+use crate::survey::Purpose;
 use causet_analyses::compare::selection_values;
 use causet_analyses::root_cause::{self, Explained, Traffic};
 use causet_report::outcome::{Analysis, Confidence, RootCause, SelectionValue};
@@ -12,6 +13,7 @@ use causet_traces::calls::Family;
 use causet_traces::semconv;
 use causet_traces::store::SpanStore;
 use foldhash::{HashMap, HashSet};
+use serde::{Deserialize, Serialize};
 
 /// A larger side is sampled, which bounds the cost of a selection.
 const MAX_SPANS_OF_SIDE: usize = 50_000;
@@ -21,6 +23,7 @@ const MIN_SAMPLED_TRACES: usize = 500;
 const CONNECTION_KEYS: &[&str] = semconv::CLIENT_PORT;
 const INSTANCE_KEYS: [&[&str]; 2] = [semconv::INSTANCE, semconv::HOST_NAME];
 
+#[derive(Serialize, Deserialize)]
 pub(crate) struct SelectionContrast {
     causes: Analysis,
     values: Vec<SelectionValue>,
@@ -71,9 +74,9 @@ impl SelectionContrast {
     }
 }
 
-/// What an analysis compares with its reference.
-pub(crate) fn explained(context: &Context) -> Explained {
-    if context.conditions().is_empty() { Explained::Input } else { Explained::Selection }
+/// What an analysis compares with its reference. `diff` selects on both sides.
+pub(crate) fn explained(purpose: Purpose, context: &Context) -> Explained {
+    if purpose == Purpose::Diff || context.conditions().is_empty() { Explained::Input } else { Explained::Selection }
 }
 
 fn trace_ids(store: &SpanStore, is_marked: &[bool]) -> HashSet<u128> {

@@ -24,7 +24,9 @@ pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &
         problem.fails() && ![Finding::STRUCTURE, Finding::CAUSE].contains(&problem.rule())
     });
     super::overview::account(out, report, look);
-    if is_calm || changes.significant > 0 {
+    // The summary has words for too few traces, but would take any other lack for a success.
+    let is_vacuous = report.analysis.has_compared_nothing() && !changes.has_too_few_traces();
+    if is_calm && !is_vacuous || changes.significant > 0 {
         put!(out, "{}", summary(changes, has_cause));
     }
     if look.verbosity >= 0 {

@@ -198,6 +198,7 @@ pub struct FullReport {
 #[derive(Clone, Debug, Default)]
 struct Unreleased {
     coverage: Vec<Coverage>,
+    trace_coverage: Vec<Coverage>,
     exhibits: Exhibits,
     glance: Glance,
     has_overlapping_writes: bool,
@@ -226,6 +227,15 @@ fn restore(mut coverage: Coverage, gate: &mut outcome::Gate) {
     gate.coverage.push(coverage);
 }
 
+/// A program sees what withholds the pass on traces as the cause or a gap, so one that has removed these has accepted it.
+fn restore_trace_coverage(mut all: Vec<Coverage>, report: &mut outcome::Report) {
+    let has_verdict = report.fail_on.is_some() || report.gate.is_some();
+    if has_verdict && report.cause.is_none() && report.gate.iter().all(|gate| gate.gaps.is_empty()) {
+        all.iter_mut().filter(|coverage| !coverage.is_sufficient()).for_each(Coverage::accept_omissions);
+    }
+    report.analysis.trace_coverage = all;
+}
+
 /// Gives the findings of faults their server and their kind back, which the released form lacks.
 fn restore_servers(servers: Option<outcome::ServerAccount>, analysis: &mut outcome::Analysis) {
     for fault in servers.iter().flat_map(|servers| &servers.faults) {
@@ -246,6 +256,7 @@ macro_rules! mirror_sections {
             fn from(mut inner: outcome::Report) -> Self {
                 let unreleased = Unreleased {
                     coverage: inner.gate.as_mut().map(|gate| take(&mut gate.coverage)).unwrap_or_default(),
+                    trace_coverage: take(&mut inner.analysis.trace_coverage),
                     exhibits: take(&mut inner.exhibits),
                     glance: take(&mut inner.glance),
                     has_overlapping_writes: inner.has_overlapping_writes,
@@ -257,8 +268,9 @@ macro_rules! mirror_sections {
 
         impl From<FullReport> for outcome::Report {
             fn from(full: FullReport) -> Self {
-                let Unreleased { coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
+                let Unreleased { coverage, trace_coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
                 let mut inner = Self::from(full.report);
+                restore_trace_coverage(trace_coverage, &mut inner);
                 restore_servers(full.servers, &mut inner.analysis);
                 if let Some(gate) = &mut inner.gate {
                     coverage.into_iter().for_each(|coverage| restore(coverage, gate));

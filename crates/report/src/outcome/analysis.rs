@@ -3,7 +3,8 @@
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
 use super::{
-    Changes, Comparison, Confidence, Finding, Quotation, RootCause, ServerAccount, ServerFault, SpanRef, Waterfall,
+    Changes, Comparison, Confidence, Coverage, Finding, Judge, Quotation, RootCause, ServerAccount, ServerFault,
+    SpanRef, Waterfall,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
@@ -40,6 +41,9 @@ pub struct Analysis {
     /// What happened to the servers, if the traces are those of a cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub servers: Option<ServerAccount>,
+    /// What the detectors and the comparison have covered, as they counted it. A comparison has an entry even without a verdict.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub trace_coverage: Vec<Coverage>,
     /// The tables of the overview.
     #[serde(flatten)]
     pub tables: Option<Tables>,
@@ -52,6 +56,23 @@ impl Analysis {
     /// Number of analyzed spans.
     pub fn spans(&self) -> u64 {
         self.summary.map_or(0, |summary| summary.spans)
+    }
+
+    /// Adds what a judge has covered.
+    pub fn cover(&mut self, coverage: Coverage) {
+        match self.trace_coverage.iter_mut().find(|known| known.judge() == coverage.judge()) {
+            Some(known) => known.add(coverage),
+            None => self.trace_coverage.push(coverage),
+        }
+    }
+
+    pub(super) fn coverage_of(&self, judge: Judge) -> Option<&Coverage> {
+        self.trace_coverage.iter().find(|coverage| coverage.judge() == judge)
+    }
+
+    /// Whether there was a comparison in which no change could have shown.
+    pub fn has_compared_nothing(&self) -> bool {
+        self.coverage_of(Judge::Changes).is_some_and(|coverage| !coverage.is_sufficient())
     }
 
     /// The ids of the traces that the first cause explains, ascending; none if it is unlikely, or another has taken its place.

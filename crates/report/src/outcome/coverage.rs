@@ -15,6 +15,10 @@ use crate::units::{counted, show_count};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// How many names of a list the last line of a report has, and how many its JSON.
+const NAMES_IN_REASON: usize = 3;
+const NAMES_IN_DETAIL: usize = 100;
+
 /// A part of Causet that gives a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -29,7 +33,7 @@ pub enum Judge {
     Expectations,
     /// The detectors. It counts traces.
     Findings,
-    /// A gate that no finding can fail. It counts the traces that it has read.
+    /// It counts traces that are only known to have been read, as in a gate that no finding can fail.
     Traces,
     /// The comparison of two groups. It counts the traces of both.
     Changes,
@@ -148,6 +152,23 @@ impl Coverage {
         }
     }
 
+    /// Like [`Self::name`], followed by the first names, as in `2 operations only in the base (a, b)`.
+    pub fn list(&mut self, names: &[String], noun: &str, state: &str) {
+        if !names.is_empty() {
+            let reason =
+                format!("{} {state} ({})", counted(names.len() as u64, noun), first_names(names, NAMES_IN_REASON));
+            let detail = (names.len() > NAMES_IN_REASON).then(|| first_names(names, NAMES_IN_DETAIL));
+            self.rest.push(Omission { count: 0, reason, effect: OmissionEffect::Named, detail });
+        }
+    }
+
+    /// Adds what the same judge has covered of other units.
+    pub(super) fn add(&mut self, other: Self) {
+        self.given += other.given;
+        self.decided += other.decided;
+        self.rest.extend(other.rest);
+    }
+
     /// Withholds the pass for a reason that needs more words than the last line of a report has room for.
     pub fn doubt(&mut self, reason: impl Into<String>, detail: String) {
         self.rest.push(Omission {
@@ -230,4 +251,8 @@ impl Coverage {
             Judge::Inputs => "input",
         }
     }
+}
+
+fn first_names(names: &[String], limit: usize) -> String {
+    if names.len() > limit { format!("{}, …", names[..limit].join(", ")) } else { names.join(", ") }
 }

@@ -1,12 +1,12 @@
 //! The coverage of the judges whose results count what they were given.
 //!
 //! It is derived from those results, so it stays right when reports are merged, excused or read back. The other judges hand
-//! theirs to [`Gate::cover`](super::Gate::cover).
+//! theirs to [`Gate::cover`](super::Gate::cover) or [`Analysis::cover`](super::Analysis::cover).
 
 use super::OmissionEffect::{self, Accepted, Empty, Named};
 use super::{
-    Answer, ChangeKind, CheckResult, Completeness, Coverage, EMPTY_FOLDER, EMPTY_RUN, Expectation, ExpectationKind,
-    Finding, InputAccount, InputState, Judge, LabReport, RemarkKind, Report, Unknown,
+    Answer, CheckResult, Completeness, Coverage, EMPTY_FOLDER, EMPTY_RUN, Expectation, ExpectationKind, Finding,
+    InputAccount, InputState, Judge, LabReport, RemarkKind, Report, Unknown,
 };
 use crate::units::counted;
 use std::collections::{BTreeMap, BTreeSet};
@@ -167,7 +167,12 @@ impl Report {
             return None;
         }
         let judge = if self.fail_on.is_some() { Judge::Findings } else { Judge::Traces };
-        let mut coverage = all_decided(judge, summary.traces).with_extent(counted(summary.spans, "span"));
+        // Nobody has counted in a report of the released form, or if a limit stopped the detectors. Its traces were only read,
+        // and its cause and gaps say what withholds the pass.
+        let counted_by_judge = self.analysis.coverage_of(judge).cloned();
+        let mut coverage = counted_by_judge
+            .unwrap_or_else(|| all_decided(Judge::Traces, summary.traces))
+            .with_extent(counted(summary.spans, "span"));
 
         let orphans = self.analysis.findings.iter().filter(|finding| finding.rule == Finding::ORPHANS);
         coverage.name(orphans.map(|finding| finding.count).sum(), "span", "with a missing parent");
@@ -178,14 +183,10 @@ impl Report {
     }
 
     fn of_changes(&self) -> Option<Coverage> {
-        let diff = self.diff.as_ref().filter(|_| self.fail_on.is_some())?;
-        let mut coverage = all_decided(Judge::Changes, diff.base.traces + diff.head.traces);
-
-        for (kind, state) in [(ChangeKind::Vanished, "only in the base"), (ChangeKind::New, "only in the head")] {
-            let calls = diff.calls.iter().filter(|call| call.kind == kind && call.caller.is_none());
-            coverage.name(calls.count() as u64, "operation", state);
-        }
-        Some(coverage)
+        self.fail_on?;
+        // As with findings, the released form only says what was read.
+        let read = self.diff.as_ref().map(|diff| all_decided(Judge::Traces, diff.base.traces + diff.head.traces));
+        self.analysis.coverage_of(Judge::Changes).cloned().or(read)
     }
 
     fn of_inputs(&self) -> Coverage {

@@ -111,6 +111,7 @@ impl Analysis {
             changes: self.changes.take().or(other.changes),
             ..std::mem::take(self)
         };
+        other.trace_coverage.into_iter().for_each(|coverage| self.cover(coverage));
         join(&mut self.findings, other.findings, |finding| std::cmp::Reverse((finding.severity, finding.count)));
         join(&mut self.root_causes, other.root_causes, |cause| std::cmp::Reverse((cause.score * 1e9) as i64));
         join(&mut self.quotations, other.quotations, |_| ());

@@ -17,7 +17,7 @@ pub fn is_outcome_key(key: &str) -> bool {
 }
 
 /// How many of some spans are undecided, and why the first one is.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 #[doc(hidden)]
 pub struct Undecided {
     count: u64,
@@ -35,6 +35,11 @@ impl Undecided {
     pub fn merge(&mut self, other: Self) {
         self.count += other.count;
         self.reason = self.reason.take().or(other.reason);
+    }
+
+    #[doc(hidden)]
+    pub fn count(&self) -> u64 {
+        self.count
     }
 
     /// With what settles it; `None` if no span is undecided.

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 pub const STRUCTURE_CHANGE: Entry = Entry::documented(Finding::STRUCTURE, include_str!("structure-change.md"));
 
 /// Two runs of one test are no random samples: they make the same requests. So this many visits on each side show a change.
-pub(super) const MIN_VISITS_OF_TEST: u64 = 3;
+pub(in crate::compare) const MIN_VISITS_OF_TEST: u64 = 3;
 
 /// How often something is true in both runs.
 #[derive(Clone, Copy)]

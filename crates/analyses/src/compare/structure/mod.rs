@@ -15,6 +15,7 @@ mod snapshot;
 mod text;
 
 pub use by_test::{TestComparison, TestRuns};
+pub(super) use changes::MIN_VISITS_OF_TEST;
 pub use changes::STRUCTURE_CHANGE;
 pub use conflicts::Conflicts;
 pub use earlier::{HandlerRun, newly_visible};

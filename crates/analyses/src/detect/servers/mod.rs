@@ -2,15 +2,17 @@
 //!
 //! `causet_execution` infers the faults, for `causet why` too. Here, `run` decides whether the traces are those of a cluster,
 //! `roles` and `harm` add who led and what the clients noticed, `wording` makes the sentences, and `causes` ranks the faults
-//! above their symptoms.
+//! above their symptoms. `divided` merges what partitions show of a cluster that does not fit into memory.
 
 mod causes;
+mod divided;
 mod harm;
 mod roles;
 mod run;
 mod wording;
 
 pub use causes::blame_servers;
+pub(super) use divided::DividedCluster;
 pub use roles::KnownLeaders;
 pub(super) use run::Run;
 

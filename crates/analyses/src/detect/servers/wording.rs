@@ -5,7 +5,7 @@ use super::roles::Role;
 use super::unsigned;
 use causet_execution::execution::Execution;
 use causet_execution::fault::{Ailment, Flow, InferredFault};
-use causet_report::outcome::WhyBasis;
+use causet_report::outcome::{ServerFault, WhyBasis};
 use causet_report::units::{counted, show_count, show_duration};
 use std::collections::BTreeSet;
 
@@ -109,4 +109,18 @@ pub(super) fn consequence(execution: &Execution<'_>, role: Option<Role>, harm: O
         }
     });
     role.into_iter().chain(harm).collect::<Vec<_>>().join("; ")
+}
+
+/// Replaces the sentences of a downtime that several groups of traces show, since the numbers in them are those of one group.
+pub(super) fn restate_downtime(fault: &mut ServerFault, lasted_ns: u64) {
+    let server = fault.instance.as_deref().unwrap_or(&fault.service);
+    let lasted = show_duration(lasted_ns);
+    if fault.end_ns.is_some() {
+        fault.title = format!("{server} was down for {lasted}");
+        "it started again as a new process".clone_into(&mut fault.observation);
+    } else {
+        fault.title = format!("{server} was down for the last {lasted}");
+        "its records end, and messages to it got no answer".clone_into(&mut fault.observation);
+    }
+    fault.consequence.clear();
 }

@@ -6,13 +6,11 @@ use crate::cluster::{Division, Task};
 use crate::context::trace_conditions::SelectedTraces;
 use crate::inputs::logs::{Joined, WaitingLogs};
 use crate::inputs::repair::repairs_of;
-use crate::traces::diff::Profile;
+use crate::survey::{Policy, Purpose, Scope};
 use crate::traces::division::{self, Divider};
 use crate::traces::selection::SelectionContrast;
 use crate::{AnalyzeOptions, Context, Filter, Inputs};
-use causet_analyses::compare::{CallTotals, Calls};
 use causet_report::outcome::{Filtered, Repair};
-use causet_traces::calls::Family;
 use causet_traces::store::repair::{Renaming, store_of_names};
 use causet_traces::store::{SpanStore, Synopsis};
 use serde::{Deserialize, Serialize};
@@ -44,6 +42,10 @@ impl<'a> Job<'a> {
             by: None,
             unread: Synopsis::default(),
         }
+    }
+
+    pub(crate) fn command(&self) -> &'static str {
+        if self.is_diff { "diff" } else { "analyze" }
     }
 }
 
@@ -185,17 +187,14 @@ impl Agreed {
         self.is_sampled() && (self.has_reference || options.searches())
     }
 
-    /// Whether changes come from the calls of all partitions. Otherwise the sample has them all.
-    pub(super) fn merges_calls(&self) -> bool {
-        self.has_reference && self.is_sampled()
-    }
-
-    pub(super) fn profile(&self, store: &SpanStore, family: &Family) -> Profile {
-        if self.is_diff { Profile::new(store, family) } else { Profile::default() }
-    }
-
-    pub(super) fn calls(&self, store: &SpanStore, family: &Family) -> CallTotals {
-        if self.merges_calls() { CallTotals::of(Calls::new(store, family, |_| true)) } else { CallTotals::default() }
+    /// How the partitions are surveyed. Changes come from their calls, unless the sample has them all.
+    pub(super) fn policy<'a>(&self, options: &'a AnalyzeOptions) -> Policy<'a> {
+        Policy {
+            purpose: if self.is_diff { Purpose::Diff } else { Purpose::Analyze },
+            scope: if self.has_reference && self.is_sampled() { Scope::PartWithCalls } else { Scope::Part },
+            finds_causes: self.has_reference || options.searches(),
+            ..options.policy()
+        }
     }
 
     /// Compares the traces of the sample that conditions select with its other traces.

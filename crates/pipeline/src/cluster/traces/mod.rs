@@ -13,32 +13,28 @@ mod questions;
 mod scatter;
 mod spans;
 mod tasks;
-mod totals;
 
 pub(crate) use agreed::Job;
 pub(super) use scatter::{Ties, by_trace};
 pub(super) use spans::decode;
-pub(crate) use totals::Totals;
 
-use super::splits::{self, Splits, Survey};
+use super::splits::{self, Splits};
 use super::{
     Division, Engine, Output, Packed, Round, Source, Task, each_reply, from_json, replies, to_block, to_json, verify,
 };
-use crate::traces::analyze::insert_causes;
-use crate::traces::diff::Profiles;
+use crate::survey::{Baseline, Scope, Unconfigured, compare_calls};
 use crate::traces::division::SeenValues;
+use crate::traces::selection::SelectionContrast;
 use crate::{AnalyzeOptions, Context, Inputs};
 use agreed::Agreed;
-use causet_analyses::compare::changes;
 use causet_analyses::root_cause::Setting;
-use causet_report::compat::Convert;
-use causet_report::outcome::{InputAccount, RemarkKind, Report};
+use causet_report::outcome::{Analysis, RemarkKind, Report};
 use causet_report::units::show_count;
 use questions::Side;
 use scatter::{Scattered, scatter};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use tasks::{Concluded, Counted, RELATED, Reference, SAMPLE};
+use tasks::{Concluded, Counted, RELATED, SAMPLE, Surveyed};
 
 const BY_TRACE: Source = Source::Shuffle(0);
 const BY_KIND: Source = Source::Shuffle(1);
@@ -96,15 +92,15 @@ pub fn analyze(
     if options.filter.trace.is_some() {
         return Err("one trace needs no cluster; use `causet analyze --trace-id`".to_owned());
     }
-    analysis(&Job::new(options, (inputs, reference)), (engine, division), context).map(|(report, _)| report)
+    analysis(&Job::new(options, (inputs, reference)), (engine, division), context)
 }
 
-/// What `diff` needs beside the report of an analysis.
+/// What the rounds after the first have found, besides the analysis of the sample.
 #[derive(Default)]
-pub(super) struct ForDiff {
-    /// The accounts of the reference.
-    pub base: Vec<InputAccount>,
-    pub profiles: Profiles,
+struct Folded {
+    suspect: Surveyed,
+    normal: Surveyed,
+    contrast: Option<SelectionContrast>,
 }
 
 /// Analyzes the traces of a job.
@@ -112,7 +108,7 @@ pub(super) fn analysis(
     job: &Job<'_>,
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
-) -> Result<(Report, ForDiff), String> {
+) -> Result<Report, String> {
     let Job { options, inputs, reference, .. } = *job;
     let mut splits = Splits::default();
     splits.add(inputs, false, division, context)?;
@@ -120,12 +116,12 @@ pub(super) fn analysis(
         splits.add(&Inputs { paths: reference.to_vec(), ..inputs.clone() }, true, division, context)?;
     }
     let partitions = splits.partitions(division);
-    let mut survey: Survey<Scattered> =
+    let mut read: splits::Survey<Scattered> =
         splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
-    let mut agreed = Agreed::new(job, &survey, division, partitions, context)?;
-    let mut report = Report { fail_on: options.fail_on, ..survey.data.new_report("analyze") };
-    let (mut totals, mut normal) = (Totals::default(), Reference::default());
-    if survey.contents.iter().any(|split| split.spans > 0) {
+    let mut agreed = Agreed::new(job, &read, division, partitions, context)?;
+    let mut report = Report { fail_on: options.fail_on, ..read.data.new_report(job.command()) };
+    let mut folded = Folded::default();
+    if read.contents.iter().any(|split| split.spans > 0) {
         if let Some(by) = job.by {
             let (order, mut seen) = (to_json(&Order::Values(agreed.clone(), by.key.clone()))?, SeenValues::default());
             let round = Round { order, source: BY_TRACE, partitions: 0 };
@@ -133,58 +129,50 @@ pub(super) fn analysis(
             let parts: Vec<Option<SeenValues>> = replies(engine, &round, partitions)?;
             parts.iter().flatten().for_each(|part| seen.merge(part));
             let keys: BTreeSet<_> =
-                survey.contents.iter().flat_map(|split| &split.synopsis.keys).map(String::as_str).collect();
+                read.contents.iter().flat_map(|split| &split.synopsis.keys).map(String::as_str).collect();
             agreed.divider = parts.iter().any(Option::is_some).then(|| by.divider(seen, keys)).transpose()?;
         }
-        (totals, normal) = count((job, &agreed), &survey.contents, (engine, division), context, &mut report)?;
+        folded = count((job, &agreed), &read.contents, (engine, division), context, &mut report)?;
     } else {
-        totals.preparation.filtered = job.filter.select_in_part(&Default::default())?.account;
+        folded.suspect.preparation.filtered = job.filter.select_in_part(&Default::default())?.account;
     }
+
+    let Folded { mut suspect, mut normal, contrast } = folded;
     if !job.filter.is_empty() || !context.conditions().is_empty() || job.by.is_some() {
-        let mut account = std::mem::take(&mut totals.preparation.filtered);
+        let mut account = std::mem::take(&mut suspect.preparation.filtered);
         job.filter.check_window(&account)?;
         if job.is_diff {
-            account.reference = normal.selected;
+            account.reference = normal.survey.extent;
         }
         agreed
             .divider
             .iter()
-            .try_for_each(|divider| divider.note(totals.preparation.mixed, &mut account, &mut report))?;
+            .try_for_each(|divider| divider.note(suspect.preparation.mixed, &mut account, &mut report))?;
         report.filtered = Some(account);
     }
-    let reference = agreed.has_reference.then_some(&normal.tallies);
-    let judged = totals.tallies.judge(reference, &options.thresholds);
-    let mut findings: Vec<_> = [judged, totals.tallies.short_faults(&options.thresholds)].concat().convert();
-    report.analysis.servers = totals.tallies.servers().cloned();
-    if agreed.has_reference || options.searches() {
-        causet_analyses::detect::blame_servers(
-            &mut report.analysis,
-            agreed.has_reference.then(|| normal.tallies.leaders()),
-        );
+
+    suspect.preparation.joined.count_in(&mut report.inputs);
+    if job.is_diff && !agreed.shares_inputs {
+        normal.preparation.joined.count_in(&mut read.reference);
+        report.inputs.splice(..0, read.reference);
+        report.add_repairs(normal.preparation.repairs);
     }
-    causet_analyses::detect::add_server_findings(report.analysis.servers.as_ref(), &options.thresholds, &mut findings);
-    let causes = causet_analyses::root_cause::take_findings(&mut report.analysis);
-    findings.extend(
-        report.analysis.findings.drain(..).filter(|finding| finding.rule == causet_analyses::root_cause::PASSING.id),
-    );
-    insert_causes(&mut findings, causes);
-    report.analysis.findings = findings;
-    job.filter.hide_findings(&mut report);
-    if agreed.merges_calls() {
-        report.analysis.changes = Some(changes(&normal.calls.calls(), &std::mem::take(&mut totals.calls).calls()));
-    }
+    report.add_repairs(suspect.preparation.repairs);
+
     // A side without traces is nothing to compare, and no pass.
-    if job.is_diff && (normal.selected.spans == 0 || totals.summary.spans == 0) {
-        report.analysis = Default::default();
+    if job.is_diff && (normal.survey.extent.spans == 0 || suspect.survey.extent.spans == 0) {
+        return Ok(Report { analysis: Analysis::default(), ..report });
     }
-    normal.preparation.joined.count_in(&mut survey.reference);
-    let undecided = totals.undecided.take();
-    let profiles = Profiles { base: normal.profile, head: std::mem::take(&mut totals.profile) };
-    totals.replace_in(&mut report);
-    report.note_completeness();
-    report.cause =
-        report.cause.take().or(undecided.map(|detail| causet_report::outcome::Unknown::new("missing-data", detail)));
-    Ok((report, ForDiff { base: survey.reference, profiles }))
+
+    let policy = &agreed.policy(options);
+    suspect.survey.move_totals_to(&mut report.analysis);
+    if policy.scope == Scope::PartWithCalls {
+        compare_calls(&normal.survey.take_calls(), &suspect.survey.take_calls(), policy, &mut report.analysis);
+    }
+    let baseline = if agreed.has_reference { Baseline::of(&normal.survey) } else { Baseline::default() };
+    suspect.survey.conclude(baseline, policy, &Unconfigured, context, &mut report);
+    report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, context));
+    Ok(report)
 }
 
 /// Runs the rounds after the first. The report gets the analysis of the sample.
@@ -194,19 +182,19 @@ fn count(
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
     report: &mut Report,
-) -> Result<(Totals, Reference), String> {
+) -> Result<Folded, String> {
     let mut sent = [vec![0; agreed.partitions], vec![0; agreed.partitions]];
     for split in splits {
         sent[usize::from(split.is_reference)].iter_mut().zip(&split.sent).for_each(|(sum, count)| *sum += count);
     }
     context.begin("counting");
-    let (mut totals, mut normal, mut sent_on) = (Totals::default(), Reference::default(), [0; 2]);
+    let (mut folded, mut sent_on) = (Folded::default(), [0; 2]);
     let round = Round { order: to_json(&Order::Count(agreed.clone()))?, source: BY_TRACE, partitions: sent_on.len() };
     let mut settings = <[Setting; 2]>::default();
     each_reply(engine, (&round, agreed.partitions), |partition, counted: Counted| {
         sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
-        totals.merge(counted.totals);
-        normal.merge(counted.reference);
+        folded.suspect.merge(counted.suspect);
+        folded.normal.merge(counted.reference);
         settings.iter_mut().zip(counted.settings.open::<[Setting; 2]>()?).for_each(|(all, part)| all.merge(part));
         verify(partition, sent[0][partition] + sent[1][partition], counted.received, "spans and links")
     })?;
@@ -230,18 +218,18 @@ fn count(
     }
     for (partition, concluded) in all.into_iter().enumerate() {
         verify(partition, sent_on[partition], concluded.received, "spans")?;
-        totals.merge(concluded.totals);
+        folded.suspect.merge(concluded.related);
         if partition == SAMPLE {
             report.has_overlapping_writes = concluded.has_overlapping_writes;
-            report.selection_values = concluded.selection_values;
+            folded.contrast = concluded.contrast;
             report.analysis = concluded.analysis;
         }
     }
     let read: u64 = splits.iter().filter(|split| !split.is_reference).map(|split| split.spans).sum();
-    if totals.preparation.received != read {
-        return Err(format!("the cluster counted {} of {read} spans", totals.preparation.received));
+    if folded.suspect.preparation.received != read {
+        return Err(format!("the cluster counted {} of {read} spans", folded.suspect.preparation.received));
     }
-    Ok((totals, normal))
+    Ok(folded)
 }
 
 /// Says what the last round will not do as the others do.

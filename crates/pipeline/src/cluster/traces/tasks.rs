@@ -3,19 +3,18 @@
 use super::agreed::{Agreed, Preparation};
 use super::scatter::{related_traces, without};
 use super::spans::{Received, decode};
-use super::totals::Totals;
 use crate::AnalyzeOptions;
 use crate::cluster::{Output, Packed, Task};
+use crate::survey::{Baseline, Policy, Survey, Unconfigured};
 use crate::traces::analyze::{Part, look};
-use crate::traces::diff::Profile;
 use crate::traces::division::SeenValues;
-use crate::traces::selection;
-use causet_analyses::compare::CallTotals;
-use causet_analyses::detect::Tallies;
-use causet_analyses::root_cause::{Counts, Explained, Setting};
-use causet_report::outcome::{Analysis, Extent, Report};
+use crate::traces::selection::{SelectionContrast, explained};
+use causet_analyses::root_cause::{Counts, Setting};
+use causet_report::outcome::{Analysis, Report};
 use causet_report::statistics::mixed;
 use causet_traces::calls::Family;
+use causet_traces::causal::CausalOutline;
+use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
 
 /// The partitions of the second shuffle.
@@ -29,39 +28,46 @@ pub(super) struct Counted {
     pub received: u64,
     /// Spans, by partition of the second shuffle.
     pub sent: [u64; 2],
-    pub totals: Totals,
-    pub reference: Reference,
+    pub suspect: Surveyed,
+    pub reference: Surveyed,
     /// Of the traces to explain and of the reference, without the related ones.
     pub settings: Packed,
 }
 
-/// The counts of the reference.
+/// The traces to explain, or the reference, in some partitions.
 #[derive(Default, Serialize, Deserialize)]
-pub(super) struct Reference {
-    pub tallies: Tallies,
-    pub calls: CallTotals,
-    pub profile: Profile,
-    pub selected: Extent,
+pub(super) struct Surveyed {
     pub preparation: Preparation,
+    pub survey: Survey,
 }
 
-impl Reference {
+impl Surveyed {
+    /// Surveys whole traces to explain, as they were read. Their setting is only found if questions follow.
+    fn of(
+        read: SpanStore,
+        agreed: &Agreed,
+        options: &AnalyzeOptions,
+        task: &Task<'_>,
+    ) -> Result<(Self, Setting), String> {
+        let (store, preparation) = agreed.prepared(read, false, task)?;
+        let graph = CausalOutline::new(&store);
+        let survey = Survey::of(&store, &graph, &agreed.policy(options));
+        let setting = if agreed.asks(options) { Setting::new(&store, graph.family()) } else { Setting::default() };
+        Ok((Self { preparation, survey }, setting))
+    }
+
     pub(super) fn merge(&mut self, other: Self) {
-        self.tallies.merge(other.tallies);
-        self.calls.merge(other.calls);
-        self.profile.merge(other.profile);
-        self.selected.traces += other.selected.traces;
-        self.selected.spans += other.selected.spans;
         self.preparation.merge(other.preparation);
+        self.survey.merge(other.survey);
     }
 }
 
 /// What a task of the last round says.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Concluded {
-    pub selection_values: Option<Vec<causet_report::outcome::SelectionValue>>,
+    pub contrast: Option<SelectionContrast>,
     pub received: u64,
-    pub totals: Totals,
+    pub related: Surveyed,
     pub analysis: Analysis,
     pub has_overlapping_writes: bool,
 }
@@ -112,13 +118,7 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     }
     let (normal, preparation) = agreed.prepared(normal.store, true, task)?;
     let family = Family::new(&normal);
-    let reference = Reference {
-        tallies: Tallies::reference(&normal, &family, |_| true),
-        calls: agreed.calls(&normal, &family),
-        profile: agreed.profile(&normal, &family),
-        selected: Extent { traces: normal.traces().len() as u64, spans: normal.len() as u64 },
-        preparation,
-    };
+    let reference = Surveyed { preparation, survey: Survey::of_reference(&normal, &family, &agreed.policy(options)) };
     let alone = without(&related, normal);
     let family = if related.is_empty() { family } else { Family::new(&alone) };
     let usual = if agreed.asks(options) { Setting::new(&alone, &family) } else { Setting::default() };
@@ -129,11 +129,11 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     let related = agreed.ties.related_traces(&read);
     sent.sample(&read, agreed);
     sent.send(RELATED, &read, |trace| related.contains(&trace));
-    let (totals, setting) = Totals::new(without(&related, read.store), agreed, options, task)?;
+    let (suspect, setting) = Surveyed::of(without(&related, read.store), agreed, options, task)?;
     task.unless_stopped()?;
     task.reply(
         sent.blocks,
-        &Counted { received, sent: sent.spans, totals, reference, settings: Packed::new(&[setting, usual]) },
+        &Counted { received, sent: sent.spans, suspect, reference, settings: Packed::new(&[setting, usual]) },
     )
 }
 
@@ -149,25 +149,28 @@ pub(super) fn conclude(
     let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
     if task.number == RELATED {
         drop(normal);
-        concluded.totals = Totals::new(read, agreed, options, task)?.0;
+        concluded.related = Surveyed::of(read, agreed, options, task)?.0;
     } else {
-        let contrast = if options.search { agreed.contrast(&read, task.context)? } else { None };
+        concluded.contrast = if options.search { agreed.contrast(&read, task.context)? } else { None };
         let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
         if agreed.has_reference && counts.is_none() {
             let normal = if agreed.shares_inputs { read.clone() } else { normal };
             options.compare_with(&agreed.prepared(normal, true, task)?.0, |_| true);
         }
         let (mut report, (sample, _)) = (Report::default(), agreed.prepared(read, false, task)?);
-        look(&sample, Part::default(), &options, task.context, &mut report);
-        task.context.exhibit_traces(&sample, &report);
+        let policy = &Policy { purpose: agreed.policy(&options).purpose, fail_on: None, ..options.policy() };
+        let survey = look(&sample, Part::default(), &options, policy, task.context, &mut report);
         concluded.has_overlapping_writes = report.has_overlapping_writes;
-        concluded.analysis = report.analysis;
-        if let Some(counts) = counts {
-            // `diff` selects on both sides.
-            let explained = if agreed.is_diff { Explained::Input } else { selection::explained(task.context) };
-            counts.compare(sample, explained, &mut concluded.analysis);
+        concluded.analysis = report.analysis.clone();
+
+        // The findings of the sample only choose the traces of the HTML report.
+        if let Some(survey) = survey {
+            survey.add_findings(Baseline::of_tallies(options.reference.as_ref()), policy, &Unconfigured, &mut report);
+            task.context.exhibit_traces(&sample, &report);
         }
-        concluded.selection_values = contrast.map(|contrast| contrast.explain(&mut concluded.analysis, task.context));
+        if let Some(counts) = counts {
+            counts.compare(sample, explained(policy.purpose, task.context), &mut concluded.analysis);
+        }
     }
     task.unless_stopped()?;
     Ok(concluded)

@@ -1,19 +1,10 @@
-//! What a group of whole traces adds to an analysis, in a form that can be merged: the detectors' tallies, and the tables of the
-//! overview with histograms in the place of percentiles.
+//! The tables of the overview in a form that can be merged, with histograms in the place of percentiles.
 
-use super::agreed::{Agreed, Preparation};
-use crate::cluster::Task;
-use crate::inputs::repair::leaked_contexts;
-use crate::inputs::undecided::Proviso;
-use crate::traces::diff::Profile;
-use crate::{AnalyzeOptions, Filter};
-use causet_analyses::compare::CallTotals;
-use causet_analyses::detect::{Tallies, View};
+use crate::Filter;
 use causet_analyses::overview::{SECOND, SLOWEST, mergeable_overview};
-use causet_analyses::root_cause::Setting;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{
-    CausalSummary, Dependency, OperationStats, ProblemCount, Report, SlowTrace, Summary, Tables,
+    Analysis, CausalSummary, Dependency, OperationStats, ProblemCount, SlowTrace, Summary, Tables,
 };
 use causet_report::statistics::{Histogram, weighted_quantile};
 use causet_traces::calls::{Call, Family, Operation, Sampling, ServiceGraph};
@@ -28,14 +19,8 @@ use std::collections::BTreeMap;
 type Table = BTreeMap<String, BTreeMap<String, Calls>>;
 
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Totals {
-    pub(super) preparation: Preparation,
-    /// Describes some spans whose outcome is undecided, if findings can fail the run.
-    pub undecided: Option<String>,
-    pub tallies: Tallies,
-    pub calls: CallTotals,
-    pub profile: Profile,
-    pub summary: Summary,
+pub(super) struct Totals {
+    summary: Summary,
     operations: Table,
     dependencies: Table,
     slowest: Vec<SlowTrace>,
@@ -90,30 +75,8 @@ fn rows(table: &Table) -> impl Iterator<Item = (String, String, &Calls)> {
 }
 
 impl Totals {
-    /// Counts whole traces, as they were read. Their setting is only found if questions follow.
-    pub(super) fn new(
-        read: SpanStore,
-        agreed: &Agreed,
-        options: &AnalyzeOptions,
-        task: &Task<'_>,
-    ) -> Result<(Self, Setting), String> {
-        let (store, mut preparation) = agreed.prepared(read, false, task)?;
-        let (store, settings) = (&store, &options.thresholds);
-        let graph = CausalOutline::new(store);
-        preparation.repairs.extend(leaked_contexts(store, graph.family()));
-        let (tables, (tallies, calls)) = rayon::join(
-            || Self::tables(store, &graph, &options.filter),
-            || (Tallies::new(&View::new(store, &graph, settings), settings), agreed.calls(store, graph.family())),
-        );
-        let denial = || Proviso::denial(store, task.context.reading());
-        let undecided = options.fail_on.and_then(|_| store.describe_undecided(0..store.len()).or_else(denial));
-        let setting = if agreed.asks(options) { Setting::new(store, graph.family()) } else { Setting::default() };
-        let profile = agreed.profile(store, graph.family());
-        Ok((Self { preparation, undecided, tallies, calls, profile, ..tables }, setting))
-    }
-
-    /// Only the overview of the spans that a filter shows in a repaired store.
-    pub(crate) fn tables(store: &SpanStore, graph: &CausalOutline, filter: &Filter) -> Self {
+    /// The overview of the spans that a filter shows in a repaired store.
+    pub(super) fn of(store: &SpanStore, graph: &CausalOutline, filter: &Filter) -> Self {
         let shown = |span: StoredSpan<'_>| filter.matches(span);
         let (summary, mut tables) = mergeable_overview(store, graph, &shown);
         let summary = Summary { operations: extract::count(store, shown), ..summary };
@@ -154,12 +117,7 @@ impl Totals {
         }
     }
 
-    pub(crate) fn merge(&mut self, other: Self) {
-        self.calls.merge(other.calls);
-        self.profile.merge(other.profile);
-        self.preparation.merge(other.preparation);
-        self.undecided = self.undecided.take().or(other.undecided);
-        self.tallies.merge(other.tallies);
+    pub(super) fn merge(&mut self, other: Self) {
         self.summary = self.summary.and(other.summary);
         for (ours, theirs) in [(&mut self.operations, other.operations), (&mut self.dependencies, other.dependencies)] {
             for (first, rows) in theirs {
@@ -186,8 +144,8 @@ impl Totals {
         }
     }
 
-    /// Puts the totals into the report about a sample, whose other tables stay.
-    pub(crate) fn replace_in(self, report: &mut Report) {
+    /// Puts the totals into the analysis of a sample, whose other tables stay.
+    pub(super) fn replace_in(self, analysis: &mut Analysis) {
         let timed = self.summary.timed || self.summary.spans == 0;
         let summary = Summary { services: self.operations.len() as u64, timed, ..self.summary };
         let span_ns = summary.end_ns.saturating_sub(summary.start_ns);
@@ -202,7 +160,7 @@ impl Totals {
             let [p50_ns, p99_ns] = [0.5, 0.99].map(|q| calls.quantile(q));
             Dependency { caller, callee, calls: calls.count, errors: calls.errors, p50_ns, p99_ns }
         };
-        let tables = report.analysis.tables.get_or_insert_default();
+        let tables = analysis.tables.get_or_insert_default();
         tables.operations = rows(&self.operations).map(operation).collect();
         tables.operations.order_by_number(|row| Reverse(row.self_total_ns));
         tables.self_total_ns = tables.operations.iter().fold(0, |sum: u64, row| sum.saturating_add(row.self_total_ns));
@@ -215,9 +173,6 @@ impl Totals {
         let assumed_edges = self.causal.assumed_edges.max(tables.causal.assumed_edges);
         tables.causal =
             CausalSummary { assumed_edges, depth: self.causal.depth.max(tables.causal.depth), ..self.causal };
-        report.analysis.summary = Some(summary);
-        report.repairs.clear();
-        report.add_repairs(self.preparation.repairs);
-        self.preparation.joined.count_in(&mut report.inputs);
+        analysis.summary = Some(summary);
     }
 }

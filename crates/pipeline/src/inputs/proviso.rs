@@ -1,16 +1,7 @@
-//! What a verdict on traces may not rest on: spans whose outcome is undecided, and fields of tables that nothing has read.
+//! What a verdict on traces may not rest on: fields of tables that nothing has read, and attributes that no span has.
 
-use crate::Context;
 use causet_formats::{ReadOptions, UnknownFields};
-use causet_report::outcome::{Finding, Severity};
 use causet_traces::store::SpanStore;
-
-/// Says which of the findings that there are if all undecided spans have failed would reach a severity that it has not reached so far.
-pub(crate) fn hidden_finding(undecided: &str, found: &[Finding], worst: &[Finding], limit: Severity) -> Option<String> {
-    let is_found = |of: &Finding| found.iter().any(|own| own.fingerprint == of.fingerprint && own.reaches(limit));
-    let Finding { severity, rule, .. } = worst.iter().find(|finding| finding.reaches(limit) && !is_found(finding))?;
-    Some(format!("there may be a finding `{rule}` of severity {severity}; {undecided}"))
-}
 
 /// Fields that a verdict depends on, although nothing says what they mean.
 pub(crate) struct Proviso {
@@ -47,15 +38,6 @@ impl Proviso {
     pub(crate) fn denial(store: &SpanStore, options: &ReadOptions) -> Option<String> {
         let is_denied = options.unknown_fields == UnknownFields::Deny;
         is_denied.then(|| Self::of_unread(store.unread_fields(), options)).flatten().map(|unread| unread.message())
-    }
-
-    /// Says which fields of tables a verdict rests on, if they are allowed.
-    pub(crate) fn note(store: &SpanStore, context: &Context) {
-        if let Some(unread) =
-            Self::of_unread(store.unread_fields(), context.reading()).filter(|unread| !unread.is_denied)
-        {
-            context.note(&unread.message());
-        }
     }
 
     pub(crate) fn message(&self) -> String {

@@ -1,0 +1,46 @@
+//! What the expectations and the baseline of a gate need to know of traces, besides their survey. It merges as that does.
+
+use super::earlier_names::InnerNames;
+use crate::plan::Plan;
+use causet_gate::Evidence;
+use causet_gate::complete::{self, IncompleteTraces};
+use causet_gate::config::Incomplete;
+use causet_gate::judge::{Observed, SyntaxError};
+use causet_traces::calls::Family;
+use causet_traces::causal::CausalGraph;
+use causet_traces::store::SpanStore;
+
+#[derive(Default)]
+pub(super) struct Observations {
+    pub incomplete: IncompleteTraces,
+    /// The requests that failed below a root without a status.
+    pub hidden_failures: usize,
+    pub inner_names: InnerNames,
+    /// By expectation.
+    pub evidence: Vec<Result<Evidence, SyntaxError>>,
+}
+
+impl Observations {
+    /// Adds a group of whole, repaired traces.
+    pub(super) fn add(&mut self, plan: &Plan, store: &SpanStore, family: &Family) {
+        self.incomplete.merge(&IncompleteTraces::of(store));
+        self.hidden_failures +=
+            family.requests(store).filter(|root| !root.has_failed() && family.has_failed_request(*root)).count();
+        if plan.baseline.is_some() || !plan.suppressions.is_empty() {
+            self.inner_names.merge(InnerNames::of(store, family));
+        }
+
+        let counts_missing = plan.loaded.config.traces.incomplete == Incomplete::Fail;
+        let missing = complete::missing_parents(store, family);
+        let order = std::cell::LazyCell::new(|| CausalGraph::new(store));
+        let subject = Observed { store, family, graph: &order, missing: counts_missing.then_some(&missing) };
+        for (at, planned) in plan.expectations.iter().enumerate() {
+            match (self.evidence.get_mut(at), planned.that.evidence(&subject)) {
+                (None, first) => self.evidence.push(first),
+                (Some(Ok(ours)), Ok(theirs)) => ours.merge(theirs),
+                (Some(Err(_)), _) => {}
+                (Some(ours), error) => *ours = error,
+            }
+        }
+    }
+}

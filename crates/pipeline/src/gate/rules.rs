@@ -1,0 +1,63 @@
+//! What the configuration and the baseline of a gate say about findings.
+
+use super::earlier_names::InnerNames;
+use crate::Context;
+use crate::plan::Plan;
+use crate::survey::Rules;
+use causet_analyses::detect;
+use causet_gate::config::DetectorConfig;
+use causet_report::compat;
+use causet_report::outcome::{Finding, Gate, Report};
+
+pub(super) struct ConfiguredRules<'a> {
+    pub plan: &'a Plan,
+    pub inner_names: &'a InnerNames,
+    pub context: &'a Context,
+}
+
+impl ConfiguredRules<'_> {
+    fn setting(&self, rule: &str) -> Option<&DetectorConfig> {
+        let detectors = &self.plan.loaded.config.analyze.as_ref()?.detectors;
+        detectors.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting)
+    }
+
+    fn is_known(&self, finding: &compat::Finding) -> bool {
+        let mut entries = self.plan.baseline.iter().flat_map(|known| &known.entries);
+        entries.any(|entry| entry.fingerprint == finding.fingerprint)
+            || self.plan.suppressions.iter().any(|suppression| suppression.covers(&finding.rule, &finding.span))
+    }
+}
+
+impl Rules for ConfiguredRules<'_> {
+    fn is_enabled(&self, rule: &str) -> bool {
+        self.setting(rule).is_none_or(|setting| setting.enabled)
+    }
+
+    fn is_counted(&self, rule: &str) -> bool {
+        // An informational finding only counts for an expectation that names its rule.
+        let is_informational = rule == Finding::FAULTY_SERVER && self.plan.thresholds.fault_severity().is_none();
+        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
+        expressions.any(|that| that.contains(rule) || !is_informational && that.contains("findings"))
+    }
+
+    fn adjust(&self, findings: &mut [compat::Finding]) {
+        let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
+        for finding in &mut *findings {
+            self.inner_names.restore(finding, &current, |finding| self.is_known(finding));
+            if let Some(severity) = self.setting(&finding.rule).and_then(|setting| setting.severity) {
+                finding.severity = severity;
+            }
+        }
+        detect::rank(findings);
+    }
+
+    fn unexcused(&self, findings: Vec<Finding>) -> Vec<Finding> {
+        let mut report = Report { fail_on: self.plan.fail_on, gate: Some(Gate::default()), ..Report::new("gate") };
+        report.analysis.findings = findings;
+        self.plan.excuse(&mut report, self.context);
+
+        let mut findings = std::mem::take(&mut report.analysis.findings);
+        findings.retain(|finding| report.excuse(&finding.fingerprint).is_none());
+        findings
+    }
+}

@@ -1,0 +1,244 @@
+//! From the survey of all traces to findings, their coverage, and the reasons to withhold a pass.
+
+use super::Survey;
+use super::changes::{Profile, conclude_diff};
+use super::policy::{Policy, Purpose};
+use crate::Context;
+use causet_analyses::detect::{self, Tallies, Unexamined};
+use causet_analyses::root_cause;
+use causet_report::compat::{self, Convert};
+use causet_report::outcome::{Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report};
+
+/// What the traces are compared with. The default is nothing.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Baseline<'a> {
+    tallies: Option<&'a Tallies>,
+    profile: Option<&'a Profile>,
+}
+
+impl<'a> Baseline<'a> {
+    pub(crate) fn of(reference: &'a Survey) -> Self {
+        Self { tallies: Some(&reference.tallies), profile: Some(&reference.profile) }
+    }
+
+    /// A reference that a program has counted beforehand.
+    pub(crate) fn of_tallies(tallies: Option<&'a Tallies>) -> Self {
+        Self { tallies, profile: None }
+    }
+}
+
+/// What a configuration says about findings. The provided methods are those without one.
+pub(crate) trait Rules {
+    fn is_enabled(&self, _rule: &str) -> bool {
+        true
+    }
+
+    /// Whether an expectation may count the findings of a rule.
+    fn is_counted(&self, _rule: &str) -> bool {
+        false
+    }
+
+    /// Gives ranked findings their configured names and severities, and leaves them ranked.
+    fn adjust(&self, _findings: &mut [compat::Finding]) {}
+
+    /// The findings that are neither known nor suppressed.
+    fn unexcused(&self, findings: Vec<Finding>) -> Vec<Finding> {
+        findings
+    }
+}
+
+pub(crate) struct Unconfigured;
+
+impl Rules for Unconfigured {}
+
+impl Survey {
+    /// Completes a report that has the overview, the root causes and the changed calls, as far as the subcommand has these.
+    /// Returns the findings that would count if all undecided spans have failed.
+    pub(crate) fn conclude(
+        &self,
+        baseline: Baseline<'_>,
+        policy: &Policy<'_>,
+        rules: &dyn Rules,
+        context: &Context,
+        report: &mut Report,
+    ) -> Option<Vec<Finding>> {
+        let conclusion = Conclusion { survey: self, baseline, policy, rules, context };
+        report.add_repairs(self.leaked_contexts.iter().cloned());
+        self.add_findings(baseline, policy, rules, report);
+
+        // A gate has accounted for its inputs while it read them.
+        if policy.purpose != Purpose::Gate {
+            report.note_completeness();
+        }
+        conclusion.weigh_comparison(report);
+        conclusion.weigh_incomplete_traces(report);
+        conclusion.cover_detectors(report);
+        let worst_case = conclusion.weigh_undecided_spans(report);
+        conclusion.weigh_unread_fields(report);
+        worst_case
+    }
+
+    /// The first step of a conclusion, which is all that the choice of example traces needs.
+    pub(crate) fn add_findings(
+        &self,
+        baseline: Baseline<'_>,
+        policy: &Policy<'_>,
+        rules: &dyn Rules,
+        report: &mut Report,
+    ) {
+        // One trace says nothing about its servers.
+        report.analysis.servers = self.tallies.servers().filter(|_| policy.filter.trace.is_none()).cloned();
+        if policy.finds_causes {
+            detect::blame_servers(&mut report.analysis, baseline.tallies.map(Tallies::leaders));
+        }
+
+        if let Some(base) = baseline.profile.filter(|_| policy.purpose == Purpose::Diff) {
+            conclude_diff(base, &self.profile, policy.filter, report);
+        } else {
+            join_with_causes(detected(&self.tallies, baseline, policy, rules), &mut report.analysis);
+            policy.filter.hide_findings(report);
+        }
+    }
+}
+
+/// The findings of the detectors, ranked.
+fn detected(tallies: &Tallies, baseline: Baseline<'_>, policy: &Policy<'_>, rules: &dyn Rules) -> Vec<Finding> {
+    let mut findings = tallies.judge(baseline.tallies, policy.thresholds);
+    findings.retain(|finding| rules.is_enabled(&finding.rule));
+    rules.adjust(&mut findings);
+    findings.extend(tallies.short_faults(policy.thresholds).into_iter().filter(|short| rules.is_enabled(&short.rule)));
+
+    let mut findings = findings.convert();
+    let servers =
+        tallies.servers().filter(|_| rules.is_enabled(Finding::FAULTY_SERVER) && policy.filter.trace.is_none());
+    detect::add_server_findings(servers, policy.thresholds, &mut findings);
+    findings
+}
+
+/// A cause comes before its symptoms of the same severity.
+fn join_with_causes(mut findings: Vec<Finding>, analysis: &mut Analysis) {
+    let causes = root_cause::take_findings(analysis);
+    findings.append(&mut analysis.findings);
+    for cause in causes.into_iter().rev() {
+        let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
+        findings.insert(place, cause);
+    }
+    analysis.findings = findings;
+}
+
+/// Weighs what the findings of a survey leave open.
+struct Conclusion<'a> {
+    survey: &'a Survey,
+    baseline: Baseline<'a>,
+    policy: &'a Policy<'a>,
+    rules: &'a dyn Rules,
+    context: &'a Context,
+}
+
+impl Conclusion<'_> {
+    fn weigh_comparison(&self, report: &mut Report) {
+        if report.analysis.has_compared_nothing() {
+            let reason = "nothing could be compared, because no operation has enough completed calls on both sides";
+            self.policy.withhold_pass(reason.to_owned(), report);
+        }
+    }
+
+    fn weigh_incomplete_traces(&self, report: &mut Report) {
+        let Some(severity) = self.policy.fail_on.filter(|_| self.policy.requires_complete_traces) else { return };
+        let missing = spans_that(self.survey.missing_spans, "is missing", "are missing");
+        let untimed = spans_that(self.survey.untimed_spans, "has no known duration", "have no known duration");
+
+        if let Some(spans) = missing.into_iter().chain(untimed).reduce(|first, second| format!("{first} and {second}"))
+        {
+            let reason = format!("{spans}, so that a finding of severity {severity} or above may be missing too");
+            self.policy.withhold_pass(reason, report);
+        }
+    }
+
+    /// Says what the detectors have examined, and what they have not.
+    fn cover_detectors(&self, report: &mut Report) {
+        let Self { survey, policy, .. } = self;
+        let given = report.analysis.summary.map_or(0, |summary| summary.traces);
+        let judge = if policy.fail_on.is_some() { Judge::Findings } else { Judge::Traces };
+        let mut coverage = Coverage::given(judge, given).decided(survey.extent.traces);
+        if policy.fail_on.is_some() {
+            coverage.name(survey.untimed_spans, "span", "without a duration");
+            coverage.name(survey.undecided.count(), "span", "with an undecided outcome");
+        }
+
+        for Unexamined { rule, part, suspicion } in
+            survey.tallies.unexamined().filter(|of| self.rules.is_enabled(&of.rule))
+        {
+            let reason = format!("not examined: {part}");
+            match suspicion {
+                Some(suspicion) if self.can_fail(rule) => {
+                    coverage.doubt(reason, suspicion.clone());
+                    policy.withhold_pass(suspicion.clone(), report);
+                }
+                // These reports have no coverage of detectors that could name it.
+                Some(suspicion) if !policy.has_verdict() || policy.purpose == Purpose::Diff => {
+                    let text = format!("{reason}; {suspicion}");
+                    self.context.warn(&text);
+                    report.remark(rule, RemarkKind::Assumption, [text]);
+                }
+                _ => coverage.note(reason, OmissionEffect::Named),
+            }
+        }
+
+        if policy.has_verdict() && given > 0 {
+            report.analysis.cover(coverage);
+        }
+    }
+
+    /// Whether a finding of a rule could fail the run.
+    fn can_fail(&self, rule: &str) -> bool {
+        let reaches_threshold = self.policy.fail_on.is_some_and(|limit| {
+            // Faults of servers are informational unless they have a configured severity.
+            rule != Finding::FAULTY_SERVER || self.policy.thresholds.fault_severity() >= Some(limit)
+        });
+        reaches_threshold || self.rules.is_counted(rule)
+    }
+
+    /// Undecided spans withhold the pass if their failures could fail the run. Returns the findings that would count then.
+    fn weigh_undecided_spans(&self, report: &mut Report) -> Option<Vec<Finding>> {
+        let undecided = self.survey.undecided.describe()?;
+        let worst_case = self.survey.worst_case.as_ref().map(|tallies| {
+            let mut findings = detected(tallies, self.baseline, self.policy, self.rules);
+            findings.retain(|finding| self.policy.filter.shows(finding));
+            self.rules.unexcused(findings)
+        });
+
+        let reason = self.policy.fail_on.and_then(|limit| {
+            // `diff` has no worst case, so any failure may be a change.
+            let Some(worst_case) = &worst_case else { return Some(undecided.clone()) };
+            let found = report.analysis.findings.iter().filter(|finding| finding.reaches(limit));
+            let Finding { severity, rule, .. } = worst_case.iter().find(|finding| {
+                finding.reaches(limit) && found.clone().all(|known| known.fingerprint != finding.fingerprint)
+            })?;
+            Some(format!("there may be a finding `{rule}` of severity {severity}; {undecided}"))
+        });
+        match reason {
+            Some(reason) => self.policy.withhold_pass(reason, report),
+            // The expectations of a gate name the spans that matter to them.
+            None if self.policy.purpose == Purpose::Gate => {}
+            None => self.context.note(&undecided),
+        }
+        worst_case
+    }
+
+    fn weigh_unread_fields(&self, report: &mut Report) {
+        match self.survey.unread(self.context) {
+            Some(unread) if unread.is_denied => self.policy.withhold_pass(unread.message(), report),
+            Some(unread) => self.policy.mention(unread.message(), self.context, report),
+            None => {}
+        }
+    }
+}
+
+fn spans_that(count: u64, singular: &str, plural: &str) -> Option<String> {
+    match count {
+        0 => None,
+        1 => Some(format!("1 span {singular}")),
+        _ => Some(format!("{count} spans {plural}")),
+    }
+}
