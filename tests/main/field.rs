@@ -74,6 +74,11 @@ fn systems_that_were_already_running() {
 }
 
 #[test]
+fn decisions_that_subcommands_share() {
+    run("copies");
+}
+
+#[test]
 fn outcomes_of_requests() {
     run("outcomes");
 }

@@ -1,5 +1,6 @@
 //! The laws that every verdict obeys, each as a seeded test across the verbs.
 
+mod any_memory;
 mod before;
 mod hidden_evidence;
 mod monotonic;

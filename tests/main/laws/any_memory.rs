@@ -1,0 +1,248 @@
+//! Any memory limit gives the same verdict and findings, or names what it could not do. And a comparison passes only for what it
+//! has compared.
+
+use crate::kit::{Desk, Draws, MS, Random, SERVER, Sketch, attributes, otlp_line};
+use crate::partitions::TINY;
+use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Inputs, Plan, Scale};
+use causet_report::outcome::{Answer, Finding, Report, Severity};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Subcommand {
+    Analyze,
+    AnalyzeWithReference,
+    Diff,
+    Gate,
+}
+
+use Subcommand::{Analyze, AnalyzeWithReference, Diff, Gate};
+
+impl Subcommand {
+    /// Judges the file `head` with the threshold `high`: in partitions of some scale, or else in memory.
+    fn run(self, desk: &Desk, scale: Option<Scale>) -> Report {
+        let context = &Context::default();
+        let head = Inputs::new([desk.path("head")]);
+        let base = Vec::from_iter((self != Analyze).then(|| desk.path("base")));
+        let fail_on = Some(Severity::High);
+        let options = AnalyzeOptions { fail_on, search: true, ..AnalyzeOptions::default() };
+
+        match (self, scale) {
+            (Gate, _) => gate(desk, "", scale),
+            (Diff, None) => pipeline::diff_inputs(&base, &head, fail_on, context).unwrap().into(),
+            (Diff, Some(scale)) => {
+                let options = DiffOptions { fail_on, ..DiffOptions::default() };
+                pipeline::diff_in_partitions((&head, &base), &options, (scale, desk.as_ref()), context)
+                    .unwrap()
+                    .unwrap()
+            }
+            (_, None) => pipeline::analyze_inputs(&head, &base, &options, context).unwrap().into(),
+            (_, Some(scale)) => {
+                pipeline::analyze_in_partitions(&options, (&head, &base), (scale, desk.as_ref()), context)
+                    .unwrap()
+                    .unwrap()
+            }
+        }
+    }
+}
+
+fn gate(desk: &Desk, configuration: &str, scale: Option<Scale>) -> Report {
+    let text = format!("[traces]\ninputs = 'head'\n[analyze]\nfail-on = 'high'\n{configuration}");
+    let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
+    let context = Context::default();
+    plan.run_at(&Inputs::default(), (scale.unwrap_or_else(|| Scale::of(&context)), desk.as_ref()), &context).into()
+}
+
+fn any_scale(random: &mut Random) -> Scale {
+    Scale { partition_spans: random.between(80, 300), sample_spans: random.choose(&[200, TINY.sample_spans]), ..TINY }
+}
+
+fn findings(report: &Report) -> BTreeSet<(&str, &str, Severity)> {
+    report.analysis.findings.iter().map(|finding| (&*finding.rule, &*finding.fingerprint, finding.severity)).collect()
+}
+
+fn ground(report: &Report) -> String {
+    report.ruling().ground().unwrap()
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Defect {
+    Slow,
+    Failing,
+    OneUndecided,
+    ManyUndecided,
+    Renamed,
+    Untimed,
+    Orphan,
+}
+
+/// Requests of two common routes and of the rare `POST /pay`, each with one call.
+fn shop(defects: &[Defect], random: &mut Random) -> String {
+    let has = |defect| defects.contains(&defect);
+    let [front, back] = if has(Defect::Renamed) { ["web-preview", "stock-preview"] } else { ["web", "stock"] };
+    let mut spans = Vec::new();
+    for request in 1..=160 {
+        let route = if request <= 2 { "POST /pay" } else { random.choose(&["GET /cart", "GET /item"]) };
+        let start = request * 1000 * MS;
+        let work = random.between(5 * MS, 6 * MS) * if has(Defect::Slow) { 60 } else { 1 };
+        let mut root = Sketch::new(2 * request, route, start, start + work + 2 * MS).of(front, SERVER);
+        let mut call =
+            Sketch::new(2 * request + 1, "count", start + MS, start + work + MS).of(back, SERVER).below(&root);
+
+        if has(Defect::Failing) && !random.one_in(4) {
+            root = root.with("http.response.status_code", 500);
+        } else if has(Defect::ManyUndecided) || has(Defect::OneUndecided) && request == 7 {
+            root = root.with("causet.outcome.undecided", "pending");
+        }
+        if has(Defect::Untimed) {
+            root.end = 0;
+            call.end = 0;
+        }
+        spans.extend((!has(Defect::Orphan) || request != 9).then_some(root));
+        spans.push(call);
+    }
+    random.shuffle(&mut spans);
+    spans.iter().map(Sketch::line).collect()
+}
+
+#[test]
+fn partitions_give_the_verdict_the_findings_and_the_ground_from_memory() {
+    use Defect::{Failing, ManyUndecided, OneUndecided, Orphan, Renamed, Slow, Untimed};
+    let all = [Slow, Failing, OneUndecided, ManyUndecided, Renamed, Untimed, Orphan];
+    let desk = Desk::new();
+    let mut answers = BTreeSet::new();
+
+    for seed in 0..crate::sized(10, 60) {
+        let mut random = Random::new(seed);
+        // Each defect alone, and then pairs.
+        let defects =
+            all.get(seed as usize).map_or_else(|| [random.choose(&all), random.choose(&all)], |only| [*only; 2]);
+        desk.write("base", shop(&[], &mut random));
+        desk.write("head", shop(&defects, &mut random));
+
+        for subcommand in [Analyze, AnalyzeWithReference, Diff, Gate] {
+            let scale = any_scale(&mut random);
+            let [whole, parts] = [None, Some(scale)].map(|scale| subcommand.run(&desk, scale));
+            let case = format!("seed {seed}, {defects:?}, {subcommand:?}, {scale:?}");
+            assert_eq!(parts.answer(), whole.answer(), "{case}");
+            assert_eq!(findings(&parts), findings(&whole), "{case}");
+            assert_eq!(ground(&parts), ground(&whole), "{case}");
+            answers.extend(whole.answer());
+        }
+    }
+    assert_eq!(answers, BTreeSet::from([Answer::Holds, Answer::Unknown, Answer::Violated]));
+}
+
+#[test]
+fn a_comparison_passes_only_for_what_it_has_compared() {
+    let desk = Desk::new();
+    let mut random = Random::new(1);
+    desk.write("base", shop(&[], &mut random));
+
+    for command in ["diff base head", "analyze head --reference base"] {
+        let gated = format!("{command} --fail-on critical");
+        desk.write("head", shop(&[], &mut random));
+        desk.run(&gated).exits(0).says("1 operation too rare for a latency test (web `POST /pay`)");
+        desk.run(&format!("{gated} --service stock")).exits(0).omits("too rare");
+
+        for defect in [Defect::Renamed, Defect::Untimed] {
+            desk.write("head", shop(&[defect], &mut random));
+            desk.run(&gated).exits(3).says("0 of 320 traces compared");
+            desk.run(command).exits(0).omits("✓ no significant");
+        }
+    }
+
+    // The released form of the report has no coverage, and must not pass either.
+    let released = causet::outcome::Report::from(Diff.run(&desk, None));
+    assert_eq!(released.answer(), Some(Answer::Unknown));
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Fate {
+    Healthy,
+    Crash,
+    Shutdown,
+}
+
+/// Three peers replicate a write every 10 ms. Unless it is healthy, `n2` is away for a while, and comes back as a new process.
+fn cluster(fate: Fate, random: &mut Random) -> String {
+    let first = random.between(60, 100);
+    let away = if fate == Fate::Healthy { 0..0 } else { first..first + random.between(40, 80) };
+
+    let mut lines = String::new();
+    for write in 1..=240 {
+        let line = |node: u64, span: Value| {
+            let incarnation = u64::from(node == 2 && write >= away.end);
+            let instance = ("service.instance.id", json!(format!("n{node}")));
+            otlp_line(&[("service.name", json!("kv")), instance, ("causet.incarnation", json!(incarnation))], &[span])
+        };
+        let running = if away.contains(&write) { 2 } else { 3 };
+        let sender = write % running;
+
+        lines += &line(sender, step(write, 1, "put", None));
+        for peer in (0..3).filter(|peer| *peer != sender) {
+            let mut send = step(write, 2 + peer, "replicate", Some(1));
+            send["attributes"] = attributes(&[("server.address", json!(format!("n{peer}")))]);
+            lines += &line(sender, send);
+            if peer < running {
+                lines += &line(peer, step(write, 5 + peer, "apply", Some(2 + peer)));
+            }
+        }
+        if fate == Fate::Shutdown && write == away.start {
+            lines += &line(2, step(write, 9, "shutdown", None));
+        }
+    }
+    lines
+}
+
+/// The span with this number in the trace of a write.
+fn step(write: u64, number: u64, name: &str, parent: Option<u64>) -> Value {
+    let start = (1_800_000_000_000 + 10 * write) * MS + number * MS / 5 + 137;
+    let (kind, duration) = match name {
+        "put" => (2, 3 * MS),
+        "replicate" => (4, MS / 10),
+        "apply" => (5, MS / 10),
+        _ => (1, MS / 10),
+    };
+    json!({
+        "traceId": format!("{write:032x}"),
+        "spanId": format!("{:016x}", 10 * write + number),
+        "parentSpanId": parent.map(|parent| format!("{:016x}", 10 * write + parent)).unwrap_or_default(),
+        "name": name,
+        "kind": kind,
+        "startTimeUnixNano": start,
+        "endTimeUnixNano": start + duration,
+    })
+}
+
+fn faults(report: &Report) -> Vec<Value> {
+    report.analysis.server_faults().iter().map(|fault| json!([fault.title, fault.start_ns, fault.end_ns])).collect()
+}
+
+#[test]
+fn partitions_find_a_crash_and_name_the_faults_that_they_cannot_see() {
+    let desk = Desk::new();
+    for seed in 0..crate::sized(3, 30) {
+        let mut random = Random::new(seed);
+        let fate = [Fate::Healthy, Fate::Crash, Fate::Shutdown][seed as usize % 3];
+        desk.write("head", cluster(fate, &mut random));
+        let scale = any_scale(&mut random);
+
+        for subcommand in [Analyze, Gate] {
+            let [whole, parts] = [None, Some(scale)].map(|scale| subcommand.run(&desk, scale));
+            let case = format!("seed {seed}, {fate:?}, {subcommand:?}");
+            assert_eq!(faults(&whole).len(), usize::from(fate == Fate::Crash), "{case}");
+            assert_eq!(faults(&parts), faults(&whole), "{case}");
+            assert_eq!((parts.answer(), findings(&parts)), (whole.answer(), findings(&whole)), "{case}");
+            assert!(ground(&parts).contains("not examined: server faults"), "{case}");
+            assert!(!ground(&whole).contains("not examined"), "{case}");
+        }
+
+        // What was not examined withholds the pass only if its findings could fail the gate.
+        let if_forbidden = if fate == Fate::Crash { Answer::Violated } else { Answer::Unknown };
+        for (severity, answer) in [("high", if_forbidden), ("low", Answer::Holds)] {
+            let configuration = format!("[analyze.detectors.{}]\nseverity = '{severity}'", Finding::FAULTY_SERVER);
+            assert_eq!(gate(&desk, &configuration, Some(scale)).answer(), Some(answer), "seed {seed}, {severity}");
+        }
+    }
+}
