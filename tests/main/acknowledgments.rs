@@ -1,9 +1,9 @@
 //! Which values an acknowledgment covers, for the invariant `synced-before-ack`.
 
+use crate::kit::{Desk, attributes};
 use causet::algorithms;
 use causet::pipeline::{self, Context, Inputs};
 use serde_json::{Value, json};
-use std::path::Path;
 
 /// An exact event.
 struct Event {
@@ -12,12 +12,6 @@ struct Event {
     message: &'static str,
     /// Those of a write or a send.
     values: &'static str,
-}
-
-fn attributes(pairs: &[(&str, Value)]) -> Value {
-    let any =
-        |value: &Value| if value.is_string() { json!({"stringValue": value}) } else { json!({"intValue": value}) };
-    pairs.iter().map(|(key, value)| json!({"key": key, "value": any(value)})).collect()
 }
 
 /// The spans of a node that talks to one other. A receive has the same position as its send.
@@ -64,9 +58,8 @@ fn is_early(system: &str, [first, second, ack]: [&'static str; 3], values: [&'st
     ];
     let traces = json!({"resourceSpans": [resource("n2", "n1", 0, &sender), resource("n1", "n2", 100, &server)]});
 
-    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("acknowledgments-{system}.otlp.jsonl"));
-    std::fs::write(&file, traces.to_string()).unwrap();
-    let data = pipeline::read(&Inputs::new([file.to_string_lossy()]), &Context::default());
+    let desk = Desk::new();
+    let data = pipeline::read(&Inputs::new([desk.write("traces.jsonl", traces.to_string())]), &Context::default());
     assert_eq!(data.spans.len(), 6);
     pipeline::early_acknowledgment(algorithms::by_id(system).unwrap(), &data.spans).is_some()
 }

@@ -1,10 +1,9 @@
 //! Each test is compared with itself: changes for the worse fail, and nothing else does.
 
-use crate::inputs::random;
+use crate::kit::{Desk, Draws, Random, attribute};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 /// The kinds of changes, and a request before and after: its status, and its statements.
 const EDITS: &[(&str, &str, &str)] = &[
@@ -159,22 +158,14 @@ const EDITS: &[(&str, &str, &str)] = &[
     ),
 ];
 
-pub(crate) fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("by-test").join(name);
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    folder
-}
-
 /// One line of OTLP. Each test has a route and a line of code of its own.
 pub(crate) fn request(position: usize, test: usize, request: &str) -> Value {
-    let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
     let spans = request.split(';').enumerate().map(|(at, part)| {
         let start = 1_700_000_000_000_000_000 + position * 1_000_000 + at * 1_000;
         let mut span = json!({
             "traceId": format!("{:032x}", position + 1), "spanId": format!("{:016x}", at + 1), "name": format!("GET /r{test}"),
             "kind": 2, "startTimeUnixNano": start, "endTimeUnixNano": start + 900_000,
-            "attributes": [text("test.case.name", &format!("test_{test}")), text("http.response.status_code", part)],
+            "attributes": [attribute("test.case.name", format!("test_{test}")), attribute("http.response.status_code", part)],
         });
         if at > 0 {
             span["kind"] = json!(3);
@@ -182,28 +173,19 @@ pub(crate) fn request(position: usize, test: usize, request: &str) -> Value {
             span["parentSpanId"] = json!(format!("{:016x}", 1));
             span["endTimeUnixNano"] = json!(start + 500);
             span["attributes"] = json!([
-                text("db.system", "postgresql"), text("db.statement", part),
-                text("code.file.path", "views.py"), text("code.line.number", &(test + 1).to_string()),
+                attribute("db.system", "postgresql"), attribute("db.statement", part),
+                attribute("code.file.path", "views.py"), attribute("code.line.number", (test + 1).to_string()),
             ]);
         }
         span
     });
-    json!({"resourceSpans": [{"resource": {"attributes": [text("service.name", "app")]}, "scopeSpans": [{"spans": Vec::from_iter(spans)}]}]})
+    json!({"resourceSpans": [{"resource": {"attributes": [attribute("service.name", "app")]}, "scopeSpans": [{"spans": Vec::from_iter(spans)}]}]})
 }
 
 pub(crate) fn write<'a>(path: PathBuf, tests: impl IntoIterator<Item = (usize, &'a str)>) {
     let lines =
         tests.into_iter().enumerate().map(|(position, (test, text))| request(position, test, text).to_string() + "\n");
     fs::write(path, lines.collect::<String>()).unwrap();
-}
-
-#[track_caller]
-pub(crate) fn causet(code: i32, folder: &Path, words: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.args(words.split(' ')).current_dir(folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
-    let text = String::from_utf8(output.stdout).unwrap();
-    assert_eq!(output.status.code(), Some(code), "{words}: {text}{}", String::from_utf8_lossy(&output.stderr));
-    text
 }
 
 pub(crate) fn kinds_of(report: &str, test: usize) -> String {
@@ -217,17 +199,20 @@ pub(crate) fn kinds_of(report: &str, test: usize) -> String {
 
 #[test]
 fn each_edit_has_its_kind_in_any_selection_and_order_also_through_the_file() {
-    let folder = &folder("edits");
-    fs::write(folder.join("causet.toml"), "").unwrap();
+    let folder = &Desk::new();
+    folder.write("causet.toml", "");
     write(folder.join("base"), EDITS.iter().map(|edit| edit.1).enumerate());
-    causet(0, folder, "baseline structure base --no-config");
+    folder.run("baseline structure base --no-config").exits(0);
 
     for seed in 0..crate::sized(6, 200) {
-        let mut random = random(seed + 1);
-        let mut tests: Vec<usize> = (0..EDITS.len()).filter(|test| seed == 0 || *test == 0 || random(3) > 0).collect();
-        tests.sort_by_cached_key(|_| random(1000));
-        let is_edited: Vec<bool> =
-            EDITS.iter().map(|edit| seed == 0 || (seed % 2 == 0 || edit.0 == "other") && random(2) == 0).collect();
+        let mut random = Random::new(seed + 1);
+        let mut tests: Vec<usize> =
+            (0..EDITS.len()).filter(|test| seed == 0 || *test == 0 || random.below(3) > 0).collect();
+        tests.sort_by_cached_key(|_| random.below(1000));
+        let is_edited: Vec<bool> = EDITS
+            .iter()
+            .map(|edit| seed == 0 || (seed % 2 == 0 || edit.0 == "other") && random.below(2) == 0)
+            .collect();
         let requests = tests.iter().map(|&test| (test, if is_edited[test] { EDITS[test].2 } else { EDITS[test].1 }));
         write(folder.join("head"), requests.chain([(99, "200;SELECT a FROM n;SELECT a FROM n")]));
 
@@ -235,7 +220,7 @@ fn each_edit_has_its_kind_in_any_selection_and_order_also_through_the_file() {
         let is_worse = expected.iter().any(|kind| !["", "other", "not-understood"].contains(kind));
         let code = if is_worse { 1 } else { 3 * i32::from(expected.contains(&"not-understood")) };
         for command in ["diff base head --by-test --fail-on medium --json", "gate head --json"] {
-            let report = causet(code, folder, command);
+            let report = folder.run(command).exits(code).stdout;
             for (&test, kind) in tests.iter().zip(&expected) {
                 assert_eq!(kinds_of(&report, test), *kind, "{command}, seed {seed}: {:?}", EDITS[test]);
             }
@@ -245,52 +230,52 @@ fn each_edit_has_its_kind_in_any_selection_and_order_also_through_the_file() {
 
 #[test]
 fn a_change_is_annotated_and_can_be_accepted_without_a_configuration() {
-    let folder = &folder("accept");
+    let folder = &Desk::new();
     write(folder.join("base"), [(40, EDITS[0].1)]);
     write(folder.join("head"), [(40, EDITS[0].2)]);
     write(folder.join("other"), [(7, "200")]);
-    causet(0, folder, "baseline structure base");
+    folder.run("baseline structure base").exits(0);
 
-    assert!(causet(1, folder, "gate head").contains("✗ views.py:41  GET /r40 no longer filters t by org  test_40\n"));
-    let annotations = causet(1, folder, "gate head --report github");
+    folder.run("gate head").exits(1).prints("✗ views.py:41  GET /r40 no longer filters t by org  test_40\n");
+    let annotations = folder.run("gate head --report github").exits(1).stdout;
     assert!(annotations.starts_with("::error file=views.py,line=41,") && annotations.matches("::error").count() == 1);
-    assert!(causet(3, folder, "gate other").contains("nothing could be compared"));
-    assert!(causet(0, folder, "diff base head").contains("--by-test"));
-    assert!(causet(0, folder, "diff base head --by-test").contains("! views.py:41"));
+    folder.run("gate other").exits(3).prints("nothing could be compared");
+    folder.run("diff base head").exits(0).prints("--by-test");
+    folder.run("diff base head --by-test").exits(0).prints("! views.py:41");
 
-    causet(0, folder, "baseline structure head");
-    causet(0, folder, "gate head");
+    folder.run("baseline structure head").exits(0);
+    folder.run("gate head").exits(0);
 }
 
 #[test]
 fn a_cache_is_filled_by_whichever_test_comes_first() {
-    let folder = &folder("cache");
+    let folder = &Desk::new();
     let filling = "200;SELECT a FROM types WHERE id = 1;SELECT a FROM types WHERE id = 2";
     write(folder.join("base"), [(1, filling), (2, "200")]);
     write(folder.join("alone"), [(2, filling)]);
     write(folder.join("uncached"), [(1, filling), (2, filling)]);
 
-    causet(0, folder, "diff base alone --by-test --fail-on low");
-    causet(1, folder, "diff base uncached --by-test --fail-on low");
+    folder.run("diff base alone --by-test --fail-on low").exits(0);
+    folder.run("diff base uncached --by-test --fail-on low").exits(1);
 
     // What the tests that did not run have read is no allowance for a loop.
     write(folder.join("lookups"), (1..5).map(|test| (test, "200;SELECT a FROM types WHERE id = 1")));
-    causet(1, folder, "diff lookups alone --by-test --fail-on low");
+    folder.run("diff lookups alone --by-test --fail-on low").exits(1);
 
     // If few of them read, the spans can't tell.
     write(
         folder.join("few"),
         (1..9).map(|test| (test, if test > 5 { "200;SELECT a FROM types WHERE id = 1" } else { "200" })),
     );
-    assert!(causet(3, folder, "diff few alone --by-test --fail-on low").contains("run all tests"));
+    folder.run("diff few alone --by-test --fail-on low").exits(3).prints("run all tests");
 }
 
 #[test]
 fn any_order_of_tests_that_share_a_cache_passes_and_no_selection_is_violated() {
-    let folder = &folder("cold");
+    let folder = &Desk::new();
     for seed in crate::sample::seeds(8, 200) {
-        let mut random = random(seed + 1);
-        let needs: Vec<Vec<_>> = (0..12).map(|test| (0..=test).map(|_| random(6)).collect()).collect();
+        let mut random = Random::new(seed + 1);
+        let needs: Vec<Vec<_>> = (0..12).map(|test| (0..=test).map(|_| random.below(6)).collect()).collect();
         let run = |file: &str, tests: &[usize]| {
             let mut cached = std::collections::BTreeSet::new();
             let requests = Vec::from_iter(tests.iter().map(|&test| {
@@ -302,48 +287,51 @@ fn any_order_of_tests_that_share_a_cache_passes_and_no_selection_is_violated() {
 
         let mut tests = Vec::from_iter(0..needs.len());
         run("base", &tests);
-        tests.sort_by_cached_key(|_| random(1000));
+        tests.sort_by_cached_key(|_| random.below(1000));
         run("head", &tests);
-        causet(0, folder, "diff base head --by-test --fail-on low");
-        run("head", &tests[random(12) as usize..]);
-        assert!(!causet(0, folder, "diff base head --by-test --json").contains(r#""repeated""#), "{seed}");
+        folder.run("diff base head --by-test --fail-on low").exits(0);
+        run("head", &tests[random.index(12)..]);
+        assert!(!folder.run("diff base head --by-test --json").exits(0).stdout.contains(r#""repeated""#), "{seed}");
     }
 }
 
 #[test]
 fn a_form_that_is_no_longer_refused_fails_although_its_test_follows_another_redirect() {
-    let folder = &folder("redirect");
+    let folder = &Desk::new();
     for (file, form, target) in [("base", "302", "GET /login"), ("head", "302;DELETE FROM t", "GET /list")] {
         let form = request(0, 1, form).to_string().replace("GET", "POST");
         let page = request(1, 1, "200").to_string().replace("GET /r1", target);
-        fs::write(folder.join(file), format!("{form}\n{page}\n")).unwrap();
+        folder.write(file, format!("{form}\n{page}\n"));
     }
-    assert_eq!(kinds_of(&causet(1, folder, "diff base head --by-test --fail-on high --json"), 1), "lost-refusal");
+    assert_eq!(
+        kinds_of(&folder.run("diff base head --by-test --fail-on high --json").exits(1).stdout, 1),
+        "lost-refusal"
+    );
 }
 
 #[test]
 fn a_request_that_middleware_refused_is_paired_with_the_route_that_it_now_reaches() {
-    let folder = &folder("middleware");
+    let folder = &Desk::new();
     let run = |file: &str, name: &str, status: &str| {
         let allowed = request(0, 1, "200").to_string().replace("/r1", "/loans/:id");
         let other = request(1, 1, status).to_string().replace("/r1", name);
-        fs::write(folder.join(file), format!("{allowed}\n{other}\n")).unwrap();
+        folder.write(file, format!("{allowed}\n{other}\n"));
     };
     run("head", "/loans/:id", "200");
 
     for (path, code) in [("/loans/7", 1), ("/loans/abc", 1), ("/readers/7", 0), ("/loans/7/notes", 0)] {
         run("base", path, "401");
-        causet(code, folder, "diff base head --by-test --fail-on high");
+        folder.run("diff base head --by-test --fail-on high").exits(code);
     }
 }
 
 #[test]
 fn tests_that_differ_only_in_a_masked_query_stay_apart() {
-    let folder = &folder("masked");
+    let folder = &Desk::new();
     let case = |position, token: &str, status| {
         request(position, 1, status).to_string().replace("test_1", &format!("test[http://app/?token={token}]"))
     };
-    fs::write(folder.join("base"), format!("{}\n{}\n", case(0, "right", "200"), case(1, "stolen", "403"))).unwrap();
-    fs::write(folder.join("head"), case(0, "stolen", "200")).unwrap();
-    assert!(!causet(1, folder, "diff base head --by-test --fail-on high").contains("stolen"));
+    folder.write("base", format!("{}\n{}\n", case(0, "right", "200"), case(1, "stolen", "403")));
+    folder.write("head", case(0, "stolen", "200"));
+    assert!(!folder.run("diff base head --by-test --fail-on high").exits(1).stdout.contains("stolen"));
 }

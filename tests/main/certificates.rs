@@ -1,8 +1,7 @@
 //! From a file to its certificate: verdicts, witnesses and printed counterexamples of histories with several keys and equal
 //! timestamps are compared with an enumeration of all orders.
 
-use crate::kit::{Desk, Sketch};
-use causet::node::Random;
+use crate::kit::{Desk, Random, Sketch};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -193,7 +192,7 @@ fn appends_and_counters_agree_with_all_orders() {
 
 /// Whether the independent script accepts a witness.
 fn is_verified(desk: &Desk, witness: &[Value]) -> bool {
-    desk.write("order.jsonl", &lines(witness));
+    desk.write("order.jsonl", lines(witness));
     let files = ["history.jsonl", "order.jsonl"].map(|name| desk.join(name));
     let output = Command::new("python3").arg("examples/verify_witness.py").args(files).output().unwrap();
     assert!(output.status.success() || output.stderr.starts_with(b"invalid: "), "{output:?}");
@@ -217,7 +216,7 @@ fn a_witness_is_a_linearization_and_the_script_accepts_nothing_else() {
     for seed in crate::sample::seeds(16, 300) {
         let desk = Desk::new();
         let rows = record(&["get", "get", "put", "append", "delete"], seed);
-        desk.write("history.jsonl", &lines(&rows));
+        desk.write("history.jsonl", lines(&rows));
         let ran = desk.run(&format!("check history.jsonl --no-config --witness witness.jsonl {KV}"));
         let written = fs::read_to_string(desk.join("witness.jsonl"));
         assert_eq!(written.is_ok(), holds(&rows, "linearizable"), "{seed}: {ran:?}");

@@ -1,9 +1,9 @@
 //! Tests the CI files: each test runs the commands that the files contain.
 
+use crate::kit::{Desk, Launch, Ran, shell, skip_without};
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::path::Path;
 
 // `cargo run --example` would compile the dependencies again, with other features.
 #[allow(dead_code, reason = "its `main` only reads the arguments")]
@@ -11,32 +11,19 @@ use std::process::{Command, Output};
 mod example;
 
 /// A folder with the example's configuration and the traces of one scenario.
-fn project(name: &str, scenario: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("ci-{name}-{scenario}"));
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    fs::copy("examples/ci/causet.toml", folder.join("causet.toml")).unwrap();
+fn project(scenario: &str) -> Desk {
+    let folder = Desk::new();
+    folder.copy("examples/ci/causet.toml", "causet.toml");
     example::run_test(scenario, &folder.join("traces")).unwrap();
     folder
 }
 
 /// Runs a script with the tested binary on the PATH.
-fn bash(folder: &Path, script: &str, environment: &[(&str, &str)]) -> Output {
-    let bin = Path::new(env!("CARGO_BIN_EXE_causet")).parent().unwrap();
-    let path = std::env::join_paths(
-        std::iter::once(bin.to_owned()).chain(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())),
-    )
-    .unwrap();
+fn bash(folder: &Path, script: &str, environment: &[(&str, &str)]) -> Ran {
+    let mut bash = shell("bash");
     // Use the shell options of the runners of GitHub and GitLab.
-    Command::new("bash")
-        .args(["--noprofile", "--norc", "-eo", "pipefail", "-c", script])
-        .current_dir(folder)
-        .env("PATH", path)
-        .env("NO_COLOR", "1")
-        .env_remove("GITHUB_STEP_SUMMARY")
-        .envs(environment.iter().copied())
-        .output()
-        .unwrap()
+    bash.args(["--noprofile", "--norc", "-eo", "pipefail", "-c", script]);
+    bash.current_dir(folder).envs(environment.iter().copied()).ran()
 }
 
 /// The scripts of the `run: |` blocks of a workflow file.
@@ -63,39 +50,32 @@ pub(crate) fn run_blocks(text: &str) -> Vec<String> {
 
 #[test]
 fn the_action_fails_the_job_for_the_right_reason() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
+    skip_without!(&["bash"]);
     let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
     assert_eq!(blocks.len(), 3);
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
-        let folder = project("action", scenario);
+        let folder = project(scenario);
         let summary = folder.join("summary.md");
         for (block, code) in [(&blocks[0], 0), (&blocks[2], code)] {
-            let output = bash(
-                &folder,
-                block,
-                &[
-                    ("CAUSET_ACTION", "."),
-                    ("CAUSET_CONFIG", "causet.toml"),
-                    ("CAUSET_INPUTS", ""),
-                    ("CAUSET_REPORTS", "out/reports"),
-                    ("GITHUB_OUTPUT", "github-output"),
-                    ("GITHUB_STEP_SUMMARY", summary.to_str().unwrap()),
-                ],
-            );
-            let text = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
-            assert_eq!(output.status.code(), Some(code), "{text}");
+            let environment = [
+                ("CAUSET_ACTION", "."),
+                ("CAUSET_CONFIG", "causet.toml"),
+                ("CAUSET_INPUTS", ""),
+                ("CAUSET_REPORTS", "out/reports"),
+                ("GITHUB_OUTPUT", "github-output"),
+                ("GITHUB_STEP_SUMMARY", summary.to_str().unwrap()),
+            ];
+            let text = bash(&folder, block, &environment).exits(code).text;
             assert_eq!(text.contains("::error "), code == 1, "{text}");
         }
-        assert_eq!(fs::read_to_string(folder.join("github-output")).unwrap(), format!("exit-code={code}\n"));
+        assert_eq!(folder.read("github-output"), format!("exit-code={code}\n"));
         for name in ["causet.xml", "causet.sarif", "causet.html", "causet.json"] {
             assert!(folder.join("out/reports").join(name).is_file(), "{name}");
         }
         assert!(fs::read_to_string(summary).unwrap().contains("causet gate"));
     }
     // Separate inputs, with spaces in a name.
-    let folder = project("action-inputs", "stale");
+    let folder = project("stale");
     fs::rename(folder.join("traces"), folder.join("my traces")).unwrap();
     let environment = [
         ("CAUSET_CONFIG", "causet.toml"),
@@ -103,18 +83,16 @@ fn the_action_fails_the_job_for_the_right_reason() {
         ("CAUSET_REPORTS", "out"),
         ("GITHUB_OUTPUT", "github-output"),
     ];
-    assert_eq!(bash(&folder, &blocks[2], &environment).status.code(), Some(1));
+    bash(&folder, &blocks[2], &environment).exits(1);
 }
 
 #[test]
 #[cfg(all(target_os = "linux", feature = "collect"))]
 fn the_action_runs_a_command_without_a_configuration() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
+    skip_without!(&["bash"]);
     let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
-    let folder = crate::gate_run::project("action");
-    fs::copy("testdata/cli/input/register.jsonl", folder.join("stale")).unwrap();
+    let folder = crate::gate_run::project();
+    folder.copy("testdata/cli/input/register.jsonl", "stale");
     for (command, inputs, code) in [
         ("mkdir histories; head -6 stale > histories/a.jsonl", "", 0),
         ("true", "", 4),
@@ -130,23 +108,20 @@ fn the_action_runs_a_command_without_a_configuration() {
             ("CAUSET_REPORTS", "out"),
             ("GITHUB_OUTPUT", "output"),
         ];
-        assert_eq!(bash(&folder, &blocks[2], &environment).status.code(), Some(code), "{command}");
+        bash(&folder, &blocks[2], &environment).exits(code);
     }
-    assert!(fs::read_to_string(folder.join("out/causet.md")).unwrap().contains("the command failed"));
+    assert!(folder.read("out/causet.md").contains("the command failed"));
 }
 
 #[test]
 fn the_gitlab_job_runs() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
+    skip_without!(&["bash"]);
     let text = fs::read_to_string("examples/ci/gitlab-ci.yml").unwrap();
     let script = text.split_once("  script:\n").unwrap().1.split_once("  artifacts:").unwrap().0;
     let script = script.lines().map(|line| line.trim_start().trim_start_matches("- ")).collect::<Vec<_>>().join("\n");
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
-        let folder = project("gitlab", scenario);
-        let output = bash(&folder, &script, &[]);
-        assert_eq!(output.status.code(), Some(code), "{}", String::from_utf8_lossy(&output.stderr));
+        let folder = project(scenario);
+        bash(&folder, &script, &[]).exits(code);
         for name in ["causet.html", "causet.json", "causet.xml"] {
             assert!(text.contains(name) && folder.join(name).is_file(), "{name}");
         }
@@ -155,16 +130,12 @@ fn the_gitlab_job_runs() {
 
 #[test]
 fn the_pre_commit_hook_runs() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
+    skip_without!(&["bash"]);
     let text = fs::read_to_string(".pre-commit-hooks.yaml").unwrap();
     let entry = text.lines().find_map(|line| line.trim().strip_prefix("entry: ")).unwrap();
     for (scenario, code) in [("fresh", 0), ("stale", 1)] {
         let script = format!("'{}/{entry}'", env!("CARGO_MANIFEST_DIR"));
-        let output = bash(&project("pre-commit", scenario), &script, &[("CAUSET_BIN", "causet")]);
-        let text = String::from_utf8_lossy(&output.stdout);
-        assert_eq!(output.status.code(), Some(code), "{text}");
+        let text = bash(&project(scenario), &script, &[("CAUSET_BIN", "causet")]).exits(code).stdout;
         assert!(scenario == "fresh" || text.contains("carts: linearizable kv"), "{text}");
     }
 }
@@ -179,24 +150,18 @@ fn the_gate_runs_the_test_command_of_the_readme() {
 
 #[test]
 fn a_misspelled_part_of_the_full_run_is_refused_before_any_part_runs() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
-    let output = bash(Path::new("."), ".ci/full docs semvre", &[]);
-    assert_eq!((output.status.code(), &*output.stdout), (Some(2), &b""[..]));
-    assert!(
-        String::from_utf8_lossy(&output.stderr).starts_with("unknown part \"semvre\"; there are: gate docs semver")
-    );
+    skip_without!(&["bash"]);
+    let ran = bash(Path::new("."), ".ci/full docs semvre", &[]).exits(2);
+    assert_eq!(ran.stdout, "");
+    assert!(ran.stderr.starts_with("unknown part \"semvre\"; there are: gate docs semver"));
 }
 
 #[test]
 fn the_weekly_workflow_gets_every_part_of_the_full_run() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
+    skip_without!(&["bash"]);
     let script = fs::read_to_string(".ci/full").unwrap();
     let functions = script.lines().filter_map(|line| Some(line.strip_prefix("part_")?.split_once("()")?.0));
-    let listed = String::from_utf8(bash(Path::new("."), ".ci/full --list", &[]).stdout).unwrap();
+    let listed = bash(Path::new("."), ".ci/full --list", &[]).stdout;
     assert_eq!(listed.lines().collect::<BTreeSet<_>>(), functions.collect::<BTreeSet<_>>());
 
     let workflow = fs::read_to_string(".github/workflows/full.yml").unwrap();

@@ -1,13 +1,11 @@
 //! Shortcuts change no result: classes of spans, threads, tallies without rare operations, and remembered encodings.
 
+use crate::kit::{Desk, Draws, Launch, Random, causet};
 use causet::calls::{Failures, Family, Peers};
 use causet::causal::CausalOutline;
 use causet::detect::{Settings, Tallies, View, detect};
-use causet::statistics::mixed;
 use causet::store::{Any, NewEvent, NewSpan, SpanStore, StoreBuilder};
 use serde_json::{Value, json};
-use std::path::Path;
-use std::process::Command;
 
 const ATTRIBUTES: &[(&str, &[&str])] = &[
     ("http.response.status_code", &["200", "404", "503"]),
@@ -27,30 +25,21 @@ const ATTRIBUTES: &[(&str, &[&str])] = &[
     ("user.id", &["1", "2", "3"]),
 ];
 
-struct Dice(u64);
-
-impl Dice {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 += 1;
-        mixed(self.0) as usize % bound
-    }
-}
-
 /// Traces of `size` spans, which last from a millisecond to a minute. Some names are frequent, and many are rare.
 fn random_store(seed: u64, spans: usize, size: usize, names: usize) -> SpanStore {
-    let mut dice = Dice(mixed(seed));
+    let mut random = Random::new(seed);
     let mut builder = StoreBuilder::new();
     for at in 0..spans {
         let mut pairs = Vec::new();
-        for _ in 0..dice.below(3) {
-            let (key, values) = ATTRIBUTES[dice.below(ATTRIBUTES.len())];
-            let text = values[dice.below(values.len())];
+        for _ in 0..random.index(3) {
+            let (key, values) = random.choose(&ATTRIBUTES);
+            let text = values[random.index(values.len())];
             pairs.push((builder.string(key), text.parse().map_or_else(|_| Any::Str(builder.string(text)), Any::Int)));
         }
-        if dice.below(8) == 0 {
-            let escaped = [(builder.string("exception.escaped"), Any::Bool(dice.below(2) == 0))];
-            let attributes = builder.rows(&escaped[..dice.below(2)]);
-            let name = builder.string(["exception", "retry"][dice.below(2)]);
+        if random.one_in(8) {
+            let escaped = [(builder.string("exception.escaped"), Any::Bool(random.one_in(2)))];
+            let attributes = builder.rows(&escaped[..random.index(2)]);
+            let name = builder.string(["exception", "retry"][random.index(2)]);
             builder.event(NewEvent { name, attributes, ..NewEvent::default() });
         }
 
@@ -58,14 +47,14 @@ fn random_store(seed: u64, spans: usize, size: usize, names: usize) -> SpanStore
         let span = NewSpan {
             trace_id: 1 + (at / size) as u128,
             id: 1 + (at % size) as u64,
-            parent: dice.below(1 + at % size) as u64,
-            name: builder.string(&format!("step {}", names / (1 + dice.below(names)))),
-            kind: 1 + dice.below(5) as i32,
-            status_code: [0, 0, 0, 1, 2][dice.below(5)],
+            parent: random.index(1 + at % size) as u64,
+            name: builder.string(&format!("step {}", names / (1 + random.index(names)))),
+            kind: 1 + random.index(5) as i32,
+            status_code: [0, 0, 0, 1, 2][random.index(5)],
             start,
-            end: start + (1_000_000 << dice.below(17)),
+            end: start + (1_000_000 << random.index(17)),
             attributes: builder.rows(&pairs),
-            resource: builder.resource_of(&[("service.name", ["web", "cart"][dice.below(2)])]),
+            resource: builder.resource_of(&[("service.name", ["web", "cart"][random.index(2)])]),
             ..NewSpan::default()
         };
         builder.span(span);
@@ -119,13 +108,6 @@ fn tallies_without_rare_operations_give_the_same_findings() {
     }
 }
 
-fn convert(from: &Path, format: &str, to: &Path) {
-    let target = format!("{format}={}", to.display());
-    let run =
-        Command::new(env!("CARGO_BIN_EXE_causet")).arg("convert").arg(from).args(["--to", &target]).output().unwrap();
-    assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));
-}
-
 /// Each span with its resource and scope, by id.
 fn flattened(lines: &str) -> Vec<Value> {
     let mut rows = Vec::new();
@@ -155,13 +137,13 @@ fn messages_that_nearly_repeat_each_other_survive_every_lossless_format() {
         json!({"boolValue": true}),
         json!({"arrayValue": {"values": [{"intValue": "1"}, {"stringValue": "]"}]}}),
     ];
-    let mut dice = Dice(0);
+    let mut random = Random::new(0);
     let mut lines = String::new();
     for id in 1..=400 {
-        let [of_span, of_resource] = [&["a", "b", "c"][..=dice.below(3)], &["a"]].map(|keys| {
-            Vec::from_iter(keys.iter().map(|key| json!({"key": key, "value": values[dice.below(values.len())]})))
+        let [of_span, of_resource] = [&["a", "b", "c"][..=random.index(3)], &["a"]].map(|keys| {
+            Vec::from_iter(keys.iter().map(|key| json!({"key": key, "value": values[random.index(values.len())]})))
         });
-        let [outer, inner] = [(); 2].map(|()| ["v1", "v2", "v\n", "v\\n"][dice.below(4)]);
+        let [outer, inner] = [(); 2].map(|()| ["v1", "v2", "v\n", "v\\n"][random.index(4)]);
         let span =
             json!({"traceId": "1".repeat(32), "spanId": format!("{id:016x}"), "name": "get", "attributes": of_span});
         let scope = json!({"scope": {"name": "app"}, "spans": [span], "schemaUrl": inner});
@@ -169,33 +151,30 @@ fn messages_that_nearly_repeat_each_other_survive_every_lossless_format() {
         lines += &format!("{}\n", json!({"resourceSpans": [resource]}));
     }
 
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("repeated-messages");
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    std::fs::write(folder.join("input"), &lines).unwrap();
+    let folder = Desk::with(&[("input", &lines)]);
     for format in ["otlp-json", "otlp-proto", "parquet"] {
-        let back = folder.join(format!("{format}.jsonl"));
-        convert(&folder.join("input"), format, &folder.join(format));
-        convert(&folder.join(format), "otlp-json", &back);
-        assert_eq!(flattened(&std::fs::read_to_string(back).unwrap()), flattened(&lines), "{format}");
+        folder.run(&format!("convert input --to {format}={format}")).exits(0);
+        folder.run(&format!("convert {format} --to otlp-json={format}.jsonl")).exits(0);
+        assert_eq!(flattened(&folder.read(format!("{format}.jsonl"))), flattened(&lines), "{format}");
     }
 }
 
 /// Without JSON beside it, tables that a report does not show are not computed.
 #[test]
 fn a_report_is_the_same_alone_and_beside_json() {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
-    let config = folder.join("beside.toml");
-    std::fs::write(&config, "[analyze]\nfail-on = \"medium\"\n").unwrap();
-    let json = format!("--report=json={}", folder.join("beside.json").display());
-    for verb in [&["analyze"][..], &["analyze", "-q"], &["gate", "--config", config.to_str().unwrap()]] {
+    let folder = Desk::new();
+    let config = folder.write("beside.toml", "[analyze]\nfail-on = \"medium\"\n");
+    let json = format!("--report=json={}", folder.path("beside.json"));
+    for verb in [&["analyze"][..], &["analyze", "-q"], &["gate", "--config", &config]] {
         for report in
             ["text", "markdown", "junit", "sarif", "github"].iter().filter(|id| verb.len() != 2 || **id == "text")
         {
             let [alone, beside] = [None, Some(&json)].map(|json| {
-                let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-                command.args(verb).args(["testdata/bookshop/pricing-down.otlp.zst", "--report", report]).args(json);
-                String::from_utf8(command.output().unwrap().stdout).unwrap()
+                causet(verb)
+                    .args(["testdata/bookshop/pricing-down.otlp.zst", "--report", report])
+                    .args(json)
+                    .ran()
+                    .stdout
             });
             assert!(!alone.is_empty(), "{verb:?} {report}");
             assert_eq!(alone, beside, "{verb:?} {report}");

@@ -1,6 +1,7 @@
 //! The parser of causet.toml and its JSON Schema agree: they know the same keys and values, and accept the same files.
 //! The parser says where a mistake is.
 
+use crate::kit::{Desk, run};
 use causet::config::{Config, parse};
 use serde_json::{Map, Value, json};
 use std::path::Path;
@@ -165,9 +166,7 @@ fn as_json(value: &toml::Value) -> Value {
 #[test]
 fn the_schema_and_the_reader_take_and_refuse_the_same_files() {
     let schema = jsonschema::validator_for(&schema()).unwrap();
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("configuration");
-    std::fs::create_dir_all(&folder).unwrap();
-    let path = folder.join("causet.toml");
+    let folder = Desk::new();
     let template = causet::config::TEMPLATE;
     let recorded = std::fs::read_dir("testdata/gate").unwrap().map(|entry| entry.unwrap().path());
     let recorded = recorded.filter(|path| path.extension().is_some_and(|extension| extension == "toml"));
@@ -178,15 +177,10 @@ fn the_schema_and_the_reader_take_and_refuse_the_same_files() {
         let value: toml::Value = toml::from_str(text).unwrap();
         let errors: Vec<String> = schema.iter_errors(&as_json(&value)).map(|error| error.to_string()).collect();
         assert_eq!(errors.is_empty(), wanted, "the schema on\n{text}{errors:?}");
-        std::fs::write(&path, text).unwrap();
+        let path = folder.write("causet.toml", text);
         // The parser with all later checks, as in the command line.
-        let shown = std::process::Command::new(env!("CARGO_BIN_EXE_causet"))
-            .args(["config", "show", "--config"])
-            .arg(&path)
-            .output()
-            .unwrap();
-        let said = String::from_utf8_lossy(&shown.stderr);
-        assert_eq!(shown.status.success(), wanted, "the reader on\n{text}{said}");
+        let shown = run(&["config", "show", "--config", &path]);
+        assert_eq!(shown.code == 0, wanted, "the reader on\n{text}{}", shown.stderr);
     }
 }
 

@@ -1,5 +1,6 @@
 //! Operations from the spans of database and messaging clients, and from SDKs with coarse clocks.
 
+use crate::kit::Random;
 use causet::extract::{Rule, RuleText, rule_set};
 use causet::outcome::Answer::{self, Holds, Unknown, Violated};
 use causet::outcome::CheckResult;
@@ -432,22 +433,18 @@ impl Oracle {
 
 #[test]
 fn a_correct_server_is_never_violated() {
-    let mut state = 1_u64;
-    let mut below = |bound: u64| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (state >> 33) % bound
-    };
+    let mut random = Random::new(1);
     let mut holding = 0;
     for run in 0..100 {
         let mut databases = [Oracle::default(), Oracle::default()];
         let (mut now, mut spans) = (10 * MILLISECOND, Vec::new());
         for value in 0..80 {
-            now += below(MILLISECOND);
-            let (database, keys) = (below(2), [below(2), below(2)].map(|key| format!("k{key}")));
-            let text = databases[database as usize].run(now, below(40), keys, value);
+            now += random.below(MILLISECOND);
+            let (database, keys) = (random.below(2), [random.below(2), random.below(2)].map(|key| format!("k{key}")));
+            let text = databases[database as usize].run(now, random.below(40), keys, value);
             let mut span = command(&text).with(&format!("db={database}"));
-            span.times = (now - below(MILLISECOND / 2), now + below(MILLISECOND / 2));
-            if below(2) == 0 {
+            span.times = (now - random.below(MILLISECOND / 2), now + random.below(MILLISECOND / 2));
+            if random.below(2) == 0 {
                 let early = span.times.0 % MILLISECOND;
                 span.times = (span.times.0 - early, span.times.1 - early);
                 span.resource = vec![("service.name", "web"), ("telemetry.sdk.language", "nodejs")];
@@ -468,7 +465,7 @@ fn convert_applies_the_rules_of_the_configuration() {
     desk.write("causet.toml", "[extract]\nrule-sets = ['database']");
     for (commands, converted, checked) in [("GET k -> b", 0, 0), ("GET k -> a", 0, 1), ("GET k -> a | INCR j", 3, 1)] {
         let spans = script(&format!("SET k a | SET k b | {commands}"), command);
-        desk.write("spans.jsonl", &(1..).zip(&spans).map(|(id, span)| span.line(id)).collect::<String>());
+        desk.write("spans.jsonl", (1..).zip(&spans).map(|(id, span)| span.line(id)).collect::<String>());
         desk.run("convert spans.jsonl --to jsonl=history.jsonl").assert_exit(&[converted], commands);
         desk.run("check history.jsonl").assert_exit(&[checked], commands);
     }

@@ -1,5 +1,6 @@
 //! Data with known results: recorded histories, OTLP quirks, registry examples.
 
+use crate::kit::{Desk, Draws, Launch, Random, causet};
 use crate::{public_data, recordings};
 use causet::detect::{self, Settings, Tallies, View};
 use causet::formats::{self, Reading, Source, by_id};
@@ -170,8 +171,8 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
         let traces = store.traces().len();
         for seed in (0..3usize).step_by(crate::sized(2, 1)) {
             // Random groups; in the last round groups by time, like the windows of a live stream.
-            let random = |trace: usize| (trace + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15 ^ (seed << 7)) >> 40;
-            let group = |trace: usize| if seed == 2 { trace * 10 / traces } else { random(trace) % 10 };
+            let random = |trace: usize| Random::new((seed * traces + trace) as u64).index(10);
+            let group = |trace: usize| if seed == 2 { trace * 10 / traces } else { random(trace) };
             let mut parts: Vec<Tallies> = groups(&store, 10, group).iter().map(tallies).collect();
             parts.rotate_left(seed * 3);
             let mut merged = Tallies::default();
@@ -297,7 +298,7 @@ fn exact_events_give_the_order_that_they_state() {
 
 #[test]
 fn reports_follow_their_schema_and_can_be_read_again() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("schema");
+    let folder = Desk::vacant("out");
     let folder = folder.to_str().unwrap();
     let schema: Value = serde_json::from_str(&report::schema()).unwrap();
     let schema = jsonschema::validator_for(&schema).unwrap();
@@ -321,15 +322,11 @@ fn reports_follow_their_schema_and_can_be_read_again() {
         &["simulate", "raft", "--mutant", "half-majority", "--ops", "100", "--seeds", "1..9", "--out", folder],
         &["mutants", "raft", "--mutant", "local-read", "--seeds", "5"],
     ] {
-        let output = std::process::Command::new(env!("CARGO_BIN_EXE_causet"))
-            .args(arguments)
-            .args(["--report", "json"])
-            .output()
-            .unwrap();
-        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let ran = causet(arguments).args(["--report", "json"]).ran();
+        let report = ran.json();
         let errors: Vec<String> = schema.iter_errors(&report).map(|error| error.to_string()).collect();
         assert_eq!(errors, Vec::<String>::new(), "{arguments:?}");
-        let again: causet::outcome::FullReport = serde_json::from_slice(&output.stdout).unwrap();
+        let again: causet::outcome::FullReport = ran.parse();
         let again = report::by_id("json").unwrap().render_full(&again, &report::Look::default());
         assert_eq!(serde_json::from_str::<Value>(&again).unwrap(), report, "{arguments:?}");
     }

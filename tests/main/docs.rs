@@ -4,9 +4,9 @@
 //! A generated part lies between `<!-- SOURCE -->` and `<!-- /SOURCE -->`; [`generate`] has the sources.
 //! `UPDATE=1 cargo test --workspace --test main -- docs::` writes them.
 
+use crate::kit::run;
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 
 fn pages_in(folders: &[&str]) -> Vec<PathBuf> {
     let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).unwrap());
@@ -25,26 +25,20 @@ fn pages() -> Vec<PathBuf> {
     others.into_iter().map(PathBuf::from).chain(manual()).collect()
 }
 
-fn causet(arguments: &[&str]) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).output().unwrap();
-    assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
-    String::from_utf8(output.stdout).unwrap()
-}
-
 fn row(cells: &[&str]) -> String {
     let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
     format!("| {} |\n", cells.join(" | "))
 }
 
 fn registries() -> Vec<String> {
-    let help = causet(&["list", "--help"]);
+    let help = run("list --help").exits(0).stdout;
     let values = help.split_once("values:").unwrap().1.split_once(']').unwrap().0;
     values.split(',').map(|registry| registry.trim().to_owned()).collect()
 }
 
 /// The id and the summary of each entry.
 fn entries(registry: &str) -> Vec<[String; 2]> {
-    let list: serde_json::Value = serde_json::from_str(&causet(&["list", registry, "--report", "json"])).unwrap();
+    let list = run(&["list", registry, "--report", "json"]).exits(0).json();
     let entries = list["entries"].as_array().unwrap().iter();
     entries.map(|entry| ["id", "summary"].map(|field| entry[field].as_str().unwrap().to_owned())).collect()
 }
@@ -65,7 +59,7 @@ struct Topic {
 }
 
 fn topics() -> Vec<Topic> {
-    let list: serde_json::Value = serde_json::from_str(&causet(&["list", "topics", "--report", "json"])).unwrap();
+    let list = run("list topics --report json").exits(0).json();
     serde_json::from_value(list["entries"].clone()).unwrap()
 }
 
@@ -96,7 +90,7 @@ fn format_table() -> String {
 
 /// What `causet explain ID` prints below one of its headings.
 fn explained_section(id: &str, heading: &str) -> String {
-    let text = causet(&["explain", id]);
+    let text = run(&["explain", id]).exits(0).stdout;
     let (_, rest) = text.split_once(&format!("\n## {heading}\n")).unwrap_or_else(|| panic!("{id} has no {heading}"));
     format!("{}\n", rest.split("\n## ").next().unwrap().trim_matches('\n'))
 }
@@ -164,7 +158,10 @@ fn each_written_page_of_the_reference_is_a_topic_with_an_id_of_its_own() {
             assert!(page.starts_with("# "), "{id} has no title");
             let count = ids.iter().filter(|other| other.as_str() == id).count();
             assert_eq!(count, 1, "{id} must be in src/cli/topics.rs, and in no other registry");
-            assert!(causet(&["explain", id]).starts_with(&page), "`causet explain {id}` prints another page");
+            assert!(
+                run(&["explain", id]).exits(0).stdout.starts_with(&page),
+                "`causet explain {id}` prints another page"
+            );
         }
     }
 }
@@ -194,7 +191,11 @@ fn each_released_topic_opens_the_page_that_has_its_text() {
     for id in released {
         let topic = topics.iter().find(|topic| topic.id == id).unwrap_or_else(|| panic!("{id} is no topic"));
         let page = fs::read_to_string(&topic.page).unwrap();
-        assert!(causet(&["explain", id]).starts_with(&page), "`causet explain {id}` does not print {}", topic.page);
+        assert!(
+            run(&["explain", id]).exits(0).stdout.starts_with(&page),
+            "`causet explain {id}` does not print {}",
+            topic.page
+        );
         assert!(anchors(&page).contains(&anchor(&topic.summary)), "{} has no heading {}", topic.page, topic.summary);
         match MERGED_TOPICS.iter().find(|(merged, _)| *merged == id) {
             Some((_, words)) => assert!(page.replace('\n', " ").contains(words), "{id} has lost {words:?}"),
@@ -252,7 +253,7 @@ fn exit_codes_are_the_same_everywhere_and_each_is_reached_by_a_test() {
     };
     let readme = fs::read_to_string("README.md").unwrap();
     let readme = codes(&readme, "| exit code | meaning |", "\n\n", |line| line.split('|').nth(1));
-    let help = codes(&causet(&["--help"]), "Exit codes:\n", "\n\n", |line| line.split_whitespace().next());
+    let help = codes(&run("--help").exits(0).stdout, "Exit codes:\n", "\n\n", |line| line.split_whitespace().next());
     assert_eq!(readme, [0, 1, 2, 3, 4, 70, 130]);
     assert_eq!(readme, help);
     let sessions = ["testdata/cli/exit-codes.trycmd", "testdata/cli/gate.trycmd"];
@@ -262,8 +263,7 @@ fn exit_codes_are_the_same_everywhere_and_each_is_reached_by_a_test() {
         }
     }
     // The others require a bug or an interrupt.
-    for (path, code) in [("src/cli/mod.rs", 70), ("tests/main/cli.rs", 130)] {
-        let wanted = format!("code(), Some({code})");
-        assert!(fs::read_to_string(path).unwrap().contains(&wanted), "{path} reaches no {code}");
+    for (path, wanted) in [("src/cli/mod.rs", "code(), Some(70)"), ("tests/main/cli.rs", ".exits(130)")] {
+        assert!(fs::read_to_string(path).unwrap().contains(wanted), "{path} has no `{wanted}`");
     }
 }

@@ -1,9 +1,9 @@
 //! Reports of etcd's robustness tests: the folder is one history, in every generation of the format.
 
+use crate::kit::{Desk, run_in};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 fn request(time: i64, input: &Value, output: &Value) -> Value {
     json!({"ClientId": time, "Input": input, "Call": time, "Output": output, "Return": time + 5})
@@ -44,49 +44,31 @@ fn right_watch() -> Value {
     watch(&[("on", 2), ("off", 3), ("dim", 4)])
 }
 
-fn write(path: &Path, text: &str) {
-    fs::create_dir_all(path.parent().unwrap()).unwrap();
-    fs::write(path, text).unwrap();
-}
-
-/// Writes `name/run`, with `writes` as one client, and returns `name`.
-fn report(name: &str, requests: &[Value], watch: &Value) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("etcd").join(name);
-    let _ = fs::remove_dir_all(&folder);
+/// A directory with the report `run`, in which `writes` is one client.
+fn report(requests: &[Value], watch: &Value) -> Desk {
     let lines: String = writes().iter().map(|record| format!("{record}\n")).collect();
     let indented: String = requests.iter().map(|record| format!("{record:#}\n")).collect();
-    for (file, text) in [
-        ("client-1/watch.json", &*format!("{watch:#}\n")),
-        ("client-2/operations.json", &lines),
-        ("client-10/operations.json", &indented),
-        ("server-a/member/wal/0.wal", "\0\x01"),
-        ("history.html", "<html>"),
-        ("traffic.json", "{\"expectuniquerevision\":true}"),
-    ] {
-        write(&folder.join("run").join(file), text);
-    }
-    folder
-}
-
-/// The exit code and the JSON report.
-fn check(folder: &Path, arguments: &[&str]) -> (i32, Value) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.arg("check").args(arguments).args(["--report", "json"]).current_dir(folder).output().unwrap();
-    (output.status.code().unwrap(), serde_json::from_slice(&output.stdout).unwrap())
+    Desk::with(&[
+        ("run/client-1/watch.json", &*format!("{watch:#}\n")),
+        ("run/client-2/operations.json", &*lines),
+        ("run/client-10/operations.json", &*indented),
+        ("run/server-a/member/wal/0.wal", "\0\x01"),
+        ("run/history.html", "<html>"),
+        ("run/traffic.json", "{\"expectuniquerevision\":true}"),
+    ])
 }
 
 #[track_caller]
-fn expect(folder: &Path, arguments: &[&str], code: i32, says: &[&str]) -> Value {
-    let (found, report) = check(folder, arguments);
-    assert_eq!(found, code, "{report:#}");
+fn expect(folder: &Path, input: &str, code: i32, says: &[&str]) -> Value {
+    let report = run_in(folder, &["check", input, "--report", "json"]).exits(code).json();
     says.iter().for_each(|says| assert!(report.to_string().contains(says), "{says} in {report:#}"));
     report
 }
 
 #[test]
 fn a_report_is_one_history_and_its_other_files_are_ignored() {
-    let folder = report("whole", &[get(40, &json!({"Value": "dim"}), 4, 4)], &right_watch());
-    let report = expect(&folder, &["run"], 0, &[r#""model":"etcd""#]);
+    let folder = report(&[get(40, &json!({"Value": "dim"}), 4, 4)], &right_watch());
+    let report = expect(&folder, "run", 0, &[r#""model":"etcd""#]);
     let inputs = report["inputs"].as_array().unwrap();
     let read = (inputs[0]["path"].as_str(), inputs[0]["format"].as_str(), inputs[0]["operations"].as_u64());
     assert_eq!(read, (Some("run"), Some("etcd-report"), Some(7)));
@@ -94,19 +76,19 @@ fn a_report_is_one_history_and_its_other_files_are_ignored() {
         inputs[1..].iter().map(|input| input["ignored_by"].as_str()).collect::<Vec<_>>(),
         [Some("etcd report"); 3]
     );
-    expect(&folder.join("run"), &["."], 0, &[]);
-    expect(&folder, &["run/client-*/operations.json"], 0, &[]);
-    expect(&folder, &["run/client-10/operations.json"], 3, &["client-2/operations.json", "was not read"]);
-    expect(&folder.join("run/client-10"), &["operations.json"], 3, &["was not read"]);
+    expect(&folder.join("run"), ".", 0, &[]);
+    expect(&folder, "run/client-*/operations.json", 0, &[]);
+    expect(&folder, "run/client-10/operations.json", 3, &["client-2/operations.json", "was not read"]);
+    expect(&folder.join("run/client-10"), "operations.json", 3, &["was not read"]);
 }
 
 #[test]
 fn a_stale_read_is_shown_in_words_with_its_file() {
-    let folder = report("stale", &[get(40, &json!({"Value": "on"}), 2, 3)], &right_watch());
+    let folder = report(&[get(40, &json!({"Value": "on"}), 2, 3)], &right_watch());
     let says = "shows lamp unchanged from revision 2 to 3, but revision 3 changed it";
     expect(
         &folder,
-        &["run"],
+        "run",
         1,
         &[says, r#"`put lamp=\"off\" → rev 3` of process 30"#, r#""input":"run/client-10/operations.json""#],
     );
@@ -135,7 +117,7 @@ fn each_broken_guarantee_of_a_watch_is_named() {
         (with(&|responses| responses[0]["Time"] = 1.into()), "revision-reused"),
         (newest, "watch-previous"),
     ] {
-        expect(&report("watch", &[], &watch), &["run"], 1, &[&format!(r#""kind":"{kind}""#)]);
+        expect(&report(&[], &watch), "run", 1, &[&format!(r#""kind":"{kind}""#)]);
     }
 }
 
@@ -143,8 +125,8 @@ fn each_broken_guarantee_of_a_watch_is_named() {
 fn a_long_value_equals_its_hash() {
     let requests =
         |hash: u32| [put(40, "The quick brown fox jumps over the lazy dog", 4), get(50, &json!({"Hash": hash}), 4, 4)];
-    expect(&report("hash", &requests(0x048f_ff90), &watch(&[])), &["run"], 0, &[]);
-    expect(&report("hash", &requests(0x048f_ff91), &watch(&[])), &["run"], 1, &[]);
+    expect(&report(&requests(0x048f_ff90), &watch(&[])), "run", 0, &[]);
+    expect(&report(&requests(0x048f_ff91), &watch(&[])), "run", 1, &[]);
 }
 
 #[test]
@@ -159,25 +141,20 @@ fn what_is_not_understood_makes_the_verdict_unknown() {
         // Neither the right read nor the stale one gets a verdict.
         for mut read in [get(40, &json!({"Value": "dim"}), 4, 4), get(40, &json!({"Value": "on"}), 2, 2)] {
             read.pointer_mut(pointer).unwrap()[field] = value.clone();
-            expect(
-                &report("unknown", &[read], &right_watch()),
-                &["run"],
-                3,
-                &[says, "client-10/operations.json, line 1"],
-            );
+            expect(&report(&[read], &right_watch()), "run", 3, &[says, "client-10/operations.json, line 1"]);
         }
     }
-    let folder = report("unknown", &[], &right_watch());
-    write(&folder.join("run/client-2/leases.json"), "{}");
-    expect(&folder, &["run"], 3, &["leases.json"]);
+    let folder = report(&[], &right_watch());
+    folder.write("run/client-2/leases.json", "{}");
+    expect(&folder, "run", 3, &["leases.json"]);
 }
 
 #[test]
 fn several_reports_and_archives_of_them_get_the_verdicts_of_the_folders() {
-    let folder = report("several", &[], &right_watch());
-    fs::rename(report("wrong", &[], &watch(&[("off", 3)])).join("run"), folder.join("wrong")).unwrap();
+    let folder = report(&[], &right_watch());
+    fs::rename(report(&[], &watch(&[("off", 3)])).join("run"), folder.join("wrong")).unwrap();
     let verdicts = |input: &str, code| {
-        let report = expect(&folder, &[input], code, &[]);
+        let report = expect(&folder, input, code, &[]);
         let verdict =
             |result: &Value| format!("{} {}", result["input"].as_str().unwrap(), result["verdict"].as_str().unwrap());
         report["results"].as_array().unwrap().iter().map(verdict).collect::<Vec<_>>()
@@ -190,7 +167,7 @@ fn several_reports_and_archives_of_them_get_the_verdicts_of_the_folders() {
     };
     pack();
     assert_eq!(verdicts("a.tar", 1), ["a.tar/run holds", "a.tar/wrong violated"]);
-    write(&folder.join("run/client-1/watch.json"), "damaged");
+    folder.write("run/client-1/watch.json", "damaged");
     pack();
     assert_eq!(verdicts("run", 3), ["run unknown"]);
     assert_eq!(verdicts("a.tar", 1), ["a.tar/run unknown", "a.tar/wrong violated"]);

@@ -1,9 +1,8 @@
 //! Small inputs on which a check or a gate once passed, crashed or hung although a violation was there or data was lost.
 
+use crate::kit::Desk;
 use std::ffi::OsStr;
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// What a file of a case contains.
 type Files = Vec<(&'static str, Vec<u8>)>;
@@ -402,33 +401,14 @@ fn hidden_spans() -> Vec<Case> {
     ]
 }
 
-/// Runs the program in a new folder with these files.
-fn run(name: &str, arguments: &[&str], files: &[(&str, Vec<u8>)]) -> (i32, String) {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("false-passes").join(name.replace(' ', "-"));
-    let _ = fs::remove_dir_all(&folder);
-    for (path, bytes) in files {
-        let path: PathBuf = folder.join(path);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, bytes).unwrap();
-    }
-    let output = Command::new(env!("CARGO_BIN_EXE_causet"))
-        .current_dir(&folder)
-        .args(arguments)
-        .env("NO_COLOR", "1")
-        .env_remove("GITHUB_STEP_SUMMARY")
-        .output()
-        .unwrap();
-    (output.status.code().unwrap_or(-1), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
-}
-
 #[test]
 fn nothing_that_is_lost_or_unknown_is_a_pass() {
     let mut wrong = Vec::new();
     let groups = [history_cases(), trace_cases(), order_cases(), finding_cases(), hidden_histories(), hidden_spans()];
     for (name, arguments, files, code, text) in groups.into_iter().flatten() {
-        let (found, said) = run(name, arguments, &files);
-        if found != code || !said.contains(text) || said.contains("##[") {
-            wrong.push(format!("{name}: exit code {found}, expected {code} and {text:?}\n{said}"));
+        let ran = Desk::with(&files).run(arguments);
+        if ran.code != code || !ran.text.contains(text) || ran.text.contains("##[") {
+            wrong.push(format!("{name}: expected exit {code} and {text:?} from {ran}"));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
@@ -438,14 +418,10 @@ fn nothing_that_is_lost_or_unknown_is_a_pass() {
 #[test]
 fn names_that_are_not_utf_8_are_files_of_their_own() {
     use std::os::unix::ffi::OsStrExt;
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("false-passes/bytes");
-    fs::create_dir_all(&folder).unwrap();
+    let folder = Desk::new();
     fs::write(folder.join(OsStr::from_bytes(b"\xe4.jsonl")), lines(&[WRITE])).unwrap();
     fs::write(folder.join(OsStr::from_bytes(b"\xf6.jsonl")), lines(&[WRITE, READ])).unwrap();
-    let check =
-        Command::new(env!("CARGO_BIN_EXE_causet")).arg("check").arg(&folder).args(["--model", "register"]).output();
-    let output = check.unwrap();
-    assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stdout));
+    folder.run("check . --model register").exits(1);
 }
 
 /// Inputs that took minutes or gigabytes.
@@ -459,8 +435,6 @@ fn nothing_small_takes_long_or_fills_the_memory() {
     let regex = r"(?<host>(?:(?:x|[a-w]|[b-y]){0,90}){0,90}[^x]) (?<clock>\{.*\})\n(?<event>.*)";
     let own_regex = format!("{regex}\n\n{}", "x".repeat(200_000));
     for (name, bytes, code) in [("a clock of many hosts", clock, 0), ("a log with its own regex", own_regex, 2)] {
-        let (found, said) =
-            run(name, &["analyze", "a.log", "-q", "--timeout", "60s"], &[("a.log", bytes.into_bytes())]);
-        assert_eq!(found, code, "{name}: {said}");
+        Desk::with(&[("a.log", bytes)]).run("analyze a.log -q --timeout 60s").assert_exit(&[code], name);
     }
 }

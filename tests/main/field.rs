@@ -1,9 +1,8 @@
 //! Small inputs as users bring them, each with its right verdict: `testdata/field/*/cases.json`.
 
+use crate::kit::Desk;
 use serde::Deserialize;
 use std::fs;
-use std::path::Path;
-use std::process::Command;
 
 #[derive(Deserialize)]
 struct Case {
@@ -15,21 +14,10 @@ struct Case {
     why: String,
 }
 
-/// Copies a folder, because some cases write files.
-fn copy(from: &Path, to: &Path) {
-    fs::create_dir_all(to).unwrap();
-    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
-        match entry.path().is_dir() {
-            true => copy(&entry.path(), &to.join(entry.file_name())),
-            false => drop(fs::copy(entry.path(), to.join(entry.file_name())).unwrap()),
-        }
-    }
-}
-
 pub(crate) fn run(topic: &str) {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("field").join(topic);
-    let _ = fs::remove_dir_all(&folder);
-    copy(&Path::new("testdata/field").join(topic), &folder);
+    // Some cases write files.
+    let folder = Desk::vacant(topic);
+    folder.copy(format!("testdata/field/{topic}"), "");
     let cases: Vec<Case> = serde_json::from_slice(&fs::read(folder.join("cases.json")).unwrap()).unwrap();
     assert!(!cases.is_empty());
     let mut failures = Vec::new();
@@ -40,14 +28,12 @@ pub(crate) fn run(topic: &str) {
         if let Some(at) = case.args.iter().position(|arg| arg == "--timeout") {
             case.args[at + 1] = "10m".to_owned();
         }
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(&case.args).current_dir(&folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
-        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-        let is_right = output.status.code().is_some_and(|code| case.exit.contains(&code))
-            && case.contains.iter().all(|part| text.contains(part))
-            && !case.absent.iter().any(|part| text.contains(part));
+        let ran = folder.run(&case.args);
+        let is_right = case.exit.contains(&ran.code)
+            && case.contains.iter().all(|part| ran.text.contains(part))
+            && !case.absent.iter().any(|part| ran.text.contains(part));
         if !is_right {
-            failures.push(format!("{}: {}\n{}\n{text}", case.name, case.why, output.status));
+            failures.push(format!("{}: {}\n{ran}", case.name, case.why));
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));

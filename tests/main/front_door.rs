@@ -1,28 +1,11 @@
 //! What a newcomer meets first: the help, the demo, `explain`, the names of flags, and the gate that `init` writes.
 
+use crate::kit::{Desk, export, run, span_of};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
-/// The exit code, and all that was printed.
-fn causet(folder: &Path, arguments: &str) -> (i32, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.current_dir(folder).args(arguments.split(' ')).env("NO_COLOR", "1").output().unwrap();
-    (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
-}
 
 fn printed(arguments: &str) -> String {
-    let (code, text) = causet(Path::new("."), arguments);
-    assert_eq!(code, 0, "{arguments}: {text}");
-    text
-}
-
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("front-door-{name}"));
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(folder.join("traces")).unwrap();
-    folder
+    run(arguments).exits(0).text
 }
 
 #[test]
@@ -144,13 +127,12 @@ fn a_concept_has_one_flag() {
 #[cfg(feature = "collect")]
 #[test]
 fn settings_have_the_earlier_names_too_and_a_flag_replaces_either() {
-    let folder = folder("settings");
+    let folder = Desk::new();
     for (key, flag) in [("check", "property"), ("property", "check")] {
-        fs::write(folder.join("causet.toml"), format!("[collect]\n{key} = 'in-file'\n")).unwrap();
+        folder.write("causet.toml", format!("[collect]\n{key} = 'in-file'\n"));
         for (flags, used) in [(String::new(), "`in-file`"), (format!(" --{flag}=in-flag"), "`in-flag`")] {
             let listen = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
-            let (code, text) = causet(&folder, &format!("collect {listen} --timeout 5s{flags}"));
-            assert!(code == 2 && text.contains(used), "{key}{flags}: {text}");
+            folder.run(&format!("collect {listen} --timeout 5s{flags}")).exits(2).says(used);
         }
     }
 }
@@ -164,20 +146,19 @@ fn request(trace: u64, root: Option<&Value>) -> Vec<Value> {
             "startTimeUnixNano": 1_700_000_000_000_000_000 + id, "endTimeUnixNano": 1_700_000_000_000_001_000 - id,
         });
         span.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-        let resource = json!({"attributes": [{"key": "service.name", "value": {"stringValue": service}}]});
-        json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]})
+        export(&[("service.name", json!(service))], &[span])
     };
     let calls = (2..6).map(|id| span(id, &format!("s{id}"), &json!({"parentSpanId": format!("{:016x}", 1)})));
     root.map(|root| span(1, "gateway", root)).into_iter().chain(calls).collect()
 }
 
 /// Writes 100 requests: one for each of these roots, and healthy ones. `change` gets the spans of the first.
-fn write_requests(folder: &Path, roots: &[Option<Value>], change: fn(&mut [Value])) {
+fn write_requests(folder: &Desk, roots: &[Option<Value>], change: fn(&mut [Value])) {
     let healthy = Some(json!({}));
     let roots = roots.iter().chain(std::iter::repeat(&healthy));
     let mut spans: Vec<Value> = (1..=100).zip(roots).flat_map(|(trace, root)| request(trace, root.as_ref())).collect();
     change(&mut spans);
-    fs::write(folder.join("traces/t.jsonl"), spans.iter().map(|span| format!("{span}\n")).collect::<String>()).unwrap();
+    folder.write("traces/t.jsonl", spans.iter().map(|span| format!("{span}\n")).collect::<String>());
 }
 
 fn failed() -> Option<Value> {
@@ -186,29 +167,25 @@ fn failed() -> Option<Value> {
 
 #[test]
 fn the_gate_of_init_fails_if_two_percent_of_the_requests_fail() {
-    let folder = folder("init");
-    assert_eq!(causet(&folder, "init --traces traces").0, 0);
+    let folder = Desk::new();
+    fs::create_dir(folder.join("traces")).unwrap();
+    folder.run("init --traces traces").exits(0);
     write_requests(&folder, &[], |_| ());
-    assert_eq!(causet(&folder, "gate").0, 0);
+    folder.run("gate").exits(0);
     write_requests(&folder, &[failed(), failed()], |_| ());
-    let (code, text) = causet(&folder, "gate");
-    assert!(code == 1 && text.contains("requests.error_rate is 2 % over 100 requests"), "{text}");
-}
-
-fn span_of(line: &mut Value) -> &mut Value {
-    &mut line["resourceSpans"][0]["scopeSpans"][0]["spans"][0]
+    folder.run("gate").exits(1).says("requests.error_rate is 2 % over 100 requests");
 }
 
 #[test]
 fn the_rate_of_failed_requests_is_unknown_only_where_missing_data_matters() {
-    let folder = folder("requests");
+    let folder = Desk::new();
     let check = |roots: &[Option<Value>], change: fn(&mut [Value]), incomplete: &str, cases: &[(&str, &str)]| {
         write_requests(&folder, roots, change);
         let expect = cases.iter().map(|(that, _)| format!("[[expect]]\nthat = 'requests.error_rate{that}'\n"));
         let config =
             format!("[traces]\ninputs = ['traces']\nincomplete = '{incomplete}'\n{}", expect.collect::<String>());
-        fs::write(folder.join("causet.toml"), config).unwrap();
-        let (_, text) = causet(&folder, "gate");
+        folder.write("causet.toml", config);
+        let text = folder.run("gate").text;
         for (that, verdict) in cases {
             assert!(text.contains(&format!(" {verdict:8} requests.error_rate{that}\n")), "{that}: {verdict}\n{text}");
         }
@@ -217,18 +194,18 @@ fn the_rate_of_failed_requests_is_unknown_only_where_missing_data_matters() {
     let selected = [("(\"gateway\", \"GET /\") == 1%", holds), ("(\"s2\") < 1%", "empty"), (" < 1%", violated)];
     check(&[failed()], |_| (), "fail", &selected);
     // The request recovered from a failed call.
-    check(&[], |spans| span_of(&mut spans[1])["status"] = json!({"code": 2}), "fail", &[(" == 0", holds)]);
+    check(&[], |spans| span_of(&mut spans[1], 0)["status"] = json!({"code": 2}), "fail", &[(" == 0", holds)]);
     // A longer span whose parent is missing neither hides a failed root nor casts doubt on it.
     let orphan = |spans: &mut [Value]| {
-        span_of(&mut spans[1])["parentSpanId"] = json!(format!("{:016x}", 9));
-        span_of(&mut spans[1])["endTimeUnixNano"] = json!(1_700_000_001_000_000_000_u64);
+        span_of(&mut spans[1], 0)["parentSpanId"] = json!(format!("{:016x}", 9));
+        span_of(&mut spans[1], 0)["endTimeUnixNano"] = json!(1_700_000_001_000_000_000_u64);
     };
     check(&[failed()], orphan, "fail", &[(" == 1%", holds)]);
     // A root is missing, or has not ended.
     let doubtful = [(" < 1%", unknown), (" < 2%", holds), (" == 0", unknown), ("(\"gateway\") < 1%", unknown)];
     check(&[None], |_| (), "fail", &doubtful);
     check(&[Some(json!({"endTimeUnixNano": 0}))], |_| (), "fail", &doubtful);
-    let failed_part = |spans: &mut [Value]| span_of(&mut spans[2])["status"] = json!({"code": 2});
+    let failed_part = |spans: &mut [Value]| span_of(&mut spans[2], 0)["status"] = json!({"code": 2});
     check(&[None], failed_part, "fail", &doubtful);
     check(&[None], failed_part, "warn", &[(" == 1%", holds)]);
     // The failure was kept with a probability of 1/4: it stands for 4 of 103 requests.

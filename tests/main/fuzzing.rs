@@ -2,6 +2,7 @@
 //!
 //! `CAUSET_FUZZ_SECONDS=900 cargo test --test main -- --include-ignored fuzzing` spends so much CPU time on all parsers together.
 
+use crate::kit::{Desk, Draws, Random};
 use cpu_time::ProcessTime;
 use rayon::prelude::*;
 use std::fs;
@@ -45,16 +46,6 @@ fn no_negative_number_in_parquet_causes_a_crash() {
     }
 }
 
-/// Numbers by chance, the same in every run.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        ((self.0 >> 33) % bound.max(1) as u64) as usize
-    }
-}
-
 /// What parsers stumble over.
 const WORDS: [&[u8]; 14] = [
     b"\"",
@@ -75,21 +66,21 @@ const WORDS: [&[u8]; 14] = [
 
 /// Changes an input in a few places: other bytes, words, repeated or removed parts, parts of another input.
 fn mutate(random: &mut Random, inputs: &[Vec<u8>]) -> Vec<u8> {
-    let mut input = inputs[random.below(inputs.len())].clone();
-    for _ in 0..=random.below(4) {
-        let at = random.below(input.len() + 1);
-        let end = (at + 1 + random.below(40)).min(input.len());
-        match random.below(6) {
-            0 if at < input.len() => input[at] ^= 1 << random.below(8),
-            1 => drop(input.splice(at..at, WORDS[random.below(WORDS.len())].iter().copied())),
+    let mut input = inputs[random.index(inputs.len())].clone();
+    for _ in 0..=random.index(4) {
+        let at = random.index(input.len() + 1);
+        let end = (at + 1 + random.index(40)).min(input.len());
+        match random.index(6) {
+            0 if at < input.len() => input[at] ^= 1 << random.index(8),
+            1 => drop(input.splice(at..at, random.choose(&WORDS).iter().copied())),
             2 => drop(input.drain(at..end)),
             3 => {
-                let part = input[at..end].repeat(1 + random.below(30));
+                let part = input[at..end].repeat(1 + random.index(30));
                 input.splice(at..at, part);
             }
             4 => {
-                let other = &inputs[random.below(inputs.len())];
-                let from = random.below(other.len() + 1);
+                let other = &inputs[random.index(inputs.len())];
+                let from = random.index(other.len() + 1);
                 input.truncate(at);
                 input.extend_from_slice(&other[from..]);
             }
@@ -106,14 +97,13 @@ fn inputs_by_chance_are_read() {
     // Parsers use several threads.
     let start = ProcessTime::now();
     let fuzz = |(seed, (parser, inputs)): (usize, &(String, Vec<Vec<u8>>))| {
-        let mut random = Random(seed as u64);
+        let mut random = Random::new(seed as u64);
         let is_enough = |number| seconds.as_ref().map_or(number == 150, |most| start.elapsed().as_secs() >= *most);
         for number in (0..).take_while(|number| !is_enough(*number)) {
             let input = mutate(&mut random, inputs);
             if std::panic::catch_unwind(|| examine::examine(parser, &input)).is_err() {
-                let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{parser}-{number}"));
-                fs::write(&path, input).unwrap();
-                panic!("{parser} fails on {}", path.display());
+                let desk = Desk::new();
+                panic!("{parser} fails on {}", desk.write(format!("{parser}-{number}"), input));
             }
         }
     };

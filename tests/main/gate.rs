@@ -1,38 +1,21 @@
 //! The gate from a user's view: mistakes in causet.toml, suppressions, the baseline.
 
+use crate::kit::{Desk, MS, Ran, Sketch, run, run_in};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::path::Path;
 
 /// A separate folder for a test, with the traces and the history that the tests use.
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("gate-{name}"));
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(folder.join("traces")).unwrap();
-    fs::create_dir_all(folder.join("histories")).unwrap();
-    fs::copy("testdata/gate/good.jsonl", folder.join("traces/good.jsonl")).unwrap();
-    fs::copy("testdata/cli/input/keys.jsonl", folder.join("histories/keys.jsonl")).unwrap();
+fn project() -> Desk {
+    let folder = Desk::new();
+    folder.copy("testdata/gate/good.jsonl", "traces/good.jsonl");
+    folder.copy("testdata/cli/input/keys.jsonl", "histories/keys.jsonl");
     folder
 }
 
-fn run(folder: &Path, arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_causet"))
-        .current_dir(folder)
-        .args(arguments)
-        .env("NO_COLOR", "1")
-        .output()
-        .unwrap()
-}
-
-/// Runs a gate with a configuration; returns its exit code and its whole output.
-fn gate(folder: &Path, config: &str) -> (i32, String) {
-    fs::write(folder.join("causet.toml"), config).unwrap();
-    said(&run(folder, &["gate"]))
-}
-
-fn said(output: &Output) -> (i32, String) {
-    let text = [&output.stderr[..], &output.stdout].concat();
-    (output.status.code().unwrap(), String::from_utf8(text).unwrap())
+/// Runs a gate with a configuration.
+fn gate(folder: &Desk, config: &str) -> Ran {
+    folder.write("causet.toml", config);
+    folder.run("gate")
 }
 
 const TRACES: &str = "[traces]\ninputs = [\"traces\"]\n";
@@ -104,163 +87,145 @@ const SLIPS: [(&str, &str); 19] = [
 
 #[test]
 fn slips_in_the_configuration_say_what_to_do() {
-    let folder = folder("slips");
+    let folder = project();
     for (config, message) in SLIPS {
-        let (code, text) = gate(&folder, config);
-        assert!(text.contains(message), "{config}\nexpected: {message}\nfound: {text}");
-        assert_eq!(code, 2, "{config}\n{text}");
+        gate(&folder, config).says(message).assert_exit(&[2], config);
     }
 }
 
 #[test]
 fn a_glob_that_matches_nothing_is_never_a_pass() {
-    let folder = folder("nothing");
+    let folder = project();
     let config = "[[check]]\ninputs = [\"histories\"]\nfail-on = \"never\"\n[[check]]\ninputs = [\"store/*.edn\"]\n";
-    let (code, text) = gate(&folder, config);
-    assert_eq!(code, 4, "{text}");
-    assert!(text.contains("causet.toml, line 5, column 11: `store/*.edn`: no such folder: store"), "{text}");
+    gate(&folder, config).exits(4).says("causet.toml, line 5, column 11: `store/*.edn`: no such folder: store");
 }
 
 #[test]
 fn an_unreadable_file_among_readable_ones_is_an_error_and_the_rest_is_judged() {
-    let folder = folder("unreadable");
-    fs::write(folder.join("traces/bad.jsonl"), "{\"resourceSpans\": 7}\nnot json\n").unwrap();
-    let (code, text) = gate(&folder, &format!("{TRACES}[[expect]]\nthat = \"errors.rate == 0\"\n"));
-    assert_eq!(code, 2, "{text}");
-    assert!(text.contains("traces/bad.jsonl, line 1, byte 19: nothing could be read: damaged JSON"), "{text}");
-    assert!(text.contains("✓ holds    errors.rate == 0"), "{text}");
+    let folder = project();
+    folder.write("traces/bad.jsonl", "{\"resourceSpans\": 7}\nnot json\n");
+    gate(&folder, &format!("{TRACES}[[expect]]\nthat = \"errors.rate == 0\"\n"))
+        .exits(2)
+        .says("traces/bad.jsonl, line 1, byte 19: nothing could be read: damaged JSON")
+        .says("✓ holds    errors.rate == 0");
     // If good files have damaged parts, the verdict is unknown: the damaged part may contain the error.
-    let good = fs::read_to_string(folder.join("traces/good.jsonl")).unwrap();
-    fs::write(folder.join("traces/bad.jsonl"), good + "{\"resourceSpans\": 7}\n").unwrap();
-    let (code, text) = gate(&folder, &format!("{TRACES}[[expect]]\nthat = \"errors.rate == 0\"\n"));
-    assert_eq!(code, 3, "{text}");
+    let good = folder.read("traces/good.jsonl");
+    folder.write("traces/bad.jsonl", good + "{\"resourceSpans\": 7}\n");
+    gate(&folder, &format!("{TRACES}[[expect]]\nthat = \"errors.rate == 0\"\n")).exits(3);
 }
 
 #[test]
 fn init_writes_a_file_that_works() {
-    let folder = folder("init");
-    let (code, text) = said(&run(&folder, &["init"]));
-    assert_eq!(code, 0, "{text}");
-    assert_eq!(said(&run(&folder, &["init"])).0, 2, "it never overwrites");
-    let (code, text) = said(&run(&folder, &["config", "show"]));
-    assert_eq!(code, 0, "{text}");
+    let folder = project();
+    folder.run("init").exits(0);
+    assert_eq!(folder.run("init").code, 2, "it never overwrites");
+    folder.run("config show").exits(0);
     // The good traces pass, but the history of keys does not.
-    let (code, text) = said(&run(&folder, &["gate"]));
-    assert_eq!(code, 1, "{text}");
-    assert!(text.contains("✓ holds    every request is one unbroken trace"), "{text}");
-    assert!(text.contains("✗ violated histories/keys.jsonl"), "{text}");
+    folder
+        .run("gate")
+        .exits(1)
+        .says("✓ holds    every request is one unbroken trace")
+        .says("✗ violated histories/keys.jsonl");
     // `config show` prints an equivalent configuration.
-    let shown = said(&run(&folder, &["config", "show"])).1;
-    fs::write(folder.join("causet.toml"), &shown).unwrap();
-    assert_eq!(said(&run(&folder, &["config", "show"])).1, shown);
+    let shown = folder.run("config show").text;
+    folder.write("causet.toml", &shown);
+    assert_eq!(folder.run("config show").text, shown);
 }
 
 const ERRORS: &str = "[traces]\ninputs = [\"traces\"]\n[analyze]\nfail-on = \"low\"\n";
 
 #[test]
 fn a_suppression_hides_for_a_reason_until_a_day() {
-    let folder = folder("suppress");
-    fs::copy("testdata/gate/bad.jsonl", folder.join("traces/bad.jsonl")).unwrap();
+    let folder = project();
+    folder.copy("testdata/gate/bad.jsonl", "traces/bad.jsonl");
     fs::remove_file(folder.join("traces/good.jsonl")).unwrap();
-    assert_eq!(gate(&folder, ERRORS).0, 1);
+    gate(&folder, ERRORS).exits(1);
     let suppress = |lines: &str| format!("{ERRORS}[[suppress]]\nrule = \"error-status\"\nreason = \"known\"\n{lines}");
-    let (code, text) = gate(&folder, &suppress("service = \"pay*\"\nuntil = 2999-12-31\n"));
-    assert_eq!(code, 0, "{text}");
-    assert!(text.contains("1 suppressed") && !text.contains("card declined"), "{text}");
+    gate(&folder, &suppress("service = \"pay*\"\nuntil = 2999-12-31\n"))
+        .exits(0)
+        .says("1 suppressed")
+        .omits("card declined");
     // An expired suppression hides nothing and causes a warning.
-    let (code, text) = gate(&folder, &suppress("until = 2020-01-31\n"));
-    assert_eq!(code, 1, "{text}");
-    assert!(
-        text.contains("causet.toml, line 6, column 8: the suppression of `error-status` expired on 2020-01-31"),
-        "{text}"
-    );
+    gate(&folder, &suppress("until = 2020-01-31\n"))
+        .exits(1)
+        .says("causet.toml, line 6, column 8: the suppression of `error-status` expired on 2020-01-31");
     // A suppression that matches nothing causes a warning.
-    let (code, text) = gate(&folder, &suppress("service = \"cart\"\n"));
-    assert_eq!(code, 1, "{text}");
-    assert!(text.contains("the suppression of `error-status` matches nothing; remove it"), "{text}");
-    let (code, text) = gate(&folder, &format!("{ERRORS}[[suppress]]\nrule = \"error-status\"\nreason = \" \"\n"));
-    assert!(code == 2 && text.contains("a suppression needs a reason"), "{text}");
+    gate(&folder, &suppress("service = \"cart\"\n"))
+        .exits(1)
+        .says("the suppression of `error-status` matches nothing; remove it");
+    gate(&folder, &format!("{ERRORS}[[suppress]]\nrule = \"error-status\"\nreason = \" \"\n"))
+        .exits(2)
+        .says("a suppression needs a reason");
 }
 
 #[test]
 fn the_baseline_keeps_what_is_known_and_never_takes_what_is_new() {
-    let folder = folder("baseline");
-    let baseline = |what: &[&str]| said(&run(&folder, &[&["baseline"], what].concat()));
-    fs::copy("testdata/gate/bad.jsonl", folder.join("traces/bad.jsonl")).unwrap();
+    let folder = project();
+    folder.copy("testdata/gate/bad.jsonl", "traces/bad.jsonl");
     fs::remove_file(folder.join("traces/good.jsonl")).unwrap();
-    assert_eq!(gate(&folder, ERRORS).0, 1);
-    assert_eq!(baseline(&["update"]).0, 2, "there is none yet");
-    assert_eq!(baseline(&["write"]).0, 0);
-    let written = fs::read_to_string(folder.join("causet-baseline.json")).unwrap();
-    assert_eq!(baseline(&["write"]).0, 2, "there is one already");
+    gate(&folder, ERRORS).exits(1);
+    assert_eq!(folder.run("baseline update").code, 2, "there is none yet");
+    folder.run("baseline write").exits(0);
+    let written = folder.read("causet-baseline.json");
+    assert_eq!(folder.run("baseline write").code, 2, "there is one already");
     let mut names = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
     assert!(names.all(|name| !name.contains(".new")), "what was written beside it is in its place");
     // Known problems are still shown, but do not fail the gate.
-    let (code, text) = gate(&folder, ERRORS);
-    assert_eq!(code, 0, "{text}");
-    assert!(text.contains("card declined") && text.contains("known problem"), "{text}");
+    gate(&folder, ERRORS).exits(0).says("card declined").says("known problem");
     // New problems fail the gate and are not added automatically.
     let more = format!("{ERRORS}[[check]]\ninputs = [\"histories\"]\n");
-    let (code, text) = gate(&folder, &more);
-    assert_eq!(code, 1, "{text}");
-    let (code, text) = baseline(&["update"]);
-    assert!(code == 1 && text.contains("new: violation linearizable"), "{text}");
-    assert_eq!(fs::read_to_string(folder.join("causet-baseline.json")).unwrap(), written);
-    assert_eq!(baseline(&["update", "--accept-new"]).0, 0);
-    assert_eq!(gate(&folder, &more).0, 0);
+    gate(&folder, &more).exits(1);
+    folder.run("baseline update").exits(1).says("new: violation linearizable");
+    assert_eq!(folder.read("causet-baseline.json"), written);
+    folder.run("baseline update --accept-new").exits(0);
+    gate(&folder, &more).exits(0);
     // Fixed problems are reported, and removed on request.
-    fs::copy("testdata/gate/good.jsonl", folder.join("traces/bad.jsonl")).unwrap();
-    let (code, text) = gate(&folder, &more);
-    assert_eq!(code, 0, "{text}");
-    assert!(text.contains("no longer occurs; `causet baseline prune` removes the entry"), "{text}");
-    assert_eq!(baseline(&["prune"]).0, 0);
-    let (_, text) = gate(&folder, &more);
-    assert!(!text.contains("no longer there"), "{text}");
+    folder.copy("testdata/gate/good.jsonl", "traces/bad.jsonl");
+    gate(&folder, &more).exits(0).says("no longer occurs; `causet baseline prune` removes the entry");
+    folder.run("baseline prune").exits(0);
+    gate(&folder, &more).omits("no longer there");
     // A damaged baseline is an error with a position.
-    fs::write(folder.join("causet-baseline.json"), "{\"schema_version\": \"1\",\n \"entries\": [7]}").unwrap();
-    let (code, text) = gate(&folder, ERRORS);
-    assert!(code == 2 && text.contains("causet-baseline.json, line 2, column"), "{text}");
+    folder.write("causet-baseline.json", "{\"schema_version\": \"1\",\n \"entries\": [7]}");
+    gate(&folder, ERRORS).exits(2).says("causet-baseline.json, line 2, column");
 }
 
 #[test]
 fn a_suppression_for_one_input_excuses_no_other() {
-    let folder = folder("one-input");
-    fs::copy("testdata/cli/input/register.jsonl", folder.join("histories/keys.jsonl")).unwrap();
+    let folder = project();
+    folder.copy("testdata/cli/input/register.jsonl", "histories/keys.jsonl");
     let config = "[[check]]\ninputs = [\"histories\"]\n[[suppress]]\nrule = \"linearizable\"\ninput = \"**/keys.jsonl\"\nreason = \"known\"\n";
-    let (code, text) = gate(&folder, config);
-    assert_eq!(code, 0, "{text}");
-    assert!(!text.contains("keys.jsonl"), "it is hidden: {text}");
-    fs::copy("testdata/cli/input/register.jsonl", folder.join("histories/other.jsonl")).unwrap();
-    let (code, text) = gate(&folder, config);
-    assert_eq!(code, 1, "{text}");
+    gate(&folder, config).exits(0).omits("keys.jsonl");
+    folder.copy("testdata/cli/input/register.jsonl", "histories/other.jsonl");
+    gate(&folder, config).exits(1);
 }
 
 #[test]
 fn missing_data_never_passes() {
-    let folder = folder("missing");
+    let folder = project();
     let line = "{\"process\":\"a\",\"f\":\"write\",\"input\":1,\"call\":0,\"return\":1,\"status\":\"ok\"}\n";
-    fs::write(folder.join("histories/keys.jsonl"), format!("{line}{line}{{\"process\":\"a\",\"f\":\"wr")).unwrap();
-    let (code, text) = gate(&folder, "[[check]]\ninputs = [\"histories\"]\nfail-on = \"violated\"\n");
-    assert_eq!(code, 3, "{text}");
+    folder.write("histories/keys.jsonl", format!("{line}{line}{{\"process\":\"a\",\"f\":\"wr"));
+    gate(&folder, "[[check]]\ninputs = [\"histories\"]\nfail-on = \"violated\"\n").exits(3);
 }
 
 #[test]
 fn no_time_at_all_is_over_at_once() {
-    let folder = folder("no-time");
+    let folder = project();
     for _ in 0..5 {
-        let (code, text) = gate(&folder, "[[check]]\ninputs = [\"histories\"]\ntimeout = \"0s\"\n");
-        assert!(code == 3 && text.contains("timeout: the limit of 0ns was reached"), "{text}");
+        gate(&folder, "[[check]]\ninputs = [\"histories\"]\ntimeout = \"0s\"\n")
+            .exits(3)
+            .says("timeout: the limit of 0ns was reached");
     }
 }
 
 #[test]
 fn the_same_run_says_the_same() {
-    let folder = folder("same");
-    fs::copy("testdata/gate/bad.jsonl", folder.join("traces/bad.jsonl")).unwrap();
+    let folder = project();
+    folder.copy("testdata/gate/bad.jsonl", "traces/bad.jsonl");
     let config = format!("{ERRORS}[[check]]\ninputs = [\"histories\"]\n[[expect]]\nthat = \"errors.rate == 0\"\n");
     let first = gate(&folder, &config);
     for _ in 0..5 {
-        assert_eq!(gate(&folder, &config), first);
+        let again = gate(&folder, &config);
+        assert_eq!((again.code, &again.text), (first.code, &first.text));
     }
 }
 
@@ -279,8 +244,7 @@ fn stale(keys: &[&str]) -> String {
 const HISTORIES: &str = "[[check]]\ninputs = [\"histories\"]\nmodel = \"register\"\n";
 
 fn fingerprints(folder: &Path, arguments: &[&str]) -> Vec<String> {
-    let output = run(folder, &[arguments, &["--report", "json"]].concat());
-    let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let report = run_in(folder, &[arguments, &["--report", "json"]].concat()).json();
     let results = report["results"].as_array().unwrap().iter();
     let examples = results.flat_map(|result| result["counterexamples"].as_array().unwrap());
     examples.map(|example| example["fingerprint"].as_str().unwrap().to_owned()).collect()
@@ -288,22 +252,18 @@ fn fingerprints(folder: &Path, arguments: &[&str]) -> Vec<String> {
 
 #[test]
 fn a_known_violation_is_known_by_its_input_and_key_wherever_the_checkout_is() {
-    let folder = folder("fingerprints");
-    fs::write(folder.join("histories/keys.jsonl"), stale(&["x"])).unwrap();
-    assert_eq!(gate(&folder, HISTORIES).0, 1);
-    assert_eq!(said(&run(&folder, &["baseline", "write"])).0, 0);
-    assert_eq!(gate(&folder, HISTORIES).0, 0);
+    let folder = project();
+    folder.write("histories/keys.jsonl", stale(&["x"]));
+    gate(&folder, HISTORIES).exits(1);
+    folder.run("baseline write").exits(0);
+    gate(&folder, HISTORIES).exits(0);
     let known = fingerprints(&folder, &["gate"]);
     // The fingerprints are the same in another folder, with another path of the input, and in a copy of the checkout.
-    assert_eq!(
-        fingerprints(Path::new("."), &["gate", "--config", folder.join("causet.toml").to_str().unwrap()]),
-        known
-    );
+    assert_eq!(fingerprints(Path::new("."), &["gate", "--config", &folder.path("causet.toml")]), known);
     assert_eq!(fingerprints(&folder.join("traces"), &["gate", "../histories/keys.jsonl"]), known);
-    let moved = folder.with_file_name("gate-fingerprints moved");
-    let _ = fs::remove_dir_all(&moved);
+    let moved = Desk::vacant("moved checkout");
     fs::rename(&folder, &moved).unwrap();
-    assert_eq!(said(&run(&moved, &["gate"])).0, 0);
+    moved.run("gate").exits(0);
     assert_eq!(fingerprints(&moved, &["gate"]), known);
     // They do not depend on earlier lines, processes and times, the name of the check, or checks before it.
     let shifted = "\n".repeat(3)
@@ -313,47 +273,32 @@ fn a_known_violation_is_known_by_its_input_and_key_wherever_the_checkout_is() {
             .replace("\"p\"", "\"q\"")
             .replace("\"call\":3", "\"call\":3000")
             .replace("\"return\":4", "\"return\":4000");
-    fs::write(moved.join("histories/keys.jsonl"), shifted).unwrap();
+    moved.write("histories/keys.jsonl", shifted);
     let more =
         format!("[[check]]\ninputs = [\"traces/good.jsonl\"]\nfail-on = \"never\"\n{HISTORIES}name = \"named\"\n");
-    let (code, text) = gate(&moved, &more);
-    assert_eq!(code, 0, "{text}");
-    assert!(!text.contains("no longer there"), "{text}");
+    gate(&moved, &more).exits(0).omits("no longer there");
     // Another key, another input or another model option is a new violation.
-    fs::write(moved.join("histories/keys.jsonl"), stale(&["x", "y"])).unwrap();
-    let (code, text) = gate(&moved, HISTORIES);
-    assert_eq!(code, 1, "{text}");
-    assert!(text.contains("~ lost write to \"x\"") && text.contains("✗ lost write to \"y\""), "{text}");
+    moved.write("histories/keys.jsonl", stale(&["x", "y"]));
+    let text = gate(&moved, HISTORIES).exits(1).says("~ lost write to \"x\"").says("✗ lost write to \"y\"").text;
     assert_eq!(text.matches("  baseline\n").count(), 1, "{text}");
-    fs::write(moved.join("histories/keys.jsonl"), stale(&["x"])).unwrap();
-    fs::write(moved.join("histories/other.jsonl"), stale(&["x"])).unwrap();
-    let (code, text) = gate(&moved, HISTORIES);
-    assert_eq!(code, 1, "{text}");
-    assert!(
-        text.contains("~ violated histories/keys.jsonl") && text.contains("✗ violated histories/other.jsonl"),
-        "{text}"
-    );
+    moved.write("histories/keys.jsonl", stale(&["x"]));
+    moved.write("histories/other.jsonl", stale(&["x"]));
+    gate(&moved, HISTORIES).exits(1).says("~ violated histories/keys.jsonl").says("✗ violated histories/other.jsonl");
     fs::remove_file(moved.join("histories/other.jsonl")).unwrap();
-    let (code, text) = gate(&moved, &format!("{HISTORIES}model-option = {{ initial = 0 }}\n"));
-    assert_eq!(code, 1, "{text}");
+    gate(&moved, &format!("{HISTORIES}model-option = {{ initial = 0 }}\n")).exits(1);
     // If one key is fixed, the others stay known.
-    fs::write(moved.join("histories/keys.jsonl"), stale(&["x", "y"])).unwrap();
-    assert_eq!(gate(&moved, HISTORIES).0, 1);
-    assert_eq!(said(&run(&moved, &["baseline", "update", "--accept-new"])).0, 0);
-    fs::write(moved.join("histories/keys.jsonl"), stale(&["y"])).unwrap();
-    let (code, text) = gate(&moved, HISTORIES);
-    assert_eq!(code, 0, "{text}");
-    assert!(
-        text.contains(
-            "violation linearizable: register in histories/keys.jsonl, key \"x\" (lost-write) no longer occurs"
-        ),
-        "{text}"
-    );
+    moved.write("histories/keys.jsonl", stale(&["x", "y"]));
+    gate(&moved, HISTORIES).exits(1);
+    moved.run("baseline update --accept-new").exits(0);
+    moved.write("histories/keys.jsonl", stale(&["y"]));
+    gate(&moved, HISTORIES)
+        .exits(0)
+        .says("violation linearizable: register in histories/keys.jsonl, key \"x\" (lost-write) no longer occurs");
 }
 
 #[test]
 fn what_is_known_of_some_keys_excuses_none_that_could_not_be_decided() {
-    let folder = folder("undecided");
+    let folder = project();
     // A key with many concurrent operations needs many steps; the stale one needs none.
     let mut text = stale(&["x"]);
     for client in 0..12 {
@@ -368,94 +313,73 @@ fn what_is_known_of_some_keys_excuses_none_that_could_not_be_decided() {
             text += &op("read", format!("\"output\":{}", (client + value) % 2), 200 + client + value * 200);
         }
     }
-    fs::write(folder.join("histories/keys.jsonl"), text).unwrap();
+    folder.write("histories/keys.jsonl", text);
     let config = format!("{HISTORIES}max-steps = 1\n");
-    let (code, text) = gate(&folder, &config);
-    assert_eq!(code, 1, "{text}");
-    assert!(text.contains("2 keys, 1 undecided") && text.contains("undecided keys: \"hard\" (once"), "{text}");
+    gate(&folder, &config).exits(1).says("2 keys, 1 undecided").says("undecided keys: \"hard\" (once");
     // An incomplete report does not become a baseline.
-    let (code, text) = said(&run(&folder, &["baseline", "write"]));
-    assert!(code == 3 && text.contains("1 undecided"), "{text}");
-    assert_eq!(gate(&folder, HISTORIES).0, 1);
-    assert_eq!(said(&run(&folder, &["baseline", "write"])).0, 0);
-    let (code, text) = gate(&folder, &config);
-    assert_eq!(code, 3, "{text}");
+    folder.run("baseline write").exits(3).says("1 undecided");
+    gate(&folder, HISTORIES).exits(1);
+    folder.run("baseline write").exits(0);
+    let text = gate(&folder, &config).exits(3).stdout;
     assert!(text.lines().last().unwrap().starts_with("? unknown"), "{text}");
-    let junit = said(&run(&folder, &["gate", "--report", "junit"])).1;
-    assert!(junit.contains("tests=\"1\" failures=\"0\" errors=\"1\""), "{junit}");
-    assert!(junit.contains("1 key could not be decided: &quot;hard&quot;"), "{junit}");
-    assert_eq!(gate(&folder, &format!("{config}fail-on = \"violated\"\n")).0, 0);
+    folder
+        .run("gate --report junit")
+        .says("tests=\"1\" failures=\"0\" errors=\"1\"")
+        .says("1 key could not be decided: &quot;hard&quot;");
+    gate(&folder, &format!("{config}fail-on = \"violated\"\n")).exits(0);
 }
 
 #[test]
 fn operations_that_no_check_judges_are_told() {
-    let folder = folder("unjudged");
-    fs::copy("testdata/cli/input/operations.json", folder.join("traces/good.jsonl")).unwrap();
-    let (_, text) = gate(&folder, &format!("{TRACES}[analyze]\n"));
-    assert!(text.contains("spans carry operations that no check uses; add a [[check]] without inputs"), "{text}");
-    let (_, text) = gate(&folder, &format!("{TRACES}[analyze]\n[[check]]\n"));
-    assert!(!text.contains("no check uses"), "{text}");
+    let folder = project();
+    folder.copy("testdata/cli/input/operations.json", "traces/good.jsonl");
+    gate(&folder, &format!("{TRACES}[analyze]\n"))
+        .says("spans carry operations that no check uses; add a [[check]] without inputs");
+    gate(&folder, &format!("{TRACES}[analyze]\n[[check]]\n")).omits("no check uses");
     // If no span carries an operation, the message says how to extract some.
-    fs::copy("testdata/gate/good.jsonl", folder.join("traces/good.jsonl")).unwrap();
-    let (code, text) = gate(&folder, &format!("{TRACES}[[check]]\n"));
-    assert!(code == 4 && text.contains("no span carries an operation (`causet.op.f`); [extract]"), "{text}");
+    folder.copy("testdata/gate/good.jsonl", "traces/good.jsonl");
+    gate(&folder, &format!("{TRACES}[[check]]\n"))
+        .exits(4)
+        .says("no span carries an operation (`causet.op.f`); [extract]");
 }
 
 #[test]
 fn a_history_among_the_traces_never_passes() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("history-among-traces");
-    std::fs::create_dir_all(&folder).unwrap();
-    let repository = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    for (name, from) in [("a.jsonl", "testdata/otlp/sample.jsonl"), ("h.jsonl", "testdata/cli/input/register.jsonl")] {
-        std::fs::copy(repository.join(from), folder.join(name)).unwrap();
-    }
+    let folder = Desk::new();
+    folder.copy("testdata/otlp/sample.jsonl", "a.jsonl");
+    folder.copy("testdata/cli/input/register.jsonl", "h.jsonl");
     let text = "[traces]\ninputs = [\"*.jsonl\"]\nincomplete = \"warn\"\n[[expect]]\nthat = \"spans.count > 0\"\n";
-    std::fs::write(folder.join("causet.toml"), text).unwrap();
-    let output = std::process::Command::new(env!("CARGO_BIN_EXE_causet"))
-        .args(["gate", "--config"])
-        .arg(folder.join("causet.toml"))
-        .output()
-        .unwrap();
-    let printed = String::from_utf8_lossy(&output.stdout);
-    assert_eq!(output.status.code(), Some(3), "{printed}{}", String::from_utf8_lossy(&output.stderr));
-    assert!(printed.contains("[[check]]"), "{printed}");
+    run(&["gate", "--config", &folder.write("causet.toml", text)]).exits(3).prints("[[check]]");
 }
 
 /// A request whose handler, a span inside the process, makes many calls at once.
 fn fanning_out() -> String {
-    let span = |id: u32, parent: u32, name: &str, kind: u8| {
-        serde_json::json!({
-            "traceId": format!("{:032x}", 1), "spanId": format!("{id:016x}"),
-            "parentSpanId": if parent == 0 { String::new() } else { format!("{parent:016x}") },
-            "name": name, "kind": kind, "startTimeUnixNano": "1760000000000000000", "endTimeUnixNano": "1760000001000000000",
-        })
-    };
+    let span =
+        |id, parent, name, kind| Sketch { trace: 1, parent, ..Sketch::new(id, name, 0, 1000 * MS).of("shop", kind) };
     let mut spans = vec![span(1, 0, "GET /shelf", 2), span(2, 1, "handler", 1), span(300, 1, "other handler", 1)];
     spans.extend((3..300).map(|id| span(id, 2, "GET /book", 3)));
-    let resource = serde_json::json!({"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]});
-    serde_json::json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": spans}]}]}).to_string()
+    spans.iter().map(Sketch::line).collect()
 }
 
 #[test]
 fn a_baseline_or_suppression_may_name_the_span_inside_a_process() {
-    let folder = folder("inner-names");
-    fs::write(folder.join("traces/good.jsonl"), fanning_out()).unwrap();
+    let folder = project();
+    folder.write("traces/good.jsonl", fanning_out());
     let config =
         format!("{TRACES}[analyze]\nfail-on = \"critical\"\n[analyze.detectors.fan-out]\nseverity = \"critical\"\n");
-    let (code, text) = gate(&folder, &config);
-    assert!(code == 1 && text.contains("GET /shelf"), "{text}");
+    gate(&folder, &config).exits(1).says("GET /shelf");
     let names = [("GET /shelf", 0), ("handler", 0), ("other handler", 1)];
     for (name, expected) in names {
         let suppression = format!("[[suppress]]\nrule = \"fan-out\"\nreason = \"known\"\noperation = \"{name}\"\n");
-        assert_eq!(gate(&folder, &(config.clone() + &suppression)).0, expected, "{name}");
+        assert_eq!(gate(&folder, &(config.clone() + &suppression)).code, expected, "{name}");
     }
-    assert_eq!(said(&run(&folder, &["baseline", "write"])).0, 0);
+    folder.run("baseline write").exits(0);
     let path = folder.join("causet-baseline.json");
     let written = fs::read_to_string(&path).unwrap();
     let fingerprint = |name| causet::outcome::fingerprint(&["fan-out", "shop", name]);
     for (name, expected) in names {
         fs::write(&path, written.replace(&fingerprint("GET /shelf"), &fingerprint(name))).unwrap();
-        assert_eq!(gate(&folder, &config).0, expected, "{name}");
+        assert_eq!(gate(&folder, &config).code, expected, "{name}");
     }
 }
 

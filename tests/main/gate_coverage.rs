@@ -1,41 +1,27 @@
 //! A gate and its reports pass over nothing that they were given.
 
-use std::fs;
-use std::path::Path;
-use std::process::Command;
+use crate::kit::{Desk, Ran};
 
 const REDIS_SPAN: &str = r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"00000000000000000000000000000001",
 "spanId":"0000000000000001","name":"INCR","startTimeUnixNano":"1","endTimeUnixNano":"2","attributes":[
 {"key":"db.system","value":{"stringValue":"redis"}},{"key":"db.statement","value":{"stringValue":"INCR n"}}]}]}]}]}"#;
 const WRITE: &str = "{\"process\":\"a\",\"f\":\"write\",\"input\":1,\"call\":0,\"return\":1}\n";
 
-/// Runs a command in a new folder with this configuration. Returns the exit code, standard output and standard error.
-fn run(name: &str, config: &str, arguments: &str) -> (i32, String, String) {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("coverage-{name}"));
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(folder.join("runs/.tmp")).unwrap();
+/// Runs a command in a new folder with this configuration.
+fn run(config: &str, arguments: &str) -> Ran {
     let history =
         |read| format!("{WRITE}{{\"process\":\"a\",\"f\":\"read\",\"output\":{read},\"call\":2,\"return\":3}}\n");
-    for (path, text) in [
+    let folder = Desk::with(&[
         ("causet.toml", config.to_owned()),
         ("runs/good.jsonl", history("1")),
         ("runs/.tmp/bad.jsonl", history("null")),
         ("bad.jsonl", history("null")),
         ("redis.json", REDIS_SPAN.to_owned()),
         ("empty.json", "{\"resourceSpans\":[]}".to_owned()),
-    ] {
-        fs::write(folder.join(path), text).unwrap();
-    }
-    fs::copy("testdata/gate/good.jsonl", folder.join("plain.jsonl")).unwrap();
-    fs::copy("testdata/cli/input/operations.json", folder.join("operations.json")).unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.current_dir(folder).args(arguments.split(' ')).env("NO_COLOR", "1").env_remove("GITHUB_STEP_SUMMARY");
-    let output = command.output().unwrap();
-    (
-        output.status.code().unwrap(),
-        String::from_utf8(output.stdout).unwrap(),
-        String::from_utf8(output.stderr).unwrap(),
-    )
+    ]);
+    folder.copy("testdata/gate/good.jsonl", "plain.jsonl");
+    folder.copy("testdata/cli/input/operations.json", "operations.json");
+    folder.run(arguments)
 }
 
 const HISTORIES: &str = "[[check]]\ninputs = ['runs']\n";
@@ -72,26 +58,23 @@ fn operations_that_no_check_reads_make_the_gate_inconclusive() {
             "✓ holds",
         ),
     ] {
-        let (code, text, errors) = run("unchecked", &config, arguments);
-        assert!(code == expected && text.contains(message), "{config}{arguments}: {code}\n{text}{errors}");
+        run(&config, arguments).prints(message).assert_exit(&[expected], &config);
     }
 }
 
 #[test]
 fn every_report_names_hidden_folders() {
     for report in ["text", "json", "github", "junit", "sarif"] {
-        let (code, text, _) = run("hidden", HISTORIES, &format!("gate --report {report}"));
-        assert!(code == 0 && text.contains("runs/.tmp"), "{report}: {text}");
+        run(HISTORIES, &format!("gate --report {report}")).exits(0).prints("runs/.tmp");
     }
 }
 
 #[test]
 fn a_run_that_does_not_pass_says_so_although_its_reports_go_to_files() {
-    let said = |arguments| run("files", HISTORIES, arguments);
-    let line = "violated; see a.xml, b.html\n".to_owned();
-    assert_eq!(said("check bad.jsonl --report junit=a.xml --report html=b.html"), (1, String::new(), line));
-    assert_eq!(said("check runs --report junit=a.xml"), (0, String::new(), String::new()));
-    assert_eq!(said("check bad.jsonl --report junit=a.xml --report json").2, "");
+    let failed = run(HISTORIES, "check bad.jsonl --report junit=a.xml --report html=b.html").exits(1);
+    assert_eq!([failed.stdout, failed.stderr], ["", "violated; see a.xml, b.html\n"]);
+    assert_eq!(run(HISTORIES, "check runs --report junit=a.xml").exits(0).text, "");
+    assert_eq!(run(HISTORIES, "check bad.jsonl --report junit=a.xml --report json").stderr, "");
 }
 
 #[test]
@@ -104,10 +87,9 @@ fn every_sarif_result_is_located_in_a_file() {
         (HISTORIES.to_owned(), "analyze empty.json", "empty.json"),
         (HISTORIES.to_owned(), "check bad.jsonl", "bad.jsonl"),
     ] {
-        let (_, text, _) = run("sarif", &config, &format!("{arguments} --report sarif"));
-        let log: serde_json::Value = serde_json::from_str(&text).unwrap();
+        let log = run(&config, &format!("{arguments} --report sarif")).json();
         let results = log["runs"][0]["results"].as_array().unwrap();
-        assert!(!results.is_empty(), "{text}");
+        assert!(!results.is_empty(), "{log}");
         for result in results {
             assert_eq!(result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"], file, "{arguments}");
             assert_ne!(result["message"]["text"], "");

@@ -1,15 +1,15 @@
 //! A project with histories and no spans: what its CI job shows, and what fails it.
 
-use crate::gate_run::{causet, ends_with, expect};
+use crate::gate_run::gate_script;
+use crate::kit::{Desk, Ran};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::{Path, PathBuf};
 
 const STALE_READ: &str = r#"stale read of "a": get returned 1 (line 3), but put 2 (line 2) had completed 3 ms earlier"#;
 
 /// A folder with histories that write 1 and 2, and differ in their read.
-fn project(name: &str) -> PathBuf {
-    let folder = crate::gate_run::project(&format!("histories-{name}"));
+fn project() -> Desk {
+    let folder = crate::gate_run::project();
     for (name, key, result) in [
         ("fresh", "a", Some(2)),
         ("stale", "a", Some(1)),
@@ -28,31 +28,26 @@ fn project(name: &str) -> PathBuf {
             line["return"] = (at * 4_000_000 + 1_000_000).into();
             text += &format!("{line}\n");
         }
-        fs::write(folder.join(name), text).unwrap();
+        folder.write(name, text);
     }
     folder
-}
-
-#[track_caller]
-fn run(code: i32, folder: &Path, arguments: &str) -> String {
-    ends_with(code, causet(folder).args(arguments.split(' ')).spawn().unwrap())
 }
 
 fn records(history: &str) -> String {
     format!("mkdir -p histories; cp -p {history} histories/kv.jsonl")
 }
 
-#[track_caller]
-fn gate(code: i32, folder: &Path, history: &str) -> String {
-    fs::copy(folder.join(history), folder.join("kv.jsonl")).unwrap();
-    run(code, folder, "gate")
+fn gate(folder: &Desk, history: &str) -> Ran {
+    folder.copy(folder.join(history), "kv.jsonl");
+    folder.run("gate")
 }
 
 #[test]
 fn every_format_leads_with_the_conclusion() {
-    let folder = &project("formats");
-    let report =
-        |format| run(1, folder, &format!("check stale --report {format}")).replace("&quot;", "\"").replace('\\', "");
+    let folder = &project();
+    let report = |format| {
+        folder.run(&format!("check stale --report {format}")).exits(1).text.replace("&quot;", "\"").replace('\\', "")
+    };
     for format in ["text", "json", "ndjson", "junit", "sarif", "github", "markdown", "html", "svg"] {
         assert!(report(format).contains(STALE_READ), "{format}: {}", report(format));
     }
@@ -60,7 +55,7 @@ fn every_format_leads_with_the_conclusion() {
     assert!(report("junit").contains(&format!("message=\"{STALE_READ}")));
     assert!(report("github").contains(&format!("::{STALE_READ}")));
 
-    let json: Value = serde_json::from_str(&run(1, folder, "check stale --report json")).unwrap();
+    let json: Value = serde_json::from_str(&folder.run("check stale --report json").exits(1).text).unwrap();
     assert_eq!(
         json["results"][0]["counterexamples"][0]["conclusion"],
         json!({"anomaly": "stale-read", "text": STALE_READ})
@@ -69,11 +64,11 @@ fn every_format_leads_with_the_conclusion() {
 
 #[test]
 fn a_junit_test_keeps_its_name_when_it_fails() {
-    let folder = &project("junit");
+    let folder = &project();
     let names = |code, parts: &[&str]| {
-        let histories = parts.iter().map(|part| fs::read_to_string(folder.join(part)).unwrap().replace("ann", part));
-        fs::write(folder.join("kv.jsonl"), histories.collect::<String>()).unwrap();
-        let xml = run(code, folder, "check kv.jsonl --report junit");
+        let histories = parts.iter().map(|part| folder.read(part).replace("ann", part));
+        folder.write("kv.jsonl", histories.collect::<String>());
+        let xml = folder.run("check kv.jsonl --report junit").exits(code).text;
         assert_eq!(xml.contains("stale read of &quot;b"), parts.contains(&"stale-b"), "{xml}");
         Vec::from_iter(xml.split("<testcase ").skip(1).map(|case| case.split(" time=").next().unwrap().to_owned()))
     };
@@ -83,118 +78,113 @@ fn a_junit_test_keeps_its_name_when_it_fails() {
 
 #[test]
 fn only_a_history_of_this_run_passes() {
-    for (name, init) in [("init", "init"), ("named", "init --histories histories"), ("defaults", "--version")] {
-        let folder = &project(name);
-        assert!(expect(4, folder, &[], "true").contains("wrote no history to histories"));
-        run(0, folder, init);
+    for init in ["init", "init --histories histories", "--version"] {
+        let folder = &project();
+        gate_script(folder, &[], "true").exits(4).says("wrote no history to histories");
+        folder.run(init).exits(0);
 
-        expect(0, folder, &[], &records("fresh"));
-        expect(0, folder, &[], &records("fresh"));
-        assert!(expect(4, folder, &[], "true").contains("left from an earlier run"));
-        assert!(expect(1, folder, &[], &records("stale")).contains(STALE_READ));
-        expect(4, folder, &[], "true");
-        assert!(
-            expect(0, folder, &[], "cp fresh histories/other.jsonl")
-                .contains("1 history file of an earlier run skipped")
-        );
-        expect(4, folder, &[], ": > histories/other.jsonl");
+        gate_script(folder, &[], &records("fresh")).exits(0);
+        gate_script(folder, &[], &records("fresh")).exits(0);
+        gate_script(folder, &[], "true").exits(4).says("left from an earlier run");
+        gate_script(folder, &[], &records("stale")).exits(1).says(STALE_READ);
+        gate_script(folder, &[], "true").exits(4);
+        gate_script(folder, &[], "cp fresh histories/other.jsonl")
+            .exits(0)
+            .says("1 history file of an earlier run skipped");
+        gate_script(folder, &[], ": > histories/other.jsonl").exits(4);
     }
 }
 
 #[test]
 fn the_configuration_says_which_data_is_required() {
-    let folder = &project("required");
-    run(0, folder, "init");
-    run(4, folder, "gate");
-    run(0, folder, "gate fresh");
-    run(0, folder, "gate good");
-    assert!(expect(0, folder, &[], "./send good").contains("no history files, which are optional"));
-    expect(1, folder, &[], &format!("./send bad; {}", records("fresh")));
-    expect(1, folder, &[], &format!("./send good; {}", records("stale")));
-    assert!(expect(1, folder, &[], &records("stale")).contains("no traces, which are optional"));
-    run(0, folder, "baseline write");
-    expect(0, folder, &[], &records("stale"));
+    let folder = &project();
+    folder.run("init").exits(0);
+    folder.run("gate").exits(4);
+    folder.run("gate fresh").exits(0);
+    folder.run("gate good").exits(0);
+    gate_script(folder, &[], "./send good").exits(0).says("no history files, which are optional");
+    gate_script(folder, &[], &format!("./send bad; {}", records("fresh"))).exits(1);
+    gate_script(folder, &[], &format!("./send good; {}", records("stale"))).exits(1);
+    gate_script(folder, &[], &records("stale")).exits(1).says("no traces, which are optional");
+    folder.run("baseline write").exits(0);
+    gate_script(folder, &[], &records("stale")).exits(0);
 
-    let config = fs::read_to_string(folder.join("causet.toml")).unwrap();
-    fs::write(folder.join("causet.toml"), config.replace("\noptional = [", "\n# [")).unwrap();
-    assert!(expect(4, folder, &[], &records("fresh")).contains("no span arrived"));
+    let config = folder.read("causet.toml");
+    folder.write("causet.toml", config.replace("\noptional = [", "\n# ["));
+    gate_script(folder, &[], &records("fresh")).exits(4).says("no span arrived");
 
     // What `init` finds is required.
     fs::remove_file(folder.join("causet.toml")).unwrap();
-    run(0, folder, "init");
-    run(0, folder, "gate");
-    expect(4, folder, &[], "rm -r histories; ./send good");
+    folder.run("init").exits(0);
+    folder.run("gate").exits(0);
+    gate_script(folder, &[], "rm -r histories; ./send good").exits(4);
 }
 
 #[test]
 fn an_assertion_of_a_recorder_counts_as_a_history() {
-    let folder = &project("asserted");
-    let mut report: Value = serde_json::from_str(&run(0, folder, "check fresh --report json")).unwrap();
+    let folder = &project();
+    let mut report: Value = serde_json::from_str(&folder.run("check fresh --report json").exits(0).text).unwrap();
     report["test"] = "test_reads".into();
-    fs::write(folder.join("assertion"), report.to_string()).unwrap();
+    folder.write("assertion", report.to_string());
 
-    run(0, folder, "init");
-    assert!(expect(0, folder, &[], "cp assertion \"$CAUSET_RECORDER_ASSERTIONS\"").contains("✓ holds    test_reads"));
-    expect(4, folder, &[], "head -c 50 assertion > \"$CAUSET_RECORDER_ASSERTIONS/half\"");
+    folder.run("init").exits(0);
+    gate_script(folder, &[], "cp assertion \"$CAUSET_RECORDER_ASSERTIONS\"").exits(0).says("✓ holds    test_reads");
+    gate_script(folder, &[], "head -c 50 assertion > \"$CAUSET_RECORDER_ASSERTIONS/half\"").exits(4);
 }
 
 #[test]
 fn a_check_needs_one_history_with_a_result() {
-    let folder = &project("untested");
+    let folder = &project();
     let names_it =
         |text: String| assert!(text.lines().last().unwrap().contains("nothing was tested in unread"), "{text}");
-    names_it(run(0, folder, "check unread"));
-    names_it(run(3, folder, "check unread --unknown-fields deny"));
-    names_it(run(0, folder, "check unread fresh --unknown-fields deny"));
+    names_it(folder.run("check unread").exits(0).text);
+    names_it(folder.run("check unread --unknown-fields deny").exits(3).text);
+    names_it(folder.run("check unread fresh --unknown-fields deny").exits(0).text);
 
     for (code, checks) in [(3, "'unread'"), (0, "['unread', 'fresh']"), (3, "'unread'\n[[check]]\ninputs = 'fresh'")] {
-        fs::write(folder.join("causet.toml"), format!("[[check]]\ninputs = {checks}")).unwrap();
-        names_it(run(code, folder, "gate"));
+        folder.write("causet.toml", format!("[[check]]\ninputs = {checks}"));
+        names_it(folder.run("gate").exits(code).text);
     }
 
-    let history = fs::read_to_string(folder.join("fresh")).unwrap();
-    fs::write(folder.join("writes"), history.lines().next().unwrap()).unwrap();
-    run(0, folder, "check writes --model kv --property totally-available --unknown-fields deny");
+    let history = folder.read("fresh");
+    folder.write("writes", history.lines().next().unwrap());
+    folder.run("check writes --model kv --property totally-available --unknown-fields deny").exits(0);
 }
 
 #[test]
 fn a_baseline_accepts_only_the_anomaly_that_it_has_seen() {
-    let folder = &project("baseline");
-    run(0, folder, "init --histories kv.jsonl");
-    gate(1, folder, "stale");
-    run(0, folder, "baseline write");
-    gate(0, folder, "stale");
-    gate(1, folder, "stale-b");
-    gate(1, folder, "garbage");
+    let folder = &project();
+    folder.run("init --histories kv.jsonl").exits(0);
+    gate(folder, "stale").exits(1);
+    folder.run("baseline write").exits(0);
+    gate(folder, "stale").exits(0);
+    gate(folder, "stale-b").exits(1);
+    gate(folder, "garbage").exits(1);
 
     // An entry as 0.1.5 wrote it.
     let path = folder.join("causet-baseline.json");
     fs::write(&path, fs::read_to_string(&path).unwrap().replace("/stale-read", "").replace(" (stale-read)", ""))
         .unwrap();
-    run(0, folder, "baseline update");
+    folder.run("baseline update").exits(0);
     for history in ["stale", "garbage"] {
-        assert!(!gate(0, folder, history).contains("no longer occurs"));
+        gate(folder, history).exits(0).omits("no longer occurs");
     }
 }
 
 #[test]
 fn a_suppression_accepts_one_anomaly_on_any_key() {
-    let folder = &project("suppress");
+    let folder = &project();
     let suppress = |keys: &str| {
-        fs::write(
-            folder.join("causet.toml"),
-            format!("[check]\ninputs = 'kv.jsonl'\n[suppress]\nreason = 'replicas'\n{keys}"),
-        )
-        .unwrap();
+        folder.write("causet.toml", format!("[check]\ninputs = 'kv.jsonl'\n[suppress]\nreason = 'replicas'\n{keys}"));
     };
     suppress("rule = 'linearizable'\nanomaly = 'stale-read'");
-    gate(0, folder, "stale");
-    gate(0, folder, "stale-b");
-    gate(1, folder, "garbage");
+    gate(folder, "stale").exits(0);
+    gate(folder, "stale-b").exits(0);
+    gate(folder, "garbage").exits(1);
 
     // That is the name of a race.
     suppress("rule = 'stale-read'");
-    assert!(gate(1, folder, "stale").contains("anomaly = \"stale-read\""));
+    gate(folder, "stale").exits(1).says("anomaly = \"stale-read\"");
 
     for (keys, advice) in [
         ("rule = 'linearizable'\nanomaly = 'stale-reads'", "`stale-read`"),
@@ -202,7 +192,7 @@ fn a_suppression_accepts_one_anomaly_on_any_key() {
         ("rule = 'error-status'\nanomaly = 'stale-read'", "must be a property"),
     ] {
         suppress(keys);
-        assert!(gate(2, folder, "stale").contains(advice), "{keys}");
+        assert!(gate(folder, "stale").exits(2).text.contains(advice), "{keys}");
     }
 }
 

@@ -1,10 +1,11 @@
 //! Tests `integrations/install.sh` and the hook, on a small source tree, with releases in a folder and a stand-in for cargo.
 
+use crate::kit::{Desk, Launch, Ran, skip_without};
 use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Command;
 
 /// What the scripts run, besides the utilities of POSIX.
 const PROGRAMS: &[&str] = &["bash", "curl", "gzip", "sha256sum", "tar"];
@@ -16,13 +17,12 @@ while [ "$1" != --root ]; do shift; done
 mkdir -p "$2/bin" && printf '#!/bin/sh\necho built "$@"\n' >"$2/bin/causet" && chmod +x "$2/bin/causet"
 "#;
 
-struct Machine(PathBuf);
+struct Machine(Desk);
 
 impl Machine {
     /// A checkout, and a release of it whose binary runs this command.
-    fn new(name: &str, released: &str) -> Self {
-        let machine = Self(Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("install {name}")));
-        let _ = fs::remove_dir_all(&machine.0);
+    fn new(released: &str) -> Self {
+        let machine = Self(Desk::vacant("with a space"));
         for file in ["Cargo.toml", ".ci/release", "integrations/install.sh", "integrations/pre-commit.sh"] {
             machine.write(&format!("source/{file}"), &fs::read_to_string(file).unwrap());
         }
@@ -51,13 +51,10 @@ impl Machine {
     }
 
     fn write(&self, name: &str, text: &str) {
-        let path = self.0.join(name);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(&path, text).unwrap();
-        fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
+        fs::set_permissions(self.0.write(name, text), fs::Permissions::from_mode(0o755)).unwrap();
     }
 
-    fn run(&self, script: &str) -> Output {
+    fn run(&self, script: &str) -> Ran {
         let releases = format!("file://{}/releases", self.0.display()).replace(' ', "%20");
         Command::new("bash")
             .args(["-ec", script])
@@ -66,14 +63,11 @@ impl Machine {
             .env("PATH", format!("{}/tools:/usr/bin:/bin", self.0.display()))
             .env("HOME", &self.0)
             .env("CAUSET_RELEASES", releases)
-            .output()
-            .unwrap()
+            .ran()
     }
 
     fn stdout(&self, script: &str) -> String {
-        let output = self.run(script);
-        assert!(output.status.success(), "{output:?}");
-        String::from_utf8(output.stdout).unwrap()
+        self.run(script).exits(0).stdout
     }
 
     fn builds(&self) -> usize {
@@ -90,10 +84,8 @@ const RELEASED: &str = r#"echo released "$@""#;
 
 #[test]
 fn a_release_of_the_same_source_is_downloaded_once() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
-    let machine = Machine::new("release", RELEASED);
+    skip_without!(PROGRAMS);
+    let machine = Machine::new(RELEASED);
     assert_eq!(machine.stdout(HOOK), "released gate -q\n");
     assert_eq!(machine.stdout(&format!("rm -r releases; {HOOK}")), "released gate -q\n");
     assert_eq!(machine.builds(), 0);
@@ -101,10 +93,8 @@ fn a_release_of_the_same_source_is_downloaded_once() {
 
 #[test]
 fn a_licence_is_the_same_source_as_a_link_and_as_a_file() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
-    let (machine, digest) = (Machine::new("licence", RELEASED), "source/integrations/install.sh source");
+    skip_without!(PROGRAMS);
+    let (machine, digest) = (Machine::new(RELEASED), "source/integrations/install.sh source");
     let linked = machine.stdout(&format!("ln -s ../LICENSE-MIT source/crates/LICENSE-MIT; {digest}"));
     let unzipped = "rm source/crates/LICENSE-MIT; printf ../LICENSE-MIT >source/crates/LICENSE-MIT";
     assert_eq!(machine.stdout(&format!("{unzipped}; {digest}")), linked);
@@ -112,10 +102,8 @@ fn a_licence_is_the_same_source_as_a_link_and_as_a_file() {
 
 #[test]
 fn a_new_file_of_a_recorder_is_another_source_but_its_bytecode_is_not() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
-    let (machine, digest) = (Machine::new("recorders", RELEASED), "source/integrations/install.sh source");
+    skip_without!(PROGRAMS);
+    let (machine, digest) = (Machine::new(RELEASED), "source/integrations/install.sh source");
     for (file, counts) in [
         ("python/src/causet/_tap/new/deep.py", true),
         ("node/tap/new.js", true),
@@ -148,11 +136,9 @@ fn compiled_files() -> BTreeSet<PathBuf> {
 
 #[test]
 fn the_digest_has_all_that_the_binary_is_made_of() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
-    let output = Command::new("bash").args(["integrations/install.sh", "files"]).output().unwrap();
-    let digested: BTreeSet<PathBuf> = String::from_utf8(output.stdout).unwrap().lines().map(PathBuf::from).collect();
+    skip_without!(PROGRAMS);
+    let files = Command::new("bash").args(["integrations/install.sh", "files"]).ran().stdout;
+    let digested: BTreeSet<PathBuf> = files.lines().map(PathBuf::from).collect();
     let compiled = compiled_files();
 
     assert!(compiled.contains(Path::new("integrations/python/src/causet/_tap/__init__.py")), "{compiled:?}");
@@ -162,9 +148,7 @@ fn the_digest_has_all_that_the_binary_is_made_of() {
 
 #[test]
 fn without_a_release_that_fits_it_is_built_once() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
+    skip_without!(PROGRAMS);
     let cases = [
         ("none", RELEASED, "rm -r releases"),
         ("unset", RELEASED, "unset CAUSET_RELEASES"),
@@ -173,7 +157,7 @@ fn without_a_release_that_fits_it_is_built_once() {
         ("libc", "exit 127", "true"),
     ];
     for (name, released, change) in cases {
-        let machine = Machine::new(name, released);
+        let machine = Machine::new(released);
         assert_eq!(machine.stdout(&format!("{change}; {HOOK}; {HOOK}")), "built gate -q\n".repeat(2), "{name}");
         assert_eq!(machine.builds(), 1, "{name}");
     }
@@ -181,19 +165,16 @@ fn without_a_release_that_fits_it_is_built_once() {
 
 #[test]
 fn a_wrong_checksum_installs_nothing() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
+    skip_without!(PROGRAMS);
     let cases = [
         ("damaged", "echo >>$(echo releases/*/*.tar.gz)", "has the checksum"),
         ("pinned", "export CAUSET_SHA256=0123", "expected 0123"),
         ("gone", "export CAUSET_SHA256=0123; rm -r releases", "no release to compare"),
     ];
     for (name, change, message) in cases {
-        let machine = Machine::new(name, RELEASED);
-        let output = machine.run(&format!("{change}; {HOOK}"));
-        assert_eq!((output.status.code(), &*output.stdout, machine.builds()), (Some(2), &b""[..], 0), "{output:?}");
-        assert!(String::from_utf8_lossy(&output.stderr).contains(message), "{output:?}");
+        let machine = Machine::new(RELEASED);
+        let ran = machine.run(&format!("{change}; {HOOK}")).exits(2).warns(message);
+        assert_eq!((&*ran.stdout, machine.builds()), ("", 0), "{ran}");
         assert_eq!(machine.stdout("find .cache -type f"), "");
     }
 }
@@ -209,10 +190,8 @@ fn the_dockerfile_passes_the_release_and_its_checksum_to_the_script() {
 
 #[test]
 fn a_build_has_the_toolchain_of_causet() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
-    let machine = Machine::new("toolchain", RELEASED);
+    skip_without!(PROGRAMS);
+    let machine = Machine::new(RELEASED);
     machine.write("tools/rustc", "#!/bin/sh\necho rustc 1.70.0\n");
     machine.write("tools/rustup", "#!/bin/sh\n[ \"$1\" != run ] || exec cargo \"$@\"\n");
     machine.stdout(&format!("unset CAUSET_RELEASES; {HOOK}"));
@@ -222,10 +201,8 @@ fn a_build_has_the_toolchain_of_causet() {
 
 #[test]
 fn the_action_puts_the_release_of_its_repository_on_the_path() {
-    if crate::lacks(PROGRAMS) {
-        return;
-    }
-    let machine = Machine::new("action", RELEASED);
+    skip_without!(PROGRAMS);
+    let machine = Machine::new(RELEASED);
     let blocks = crate::ci::run_blocks(&fs::read_to_string("action.yml").unwrap());
     let runner = "mkdir -p ann/causet/releases; mv releases ann/causet/releases/download
         export GITHUB_SERVER_URL=${CAUSET_RELEASES%/releases} CAUSET_RELEASES= CAUSET_REPOSITORY=ann/causet CAUSET_ACTION=source

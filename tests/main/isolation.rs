@@ -1,5 +1,6 @@
 //! Isolation levels on histories with known verdicts.
 
+use crate::kit::Desk;
 use crate::public_data;
 use causet::formats::{self, Reading, Source};
 use causet::outcome::Answer;
@@ -145,7 +146,7 @@ fn the_logs_of_cobras_clients_are_one_history() {
 
 #[test]
 fn no_level_holds_without_a_response() {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("without-response.jsonl");
+    let path = Desk::vacant("history.jsonl");
     fs::write(&path, r#"{"process":"a","f":"txn","input":[["append","x",1]],"call":1,"status":"info"}"#).unwrap();
     let context = Context::default();
     let options = CheckOptions { properties: vec!["strongest".to_owned()], ..CheckOptions::default() };

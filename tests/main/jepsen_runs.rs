@@ -1,9 +1,9 @@
 //! Folders as Jepsen and Maelstrom write them: the history is found, and checked for what the workload promises.
 
+use crate::kit::{Desk, run_in};
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// Operations, one after the other: `process outcome f input [=> output]`, separated by semicolons.
 fn edn(operations: &str) -> String {
@@ -20,35 +20,26 @@ fn edn(operations: &str) -> String {
     text
 }
 
-fn scratch(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("jepsen-runs").join(name);
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    folder
-}
-
 /// Writes a run whose `results.edn` has no verdict at all. With `-w`, it is one of Maelstrom.
-fn write_run(store: &Path, test: &str, arguments: &str, operations: &str) -> PathBuf {
+fn write_run(store: &Desk, test: &str, arguments: &str, operations: &str) -> PathBuf {
     let run = store.join(test).join("20260101T120000.000Z");
     let logs = run.join(if arguments.contains("-w ") { "node-logs" } else { "n1" });
-    fs::create_dir_all(&logs).unwrap();
     let log = format!(
         "2026-01-01 12:00:00,000\tINFO\t[main] jepsen.core: Command line:\nlein run test {arguments} --nodes n1\n"
     );
     for (name, text) in
         [("history.edn", &*edn(operations)), ("jepsen.log", &log), ("results.edn", "{}"), ("test.jepsen", "JEPSEN")]
     {
-        fs::write(run.join(name), text).unwrap();
+        store.write(run.join(name), text);
     }
-    fs::write(logs.join("db.log"), "started\n").unwrap();
+    store.write(logs.join("db.log"), "started\n");
     run
 }
 
-/// The exit code and the JSON report.
-fn causet(folder: &Path, arguments: &[&str]) -> (i32, Value) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.args(arguments).args(["--report", "json"]).current_dir(folder).output().unwrap();
-    (output.status.code().unwrap(), serde_json::from_slice(&output.stdout).unwrap())
+/// The JSON report of a command that must exit with this code.
+#[track_caller]
+fn report_of(folder: &Path, arguments: &str, code: i32) -> Value {
+    run_in(folder, &format!("{arguments} --report json")).exits(code).json()
 }
 
 fn field(report: &Value, list: &str, name: &str) -> Vec<String> {
@@ -57,12 +48,13 @@ fn field(report: &Value, list: &str, name: &str) -> Vec<String> {
 }
 
 /// Runs cases: the test's name, its arguments, its operations, the exit code, the first property, and a part of the report.
-fn expect(name: &str, cases: &[(&str, &str, &str, i32, &str, &str)]) {
-    for (at, &(test, arguments, operations, code, property, says)) in cases.iter().enumerate() {
-        let run = write_run(&scratch(&format!("{name}-{at}")), test, arguments, operations);
-        let (found, report) = causet(&run, &["check", "."]);
+fn expect(cases: &[(&str, &str, &str, i32, &str, &str)]) {
+    for &(test, arguments, operations, code, property, says) in cases {
+        let store = Desk::new();
+        let run = write_run(&store, test, arguments, operations);
+        let report = report_of(&run, "check .", code);
         let first = field(&report, "results", "property").into_iter().next().unwrap_or_default();
-        assert_eq!((found, &*first), (code, property), "{operations}: {report:#}");
+        assert_eq!(first, property, "{operations}: {report:#}");
         assert!(report.to_string().contains(says), "{operations}: {says} in {report:#}");
     }
 }
@@ -70,7 +62,7 @@ fn expect(name: &str, cases: &[(&str, &str, &str, i32, &str, &str)]) {
 #[test]
 #[rustfmt::skip]
 fn sets_and_counters_may_be_stale_but_lose_nothing() {
-    expect("durable", &[
+    expect(&[
         ("broadcast", "-w broadcast", "0 ok broadcast 1; 1 ok read nil => []; 1 ok read nil => [1]", 0, "durable", "a Maelstrom run"),
         ("broadcast", "-w broadcast", "0 ok broadcast 1; 0 ok broadcast 2; 1 ok read nil => [2]", 1, "durable", "1 is lost"),
         ("broadcast", "-w broadcast", "0 ok broadcast 1; 1 ok read nil => [1 1]", 0, "durable", "lists 1 twice"),
@@ -96,7 +88,7 @@ fn sets_and_counters_may_be_stale_but_lose_nothing() {
 fn queues_banks_locks_and_registers() {
     let transfer = "0 ok transfer {:from 0 :to 1 :amount 7}";
     let bank = |second: &str| format!("1 ok read nil => {{0 5, 1 5}}; {transfer}; 1 ok read nil => {second}");
-    expect("jepsen", &[
+    expect(&[
         ("q", "", "0 ok enqueue 1; 0 ok enqueue 2; 1 ok dequeue nil => 2; 1 ok drain nil => [1 2]", 0, "durable", "2 is dequeued more often"),
         ("q", "", "0 ok enqueue 1; 0 ok enqueue 2; 1 ok dequeue nil => 2; 1 ok drain nil => :exhausted", 1, "durable", "1 is lost"),
         ("q", "", "0 ok enqueue 1; 2 info dequeue nil; 1 ok drain nil => []", 3, "durable", "timed out"),
@@ -133,7 +125,7 @@ fn transactions_are_checked_at_the_level_of_the_run() {
     let aborted = "0 fail txn [[:w 1 1]]; 1 ok txn [[:r 1 nil]] => [[:r 1 1]]";
     let dirty = "0 ok txn [[:w 2 1] [:r 1 2] [:w 1 1]]; 1 ok txn [[:w 1 2] [:r 2 1] [:w 2 2]]";
     let maelstrom = |level: &str| format!("-w txn-rw-register --consistency-models {level}");
-    expect("levels", &[
+    expect(&[
         ("txn-rw-register", "-w txn-rw-register", stale, 1, "strict-serializable", "G-single-realtime"),
         ("txn-rw-register", &maelstrom("read-committed"), stale, 0, "read-committed", ""),
         ("txn-rw-register", &maelstrom("read-committed"), aborted, 1, "read-committed", "G1a"),
@@ -175,7 +167,7 @@ fn logs_deliver_in_order() {
     for (at, (more, code, says)) in cases.into_iter().enumerate() {
         let operations =
             [vec![send(0, 1, 0), send(0, 2, 2), send(0, 3, 3), "8 info crash nil".to_owned()], more].concat();
-        expect(&format!("kafka-{at}"), &[("kafka", "-w kafka", &operations.join(";"), code, "ordered-delivery", says)]);
+        expect(&[("kafka", "-w kafka", &operations.join(";"), code, "ordered-delivery", says)]);
     }
 }
 
@@ -184,78 +176,72 @@ const STALE_SET: &str = "0 ok add 1; 1 ok read nil => []; 1 ok read nil => [1]";
 #[test]
 #[cfg(unix)]
 fn a_store_has_each_run_once_and_only_its_history() {
-    let folder = scratch("store");
-    let store = folder.join("store");
+    let store = Desk::vacant("store");
+    let folder = store.parent().unwrap().to_owned();
     let run = write_run(&store, "set", "", STALE_SET);
     fs::write(run.join("history.txt"), "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t[7]\n").unwrap();
     fs::write(run.join("timeline.html"), "<html>\n{:type :ok, :process 0, :f :read, :value [7]}\n").unwrap();
     std::os::unix::fs::symlink(&run, store.join("latest")).unwrap();
     std::os::unix::fs::symlink("deleted", store.join("current")).unwrap();
-    fs::write(store.join("set/latest"), "20260101T120000.000Z").unwrap();
-    let (code, report) = causet(&folder, &["check", "store"]);
-    assert_eq!(
-        (code, field(&report, "results", "input")),
-        (0, vec!["store/set/20260101T120000.000Z/history.edn".into()])
-    );
+    store.write("set/latest", "20260101T120000.000Z");
+    let report = report_of(&folder, "check store", 0);
+    assert_eq!(field(&report, "results", "input"), ["store/set/20260101T120000.000Z/history.edn"]);
     assert_eq!(field(&report, "inputs", "ignored_by"), ["jepsen run"; 8], "{report:#}");
-    assert_eq!(causet(&folder, &["check", "store/latest"]).0, 0);
+    report_of(&folder, "check store/latest", 0);
     // A glob means the files that it matches.
-    assert_eq!(causet(&folder, &["check", "store/set/*/history.txt"]).0, 1);
+    report_of(&folder, "check store/set/*/history.txt", 1);
     fs::remove_file(run.join("history.edn")).unwrap();
-    assert_eq!(causet(&folder, &["check", "store"]).0, 1);
+    report_of(&folder, "check store", 1);
     fs::remove_file(run.join("history.txt")).unwrap();
-    let (code, report) = causet(&folder, &["check", "store"]);
-    assert!(code == 4 && report.to_string().contains("jepsen run without a history"), "{report:#}");
+    let report = report_of(&folder, "check store", 4);
+    assert!(report.to_string().contains("jepsen run without a history"), "{report:#}");
 }
 
 #[test]
 fn what_the_user_states_wins() {
-    let folder = scratch("stated");
+    let folder = Desk::new();
     let run = write_run(&folder, "set", "", STALE_SET);
-    assert_eq!(causet(&run, &["check", ".", "--property", "linearizable"]).0, 1);
-    let (code, report) = causet(&run, &["check", "history.edn"]);
-    assert!(code == 1 && field(&report, "remarks", "text")[0].contains("name its folder"), "{report:#}");
-    assert_eq!(causet(&run, &["check", "history.edn", "--model", "set-full"]).0, 0);
+    report_of(&run, "check . --property linearizable", 1);
+    let report = report_of(&run, "check history.edn", 1);
+    assert!(field(&report, "remarks", "text")[0].contains("name its folder"), "{report:#}");
+    report_of(&run, "check history.edn --model set-full", 0);
     for (more, code) in
         [("", 0), ("property = 'linearizable'", 1), ("at-least = 'sequential'", 0), ("at-least = 'regular'", 1)]
     {
-        fs::write(folder.join("causet.toml"), format!("[[check]]\ninputs = 'set'\n{more}")).unwrap();
-        let (found, report) = causet(&folder, &["gate"]);
-        assert_eq!((found, field(&report["gate"], "warnings", "message")), (code, vec![]), "{more}: {report:#}");
+        folder.write("causet.toml", format!("[[check]]\ninputs = 'set'\n{more}"));
+        let report = report_of(&folder, "gate", code);
+        assert!(field(&report["gate"], "warnings", "message").is_empty(), "{more}: {report:#}");
     }
     for (level, code) in [("sequential", 0), ("regular", 1), ("regulr", 2)] {
-        assert_eq!(causet(&run, &["check", ".", "--at-least", level]).0, code, "{level}");
+        report_of(&run, &format!("check . --at-least {level}"), code);
     }
 }
 
 #[test]
 fn without_a_log_the_options_come_from_the_serialized_test() {
-    let run = write_run(&scratch("no-log"), "txn-rw-register", "-w x", "0 ok txn [[:w 1 1]]; 1 ok txn [[:r 1 nil]]");
+    let store = Desk::new();
+    let run = write_run(&store, "txn-rw-register", "-w x", "0 ok txn [[:w 1 1]]; 1 ok txn [[:r 1 nil]]");
     fs::remove_file(run.join("jepsen.log")).unwrap();
-    fs::write(
-        run.join("test.jepsen"),
-        b"JEPSEN\0\xca\xf7\xcd\xe3\x12consistency-models\xe5\xca\xf7\xcd\xe3\x0eread-committed\xca",
-    )
-    .unwrap();
-    let (code, report) = causet(&run, &["check", "."]);
-    assert_eq!((code, field(&report, "results", "property")), (0, vec!["read-committed".into(), "available".into()]));
+    let test = b"JEPSEN\0\xca\xf7\xcd\xe3\x12consistency-models\xe5\xca\xf7\xcd\xe3\x0eread-committed\xca";
+    store.write(run.join("test.jepsen"), test);
+    assert_eq!(field(&report_of(&run, "check .", 0), "results", "property"), ["read-committed", "available"]);
 }
 
 #[test]
 fn levels_without_a_method_do_not_fail_the_one_that_is_required() {
     let operations = "0 ok enqueue 1; 0 ok enqueue 2; 1 ok dequeue nil => 2; 1 ok drain nil => [1]";
-    let run = write_run(&scratch("at-least"), "queue", "", operations);
-    assert_eq!(causet(&run, &["check", ".", "--property", "strongest"]).0, 3);
-    assert_eq!(causet(&run, &["check", ".", "--at-least", "durable"]).0, 0);
+    let store = Desk::new();
+    let run = write_run(&store, "queue", "", operations);
+    report_of(&run, "check . --property strongest", 3);
+    report_of(&run, "check . --at-least durable", 0);
 }
 
 #[test]
 fn a_run_that_tested_nothing_says_so_in_reports_for_ci() {
-    let run = write_run(&scratch("nothing"), "register", "", "0 ok write 1");
+    let store = Desk::new();
+    let run = write_run(&store, "register", "", "0 ok write 1");
     for format in ["junit", "sarif", "github"] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["check", ".", "--report", format]).current_dir(&run).output().unwrap();
-        assert!(String::from_utf8_lossy(&output.stdout).contains("nothing was tested"), "{format}: {output:?}");
+        run_in(&run, &["check", ".", "--report", format]).prints("nothing was tested");
     }
 }
 
@@ -263,11 +249,8 @@ fn a_run_that_tested_nothing_says_so_in_reports_for_ci() {
 fn no_level_allows_a_value_from_nowhere() {
     let weakest = "-w txn-rw-register --consistency-models read-uncommitted";
     let reading = |value: i64| format!("0 ok txn [[:r 1 nil] [:w 1 1]] => [[:r 1 {value}] [:w 1 1]]");
-    expect(
-        "nowhere",
-        &[
-            ("txn-rw-register", weakest, &reading(999), 1, "read-uncommitted", "never written"),
-            ("txn-rw-register", weakest, &reading(0), 0, "read-uncommitted", "registers start at 0"),
-        ],
-    );
+    expect(&[
+        ("txn-rw-register", weakest, &reading(999), 1, "read-uncommitted", "never written"),
+        ("txn-rw-register", weakest, &reading(0), 0, "read-uncommitted", "registers start at 0"),
+    ]);
 }

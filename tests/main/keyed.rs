@@ -1,7 +1,6 @@
 //! Rules by key: against a direct evaluation on random spans, under the laws of verdicts, and on recordings.
 
-use crate::kit::{Desk, MS, Sketch};
-use causet::node::Random;
+use crate::kit::{Desk, MS, Random, Sketch};
 use causet::outcome::Answer;
 use causet::pipeline::{Context, Inputs, Plan, Scale};
 use std::collections::BTreeSet;
@@ -266,10 +265,10 @@ fn the_rules_of_the_manual_tell_the_shop_from_its_fixed_twin() {
     let rules: Vec<&str> = manual.lines().filter(|line| line.starts_with("that = ")).collect();
     for (bug, rule) in [("no-compensation", rules[0]), ("no-event", rules[1])] {
         for (language, attribute) in [("python", "db.statement"), ("node", "db.query.text")] {
-            desk.write("causet.toml", &format!("[[expect]]\n{}", rule.replace("db.statement", attribute)));
+            desk.write("causet.toml", format!("[[expect]]\n{}", rule.replace("db.statement", attribute)));
             for (twin, expected) in [("", 1), ("-fixed", 0)] {
                 let name = format!("{language}-{bug}{twin}.otlp.zst");
-                std::fs::copy(format!("testdata/races/shop/{name}"), desk.join(&name)).unwrap();
+                desk.copy(format!("testdata/races/shop/{name}"), &name);
                 let ran = desk.run(&format!("gate {name}"));
                 ran.assert_exit(&[expected], &name);
                 assert!(!ran.text.contains("= 105"), "a parameter is private: {}", ran.text);

@@ -1,6 +1,6 @@
 //! Dependencies have the licenses that `deny.toml` allows, and come from the registry.
 
-use serde_json::Value;
+use crate::kit::{Desk, Launch, skip_without};
 use std::process::Command;
 
 /// Whether a license expression (SPDX, or the older form with slashes) can be satisfied with these licenses.
@@ -47,12 +47,8 @@ fn dependencies_have_known_licenses_and_origins() {
     let deny: toml::Value = toml::from_str(&std::fs::read_to_string("deny.toml").unwrap()).unwrap();
     let known = deny["licenses"]["allow"].as_array().unwrap().iter().map(|id| id.as_str().unwrap().to_owned());
     let known: Vec<String> = known.collect();
-    let output = Command::new(env!("CARGO"))
-        .args(["metadata", "--locked", "--all-features", "--format-version", "1"])
-        .output()
-        .unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let metadata: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let arguments = ["metadata", "--locked", "--all-features", "--format-version", "1"];
+    let metadata = Command::new(env!("CARGO")).args(arguments).ran().exits(0).json();
     let mut wrong = Vec::new();
     for package in metadata["packages"].as_array().unwrap() {
         let (name, license) = (package["name"].as_str().unwrap(), package["license"].as_str().unwrap_or("none"));
@@ -66,15 +62,11 @@ fn dependencies_have_known_licenses_and_origins() {
 
 #[test]
 fn the_notices_of_a_release_have_a_text_for_each_dependency() {
-    if crate::lacks(&["python3", "cargo", "rustc"]) {
-        return;
-    }
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("notices");
-    std::fs::create_dir_all(&folder).unwrap();
-    let output = Command::new("python3").arg(".ci/notices.py").arg(&folder).output().unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    skip_without!(&["python3", "cargo", "rustc"]);
+    let folder = Desk::new();
+    Command::new("python3").arg(".ci/notices.py").arg(&folder).ran().exits(0);
 
-    let notices = std::fs::read_to_string(folder.join("THIRD-PARTY-NOTICES")).unwrap();
+    let notices = folder.read("THIRD-PARTY-NOTICES");
     let list = notices.lines().skip(2).take_while(|line| !line.is_empty());
     let crates: Vec<&str> = list.map(|line| line.split_once(':').unwrap().0).collect();
     for name in &crates {

@@ -1,28 +1,16 @@
 //! OTLP log records become events of their spans, in bounded memory, and reports quote them.
 
+use crate::kit::{Desk, attribute};
 use causet::pipeline::{Context, Data, Inputs, read};
 use causet::store::{SpanLog, SpanLogs};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, any_value};
 use opentelemetry_proto::tonic::logs::v1::{LogRecord, LogsData, ResourceLogs, ScopeLogs};
 use prost::Message;
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 const START: u64 = 1_700_000_000_000_000_000;
 const MS: u64 = 1_000_000;
-
-fn folder(name: &str, files: &[(&str, &[u8])]) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("logs").join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    files.iter().for_each(|(name, content)| std::fs::write(folder.join(name), content).unwrap());
-    folder
-}
-
-fn text(key: &str, value: &str) -> Value {
-    json!({"key": key, "value": {"stringValue": value}})
-}
 
 /// Trace 1: span 1 on one node, and its child 2 on another, which fails. Both take 100 ms.
 fn spans() -> String {
@@ -31,7 +19,7 @@ fn spans() -> String {
             "traceId": format!("{:032x}", 1), "spanId": format!("{id:016x}"), "parentSpanId": format!("{:016x}", id - 1),
             "name": "append", "startTimeUnixNano": START, "endTimeUnixNano": START + 100 * MS, "status": {"code": 2 * (id - 1)},
         });
-        let attributes = [text("service.name", "raft"), text("service.instance.id", node)];
+        let attributes = [attribute("service.name", "raft"), attribute("service.instance.id", node)];
         json!({"resource": {"attributes": attributes}, "scopeSpans": [{"spans": [span]}]})
     };
     format!("{}\n", json!({"resourceSpans": [group(1, "n1"), group(2, "n2")]}))
@@ -80,14 +68,6 @@ pub(crate) fn events(data: &Data, id: u64) -> Vec<&str> {
     span.events().map(|event| data.spans.text(event.name)).collect()
 }
 
-/// Standard output and standard error.
-fn causet(folder: &Path, arguments: &[&str]) -> (String, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).current_dir(folder).output().unwrap();
-    let [out, notes] = [output.stdout, output.stderr].map(|text| String::from_utf8(text).unwrap());
-    assert!(output.status.success(), "{out}{notes}");
-    (out, notes)
-}
-
 #[test]
 fn records_find_their_spans_in_any_file_and_encoding() {
     let records = [record(2, 1, 17, "disk full")];
@@ -99,20 +79,22 @@ fn records_find_their_spans_in_any_file_and_encoding() {
     let forms = [line.as_bytes(), pretty.as_bytes(), &message, &framed, bare.as_bytes(), snake.as_bytes()];
     for (form, logs) in forms.into_iter().enumerate() {
         for name in ["a-before", "z-after"] {
-            let data = load(&folder("forms", &[("spans", spans.as_bytes()), (name, logs)]));
+            let data = load(&Desk::with(&[("spans", spans.as_bytes()), (name, logs)]));
             assert_eq!((events(&data, 1), events(&data, 2)), (vec![], vec!["disk full"]), "form {form}");
         }
     }
     for both in [format!("{line}{spans}"), format!("{spans}{line}")] {
-        let data = load(&folder("forms", &[("both", both.as_bytes())]));
+        let data = load(&Desk::with(&[("both", both.as_bytes())]));
         assert_eq!((events(&data, 2), data.inputs[0].ignored.logs), (vec!["disk full"], 0));
     }
 }
 
 #[test]
 fn the_reason_of_a_failure_is_its_logged_exception_or_error() {
-    let exception = json!({"attributes": [text("exception.type", "Timeout"), text("exception.message", "no quorum")]});
-    let structured = json!({"body": {"kvlistValue": {"values": [text("user", "7"), text("msg", "refused")]}}});
+    let exception =
+        json!({"attributes": [attribute("exception.type", "Timeout"), attribute("exception.message", "no quorum")]});
+    let structured =
+        json!({"body": {"kvlistValue": {"values": [attribute("user", "7"), attribute("msg", "refused")]}}});
     let cases = [
         (vec![record(2, 1, 17, "first"), record(2, 2, 17, "last\n  at line 3"), record(2, 3, 9, "done")], "last"),
         (vec![record(2, 1, 13, "deprecated")], ""),
@@ -125,10 +107,8 @@ fn the_reason_of_a_failure_is_its_logged_exception_or_error() {
     for (mut records, expected) in cases {
         // A span that has handled its error has not failed.
         records.extend([with(record(1, 1, 17, ""), &exception), record(1, 500, 21, "exception")]);
-        let folder = folder("reasons", &[("all", (spans() + &document(&records)).as_bytes())]);
-        let (report, _) =
-            causet(&folder, &["analyze", "all", "--trace-id", &format!("{:032x}", 1), "--report", "json"]);
-        let report: Value = serde_json::from_str(&report).unwrap();
+        let folder = Desk::with(&[("all", (spans() + &document(&records)).as_bytes())]);
+        let report = folder.run(&format!("analyze all --trace-id {:032x} --report json", 1)).exits(0).json();
         let rows = &report["trace"]["spans"];
         assert_eq!((&rows[0]["error"], &rows[1]["message"]), (&json!(false), &json!(expected)));
         assert!(!report.to_string().contains("event-outside-span"), "{report}");
@@ -138,22 +118,20 @@ fn the_reason_of_a_failure_is_its_logged_exception_or_error() {
 #[test]
 fn a_waterfall_quotes_logs_and_names_nodes() {
     let records = [record(1, 5, 13, "follower lags"), record(2, 7, 9, "syncing"), record(2, 90, 17, "disk full")];
-    let folder = folder("waterfall", &[("all", (spans() + &document(&records)).as_bytes())]);
-    let (out, notes) = causet(&folder, &["analyze", "all", "--trace-id", &format!("{:032x}", 1)]);
+    let folder = Desk::with(&[("all", (spans() + &document(&records)).as_bytes())]);
+    let ran = folder.run(&format!("analyze all --trace-id {:032x}", 1)).exits(0);
     let parts =
         ["raft/n1 append", "WARN at 5.00 ms: follower lags", "raft/n2 append ✗", "events: syncing at 7.00 ms\n"];
-    assert!(parts.iter().all(|part| out.contains(part)) && notes.is_empty(), "{out}{notes}");
-    assert!(out.contains("     disk full\n") && !out.contains("ERROR at"), "{out}");
+    assert_eq!(ran.stderr, "");
+    ran.says_all(&parts).says("     disk full\n").omits("ERROR at");
 }
 
 #[test]
 fn a_condition_on_the_attributes_of_logs_is_refused() {
     let config = "[traces]\ninputs = 'all'\n[[expect]]\nthat = 'none(attribute(\"log.severity\") == \"ERROR\")'\n";
     let all = spans() + &document(&[record(2, 90, 17, "disk full")]);
-    let folder = folder("condition", &[("all", all.as_bytes()), ("causet.toml", config.as_bytes())]);
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).arg("gate").current_dir(folder).output().unwrap();
-    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(output.status.code() == Some(2) && said.contains("only events and logs have `log.severity`"), "{said}");
+    let folder = Desk::with(&[("all", all.as_bytes()), ("causet.toml", config.as_bytes())]);
+    folder.run("gate").exits(2).says("only events and logs have `log.severity`");
 }
 
 #[test]
@@ -163,16 +141,16 @@ fn every_record_is_joined_or_counted() {
     records.push(json!({"body": {"stringValue": "started"}}));
     let malformed = [with(record(1, 0, 9, "x"), &json!({"spanId": 5})), record(1, 0, 9, "kept")];
     let logs = document(&records) + &document(&malformed);
-    let folder = folder("counted", &[("spans", spans().as_bytes()), ("logs", logs.as_bytes())]);
+    let folder = Desk::with(&[("spans", spans().as_bytes()), ("logs", logs.as_bytes())]);
     let data = load(&folder);
     let expected: Vec<String> = (0..9).map(|at| format!("step {at}")).chain(["disk full".to_owned()]).collect();
     assert_eq!(events(&data, 2), expected);
     assert_eq!((events(&data, 1), data.spans.span(1).dropped()), (vec!["kept"], [0, 91, 0]));
     assert_eq!(data.inputs[0].ignored.logs, 106 - 11);
-    let (_, notes) = causet(&folder, &["convert", "spans", "logs", "--to", "parquet=joined"]);
+    let ran = folder.run("convert spans logs --to parquet=joined").exits(0);
     let said = "11 of 106 log records joined to spans; omitted: 1 without a span id or a message, 1 whose span is not in the \
                 data, 1 repeated, 91 above the limits";
-    assert!(notes.contains(said) && notes.contains("1 malformed (the first: logs, line 2, "), "{notes}");
+    ran.warns(said).warns("1 malformed (the first: logs, line 2, ");
     // Joining them again changes nothing.
     std::fs::remove_file(folder.join("spans")).unwrap();
     let again = load(&folder);
@@ -182,8 +160,9 @@ fn every_record_is_joined_or_counted() {
 #[test]
 fn many_errors_displace_neither_the_exception_nor_the_last_one() {
     let mut records: Vec<Value> = (1..100).map(|at| record(2, at, 17, &format!("retry {at}"))).collect();
-    records.push(with(record(2, 50, 13, "gave up"), &json!({"attributes": [text("exception.type", "QuotaError")]})));
-    let folder = folder("displaced", &[("spans", spans().as_bytes()), ("logs", document(&records).as_bytes())]);
+    records
+        .push(with(record(2, 50, 13, "gave up"), &json!({"attributes": [attribute("exception.type", "QuotaError")]})));
+    let folder = Desk::with(&[("spans", spans().as_bytes()), ("logs", document(&records).as_bytes())]);
     let data = load(&folder);
     let kept = events(&data, 2);
     assert!(kept[0].contains("QuotaError") && kept[9] == "retry 99", "{kept:?}");

@@ -1,27 +1,19 @@
 //! The overview of traces fits the screen, filters report what they omit, and exported pictures are well-formed.
 
+use crate::kit::{Launch, Ran, causet, run};
 use causet::outcome::Report;
 use causet::report::{Look, by_id};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::io::Write;
-use std::process::{Command, Output, Stdio};
 
-fn causet(args: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(args);
-    command
-}
-
-fn text(output: Output) -> String {
-    assert!(output.status.code().is_some_and(|code| code < 2), "{}", String::from_utf8_lossy(&output.stderr));
-    String::from_utf8(output.stdout).unwrap()
+fn text(ran: Ran) -> String {
+    assert!(ran.code < 2, "{ran}");
+    ran.stdout
 }
 
 /// The text that `causet analyze` would show on a terminal.
 pub fn on_a_terminal(args: &[&str], (width, height): (usize, u16), verbosity: i8) -> String {
-    let output = causet(&[&["analyze", "--report", "json"], args].concat()).output().unwrap();
-    let report: Report = serde_json::from_str(&text(output)).unwrap();
+    let report: Report = serde_json::from_str(&text(causet("analyze --report json").args(args).ran())).unwrap();
     let look = Look { width, height: Some(height.min(50)), verbosity, ..Look::default() };
     anstream::adapter::strip_str(&by_id("text").unwrap().render(&report, &look)).to_string()
 }
@@ -67,7 +59,7 @@ fn an_overview_and_a_trace_fit_the_screen() {
 
 fn report(args: &[&str]) -> Value {
     let args = [&["analyze", "testdata/normal/rides.jsonl.zst", "--report", "json"], args].concat();
-    serde_json::from_str(&text(causet(&args).output().unwrap())).unwrap()
+    serde_json::from_str(&text(run(&args))).unwrap()
 }
 
 #[test]
@@ -144,14 +136,7 @@ fn odd_spans() -> String {
 }
 
 fn drawn(format: &str, from: &str) -> String {
-    let mut command = causet(&["convert", from, "--to", format]);
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    let mut stdin = child.stdin.take().unwrap();
-    if from == "-" {
-        stdin.write_all(odd_spans().as_bytes()).unwrap();
-    }
-    drop(stdin);
-    text(child.wait_with_output().unwrap())
+    text(causet(&["convert", from, "--to", format]).fed(if from == "-" { odd_spans() } else { String::new() }))
 }
 
 /// Process and thread.

@@ -6,6 +6,7 @@
 //!
 //! `CAUSET_LOSSES=100000 cargo test --test main -- losing` tests as many cases; `CAUSET_LOSS=N` repeats one.
 
+use crate::kit::{Desk, Draws, Random};
 use causet::formats::{Reading, Source, by_id};
 use causet::outcome::{Answer, Report};
 use causet::pipeline::{self, CheckOptions, Context, Inputs, Plan};
@@ -15,18 +16,6 @@ use std::io::Write as _;
 use std::path::Path;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
-
-/// A small generator, so that a case is the same everywhere.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ (mixed >> 31)) % bound as u64) as usize
-    }
-}
 
 /// The files of a case, by name.
 type Files = Vec<(String, Vec<u8>)>;
@@ -113,7 +102,7 @@ const EXPECTATIONS: [(&str, bool); 17] = [
 /// A configuration that the data violate, in a folder that may have a baseline of other violations.
 fn configuration(random: &mut Random, is_redundant: bool, folder: &Path) -> (String, Files) {
     const HISTORIES: &str = "[[check]]\ninputs = [\"data\"]\nmodel = \"register\"\n";
-    match random.below(10) {
+    match random.index(10) {
         0 => (HISTORIES.to_owned(), histories(is_redundant)),
         1 => (format!("{HISTORIES}[[expect]]\nthat = \"violations == 0\"\n"), histories(is_redundant)),
         // A suppression of one file and of something else.
@@ -132,7 +121,7 @@ fn configuration(random: &mut Random, is_redundant: bool, folder: &Path) -> (Str
         4 => ("[traces]\ninputs = [\"data\"]\n[analyze]\nfail-on = \"low\"\n".to_owned(), traces(is_redundant)),
         _ => {
             let known: Vec<_> = EXPECTATIONS.iter().filter(|(_, tight)| *tight || is_redundant).collect();
-            let that = known[random.below(known.len())].0;
+            let that = known[random.index(known.len())].0;
             (format!("[traces]\ninputs = [\"data\"]\n[[expect]]\nthat = '{that}'\n"), traces(is_redundant))
         }
     }
@@ -140,7 +129,7 @@ fn configuration(random: &mut Random, is_redundant: bool, folder: &Path) -> (Str
 
 /// The start of a random line that is not empty, and its end without the line feed.
 fn line(random: &mut Random, text: &[u8]) -> (usize, usize) {
-    let at = random.below(text.len());
+    let at = random.index(text.len());
     let start = text[..at].iter().rposition(|byte| *byte == b'\n').map_or(0, |feed| feed + 1);
     let end = text[start..].iter().position(|byte| *byte == b'\n').map_or(text.len(), |length| start + length);
     (start, end)
@@ -152,13 +141,13 @@ fn edit(random: &mut Random, text: &mut Vec<u8>, may_vanish: bool) -> &'static s
         return "empty";
     }
     let (start, end) = line(random, text);
-    match random.below(if may_vanish { 7 } else { 5 }) {
+    match random.index(if may_vanish { 7 } else { 5 }) {
         0 => {
-            text.insert(start + random.below(end - start), b'"');
+            text.insert(start + random.index(end - start), b'"');
             "a quote too many"
         }
         1 => {
-            text.truncate(start + 1 + random.below(end - start - 1));
+            text.truncate(start + 1 + random.index(end - start - 1));
             "cut in a line"
         }
         2 => {
@@ -168,7 +157,7 @@ fn edit(random: &mut Random, text: &mut Vec<u8>, may_vanish: bool) -> &'static s
         }
         3 => {
             let mut lines: Vec<&[u8]> = text.split_inclusive(|byte| *byte == b'\n').collect();
-            (1..lines.len()).for_each(|at| lines.swap(at, random.below(at + 1)));
+            random.shuffle(&mut lines);
             *text = lines.concat();
             "shuffled"
         }
@@ -195,34 +184,34 @@ fn lose_parent(random: &mut Random, text: &mut Vec<u8>) {
         line.trim_ascii_end().ends_with(b"}]}]}]}")
             && String::from_utf8_lossy(line).contains(&format!("\"name\":\"{name}\""))
     };
-    let name = ["charge", "order"][random.below(2)];
+    let name = ["charge", "order"][random.index(2)];
     let parents: Vec<usize> = (0..lines.len()).filter(|at| has(lines[*at], name)).collect();
     if parents.is_empty() {
         return;
     }
-    let lost = parents[random.below(parents.len())];
+    let lost = random.choose(&parents);
     *text = lines.iter().enumerate().filter(|(at, _)| *at != lost).flat_map(|(_, line)| line.iter().copied()).collect();
 }
 
 /// Copies, renames, rotates or deletes a file.
 fn arrange(random: &mut Random, files: &mut Files, may_vanish: bool) -> &'static str {
-    let at = random.below(files.len());
+    let at = random.index(files.len());
     let (name, bytes) = files[at].clone();
-    match random.below(if may_vanish { 7 } else { 6 }) {
+    match random.index(if may_vanish { 7 } else { 6 }) {
         0 => {
             (0..3).for_each(|copy| files.push((format!("copy {copy} of {name}"), bytes.clone())));
             "copied"
         }
         1 => {
-            files[at].0 = ["data", "a b.JSON", "x.txt", "ü.gz"][random.below(4)].to_owned();
+            files[at].0 = ["data", "a b.JSON", "x.txt", "ü.gz"][random.index(4)].to_owned();
             "renamed"
         }
         2 | 3 if bytes.len() > 9 => {
-            let mut cuts = [1 + random.below(bytes.len() - 2), 1 + random.below(bytes.len() - 2)];
+            let mut cuts = [1 + random.index(bytes.len() - 2), 1 + random.index(bytes.len() - 2)];
             cuts.sort_unstable();
             files[at].1 = bytes[cuts[1]..].to_vec();
             files.push((format!("{name}.2"), bytes[..cuts[0]].to_vec()));
-            if random.below(3) == 0 && cuts[0] < cuts[1] {
+            if random.one_in(3) && cuts[0] < cuts[1] {
                 return "rotated, with a gap";
             }
             files.push((format!("{name}.1"), bytes[cuts[0]..cuts[1]].to_vec()));
@@ -238,7 +227,7 @@ fn arrange(random: &mut Random, files: &mut Files, may_vanish: bool) -> &'static
 
 /// Encodes a file in another way.
 fn encode(random: &mut Random, bytes: &mut Vec<u8>, is_trace: bool) -> &'static str {
-    match random.below(12) {
+    match random.index(12) {
         0 => {
             let mut to = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
             to.write_all(bytes).unwrap();
@@ -248,7 +237,7 @@ fn encode(random: &mut Random, bytes: &mut Vec<u8>, is_trace: bool) -> &'static 
         1 => {
             *bytes = zstd::encode_all(&bytes[..], 1).unwrap();
             // The frame has no checksum, so that only a cut can be noticed.
-            bytes.truncate(bytes.len() - random.below(2));
+            bytes.truncate(bytes.len() - random.index(2));
             "zstd"
         }
         2 => {
@@ -289,20 +278,19 @@ fn passes(report: &Report) -> bool {
 
 /// Tests a case; answers with what was done if it passes.
 fn case(seed: usize) -> Option<String> {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("losing/{seed}"));
-    let mut random = Random(seed as u64);
-    let is_redundant = random.below(2) == 0;
-    let _ = fs::remove_dir_all(&folder);
+    let folder = Desk::new();
+    let mut random = Random::new(seed as u64);
+    let is_redundant = random.one_in(2);
     let (configuration, mut files) = configuration(&mut random, is_redundant, &folder);
     let is_trace = files[0].0.starts_with('t');
     let mut done = vec![if is_redundant { "redundant" } else { "tight" }];
     // One file of three stays whole where lines may vanish.
-    let edited = random.below(3);
+    let edited = random.index(3);
     for (_, bytes) in files.iter_mut().take(edited) {
         done.push(edit(&mut random, bytes, is_redundant));
     }
-    if is_trace && random.below(3) == 0 {
-        let at = random.below(3);
+    if is_trace && random.one_in(3) {
+        let at = random.index(3);
         lose_parent(&mut random, &mut files[at].1);
         done.push("a parent less");
     }
@@ -313,16 +301,12 @@ fn case(seed: usize) -> Option<String> {
         files.iter_mut().for_each(|(_, bytes)| done.push(encode(&mut random, bytes, is_trace)));
     }
     let (_, report) = judge(&folder, &configuration, &files);
-    if !passes(&report) {
-        fs::remove_dir_all(folder).unwrap();
-        return None;
-    }
-    Some(format!("case {seed}: {}\n{configuration}in {}", done.join(", "), folder.display()))
+    passes(&report).then(|| format!("case {seed}: {}\n{configuration}in {}", done.join(", "), folder.keep().display()))
 }
 
 #[test]
 fn the_data_violate_what_they_are_asked_for() {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("losing/whole");
+    let folder = Desk::new();
     for (that, is_tight) in EXPECTATIONS {
         let configuration = format!("[traces]\ninputs = [\"data\"]\n[[expect]]\nthat = '{that}'\n");
         for is_redundant in [true, !is_tight] {

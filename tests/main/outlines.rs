@@ -1,10 +1,10 @@
 //! A query that reads only some columns of a Parquet file answers like one that reads all, and trusts no file wrongly.
 
+use crate::kit::{Desk, Launch, causet};
 use causet::formats::traces::parquet::{IndexedFile, OutlineNeeds, Sweep, TraceBatch, WantedTraces, encode};
 use causet::pipeline::{self, Context, Inputs, QueryOptions};
 use causet::store::{Any, NewSpan, OUTLINE_RULES, SpanStore, StoreBuilder};
-use serde_json::{Value, json};
-use std::path::Path;
+use serde_json::json;
 
 /// Spans of every kind and status, some of them sampled, open, or failed only by an attribute.
 fn spans(count: u64, change: impl Fn(NewSpan) -> NewSpan) -> SpanStore {
@@ -25,8 +25,8 @@ fn spans(count: u64, change: impl Fn(NewSpan) -> NewSpan) -> SpanStore {
     builder.finish()
 }
 
-fn has_outlines(name: &str, file: &[u8], needs_outcomes: bool) -> bool {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("has-outlines-{name}.parquet"));
+fn has_outlines(file: &[u8], needs_outcomes: bool) -> bool {
+    let path = Desk::vacant("spans.parquet");
     std::fs::write(&path, file).unwrap();
     let (Some(file), none) =
         (IndexedFile::open(&path), WantedTraces::new(Default::default(), false, Default::default()))
@@ -39,20 +39,17 @@ fn has_outlines(name: &str, file: &[u8], needs_outcomes: bool) -> bool {
 
 /// Asserts that the command line, which may read outlines, reports what the library does for the whole spans.
 fn assert_same_answers(name: &str, file: &[u8], conditions: &[&str]) {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("outlines-{name}.parquet"));
-    std::fs::write(&path, file).unwrap();
-    let context = Context::default();
-    let data = pipeline::read(&Inputs::new([path.display().to_string()]), &context);
+    let (desk, context) = (Desk::new(), Context::default());
+    let path = desk.write("spans.parquet", file);
+    let data = pipeline::read(&Inputs::new([&path]), &context);
     for condition in conditions {
         let mut options = QueryOptions::default();
         options.conditions.push((*condition).to_owned());
         options.by = ["service", "operation", "kind", "status"].map(str::to_owned).into();
         options.filter.since = Some("-1h".parse().unwrap());
         let expected = json!(pipeline::query(&data, &options, &context).unwrap());
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.arg("query").arg(&path).args(["--where", condition, "--since", "-1h", "--report", "json"]);
-        let output = command.args(["--by", &options.by.join(",")]).output().unwrap();
-        let found: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let mut command = causet(&["query", &path, "--where", condition, "--since", "-1h", "--report", "json"]);
+        let found = command.args(["--by", &options.by.join(",")]).ran().json();
         assert!(expected["rows"][0]["count"].is_u64(), "{name}: {condition}");
         for part in ["rows", "inputs", "errors", "filtered", "repairs", "remarks"] {
             assert!(found[part] == expected[part], "{name}: {condition}: {part} differ");
@@ -63,12 +60,12 @@ fn assert_same_answers(name: &str, file: &[u8], conditions: &[&str]) {
 #[test]
 fn outlines_give_the_answers_of_whole_spans() {
     let file = encode(&spans(2100, |span| span), 0).unwrap();
-    assert!(has_outlines("sound", &file, false));
+    assert!(has_outlines(&file, false));
     let conditions = ["not 'scan'", "failed or duration > 500us", "attribute('http.response.status_code') > 500"];
     assert_same_answers("sound", &file, &conditions);
     // Without the status `ok`, no code contradicts it.
     let decided = encode(&spans(300, |span| NewSpan { status_code: span.status_code & 2, ..span }), 0).unwrap();
-    assert_eq!([&file, &decided].map(|file| has_outlines("outcomes", file, true)), [false, true]);
+    assert_eq!([&file, &decided].map(|file| has_outlines(file, true)), [false, true]);
     assert_same_answers("decided", &decided, &conditions[1..2]);
 }
 
@@ -89,7 +86,7 @@ fn a_file_is_read_whole_unless_its_notes_are_about_exactly_its_spans() {
         ("released", stored("testdata/released/94338fa/stored/traces.parquet")),
         ("rewritten", stored("testdata/field/input/pandas2.parquet")),
     ] {
-        assert!(!has_outlines(name, &file, false), "{name}");
+        assert!(!has_outlines(&file, false), "{name}");
         assert_same_answers(name, &file, &["failed or not failed"]);
     }
     // Other programs copy the keys of the footer.

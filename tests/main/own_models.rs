@@ -1,25 +1,17 @@
 //! Models in other processes: their verdicts, their mistakes, and when they may run.
 
+#[cfg(target_os = "linux")]
+use crate::kit::until;
+use crate::kit::{Desk, Launch, binary, causet, isolated, run_in, skip_without};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 const TICKETS: &str = "def initial():\n    return 0\n
 def step(state, op):\n    return [state + 1] if op.unknown or op.output == state else []\n";
 
 /// Leaves a file behind if it is ever run.
 const TELLTALE: &str = "open(__file__ + '.ran', 'w')\ndef initial(): return 0\ndef step(state, op): return [state]\n";
-
-fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("own-models").join(name);
-    let _ = fs::remove_dir_all(&folder);
-    for (name, text) in files {
-        fs::create_dir_all(folder.join(name).parent().unwrap()).unwrap();
-        fs::write(folder.join(name), text).unwrap();
-    }
-    folder
-}
 
 /// Operations of one process, one after the other.
 fn in_sequence(operations: impl IntoIterator<Item = Value>) -> String {
@@ -36,14 +28,12 @@ fn tickets(outputs: &[i64]) -> String {
 }
 
 fn run(folder: &Path, arguments: &[&str]) -> (i32, Value) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.current_dir(folder).args(arguments).args(["--report", "json"]).output().unwrap();
-    let report = serde_json::from_slice(&output.stdout);
-    (output.status.code().unwrap(), report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr))))
+    let ran = run_in(folder, &[arguments, &["--report", "json"]].concat());
+    (ran.code, ran.json())
 }
 
-fn check(name: &str, model: &str, history: &str, options: &[&str]) -> (i32, Value) {
-    let folder = folder(name, &[("model.py", model), ("h", history)]);
+fn check(model: &str, history: &str, options: &[&str]) -> (i32, Value) {
+    let folder = Desk::with(&[("model.py", model), ("h", history)]);
     run(&folder, &[&["check", "h", "--model", "model.py"], options].concat())
 }
 
@@ -55,24 +45,16 @@ fn error_of((code, report): (i32, Value)) -> String {
 
 #[test]
 fn verdicts_are_those_of_an_enumeration_of_all_orders() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let oracle = Command::new("python3")
-        .args(["-B", "testdata/models/enumerate.py", env!("CARGO_BIN_EXE_causet")])
-        .arg(folder("enumeration", &[("empty", "")]))
-        .arg(crate::sized(60, 1000).to_string())
-        .output()
-        .unwrap();
-    let [out, errors] = [&oracle.stdout, &oracle.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-    assert!(oracle.status.success(), "{out}{errors}");
+    skip_without!(&["python3"]);
+    let folder = Desk::new();
+    let mut oracle = isolated("python3");
+    oracle.args(["-B", "testdata/models/enumerate.py"]).arg(binary()).arg(&folder);
+    oracle.arg(crate::sized(60, 1000).to_string()).ran().exits(0);
 }
 
 #[test]
 fn a_mistake_of_the_model_is_an_error_with_its_operation() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let cases = [
         ("raises", "return {}[op.output]", &["KeyError: 1", "model.py\", line 5, in step", "return {}[op.output]"][..]),
         ("prints", "print('hello')", &["it printed 'hello'", "line 5, in step"]),
@@ -100,7 +82,7 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
         );
         let mismatch = |limit: &str| {
             let timeout: &[&str] = if expected[0].contains("LIMIT") { &["--model-timeout", limit] } else { &[] };
-            let error = error_of(check(name, &model, &history, timeout));
+            let error = error_of(check(&model, &history, timeout));
             let parts = ["line 2: at `take [] → 1` of process a, the model model.py"].iter().chain(expected);
             let missing = parts.map(|part| part.replace("LIMIT", limit)).find(|part| !error.contains(part));
             missing.map(|part| format!("{name}: {part:?} is not in: {error}"))
@@ -114,19 +96,17 @@ fn a_mistake_of_the_model_is_an_error_with_its_operation() {
         ("incomplete", "def initial(): return 0\n".to_owned(), "no function `step(state, op)`"),
         ("lies", format!("{TICKETS}def read_only(op): return True\n"), "only reads, but it leads from 0 to 1"),
     ] {
-        let error = error_of(check(name, &model, &tickets(&[0, 1]), &[]));
+        let error = error_of(check(&model, &tickets(&[0, 1]), &[]));
         assert!(error.contains(expected), "{name}: {error}");
     }
-    let error = error_of(check("option", TICKETS, &tickets(&[0]), &["--model-option", "size=3"]));
+    let error = error_of(check(TICKETS, &tickets(&[0]), &["--model-option", "size=3"]));
     assert!(error.contains("unexpected keyword argument 'size'"), "{error}");
 }
 
 #[cfg(target_os = "linux")]
 #[test]
 fn limits_end_a_model_and_what_it_started() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let model = "import os, subprocess, time\ndef initial(): return 0\ndef step(state, op):
     child = subprocess.Popen(['sleep', '600'])
     with open('pids', 'w') as file: file.write(f'{os.getpid()} {child.pid}')
@@ -135,14 +115,14 @@ fn limits_end_a_model_and_what_it_started() {
     // On a busy machine, a short limit ends Python before the model has started anything.
     let timeouts = &["--timeout=1s", "--timeout=8s", "--timeout=60s"][..];
     for (mebibytes, limits, kind) in [(0, timeouts, "timeout"), (400, &["--max-memory=300MiB"], "memory")] {
-        let folder = folder(kind, &[("model.py", model), ("h", &tickets(&[mebibytes]))]);
+        let folder = Desk::with(&[("model.py", model), ("h", &*tickets(&[mebibytes]))]);
         let limited = |limit: &&str| run(&folder, &["check", "h", "--model", "model.py", "--model-timeout=1h", limit]);
         let has_started = || fs::metadata(folder.join("pids")).is_ok_and(|file| file.len() > 0);
         let (code, report) = limits.iter().map(limited).find(|_| has_started()).expect("the model starts");
         assert_eq!(code, 3, "{report}");
         assert!(report["results"][0]["cause"]["kind"] == kind || report["cause"]["kind"] == kind, "{report}");
-        for pid in fs::read_to_string(folder.join("pids")).unwrap().split(' ') {
-            crate::processes::until("the process has ended", || {
+        for pid in folder.read("pids").split(' ') {
+            until("the process has ended", || {
                 fs::read_to_string(format!("/proc/{pid}/stat")).map_or(true, |stat| stat.contains(") Z "))
             });
         }
@@ -151,9 +131,7 @@ fn limits_end_a_model_and_what_it_started() {
 
 #[test]
 fn a_model_sees_the_record_as_it_is() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let model = |condition: &str| {
         format!("def initial(): return 0\ndef step(state, op):\n    assert {condition}, op\n    return [state]\n")
     };
@@ -173,31 +151,27 @@ fn a_model_sees_the_record_as_it_is() {
         ("value", &value, "op.output == 5"),
     ];
     for (name, history, condition) in cases {
-        let (code, report) = check(name, &model(condition), history, &[]);
+        let (code, report) = check(&model(condition), history, &[]);
         assert_eq!(code, 0, "{name}: {report}");
     }
 }
 
 #[test]
 fn a_condition_that_the_model_never_reads_leaves_the_verdict_unknown() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let history = in_sequence([0, 1, 1].map(|version| json!({"f": "put", "input": 5, "if_version": version})));
     let model =
         |condition| format!("def initial(): return 0\ndef step(n, op): return [n + 1] if {condition} else []\n");
-    let (code, report) = check("unread", &model("True"), &history, &[]);
+    let (code, report) = check(&model("True"), &history, &[]);
     let detail = report["results"][0]["cause"]["detail"].as_str().unwrap_or_default();
     assert!(code == 3 && detail.contains("`if_version`") && detail.contains("op.fields"), "{report}");
-    assert_eq!(check("unread", &model("op.fields['if_version'] == n"), &history, &[]).0, 1);
-    assert_eq!(check("unread", &model("op.fields['if_version'] <= n"), &history, &[]).0, 0);
+    assert_eq!(check(&model("op.fields['if_version'] == n"), &history, &[]).0, 1);
+    assert_eq!(check(&model("op.fields['if_version'] <= n"), &history, &[]).0, 0);
 }
 
 #[test]
 fn each_field_counts_as_read_only_if_the_model_reads_it() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let history = in_sequence([json!({"f": "put", "input": 5, "cf": "a", "options": {"sync": true, "px": 9}})]);
     for (reads, unread) in [
         ("op.input", &["cf", "options.px", "options.sync"][..]),
@@ -208,7 +182,7 @@ fn each_field_counts_as_read_only_if_the_model_reads_it() {
         ("op.fields == {}", &[]),
     ] {
         let model = format!("def initial(): return 0\ndef step(n, op):\n    {reads}\n    return [n]\n");
-        let (code, report) = check("tracked", &model, &history, &["--unknown-fields", "deny"]);
+        let (code, report) = check(&model, &history, &["--unknown-fields", "deny"]);
         let named = report["unread_fields"].as_array().into_iter().flatten().filter_map(|it| it["field"].as_str());
         let mut named: Vec<&str> = named.collect();
         named.sort_unstable();
@@ -218,55 +192,45 @@ fn each_field_counts_as_read_only_if_the_model_reads_it() {
 
 #[test]
 fn a_refusal_is_an_answer_for_the_model_to_judge() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let history = in_sequence([json!({"f": "put", "input": 1}), json!({"f": "get", "error": "ErrNoKey"})]);
     let model = |condition| format!("def initial(): return 0\ndef step(n, op): return [1] if {condition} else []\n");
-    assert_eq!(check("refusal", &model("True"), &history, &[]).0, 3);
-    assert_eq!(check("refusal", &model("n == 0 or 'error' not in op.fields"), &history, &[]).0, 1);
+    assert_eq!(check(&model("True"), &history, &[]).0, 3);
+    assert_eq!(check(&model("n == 0 or 'error' not in op.fields"), &history, &[]).0, 1);
 }
 
 #[test]
 fn a_model_that_forgets_unknown_outcomes_gets_a_hint() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let history = in_sequence([json!({"process": "b", "status": "info"}), json!({"output": 1})]);
-    let (code, report) = check("forgets", &TICKETS.replace("op.unknown or", ""), &history, &[]);
+    let (code, report) = check(&TICKETS.replace("op.unknown or", ""), &history, &[]);
     assert!(code == 1 && report["remarks"].to_string().contains("op.unknown"), "{report}");
-    let (code, report) = check("forgets", TICKETS, &history.replace("\"output\":1", "\"output\":2"), &[]);
+    let (code, report) = check(TICKETS, &history.replace("\"output\":1", "\"output\":2"), &[]);
     assert!(code == 1 && !report.to_string().contains("op.unknown"), "{report}");
 }
 
 #[test]
 fn operations_that_timed_out_alike_are_one_for_the_search() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let lost = (0..60).map(|at| json!({"process": at, "status": "info", "return": null, "node": at}));
     let history = in_sequence(lost.chain([json!({"output": 61})]));
-    assert_eq!(check("alike", TICKETS, &history, &[]).0, 1);
-    assert_eq!(check("alike", TICKETS, &history.replace(":61", ":60"), &[]).0, 0);
+    assert_eq!(check(TICKETS, &history, &[]).0, 1);
+    assert_eq!(check(TICKETS, &history.replace(":61", ":60"), &[]).0, 0);
 }
 
 #[test]
 fn keys_are_split_unless_the_model_says_otherwise() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let history = in_sequence([json!({"key": "x", "output": 0}), json!({"key": "y", "output": 0})]);
-    let (code, report) = check("keys", TICKETS, &history, &[]);
+    let (code, report) = check(TICKETS, &history, &[]);
     let result = &report["results"][0];
     assert_eq!((code, &result["partitions"], &result["model"]), (0, &json!(2), &json!("model.py")));
-    assert_eq!(check("keys", &format!("{TICKETS}def partition(op): return None\n"), &history, &[]).0, 1);
+    assert_eq!(check(&format!("{TICKETS}def partition(op): return None\n"), &history, &[]).0, 1);
 }
 
 #[test]
 fn other_properties_and_uncertain_clocks_use_the_same_model() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let history = in_sequence([json!({"output": 1}), json!({"process": "b", "output": 0})]);
     for (options, code) in [
         (&[][..], 1),
@@ -277,19 +241,17 @@ fn other_properties_and_uncertain_clocks_use_the_same_model() {
         (&["--clock-uncertainty", "1ns"], 1),
         (&["--property", "regular"], 3),
     ] {
-        assert_eq!(check("properties", TICKETS, &history, options).0, code, "{options:?}");
+        assert_eq!(check(TICKETS, &history, options).0, code, "{options:?}");
     }
 }
 
 #[test]
 fn the_page_has_the_states_of_the_model() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let model = format!("{TICKETS}def describe(state): return f'ticket {{state}} is next'\n");
-    let folder = folder("page", &[("model.py", &model), ("h", &tickets(&[0, 1, 2, 2]))]);
+    let folder = Desk::with(&[("model.py", &*model), ("h", &*tickets(&[0, 1, 2, 2]))]);
     assert_eq!(run(&folder, &["check", "h", "--model", "model.py", "--report", "html=page.html"]).0, 1);
-    assert!(fs::read_to_string(folder.join("page.html")).unwrap().contains("ticket 3 is next"));
+    assert!(folder.read("page.html").contains("ticket 3 is next"));
 }
 
 #[test]
@@ -303,7 +265,7 @@ fn any_program_can_speak_the_protocol() {
             *) echo '{{"text":"five"}}';; esac; done"#
         )
     };
-    let folder = folder("protocol", &[("h", &tickets(&[0]))]);
+    let folder = Desk::with(&[("h", &tickets(&[0]))]);
     let with = |command: &str| run(&folder, &["check", "h", "--model-command", command]);
     assert_eq!(with(&shell(r#"{"states":[[5]]}"#)).0, 0);
     let (code, report) = with(&shell(r#"{"states":[[]]}"#));
@@ -324,12 +286,11 @@ fn any_program_can_speak_the_protocol() {
 
 #[test]
 fn a_gate_runs_the_models_of_its_configuration() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let config = "[[check]]\ninputs = 'h'\nmodel = 'Rules/Tickets.py'\nmodel-timeout = '30s'\n";
     let files = [("ci/causet.toml", config), ("ci/Rules/Tickets.py", TICKETS), ("ci/h", &tickets(&[0, 0]))];
-    let folder = folder("gate", &[&files[..], &[("good", &tickets(&[0, 1]))]].concat());
+    let folder = Desk::with(&files);
+    folder.write("good", tickets(&[0, 1]));
     assert_eq!(run(&folder, &["gate", "--config", "ci/causet.toml"]).0, 1);
     assert_eq!(run(&folder, &["gate", "--config", "ci/causet.toml", "good"]).0, 0);
     for (keys, expected) in [
@@ -338,7 +299,7 @@ fn a_gate_runs_the_models_of_its_configuration() {
         ("model-timeout = '1s'", "is for a model in Python"),
         ("model-command = 'cat h; cat'", "the model broke the protocol"),
     ] {
-        fs::write(folder.join("ci/causet.toml"), format!("[[check]]\ninputs = 'h'\n{keys}\n")).unwrap();
+        folder.write("ci/causet.toml", format!("[[check]]\ninputs = 'h'\n{keys}\n"));
         let error = error_of(run(&folder, &["gate", "--config", "ci/causet.toml"]));
         assert!(error.contains(expected), "{keys}: {error}");
     }
@@ -346,37 +307,28 @@ fn a_gate_runs_the_models_of_its_configuration() {
 
 #[test]
 fn a_model_runs_only_if_it_is_named() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let config = "[[check]]\nmodel = 'telltale.py'\n";
     let files = [("causet.toml", config), ("telltale.py", TELLTALE), ("json.py", TELLTALE), ("model.py", TICKETS)];
-    let folder = folder("named", &[&files[..], &[("h", &tickets(&[0]))]].concat());
+    let folder = Desk::with(&files);
+    folder.write("h", tickets(&[0]));
     let error = error_of(run(&folder, &["check", "h"]));
     assert!(error.contains("--model FILE.py (docs/models.md)"), "{error}");
     assert_eq!(run(&folder, &["check", "h", "--model", "model.py"]).0, 0);
     #[cfg(feature = "collect")]
-    {
-        let mut collect = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let refused = collect.current_dir(&folder).args(["collect", "--timeout", "5s"]).output().unwrap();
-        assert!(String::from_utf8_lossy(&refused.stderr).contains("only the built-in models"), "{refused:?}");
-    }
+    folder.run("collect --timeout 5s").warns("only the built-in models");
     assert!(!folder.join("telltale.py.ran").exists() && !folder.join("json.py.ran").exists());
 }
 
 #[test]
 fn a_run_is_checked_by_its_model_and_its_folder_runs_none() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let model = format!("{TELLTALE}def step(state, op): return [] if op.output == state else [op.output]\n");
-    let folder = folder("run", &[("model.py", &model)]);
+    let folder = Desk::with(&[("model.py", &model)]);
     let node = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/nodes/node.py");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.current_dir(&folder).args("run --bin python3 --workload unique-ids --nodes 1 --duration 1s".split(' '));
-    command.args(["--out", "out", "--model", "model.py", "--"]).arg(node).args(["unique-ids", "memory"]);
-    let output = command.output().unwrap();
-    assert!(output.status.success() && String::from_utf8_lossy(&output.stdout).contains("model.py"), "{output:?}");
+    let mut command =
+        causet("run --bin python3 --workload unique-ids --nodes 1 --duration 1s --out out --model model.py --");
+    command.arg(node).args(["unique-ids", "memory"]).current_dir(&folder).ran().exits(0).prints("model.py");
     fs::remove_file(folder.join("model.py.ran")).unwrap();
     let error = error_of(run(&folder, &["check", "out"]));
     assert!(error.contains("runs only if --model"), "{error}");
@@ -401,9 +353,7 @@ def step(value, op):
 
 #[test]
 fn layers_of_steps_save_requests_and_change_no_verdict() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     for (last, expected) in [(2000, 0), (1999, 1)] {
         let pair = |value: i64| {
             [
@@ -411,8 +361,7 @@ fn layers_of_steps_save_requests_and_change_no_verdict() {
                 json!({"f": "get", "output": if value < 2000 { value } else { last }}),
             ]
         };
-        let folder =
-            folder("layers", &[("model.py", COUNTED_REGISTER), ("h", &in_sequence((1..=2000).flat_map(pair)))]);
+        let folder = Desk::with(&[("model.py", COUNTED_REGISTER), ("h", &*in_sequence((1..=2000).flat_map(pair)))]);
         let (code, report) = run(&folder, &["check", "h", "--model", "model.py", "--shrink", "off"]);
         assert_eq!(code, expected, "{report}");
         let requests = fs::read(folder.join("model.py.requests")).unwrap().len();
@@ -422,13 +371,11 @@ fn layers_of_steps_save_requests_and_change_no_verdict() {
 
 #[test]
 fn an_operation_that_is_named_like_a_listing_keeps_its_input() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let model = "def initial():\n    return 0\ndef step(state, op):\n    return [state] if op.input == 5 else []\n";
     for (value, expected) in [(5, 0), (6, 1)] {
         let history = json!({"process": "a", "f": "range", "key": "x", "value": value, "call": 0, "return": 1});
-        let folder = folder("named-like-a-listing", &[("model.py", model), ("h", &history.to_string())]);
+        let folder = Desk::with(&[("model.py", model), ("h", &*history.to_string())]);
         assert_eq!(run(&folder, &["check", "h", "--model", "model.py"]).0, expected);
     }
 }

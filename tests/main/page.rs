@@ -1,23 +1,13 @@
 //! The data of the `html` page, and `--open`. `tests/page/` tests what the page does with it in a browser.
 
+use crate::kit::{Desk, Random, report};
+#[cfg(unix)]
+use crate::kit::{Launch, causet, until};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page").join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    folder
-}
-
-fn report(arguments: &[&str], format: &str) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).args(["--report", format]).output();
-    String::from_utf8(output.unwrap().stdout).unwrap()
-}
+use std::path::PathBuf;
 
 fn data(page: &str) -> Value {
     let packed = page.split_once("id=\"data\">").unwrap().1.split_once('<').unwrap().0;
@@ -95,7 +85,7 @@ fn the_states_on_the_page_are_those_of_a_valid_order() {
 
 #[test]
 fn no_order_is_shown_that_contradicts_the_verdict() {
-    let path = folder("clocks").join("history.jsonl");
+    let path = Desk::vacant("history.jsonl");
     let write = json!({"process": "a", "f": "write", "input": 1, "call": 1000, "return": 2000, "status": "ok"});
     let read = json!({"process": "b", "f": "read", "output": null, "call": 3000, "return": 4000, "status": "ok"});
     std::fs::write(&path, format!("{write}\n{read}\n")).unwrap();
@@ -110,15 +100,11 @@ fn no_order_is_shown_that_contradicts_the_verdict() {
 #[test]
 #[ignore = "slow"]
 fn a_history_that_does_not_fit_is_cut_around_its_counterexample() {
-    let path = folder("large").join("history.jsonl");
-    let (mut text, mut random) = (String::new(), 1u64);
+    let path = Desk::vacant("history.jsonl");
+    let (mut text, mut random) = (String::new(), Random::new(1));
     for at in 0..16_000u64 {
-        let mut value = String::new();
-        for _ in 0..24 {
-            random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            value +=
-                &BASE64_STANDARD.encode([random.to_be_bytes(), random.rotate_left(29).to_le_bytes()].concat())[..16];
-        }
+        // Random bytes, so that compression does not make them fit.
+        let value = BASE64_STANDARD.encode(Vec::from_iter((0..36).flat_map(|_| random.next().to_be_bytes())));
         let (f, field) = if at == 15_000 { ("read", "output") } else { ("write", "input") };
         let line = json!({"process": "p", "f": f, field: value, "call": 2 * at, "return": 2 * at + 1, "status": "ok"});
         writeln!(text, "{line}").unwrap();
@@ -135,7 +121,7 @@ fn a_history_that_does_not_fit_is_cut_around_its_counterexample() {
 #[test]
 fn the_page_has_the_traces_that_the_report_names_and_json_does_not() {
     let arguments = ["analyze", "testdata/incidents/locked-table.jsonl.zst"];
-    let path = folder("traces").join("page.html");
+    let path = Desk::vacant("page.html");
     let json = report(&[&arguments[..], &["--report", &format!("html={}", path.display())]].concat(), "json");
     assert_eq!(json, report(&arguments, "json"));
     let (json, data): (Value, _) =
@@ -172,28 +158,17 @@ fn the_page_has_the_traces_that_the_report_names_and_json_does_not() {
 #[cfg(unix)]
 #[test]
 fn open_hands_the_page_to_a_browser() {
-    let folder = folder("open");
+    let folder = Desk::new();
     let history = std::path::absolute("testdata/cli/input/register.jsonl").unwrap();
     let run = |browser: &str, more: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.current_dir(&folder).env("BROWSER", browser).arg("check").arg(&history).arg("--open").args(more);
-        let output = command.output().unwrap();
-        (output.status.code(), String::from_utf8(output.stdout).unwrap(), String::from_utf8(output.stderr).unwrap())
+        causet("check").arg(&history).arg("--open").args(more).env("BROWSER", browser).current_dir(&folder).ran()
     };
-    let (code, text, notes) = run("true", &[]);
-    assert!(code == Some(1) && text.contains("violated") && notes.is_empty(), "{text}{notes}");
-    assert_eq!(data(&std::fs::read_to_string(folder.join("causet-report.html")).unwrap())["histories"][0]["total"], 4);
+    assert_eq!(run("true", &[]).exits(1).prints("violated").stderr, "");
+    assert_eq!(data(&folder.read("causet-report.html"))["histories"][0]["total"], 4);
     // This browser removes the file that it gets.
     run("rm", &["--report", "html=-named.html", "--report", "html=second.html"]);
     assert!(folder.join("second.html").exists());
-    let is_removed = |_| {
-        std::thread::sleep(std::time::Duration::from_millis(50));
-        !folder.join("-named.html").exists()
-    };
-    assert!((0..2400).any(is_removed));
-    let (code, _, notes) = run("no-such-browser", &[]);
-    assert!(
-        code == Some(1) && notes.starts_with("warning: can't open causet-report.html: no-such-browser: "),
-        "{notes}"
-    );
+    until("the browser has removed its page", || !folder.join("-named.html").exists());
+    let notes = run("no-such-browser", &[]).exits(1).stderr;
+    assert!(notes.starts_with("warning: can't open causet-report.html: no-such-browser: "), "{notes}");
 }

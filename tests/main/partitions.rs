@@ -1,12 +1,12 @@
 //! Work in partitions on one machine, against the same in memory.
 
+use crate::kit::{Desk, Draws, Random, encoded, export};
 use causet::formats::{UnknownFields, by_id};
 use causet::outcome::{Answer, CallChange, CallStats, Severity};
 use causet::pipeline::{
     self, AnalyzeOptions, Context, DiffOptions, Division, Filter, Inputs, Moment, Plan, Scale, analyze_in_partitions,
 };
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
 
 /// Nothing fits, but the sample is everything.
 pub(crate) const TINY: Scale = Scale {
@@ -32,20 +32,6 @@ fn filters() -> [Filter; 4] {
         Filter { reference: window, since: Some(ago(10)), ..Filter::default() },
         Filter { reference: window, ..orders },
     ]
-}
-
-/// A copy in Parquet.
-fn indexed(input: &str, name: &str) -> String {
-    let (path, data) = (folder(name).join("spans"), pipeline::read(&Inputs::new([input]), &Context::default()));
-    by_id("parquet").unwrap().write_spans(&data.spans, &mut std::fs::File::create(&path).unwrap()).unwrap();
-    path.display().to_string()
-}
-
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("partitions-{name}"));
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    folder
 }
 
 /// The paths at which two reports differ. Percentiles in tables come from histograms, and may be 1 % apart.
@@ -76,11 +62,13 @@ fn differences(found: &Value, expected: &Value, path: &str, all: &mut Vec<String
 
 #[test]
 fn the_report_is_that_from_memory_and_no_file_stays() {
-    let (folder, context) = (folder("same"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let [good, bad] = ["reference", "bad-sql"].map(|name| format!("testdata/bookshop/{name}.otlp.zst"));
     let rides = "testdata/normal/rides.jsonl.zst".to_owned();
     let whole = [(vec![rides], vec![]), (vec![bad.clone(), good.clone()], vec![]), (vec![bad.clone()], vec![good])];
-    let stored = (vec![indexed(&bad, "same-input")], vec![]);
+    let copies = Desk::new();
+    let indexed = copies.save("spans", "parquet", &pipeline::read(&Inputs::new([&bad]), &context).spans);
+    let stored = (vec![indexed], vec![]);
     let filtered =
         [(vec![bad], vec![]), stored].into_iter().flat_map(|paths| filters().map(|filter| (paths.clone(), filter)));
     for ((paths, reference), filter) in whole
@@ -115,7 +103,7 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
 
 #[test]
 fn only_what_does_not_fit_needs_a_folder() {
-    let (missing, context) = (folder("missing").join("below"), Context::default());
+    let (missing, context) = (Desk::vacant("partitions-missing"), Context::default());
     let (inputs, options) = (Inputs::new(["testdata/gate/bad.jsonl"]), AnalyzeOptions::default());
     let spans = pipeline::read(&inputs, &context).spans.len() as u64;
     let with = |fitting_spans: u64| {
@@ -128,7 +116,7 @@ fn only_what_does_not_fit_needs_a_folder() {
 
 #[test]
 fn an_unread_column_is_denied_in_partitions_too() {
-    let folder = folder("denied");
+    let folder = Desk::new();
     let rows = (1..=9).map(|at| format!("b{at},a{at},GET,179000000000{at},5,ok,eu\n")).collect::<String>();
     let file = folder.join("table.csv");
     std::fs::write(&file, format!("trace_id,span_id,name,start,duration_ms,status,region\n{rows}")).unwrap();
@@ -145,31 +133,32 @@ fn an_unread_column_is_denied_in_partitions_too() {
 
 /// Traces of a front end and a database, of which some fail, lack a span, are open, undecided, sampled, linked or repeated.
 fn damaged_traces(seed: u64) -> String {
-    let (mut random, mut lines) = (crate::inputs::random(seed), Vec::new());
-    let [fails, lacks, is_open, is_disputed] = [(); 4].map(|()| [0, 1, 10][random(3) as usize]);
+    let (mut random, mut lines) = (Random::new(seed), Vec::new());
+    let [fails, lacks, is_open, is_disputed] = [(); 4].map(|()| [0, 1, 10][random.index(3)]);
     for trace in 1..=120_u64 {
-        let (is_sampled, is_job) = (seed.is_multiple_of(4) && random(2) == 0, random(10) == 0);
+        let (is_sampled, is_job) = (seed.is_multiple_of(4) && random.below(2) == 0, random.below(10) == 0);
         for id in 1..=3_u64 {
             let start = 1_790_000_000_000_000_000 + trace * 1_000_000_000 + id * 10_000_000;
-            let end = start + if id == 1 { 100_000_000 } else { 0 } + 1000 * random(20_000);
+            let end = start + if id == 1 { 100_000_000 } else { 0 } + 1000 * random.below(20_000);
             let mut span = json!({"traceId": format!("{trace:032x}"), "spanId": format!("{:016x}", 10 * trace + id),
                 "parentSpanId": if id == 1 { String::new() } else { format!("{:016x}", 10 * trace + 1) },
                 "name": (["GET", "auth", "query"][id as usize - 1]), "kind": if id > 1 { 3 } else if is_job { 1 } else { 2 },
-                "startTimeUnixNano": start, "endTimeUnixNano": if random(100) < is_open { 0 } else { end },
-                "traceState": if is_sampled { "ot=th:c" } else { "" }, "status": {"code": 2 * u64::from(random(100) < fails)},
-                "droppedAttributesCount": u64::from(random(100) < is_open)});
-            if random(100) < is_disputed {
+                "startTimeUnixNano": start, "endTimeUnixNano": if random.below(100) < is_open { 0 } else { end },
+                "traceState": if is_sampled { "ot=th:c" } else { "" }, "status": {"code": 2 * u64::from(random.below(100) < fails)},
+                "droppedAttributesCount": u64::from(random.below(100) < is_open)});
+            if random.below(100) < is_disputed {
                 span["status"]["code"] = json!(1);
                 span["attributes"] = json!([{"key": "http.status_code", "value": {"intValue": 500}}]);
-            } else if random(40) == 0 {
-                span["attributes"] = json!([{"key": "rows", "value": {"intValue": random(50)}}]);
-            } else if trace > 1 && random(40) == 0 {
+            } else if random.below(40) == 0 {
+                span["attributes"] = json!([{"key": "rows", "value": {"intValue": random.below(50)}}]);
+            } else if trace > 1 && random.below(40) == 0 {
                 span["links"] =
                     json!([{"traceId": format!("{:032x}", trace - 1), "spanId": format!("{:016x}", 10 * trace - 9)}]);
             }
-            let service = json!({"attributes": [{"key": "service.name", "value": {"stringValue": if id == 3 { "db" } else { "web" }}}]});
-            let line = json!({"resourceSpans": [{"resource": service, "scopeSpans": [{"spans": [span]}]}]}).to_string();
-            lines.extend(vec![line; if random(100) < lacks { 0 } else { 1 + usize::from(random(50) == 0) }]);
+            let service = json!(if id == 3 { "db" } else { "web" });
+            let line = export(&[("service.name", service)], &[span]).to_string();
+            lines
+                .extend(vec![line; if random.below(100) < lacks { 0 } else { 1 + usize::from(random.below(50) == 0) }]);
         }
     }
     lines.join("\n")
@@ -204,11 +193,11 @@ const EXPECTATIONS: [&str; 24] = [
 
 #[test]
 fn a_gate_has_the_answers_from_memory() {
-    let (folder, context) = (folder("gate"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let expectations: String = EXPECTATIONS.iter().map(|that| format!("[[expect]]\nthat = '{that}'\n")).collect();
     let mut answers = std::collections::BTreeSet::new();
     for seed in 0..crate::sized(6, 24) {
-        std::fs::write(folder.join("data"), damaged_traces(seed)).unwrap();
+        folder.write("data", damaged_traces(seed));
         let incomplete = ["fail", "warn"][seed as usize % 3 / 2];
         let text = format!(
             "[traces]\ninputs = 'data'\nincomplete = '{incomplete}'\n[analyze]\nfail-on = 'high'\n{expectations}"
@@ -237,17 +226,17 @@ fn a_gate_has_the_answers_from_memory() {
     assert!(without_space.errors[0].message.contains("set TMPDIR"));
     assert_ne!(without_space.answer(), Some(Answer::Holds));
     // The traces are only searched for operations that no check covers.
-    std::fs::copy("testdata/histories/cas-register/holds.log", folder.join("history")).unwrap();
+    folder.copy("testdata/histories/cas-register/holds.log", "history");
     let plan = "[traces]\ninputs = 'data'\n[[check]]\ninputs = 'history'\nmodel = 'cas-register'".to_owned();
     let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
-    for (spill, errors) in [(folder.clone(), 0), (folder.join("missing"), 1)] {
+    for (spill, errors) in [(folder.to_path_buf(), 0), (folder.join("missing"), 1)] {
         assert_eq!(plan.run_at(&Inputs::default(), (TINY, &spill), &context).errors.len(), errors);
     }
 }
 
 #[test]
 fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
-    let (folder, context) = (folder("diff"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let base = ["testdata/bookshop/reference.otlp.zst".to_owned()];
     let head = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
     let [old, new] = [&Inputs::new(&base), &head].map(|inputs| pipeline::read(inputs, &context));
@@ -277,13 +266,8 @@ fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
 
 #[test]
 fn pieces_are_converted_to_the_same_spans() {
-    let (folder, context) = (folder("convert"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let inputs = Inputs::new(["testdata/bookshop/reference.otlp.zst", "testdata/otlp/sample.jsonl"]);
-    let text = |data: &pipeline::Data, format: &str| {
-        let mut bytes = Vec::new();
-        by_id(format).unwrap().write_spans(&data.spans, &mut bytes).unwrap();
-        bytes
-    };
     let whole = pipeline::read(&inputs, &context);
     let targets =
         ["otlp-json", "otlp-proto", "parquet", "zipkin-json"].map(|id| (by_id(id).unwrap(), Some(folder.join(id))));
@@ -294,8 +278,8 @@ fn pieces_are_converted_to_the_same_spans() {
     for (format, path) in &targets {
         let (id, path) = (format.entry.id, path.as_ref().unwrap());
         let found = pipeline::read(&Inputs::new([path.to_str().unwrap()]), &context);
-        let expected = pipeline::read_bytes(id, &text(&whole, id), &context);
-        assert!(text(&found, "otlp-proto") == text(&expected, "otlp-proto"), "{id}");
+        let expected = pipeline::read_bytes(id, &encoded(id, &whole.spans), &context);
+        assert!(encoded("otlp-proto", &found.spans) == encoded("otlp-proto", &expected.spans), "{id}");
         assert_eq!(found.inputs.len() > 1, !id.starts_with("otlp"), "{id}");
     }
     let message = convert(&targets[2..3]).unwrap().err().unwrap();
@@ -304,7 +288,7 @@ fn pieces_are_converted_to_the_same_spans() {
 
 #[test]
 fn a_diff_within_one_input_is_that_from_memory() {
-    let (folder, context) = (folder("divided"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let inputs = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
     let data = pipeline::read(&inputs, &context);
     let by = Division { key: "http.request.method".to_owned(), values: Some(["GET", "POST"].map(str::to_owned)) };
@@ -325,7 +309,7 @@ fn a_diff_within_one_input_is_that_from_memory() {
 
 #[test]
 fn a_selection_that_does_not_fit_is_converted_in_partitions() {
-    let (folder, context) = (folder("selection"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let (inputs, [_, filter, ..]) = (Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]), filters());
     let read =
         |fitting_spans| pipeline::read_if_fitting(&inputs, &filter, false, Scale { fitting_spans, ..TINY }, &context);
@@ -343,18 +327,13 @@ fn a_selection_that_does_not_fit_is_converted_in_partitions() {
 
 #[test]
 fn logs_are_joined_in_partitions() {
-    let (folder, context) = (folder("logs"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let ids = r#""traceId":"00000000000000000000000000000001","spanId":"0000000000000001""#;
     let span =
         format!(r#"{{{ids},"name":"GET","kind":2,"startTimeUnixNano":5,"endTimeUnixNano":9,"status":{{"code":2}}}}"#);
     let log = format!(r#"{{{ids},"severityNumber":17,"body":{{"stringValue":"disk is full"}}}}"#);
-    std::fs::write(
-        folder.join("a"),
-        format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{span},{span}]}}]}}]}}"#),
-    )
-    .unwrap();
-    std::fs::write(folder.join("b"), format!(r#"{{"resourceLogs":[{{"scopeLogs":[{{"logRecords":[{log}]}}]}}]}}"#))
-        .unwrap();
+    folder.write("a", format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{span},{span}]}}]}}]}}"#));
+    folder.write("b", format!(r#"{{"resourceLogs":[{{"scopeLogs":[{{"logRecords":[{log}]}}]}}]}}"#));
     let (inputs, options) = (Inputs::new([folder.to_str().unwrap()]), AnalyzeOptions::default());
     let found = analyze_in_partitions(&options, (&inputs, &[]), (TINY, &folder), &context).unwrap().unwrap();
     let expected = pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
@@ -364,7 +343,7 @@ fn logs_are_joined_in_partitions() {
 
 #[test]
 fn causes_come_from_all_selected_traces_and_survive_smaller_samples() {
-    let (folder, context) = (folder("causes"), Context::default());
+    let (folder, context) = (Desk::new(), Context::default());
     let inputs = Inputs::new(["testdata/rides/locked-table.jsonl.zst"]);
     for filter in [Filter::default(), filters()[2].clone()].into_iter().skip(crate::sized(1, 0)) {
         let options = AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() };

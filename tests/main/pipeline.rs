@@ -1,6 +1,7 @@
 //! The library without a terminal: the same functions that the command line calls, with limits, progress and a clock
 //! handed in.
 
+use crate::kit::Desk;
 use causet::formats::Format;
 use causet::outcome::Answer;
 use causet::pipeline::{self, AnalyzeOptions, CheckOptions, Context, Done, Inputs, Limits, Progress};
@@ -135,16 +136,14 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
 #[test]
 #[ignore = "slow"]
 fn a_limit_does_not_accuse_the_file() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("cut");
-    std::fs::create_dir_all(&folder).unwrap();
+    let folder = Desk::new();
     for (format, bytes) in inputs() {
-        let path = folder.join(format);
-        std::fs::write(&path, &bytes).unwrap();
+        let path = folder.write(format, &bytes);
         let context = Context::default();
         let stop = Some((bytes.len() as u64 / 2, context.stop().clone()));
         let recorder = Arc::new(Recorder { stop, ..Recorder::default() });
         let context = context.with_progress(recorder.clone());
-        let inputs = Inputs::new([path.display().to_string()]);
+        let inputs = Inputs::new([path]);
         let report = pipeline::check_each(&inputs, &CheckOptions::default(), &context, |_| {});
         assert_eq!(report.errors, [], "{format}");
         assert!(report.inputs.iter().all(|input| input.skipped.is_empty()), "{format}: {:?}", report.inputs);

@@ -1,12 +1,12 @@
 //! Plants secrets in every private source, and searches all outputs for them.
 
+use crate::kit::{Desk, attribute, run_in};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use causet::statistics::mixed;
 use serde_json::{Value, json};
 use std::fs;
 use std::io::Read;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 /// Each secret has it at both ends, so that a shortened one is found too.
 const MARK: &str = "zqz";
@@ -53,10 +53,6 @@ const STATEMENTS: &[(&str, &str)] = &[
     ("redis", "SET session:§ §"),
 ];
 
-fn attribute(key: &str, text: &str) -> Value {
-    json!({"key": key, "value": {"stringValue": text}})
-}
-
 /// The same attribute as a text, a list or a nested map.
 fn in_some_shape(key: &str, text: &str, random: u64) -> Value {
     match (random % 3, key.split_once('.')) {
@@ -95,7 +91,7 @@ fn request(seed: u64, number: u64, first_bad: u64) -> Value {
     add("POST /login", vec![attribute(key, value), attribute("app.payload", "§"), harmless], json!([]));
 
     let all: Vec<Value> = SOURCES.iter().map(|(key, value)| in_some_shape(key, value, random)).collect();
-    let message = attribute("exception.message", &format!("no user § {} §", "in any of the tables ".repeat(9)));
+    let message = attribute("exception.message", format!("no user § {} §", "in any of the tables ".repeat(9)));
     let events = json!([{"name": "sent", "attributes": all}, {"name": "exception", "attributes": [message]}]);
     add("GET /verify?token=§", all.clone(), events);
 
@@ -134,29 +130,25 @@ pub(crate) fn leak(text: &str) -> Option<&str> {
     Some(&text[text.floor_char_boundary(at.saturating_sub(200))..text.floor_char_boundary(at + 100)])
 }
 
-fn project(name: &str, seed: u64) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("private-{name}-{seed}"));
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    fs::write(folder.join("causet.toml"), CONFIG).unwrap();
-    fs::write(folder.join("base.json"), traces(seed, 40, 40)).unwrap();
-    fs::write(folder.join("head.json"), traces(seed, 110, 50)).unwrap();
+fn project(seed: u64) -> Desk {
+    let folder = Desk::new();
+    folder.write("causet.toml", CONFIG);
+    folder.write("base.json", traces(seed, 40, 40));
+    folder.write("head.json", traces(seed, 110, 50));
     folder
 }
 
 /// The exit code, and all that was printed.
-fn causet(folder: &Path, arguments: &str) -> (i32, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output =
-        command.args(arguments.split(' ')).current_dir(folder).env_remove("GITHUB_STEP_SUMMARY").output().unwrap();
-    (output.status.code().unwrap(), unpacked(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat())))
+fn unpacked_run(folder: &Path, arguments: &str) -> (i32, String) {
+    let ran = run_in(folder, arguments);
+    (ran.code, unpacked(&ran.text))
 }
 
 /// The exit code, and the reports in all formats.
 fn all_reports(folder: &Path, arguments: &str) -> (i32, String) {
     let formats = causet::report::ALL.iter().map(|renderer| renderer.entry.id).filter(|id| *id != "csv");
     let reports: String = formats.clone().map(|id| format!(" --report {id}=report.{id}")).collect();
-    let (code, mut text) = causet(folder, &format!("{arguments} -vv{reports}"));
+    let (code, mut text) = unpacked_run(folder, &format!("{arguments} -vv{reports}"));
     for path in formats.map(|id| folder.join(format!("report.{id}"))) {
         text += &unpacked(&fs::read_to_string(&path).unwrap_or_else(|_| panic!("{arguments}: {text}")));
         fs::remove_file(path).unwrap();
@@ -172,7 +164,7 @@ fn fingerprints(reports: &str) -> Vec<&str> {
 fn no_report_has_a_secret_and_verdicts_are_those_of_the_recorded_values() {
     let mut everything = String::new();
     for seed in 0..10 / crate::stride() as u64 {
-        let folder = project("reports", seed);
+        let folder = project(seed);
         for verb in [
             "analyze head.json --fail-on low",
             "analyze head.json --trace-id 00000000000000000000000000000040",
@@ -201,9 +193,9 @@ fn no_report_has_a_secret_and_verdicts_are_those_of_the_recorded_values() {
 
 #[test]
 fn a_baseline_has_no_secret_and_still_matches() {
-    let folder = project("baseline", 0);
+    let folder = project(0);
     for arguments in ["baseline structure head.json", "baseline write head.json"] {
-        let (code, printed) = causet(&folder, arguments);
+        let (code, printed) = unpacked_run(&folder, arguments);
         assert_eq!((code, leak(&printed)), (0, None), "{printed}");
     }
 
@@ -212,18 +204,18 @@ fn a_baseline_has_no_secret_and_still_matches() {
             assert_eq!(leak(&fs::read_to_string(&path).unwrap()), None, "{}", path.display());
         }
     }
-    assert_eq!(causet(&folder, "gate head.json").0, 0);
-    assert_eq!(causet(&folder, "gate head.json --show-values").0, 0);
+    assert_eq!(unpacked_run(&folder, "gate head.json").0, 0);
+    assert_eq!(unpacked_run(&folder, "gate head.json --show-values").0, 0);
 }
 
 #[test]
 fn messages_about_names_and_damaged_inputs_have_no_secret() {
-    let folder = project("messages", 0);
+    let folder = project(0);
     let line = traces(0, 1, 1);
     let cuts = || line.match_indices(MARK).map(|(at, _)| at).step_by(7);
     let heads: String = cuts().map(|at| format!("{}\n", &line[..at + 4])).collect();
     let tails: String = cuts().map(|at| format!("{}\n", &line[at..])).collect();
-    fs::write(folder.join("cut.json"), format!("{line}\n{tails}{heads}")).unwrap();
+    folder.write("cut.json", format!("{line}\n{tails}{heads}"));
 
     for arguments in [
         "analyze cut.json --report json",
@@ -232,25 +224,25 @@ fn messages_about_names_and_damaged_inputs_have_no_secret() {
         "diff base.json base.json --operation missing",
         "convert base.json --operation missing --to otlp-json",
     ] {
-        assert_eq!(leak(&causet(&folder, arguments).1), None, "{arguments}");
+        assert_eq!(leak(&unpacked_run(&folder, arguments).1), None, "{arguments}");
     }
 }
 
 #[test]
 fn the_page_omits_a_history_that_is_made_of_statements() {
-    let folder = project("history", 2);
-    fs::write(folder.join("causet.toml"), format!("{CONFIG}[extract]\nrule-sets = \"database\"\n")).unwrap();
-    assert_eq!(leak(&causet(&folder, "check base.json --report html").1), None);
-    assert!(causet(&folder, "check base.json --report html --show-values").1.contains("put "));
+    let folder = project(2);
+    folder.write("causet.toml", format!("{CONFIG}[extract]\nrule-sets = \"database\"\n"));
+    assert_eq!(leak(&unpacked_run(&folder, "check base.json --report html").1), None);
+    assert!(unpacked_run(&folder, "check base.json --report html --show-values").1.contains("put "));
 }
 
 #[test]
 fn what_is_asked_for_by_name_is_kept() {
-    let folder = project("asked", 0);
+    let folder = project(0);
     for arguments in
         ["query base.json --by url.full", "query base.json --by user.email", "convert base.json --to otlp-json"]
     {
-        assert!(leak(&causet(&folder, arguments).1).is_some(), "{arguments}");
+        assert!(leak(&unpacked_run(&folder, arguments).1).is_some(), "{arguments}");
     }
 }
 

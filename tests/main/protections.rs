@@ -1,9 +1,8 @@
 //! What protects a statement is compared through any edit, any version of the file, and any merge of it.
 
-use crate::by_test::{causet, folder, kinds_of, request, write};
-use crate::inputs::random;
-use serde_json::{Value, json};
-use std::fs;
+use crate::by_test::{kinds_of, request, write};
+use crate::kit::{Desk, Random, span_of};
+use serde_json::json;
 
 const FILE: &str = "causet-structure.txt";
 
@@ -59,16 +58,16 @@ const HARMLESS: &[[&str; 2]] = &[
 
 #[test]
 fn a_regression_with_any_harmless_edits_never_passes_and_those_alone_always_do() {
-    let folder = &folder("mutations");
+    let folder = &Desk::new();
     let tests = 0..4 * REGRESSIONS.len();
     write(folder.join("base"), tests.clone().map(|test| (test, TRANSFER)));
-    causet(0, folder, "baseline structure base");
-    assert!(causet(0, folder, "gate base").contains("648 statements in 72 requests compared"));
+    folder.run("baseline structure base").exits(0);
+    folder.run("gate base").exits(0).prints("648 statements in 72 requests compared");
 
     for seed in crate::sample::seeds(3, 100) {
-        let mut random = random(seed + 1);
+        let mut random = Random::new(seed + 1);
         let mut edit = |mut text: String| {
-            let chosen = HARMLESS.iter().filter(|_| random(4) == 0);
+            let chosen = HARMLESS.iter().filter(|_| random.below(4) == 0);
             chosen.for_each(|[from, to]| text = text.replace(from, to));
             text
         };
@@ -79,8 +78,8 @@ fn a_regression_with_any_harmless_edits_never_passes_and_those_alone_always_do()
         write(folder.join("worse"), worse.iter().map(String::as_str).enumerate());
 
         for command in ["gate", "diff --by-test --fail-on high base"] {
-            causet(0, folder, &format!("{command} harmless"));
-            let report = causet(1, folder, &format!("{command} worse --json"));
+            folder.run(&format!("{command} harmless")).exits(0);
+            let report = folder.run(&format!("{command} worse --json")).exits(1).stdout;
             for (test, text) in worse.iter().enumerate() {
                 let kinds = kinds_of(&report, test);
                 assert!(kinds.contains("lost") || kinds.contains("not-understood"), "seed {seed}: {text}");
@@ -100,19 +99,15 @@ fn marked(test: usize, text: &str, span: usize, [key, value]: [&str; 2]) -> Stri
     format!("{request}\n")
 }
 
-fn span_of(request: &mut Value, span: usize) -> &mut Value {
-    &mut request["resourceSpans"][0]["scopeSpans"][0]["spans"][span]
-}
-
 #[test]
 fn a_merged_file_never_passes_and_only_a_run_of_its_tests_mends_it() {
-    let folder = &folder("merged");
+    let folder = &Desk::new();
     write(folder.join("strict"), [(1, STRICT), (2, STRICT)]);
     write(folder.join("lax"), [(1, LAX), (2, STRICT)]);
     write(folder.join("other"), [(2, STRICT)]);
     let [theirs, ours] = ["lax", "strict"].map(|run| {
-        causet(0, folder, &format!("baseline structure {run}"));
-        fs::read_to_string(folder.join(FILE)).unwrap()
+        folder.run(&format!("baseline structure {run}")).exits(0);
+        folder.read(FILE)
     });
     let (one, other) = ours.lines().zip(theirs.lines()).find(|(one, other)| one != other).unwrap();
 
@@ -126,29 +121,29 @@ fn a_merged_file_never_passes_and_only_a_run_of_its_tests_mends_it() {
             1,
         ),
     ] {
-        fs::write(folder.join(FILE), merged).unwrap();
-        assert!(causet(2, folder, "gate lax --json").contains("conflict about test_1"));
-        causet(3, folder, "baseline structure other");
-        causet(0, folder, "baseline structure strict");
-        assert_eq!(fs::read_to_string(folder.join(FILE)).unwrap(), ours);
+        folder.write(FILE, merged);
+        folder.run("gate lax --json").exits(2).prints("conflict about test_1");
+        folder.run("baseline structure other").exits(3);
+        folder.run("baseline structure strict").exits(0);
+        assert_eq!(folder.read(FILE), ours);
     }
 
     let doubled =
         "version 2\nhandler app GET /r1\nstatus 200\n1x SELECT t; where id, org\n1x SELECT t; where id\ntest 1 test_1";
-    fs::write(folder.join(FILE), doubled).unwrap();
+    folder.write(FILE, doubled);
     write(folder.join("lax"), [(1, LAX)]);
-    causet(3, folder, "gate lax");
+    folder.run("gate lax").exits(3);
 }
 
 #[test]
 fn sql_that_is_not_seen_withholds_the_pass_or_is_named() {
-    let folder = &folder("unseen");
+    let folder = &Desk::new();
     let driver = ["causet.unrecorded_drivers", "duckdb"];
     write(folder.join("none"), [(1, "200"), (2, "200")]);
     write(folder.join("all"), [(1, STRICT), (2, STRICT)]);
-    fs::write(folder.join("blind"), marked(1, "200", 0, driver)).unwrap();
-    fs::write(folder.join("half"), marked(1, "200", 0, driver) + &marked(2, STRICT, 0, driver)).unwrap();
-    let diff = |code, runs| causet(code, folder, &format!("diff {runs} --by-test --fail-on low"));
+    folder.write("blind", marked(1, "200", 0, driver));
+    folder.write("half", marked(1, "200", 0, driver) + &marked(2, STRICT, 0, driver));
+    let diff = |code, runs| folder.run(&format!("diff {runs} --by-test --fail-on low")).exits(code).stdout;
 
     diff(0, "none none");
     diff(3, "all none");
@@ -156,7 +151,7 @@ fn sql_that_is_not_seen_withholds_the_pass_or_is_named() {
     diff(3, "all half");
     assert!(diff(0, "half half").lines().last().unwrap().contains("duckdb"));
 
-    fs::write(folder.join("causet.toml"), "[run]\naccept-unrecorded-sql = true").unwrap();
+    folder.write("causet.toml", "[run]\naccept-unrecorded-sql = true");
     assert!(diff(0, "blind blind").contains("duckdb"));
     diff(0, "all half");
     diff(3, "all none");
@@ -164,13 +159,13 @@ fn sql_that_is_not_seen_withholds_the_pass_or_is_named() {
 
 #[test]
 fn neither_a_new_request_nor_a_new_path_hides_a_loss() {
-    let folder = &folder("paths");
+    let folder = &Desk::new();
     let run = |file: &str, requests: &[[&str; 2]]| {
         let lines = requests
             .iter()
             .enumerate()
             .map(|(at, [path, text])| request(at, 1, text).to_string().replace("/r1", path) + "\n");
-        fs::write(folder.join(file), lines.collect::<String>() + &request(9, 2, STRICT).to_string()).unwrap();
+        folder.write(file, lines.collect::<String>() + &request(9, 2, STRICT).to_string());
     };
     run("base", &[["/t/maple", STRICT]]);
 
@@ -181,32 +176,32 @@ fn neither_a_new_request_nor_a_new_path_hides_a_loss() {
             &[["/t/maple", "403"], ["/t/maple", text]],
         ] {
             run("head", requests);
-            causet(code, folder, "diff base head --by-test --fail-on low");
+            folder.run("diff base head --by-test --fail-on low").exits(code);
         }
     }
 }
 
 #[test]
 fn only_the_errors_that_the_same_test_had_are_accepted() {
-    for (name, failed, text) in [("status", 0, "503;SELECT a FROM t"), ("statement", 1, "200;SELECT a FROM t")] {
-        let folder = &folder(name);
-        fs::write(folder.join("causet.toml"), "[analyze]\nfail-on = \"low\"").unwrap();
+    for (failed, text) in [(0, "503;SELECT a FROM t"), (1, "200;SELECT a FROM t")] {
+        let folder = &Desk::new();
+        folder.write("causet.toml", "[analyze]\nfail-on = \"low\"");
         for (file, test, healthy) in [("base", 1, 2), ("moved", 2, 1)] {
             let mut failing = request(0, test, text);
             span_of(&mut failing, failed)["status"] = json!({"code": 2});
-            fs::write(folder.join(file), format!("{failing}\n{}", request(1, healthy, "200;SELECT a FROM t"))).unwrap();
+            folder.write(file, format!("{failing}\n{}", request(1, healthy, "200;SELECT a FROM t")));
         }
 
-        assert!(causet(1, folder, "gate base").contains("`causet baseline structure base` accepts"));
-        causet(0, folder, "baseline structure base");
-        causet(0, folder, "gate base");
-        causet(1, folder, "gate moved");
+        folder.run("gate base").exits(1).prints("`causet baseline structure base` accepts");
+        folder.run("baseline structure base").exits(0);
+        folder.run("gate base").exits(0);
+        folder.run("gate moved").exits(1);
     }
 }
 
 #[test]
 fn earlier_versions_are_compared_with_what_they_could_hold() {
-    let folder = &folder("versions");
+    let folder = &Desk::new();
     let run = |text: &str| {
         let requests = [
             marked(1, &format!("{text};DELETE FROM raw"), 2, ["causet.recorded_since", "3"]),
@@ -215,50 +210,50 @@ fn earlier_versions_are_compared_with_what_they_could_hold() {
         ];
         requests.concat()
     };
-    fs::write(folder.join("same"), run(STRICT)).unwrap();
-    fs::write(folder.join("lax"), run(LAX)).unwrap();
+    folder.write("same", run(STRICT));
+    folder.write("lax", run(LAX));
     let handlers = ["/r1", "/notes/{id}", "/(?:(?P<v>a|b)/)?***"].map(|route| format!("handler app GET {route}\n"));
 
     let entries = handlers.iter().map(|handler| format!("{handler}calls 1x postgresql SELECT t\n"));
-    fs::write(folder.join(FILE), format!("version 1\n{}", String::from_iter(entries))).unwrap();
-    let report = causet(0, folder, "gate same");
+    folder.write(FILE, format!("version 1\n{}", String::from_iter(entries)));
+    let report = folder.run("gate same").exits(0).stdout;
     assert!(report.contains("newly visible") && !report.contains("not visited"), "{report}");
 
     let entries = (1..)
         .zip(handlers)
         .map(|(test, handler)| format!("{handler}status 200\n1x SELECT t; where id, org\ntest 1 test_{test}\n"));
-    fs::write(folder.join(FILE), format!("version 2\n{}", String::from_iter(entries))).unwrap();
+    folder.write(FILE, format!("version 2\n{}", String::from_iter(entries)));
     write(folder.join("new"), [(4, STRICT)]);
     for _ in 0..2 {
-        let report = causet(0, folder, "gate same");
+        let report = folder.run("gate same").exits(0).stdout;
         for words in ["DELETE raw", "the lock of SELECT t", "GET /r2", "records version 3", "3 statements in 3"] {
             assert!(report.contains(words), "{words}: {report}");
         }
-        let report = causet(1, folder, "gate lax --json");
+        let report = folder.run("gate lax --json").exits(1).stdout;
         assert!((1..4).all(|test| kinds_of(&report, test) == "lost-condition"), "{report}");
 
         // The tests that did not run keep their version.
-        causet(0, folder, "baseline structure new");
+        folder.run("baseline structure new").exits(0);
     }
 
-    causet(0, folder, "baseline structure same");
-    assert!(!causet(0, folder, "gate same").contains("version"));
-    assert!(fs::read_to_string(folder.join(FILE)).unwrap().contains("/(?:(?P<v>a|b)/)?c/\n"));
+    folder.run("baseline structure same").exits(0);
+    assert!(!folder.run("gate same").exits(0).stdout.contains("version"));
+    assert!(folder.read(FILE).contains("/(?:(?P<v>a|b)/)?c/\n"));
 }
 
 #[test]
 fn on_sqlite_a_read_stays_in_the_transaction_that_writes_its_value_back() {
-    let folder = &folder("sqlite");
+    let folder = &Desk::new();
     for (name, text) in [
         ("base", "200;BEGIN;SELECT a FROM t;UPDATE t SET a = 1;INSERT INTO u (b) VALUES (1);COMMIT"),
         ("early", "200;SELECT a FROM t;BEGIN;UPDATE t SET a = 1;INSERT INTO u (b) VALUES (1);COMMIT"),
         ("atomic", "200;SELECT a FROM t;BEGIN;UPDATE t SET a = a + 1;INSERT INTO u (b) VALUES (1);COMMIT"),
     ] {
-        fs::write(folder.join(name), request(1, 1, text).to_string().replace("postgresql", "sqlite")).unwrap();
+        folder.write(name, request(1, 1, text).to_string().replace("postgresql", "sqlite"));
     }
 
-    causet(0, folder, "baseline structure base");
-    causet(0, folder, "gate base");
-    causet(0, folder, "gate atomic");
-    assert!(causet(1, folder, "gate early").contains("no longer runs SELECT t in the transaction"));
+    folder.run("baseline structure base").exits(0);
+    folder.run("gate base").exits(0);
+    folder.run("gate atomic").exits(0);
+    folder.run("gate early").exits(1).prints("no longer runs SELECT t in the transaction");
 }

@@ -1,11 +1,11 @@
 //! Filters that are pushed down to the files, and queries that aggregate in batches, against the same on all spans in memory.
 
+use crate::kit::{Desk, Draws, Random, encoded};
 use causet::formats::traces::parquet::encode_in_groups;
 use causet::pipeline::{self, AnalyzeOptions, Context, Filter, Inputs, Moment, QueryOptions, Scale};
 use causet::statistics::mixed;
 use causet::store::{Any, NewLink, NewSpan, SpanStore, StoreBuilder};
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
 
 const START_NS: u64 = 1_700_000_000_000_000_000;
 const SECOND: u64 = 1_000_000_000;
@@ -21,49 +21,37 @@ const TINY: Scale = Scale {
     answer_bytes: u64::MAX,
 };
 
-struct Dice(u64);
-
-impl Dice {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 += 1;
-        mixed(self.0) % bound
-    }
-
-    fn pick<T: Copy>(&mut self, items: &[T]) -> T {
-        items[self.below(items.len() as u64) as usize]
-    }
-}
-
 fn trace_id(trace: u64) -> u128 {
     u128::from(mixed(trace + 1)) << 64 | u128::from(mixed(!trace))
 }
 
 /// A trace for each second. Some have late or early spans and links; if `is_faulty`, also all that is repaired.
-fn traces(dice: &mut Dice, is_faulty: bool) -> SpanStore {
+fn traces(random: &mut Random, is_faulty: bool) -> SpanStore {
     let mut to = StoreBuilder::new();
     for (trace, id) in (0..TRACES).flat_map(|trace| (1..=1 + mixed(trace) % 5).map(move |id| (trace, id))) {
-        let service = dice.pick(&["web", "web", "cart", "cart", "cart", "db", "db", "mail"]);
+        let service = random.choose(&["web", "web", "cart", "cart", "cart", "db", "db", "mail"]);
         let namespace = if service == "cart" && trace == 7 { "other" } else { "shop" };
         let resource = to.resource_of(&[("service.name", service), ("service.namespace", namespace), ("zone", "a")]);
-        let name = if dice.below(3) == 0 { format!("GET /users/{}", 100 + dice.below(30)) } else { "get".to_owned() };
-        let route = Any::Str(to.string(dice.pick(&["/a", "/b", "200", "say \"route\":", "a,\"size\":1"])));
+        let name =
+            if random.below(3) == 0 { format!("GET /users/{}", 100 + random.below(30)) } else { "get".to_owned() };
+        let route = Any::Str(to.string(random.choose(&["/a", "/b", "200", "say \"route\":", "a,\"size\":1"])));
         let pairs = [
             ("a\"route", Any::Int(1)),
-            ("route", dice.pick(&[route, route, route, Any::Int(200), Any::Double(0.5), Any::Empty])),
-            ("size", Any::Int(dice.below(50) as i64)),
-            ("http.response.status_code", Any::Int(dice.pick(&[200, 200, 200, 503]))),
+            ("route", random.choose(&[route, route, route, Any::Int(200), Any::Double(0.5), Any::Empty])),
+            ("size", Any::Int(random.below(50) as i64)),
+            ("http.response.status_code", Any::Int(random.choose(&[200, 200, 200, 503]))),
         ];
         let pairs: Vec<_> =
-            pairs.into_iter().filter(|_| dice.below(5) > 0).map(|(key, it)| (to.string(key), it)).collect();
-        let second = if dice.below(12) == 0 { dice.below(TRACES) } else { trace };
+            pairs.into_iter().filter(|_| random.below(5) > 0).map(|(key, it)| (to.string(key), it)).collect();
+        let second = if random.below(12) == 0 { random.below(TRACES) } else { trace };
         let start = START_NS + second * SECOND + id * 1000;
         let mut span = NewSpan { trace_id: trace_id(trace), id, parent: id / 2, start, resource, ..NewSpan::default() };
         (span.name, span.attributes, span.kind) = (to.string(&name), to.rows(&pairs), 2);
-        span.trace_state = to.string(if dice.below(20) == 0 { "ot=th:c" } else { "" });
-        span.end = start + 1000 * dice.below(900);
-        match dice.below(if is_faulty { 40 } else { 8 }) {
+        span.trace_state = to.string(if random.below(20) == 0 { "ot=th:c" } else { "" });
+        span.end = start + 1000 * random.below(900);
+        match random.below(if is_faulty { 40 } else { 8 }) {
             0 => {
-                let (trace_id, attributes) = (trace_id(dice.below(TRACES + 3)), Default::default());
+                let (trace_id, attributes) = (trace_id(random.below(TRACES + 3)), Default::default());
                 to.link(NewLink {
                     trace_id,
                     span_id: 1,
@@ -86,47 +74,38 @@ fn traces(dice: &mut Dice, is_faulty: bool) -> SpanStore {
 }
 
 /// Some files, most of them with an index. They follow each other in time, but some spans are elsewhere, or in two.
-fn write_files(name: &str, dice: &mut Dice, is_faulty: bool) -> Inputs {
-    let folder = folder(name);
-    let (all, files) = (traces(dice, is_faulty), 1 + dice.below(4));
-    let has_no_index = dice.below(4) == 0;
+fn write_files(folder: &Desk, random: &mut Random, is_faulty: bool) -> Inputs {
+    let (all, files) = (traces(random, is_faulty), 1 + random.below(4));
+    let has_no_index = random.below(4) == 0;
     let places = |at: usize| {
-        let own = if dice.below(10) == 0 { dice.below(files) } else { at as u64 * files / all.len() as u64 };
-        [own, if is_faulty && dice.below(30) == 0 { dice.below(files) } else { own }]
+        let own = if random.below(10) == 0 { random.below(files) } else { at as u64 * files / all.len() as u64 };
+        [own, if is_faulty && random.below(30) == 0 { random.below(files) } else { own }]
     };
     let places: Vec<[u64; 2]> = (0..all.len()).map(places).collect();
     for file in 0..files {
         let spans = all.compact(&places.iter().map(|places| places.contains(&file)).collect::<Vec<_>>());
-        let mut bytes = Vec::new();
-        match has_no_index || file == 2 && dice.below(2) == 0 {
-            true => causet::formats::by_id("otlp-proto").unwrap().write_spans(&spans, &mut bytes).unwrap(),
-            false => bytes = encode_in_groups(&spans, 0, if files == 1 { 5 } else { 20 }).unwrap(),
-        }
-        std::fs::write(folder.join(format!("file{}", char::from(b'a' + file as u8))), bytes).unwrap();
+        let bytes = match has_no_index || file == 2 && random.below(2) == 0 {
+            true => encoded("otlp-proto", &spans),
+            false => encode_in_groups(&spans, 0, if files == 1 { 5 } else { 20 }).unwrap(),
+        };
+        folder.write(format!("file{}", char::from(b'a' + file as u8)), bytes);
     }
     Inputs::new([folder.display().to_string()])
 }
 
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("pushdown-{name}"));
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
-    folder
-}
-
-fn filter(dice: &mut Dice) -> Filter {
-    let (second, id) = (dice.below(TRACES), format!("{:032x}", trace_id(dice.below(TRACES + 1))));
+fn filter(random: &mut Random) -> Filter {
+    let (second, id) = (random.below(TRACES), format!("{:032x}", trace_id(random.below(TRACES + 1))));
     let at = |second: u64| Moment::At(START_NS + second * SECOND + 1000);
     let mut filter = Filter::default();
-    match dice.below(8) {
+    match random.below(8) {
         0 | 1 => filter.trace = id.parse().ok(),
-        2 => filter.trace = dice.pick(&[&id[..1], &id[..3], &id[16..]]).parse().ok(),
-        3 => filter.since = Some(Moment::Before(dice.below(20) * SECOND)),
+        2 => filter.trace = random.choose(&[&id[..1], &id[..3], &id[16..]]).parse().ok(),
+        3 => filter.since = Some(Moment::Before(random.below(20) * SECOND)),
         4 => filter.until = Some(at(second / 3)),
-        5 => filter.services.push(dice.pick(&["mail", "other/cart", "cart", "nobody"]).to_owned()),
-        _ => (filter.since, filter.until) = (Some(at(second)), Some(at(second + 1 + dice.below(6)))),
+        5 => filter.services.push(random.choose(&["mail", "other/cart", "cart", "nobody"]).to_owned()),
+        _ => (filter.since, filter.until) = (Some(at(second)), Some(at(second + 1 + random.below(6)))),
     }
-    match dice.below(8) {
+    match random.below(8) {
         0 => filter.services.push("mail".to_owned()),
         1 => filter.operations.push("get".to_owned()),
         _ => {}
@@ -166,13 +145,14 @@ fn assert_same(found: &Value, expected: &Value, case: &str) {
 fn an_analysis_of_what_a_filter_reads_is_that_of_everything() {
     let (context, mut loaded, mut selected) = (Context::default(), Vec::new(), 0);
     for seed in seeds() {
-        let dice = &mut Dice(seed << 32);
-        let inputs = write_files("analysis", dice, seed % 3 > 0);
+        let random = &mut Random::new(seed);
+        let folder = Desk::new();
+        let inputs = write_files(&folder, random, seed % 3 > 0);
         let all = pipeline::read(&inputs, &context);
         for _ in 0..12 {
-            let mut options = AnalyzeOptions { filter: filter(dice), ..AnalyzeOptions::default() };
+            let mut options = AnalyzeOptions { filter: filter(random), ..AnalyzeOptions::default() };
             let window = (Moment::At(START_NS + 5 * SECOND), Moment::Before(45 * SECOND));
-            options.filter.reference = (dice.below(6) == 0).then_some(window);
+            options.filter.reference = (random.below(6) == 0).then_some(window);
             let some = pipeline::read_selected(&inputs, &options.filter, true, TINY, &context);
             loaded.push(some.spans.len() as f64 / all.spans.len() as f64);
             let [found, expected] = [&some, &all].map(|data| pipeline::analyze(data, &options, &context).ok());
@@ -193,22 +173,23 @@ fn a_query_in_batches_is_that_of_everything() {
     let conditions =
         ["failed", "'mail'", "attribute('size') > 20", "attribute('route') != '/a'", "parent('web')", "'no'"];
     for seed in seeds() {
-        let dice = &mut Dice(seed << 32);
-        let inputs = write_files("query", dice, seed % 2 > 0);
+        let random = &mut Random::new(seed);
+        let folder = Desk::new();
+        let inputs = write_files(&folder, random, seed % 2 > 0);
         let all = pipeline::read(&inputs, &context);
         for round in 0..12 {
             let mut options = QueryOptions::default();
-            options.by = dice
-                .pick(&[&["operation"][..], &["route"], &["zone", "service", "rout"]])
+            options.by = random
+                .choose(&[&["operation"][..], &["route"], &["zone", "service", "rout"]])
                 .iter()
                 .map(|it| it.to_string())
                 .collect();
-            options.conditions.extend((dice.below(2) == 0).then(|| dice.pick(&conditions).to_owned()));
-            options.sums.extend((dice.below(3) == 0).then(|| dice.pick(&["size", "route"]).to_owned()));
-            options.percentiles.extend((dice.below(3) == 0).then(|| "size".to_owned()));
-            options.filter = if round % 2 == 0 { filter(dice) } else { Filter::default() };
+            options.conditions.extend((random.below(2) == 0).then(|| random.choose(&conditions).to_owned()));
+            options.sums.extend((random.below(3) == 0).then(|| random.choose(&["size", "route"]).to_owned()));
+            options.percentiles.extend((random.below(3) == 0).then(|| "size".to_owned()));
+            options.filter = if round % 2 == 0 { filter(random) } else { Filter::default() };
             // With a period, the first finds the traces, and the second aggregates in batches.
-            let scale = Scale { small_spans: dice.pick(&[100, 0]), ..TINY };
+            let scale = Scale { small_spans: random.choose(&[100, 0]), ..TINY };
             let found = pipeline::query_inputs(&inputs, &options, scale, &|_| {}, &context);
             let [found, expected] = [found, pipeline::verbs::query(&all, &options, &context)].map(|report| {
                 let Ok(mut report) = report else { return Value::Null };
@@ -228,8 +209,8 @@ fn a_query_in_batches_is_that_of_everything() {
 /// Wherever a byte is wrong, it is restored and reported, or it is not needed.
 #[test]
 fn damage_to_the_index_loses_nothing() {
-    let (folder, context) = (folder("damage"), Context::default());
-    let whole = encode_in_groups(&traces(&mut Dice(1), false), 0, 50).unwrap();
+    let (folder, context) = (Desk::new(), Context::default());
+    let whole = encode_in_groups(&traces(&mut Random::new(1), false), 0, 50).unwrap();
     let (path, inputs) = (folder.join("file"), Inputs::new([folder.display().to_string()]));
     let mut options = QueryOptions::default();
     options.by.push("route".to_owned());
@@ -251,12 +232,12 @@ fn damage_to_the_index_loses_nothing() {
 
 #[test]
 fn too_many_durations_are_rounded_and_the_report_says_so() {
-    let (folder, context, mut to) = (folder("rounded"), Context::default(), StoreBuilder::new());
+    let (folder, context, mut to) = (Desk::new(), Context::default(), StoreBuilder::new());
     for id in 1..=5000 {
         let (start, end) = (START_NS, START_NS + mixed(id) % SECOND);
         to.span(NewSpan { trace_id: trace_id(id), id, start, end, ..NewSpan::default() });
     }
-    std::fs::write(folder.join("file"), encode_in_groups(&to.finish(), 0, 5000).unwrap()).unwrap();
+    folder.write("file", encode_in_groups(&to.finish(), 0, 5000).unwrap());
     let inputs = Inputs::new([folder.display().to_string()]);
     let [exact, rounded] = [5000, 4999].map(|exact_durations| {
         let scale = Scale { exact_durations, ..TINY };

@@ -1,32 +1,16 @@
 //! `causet query`: its numbers are those of the overview and the gate, and any attribute is safe in every report.
 
+use crate::kit::{Desk, Launch, Ran, attribute, causet, export, run};
 use causet::outcome::FullReport;
 use causet::pipeline::{self, Context, Inputs, QueryOptions};
 use causet::query::polars::prelude::DataType;
 use causet::query::{attribute_keys, span_frame};
 use causet::report::{self, Look};
 use serde_json::{Value, json};
-use std::io::Write;
-use std::process::{Command, Stdio};
 use unicode_width::UnicodeWidthStr;
 
 const RIDES: &str = "testdata/rides/refused-connections.jsonl.zst";
 const START: u64 = 1_700_000_000_000_000_000;
-
-fn attribute(key: &str, value: &Value) -> Value {
-    fn any(value: &Value) -> Value {
-        match value {
-            Value::Null => json!({}),
-            Value::Bool(_) => json!({"boolValue": value}),
-            Value::Number(number) if number.is_i64() => json!({"intValue": number.to_string()}),
-            Value::Number(_) => json!({"doubleValue": value}),
-            Value::String(_) => json!({"stringValue": value}),
-            Value::Array(items) => json!({"arrayValue": {"values": items.iter().map(any).collect::<Value>()}}),
-            Value::Object(_) => value.clone(),
-        }
-    }
-    json!({"key": key, "value": any(value)})
-}
 
 /// One span for each object of attributes. The n-th lasts n ms, unless it has the attribute `open`.
 fn traces(attributes: &[Value]) -> String {
@@ -38,34 +22,21 @@ fn traces(attributes: &[Value]) -> String {
             "startTimeUnixNano": START.to_string(), "endTimeUnixNano": end.to_string(), "attributes": pairs,
         })
     };
-    let spans: Value = (1..).zip(attributes).map(span).collect();
-    let resource = [attribute("service.name", &json!("shop")), attribute("zone", &json!("west"))];
-    json!({"resourceSpans": [{"resource": {"attributes": resource}, "scopeSpans": [{"spans": spans}]}]}).to_string()
+    let spans: Vec<Value> = (1..).zip(attributes).map(span).collect();
+    export(&[("service.name", json!("shop")), ("zone", json!("west"))], &spans).to_string()
 }
 
 fn with_values(key: &str, values: &Value) -> String {
     traces(&values.as_array().unwrap().iter().map(|value| json!({key: value})).collect::<Vec<_>>())
 }
 
-/// The exit code, standard output and standard error.
-fn run(arguments: &[&str], input: &str) -> (i32, String, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(arguments).env("NO_COLOR", "1").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().unwrap();
-    // A usage error ends the program before it reads.
-    let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
-    let output = child.wait_with_output().unwrap();
-    let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-    (output.status.code().unwrap(), out, err)
-}
-
-fn query(input: &str, arguments: &[&str]) -> (i32, String, String) {
-    run(&[&["query", "-"][..], arguments].concat(), input)
+fn query(input: &str, arguments: &[&str]) -> Ran {
+    causet("query -").args(arguments).fed(input)
 }
 
 fn as_json(input: &str, arguments: &[&str]) -> (i32, Value) {
-    let (code, out, _) = query(input, &[arguments, &["--report", "json"]].concat());
-    (code, serde_json::from_str(&out).unwrap())
+    let ran = query(input, &[arguments, &["--report", "json"]].concat());
+    (ran.code, ran.json())
 }
 
 /// These fields of each row.
@@ -103,17 +74,15 @@ fn the_rows_of_operations_are_those_of_the_overview() {
 #[test]
 fn a_condition_selects_what_it_selects_in_the_gate() {
     let condition = r#"kind == "client" and (attribute("server.port") > 5000 or not duration < 2ms)"#;
-    let (_, out, _) = run(&["query", RIDES, "--where", condition, "--report", "json"], "");
-    let row = &serde_json::from_str::<Value>(&out).unwrap()["rows"][0];
+    let row = &run(&["query", RIDES, "--where", condition, "--report", "json"]).json()["rows"][0];
     let that = format!(
         "spans.count({condition}) == {} and errors.count({condition}) == {} and latency.p90({condition}) == {}ns",
         row["count"], row["errors"], row["p90_ns"]
     );
-    let config = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("query-gate.toml");
-    std::fs::write(&config, format!("[traces]\nincomplete = \"warn\"\n[[expect]]\nthat = '{that}'\n")).unwrap();
-    let (_, out, err) = run(&["gate", RIDES, "--config", config.to_str().unwrap(), "--report", "json"], "");
-    let report: Value = serde_json::from_str(&out).unwrap();
-    assert_eq!(report["gate"]["expectations"][0]["verdict"], "holds", "{err}{:#}", report["gate"]);
+    let desk = Desk::new();
+    let config = desk.write("gate.toml", format!("[traces]\nincomplete = \"warn\"\n[[expect]]\nthat = '{that}'\n"));
+    let ran = run(&["gate", RIDES, "--config", &config, "--report", "json"]);
+    assert_eq!(ran.json()["gate"]["expectations"][0]["verdict"], "holds", "{ran}");
 }
 
 #[test]
@@ -153,7 +122,7 @@ fn an_attribute_can_have_any_name() {
     let by = ["--by", "count,status,attribute('status'),attribute(\"a,b\"),type"];
     let names = ["attribute(\"count\")", "count", "status", "attribute(\"status\")", "a,b", "type"];
     assert_eq!(columns(&as_json(&input, &by).1, &names), json!([[7, 1, "unset", "paid", 1, "card"]]));
-    let (_, lines, _) = query(&input, &[&by[..], &["--report", "ndjson"]].concat());
+    let lines = query(&input, &[&by[..], &["--report", "ndjson"]].concat()).stdout;
     let row: Value = serde_json::from_str(lines.lines().nth(1).unwrap()).unwrap();
     assert_eq!([&row["type"], &row["attribute(\"type\")"], &row["count"]], [&json!("row"), &json!("card"), &json!(1)]);
 }
@@ -177,7 +146,7 @@ fn percentiles_are_nearest_ranks_of_the_spans_that_ended() {
 fn csv_has_no_formulas_and_keeps_numbers() {
     let values =
         json!([-5, -0.5, "-7", "=1+1", "+1", "@x", "\tx", "\rx", " =x", "\u{1b}[0m=x", "a,\"b\"\nc", "::1", null]);
-    let (code, text, _) = query(&with_values("=key", &values), &["--by", "=key", "--report", "csv"]);
+    let Ran { code, stdout: text, .. } = query(&with_values("=key", &values), &["--by", "=key", "--report", "csv"]);
     assert_eq!(code, 0);
     let mut reader = csv::ReaderBuilder::new().has_headers(false).from_reader(text.as_bytes());
     let cells: Vec<String> = reader.records().map(|record| record.unwrap()[0].to_owned()).collect();
@@ -189,13 +158,12 @@ fn csv_has_no_formulas_and_keeps_numbers() {
 #[test]
 fn what_csv_has_no_place_for_goes_to_standard_error() {
     let damaged = format!("{}\n{{\"resourceSpans\": [1 2\n", traces(&[json!({"http.route": "/"})]));
-    let (code, out, err) = query(&damaged, &["--by", "http.rout", "--report", "csv"]);
-    assert_eq!((code, &*out), (0, "http.rout,count,errors,p50_ns,p90_ns,p99_ns\n,1,0,1000000,1000000,1000000\n"));
-    assert!(err.contains("did you mean `http.route`?") && err.contains("is unreadable"), "{err}");
-    assert_eq!(query(&damaged, &["--strict"]).0, 2);
-    let (code, out, err) = query(&damaged, &["--timeout", "0s", "--report", "csv"]);
-    assert_eq!((code, out.lines().count()), (3, 1));
-    assert!(err.contains("timeout"), "{err}");
+    let ran = query(&damaged, &["--by", "http.rout", "--report", "csv"]).exits(0);
+    assert_eq!(ran.stdout, "http.rout,count,errors,p50_ns,p90_ns,p99_ns\n,1,0,1000000,1000000,1000000\n");
+    ran.warns("did you mean `http.route`?").warns("is unreadable");
+    query(&damaged, &["--strict"]).exits(2);
+    let ran = query(&damaged, &["--timeout", "0s", "--report", "csv"]).exits(3).warns("timeout");
+    assert_eq!(ran.stdout.lines().count(), 1);
 }
 
 #[test]
@@ -217,16 +185,10 @@ fn mistakes_and_empty_results_have_their_exit_codes() {
         (&["--report", "junit"], 2, "use text, json, ndjson or csv"),
     ];
     for &(arguments, expected, message) in cases {
-        let (code, out, err) = query(&input, arguments);
-        assert!(
-            code == expected && (out.contains(message) || err.contains(message)),
-            "{arguments:?}: {code}\n{out}{err}"
-        );
+        query(&input, arguments).exits(expected).says(message);
     }
-    let (_, out, _) = query(&input.replace("\"1700000000", "\""), &[]);
-    assert!(out.contains("no wall-clock times"), "{out}");
-    let (code, _, err) = run(&["analyze", "-", "--report", "csv"], &input);
-    assert!(code == 2 && err.contains("only `causet query`"), "{err}");
+    query(&input.replace("\"1700000000", "\""), &[]).prints("no wall-clock times");
+    causet("analyze - --report csv").fed(&input).exits(2).warns("only `causet query`");
     let (code, report) = as_json(r#"{"resourceSpans": []}"#, &["--where", "service == 'shop'"]);
     assert_eq!((code, &report["verdict"], &report["rows"]), (4, &json!("empty"), &json!([])));
 }

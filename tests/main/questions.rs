@@ -1,11 +1,10 @@
 //! Conditions on relatives, numbers in attributes, `diff` within one input, and the filters of `diff` and `convert`.
 
+use crate::kit::{Desk, Launch, Ran, causet};
 use causet::pipeline::{self, Context, Data, QueryOptions};
 use causet::statistics::mixed;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::io::Write;
-use std::process::{Command, Stdio};
 
 const START: u64 = 1_700_000_000_000_000_000;
 const MS: u64 = 1_000_000;
@@ -62,33 +61,21 @@ fn matching(data: &Data, condition: &str) -> BTreeSet<u64> {
     rows.iter().map(|row| row.fields["id"].as_u64().unwrap()).collect()
 }
 
-/// The exit code, standard output and standard error, with the spans on standard input.
-fn run(arguments: &[&str], spans: &[Span]) -> (i32, String, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(arguments).env("NO_COLOR", "1").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().unwrap();
-    // A usage error ends the program before it reads.
-    let _ = child.stdin.take().unwrap().write_all(otlp(spans).as_bytes());
-    let output = child.wait_with_output().unwrap();
-    let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-    (output.status.code().unwrap(), out, err)
+/// Runs a command with the spans on standard input.
+fn run(arguments: &[&str], spans: &[Span]) -> Ran {
+    causet(arguments).fed(otlp(spans))
 }
 
 fn report(arguments: &[&str], spans: &[Span]) -> (i32, Value) {
-    let (code, out, err) = run(&[arguments, &["--report", "json"]].concat(), spans);
-    (code, serde_json::from_str(&out).expect(&err))
-}
-
-fn scratch(name: &str, text: &str) -> String {
-    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("questions-{name}"));
-    std::fs::write(&path, text).unwrap();
-    path.display().to_string()
+    let ran = run(&[arguments, &["--report", "json"]].concat(), spans);
+    (ran.code, ran.json())
 }
 
 /// Asserts the verdict of each expectation.
-fn judge(name: &str, incomplete: &str, spans: &[Span], expected: &[(&str, &str)]) -> Value {
+fn judge(incomplete: &str, spans: &[Span], expected: &[(&str, &str)]) -> Value {
     let sections: String = expected.iter().map(|(that, _)| format!("[[expect]]\nthat = '{that}'\n")).collect();
-    let config = scratch(&format!("{name}.toml"), &format!("[traces]\nincomplete = '{incomplete}'\n{sections}"));
+    let desk = Desk::new();
+    let config = desk.write("gate.toml", format!("[traces]\nincomplete = '{incomplete}'\n{sections}"));
     let (_, report) = report(&["gate", "-", "--config", &config], spans);
     for (at, (that, verdict)) in expected.iter().enumerate() {
         let found = &report["gate"]["expectations"][at];
@@ -178,16 +165,16 @@ fn a_missing_parent_gives_neither_a_pass_nor_an_alarm() {
         r#"latency.max("front" and not descendant("auth")) < 1us"#,
     ];
     let all = |verdicts: [&'static str; 5]| claims.into_iter().zip(verdicts).collect::<Vec<_>>();
-    let unknown = judge("missing", "fail", &calls(), &all(["unknown"; 5]));
+    let unknown = judge("fail", &calls(), &all(["unknown"; 5]));
     assert!(unknown[0]["detail"].as_str().unwrap().contains("can't tell for 1 span"), "{unknown}");
     assert_eq!(unknown[0]["exemplars"][0]["span_id"], "0000000000000006");
     let with = |more: &[Span]| [&calls()[..], more].concat();
-    judge("guarded", "fail", &with(&[span(2, 5, 4, "auth")]), &all(["holds", "holds", "holds", "holds", "empty"]));
-    judge("unguarded", "fail", &with(&[span(2, 5, 4, "cache")]), &all(["violated"; 5]));
+    judge("fail", &with(&[span(2, 5, 4, "auth")]), &all(["holds", "holds", "holds", "holds", "empty"]));
+    judge("fail", &with(&[span(2, 5, 4, "cache")]), &all(["violated"; 5]));
     // A complete trace proves a violation, whatever another one lacks.
     let both = with(&[span(3, 7, 0, "front"), span(3, 8, 7, "pay")]);
-    judge("both", "fail", &both, &all(["violated", "unknown", "violated", "violated", "violated"]));
-    let accepted = judge("accepted", "warn", &calls(), &all(["holds", "unknown", "unknown", "unknown", "unknown"]));
+    judge("fail", &both, &all(["violated", "unknown", "violated", "violated", "violated"]));
+    let accepted = judge("warn", &calls(), &all(["holds", "unknown", "unknown", "unknown", "unknown"]));
     assert!(accepted[0]["detail"].as_str().unwrap().contains("can't tell for 1 span"), "{accepted}");
 }
 
@@ -204,8 +191,7 @@ fn a_query_sees_whole_traces_and_says_what_it_cannot_tell() {
         ("parent", 2, "expected one condition"),
         ("parent.service == 'a'", 2, "as in parent(service == \"cart\")"),
     ] {
-        let (code, out, err) = run(&["query", "-", "--where", condition], &calls());
-        assert!(code == expected && (out.clone() + &err).contains(message), "{condition}: {code}\n{out}{err}");
+        run(&["query", "-", "--where", condition], &calls()).exits(expected).says(message);
     }
 }
 
@@ -224,16 +210,16 @@ fn chats() -> Vec<Span> {
 #[test]
 fn a_query_has_exact_sums_and_percentiles_of_attributes() {
     let arguments = ["query", "-", "--by", "model", "--sum", "tokens,cost", "--percentiles", "tokens"];
-    let (_, out, err) = run(&[&arguments[..], &["--report", "csv"]].concat(), &chats());
-    let added: Vec<&str> = out.lines().map(|line| line.splitn(7, ',').last().unwrap()).collect();
+    let ran = run(&[&arguments[..], &["--report", "csv"]].concat(), &chats());
+    let added: Vec<&str> = ran.stdout.lines().map(|line| line.splitn(7, ',').last().unwrap()).collect();
     let large = format!("{},,-2,{most},{most},{most}", i64::MAX - 2, most = i64::MAX);
     let header = "sum(tokens),sum(cost),p50(tokens),p90(tokens),p99(tokens),max(tokens)";
     assert_eq!(added, [header, "550,1.0,50,90,100,100", &large, ",,,,,"]);
-    assert!(err.contains("in 1 of the spans, `tokens` is not a number"), "{err}");
+    ran.warns("in 1 of the spans, `tokens` is not a number");
     let (_, found) = report(&["query", "-", "--sum", "token", "--where", "attribute('tokens') < -1"], &chats());
     assert_eq!((&found["measures"], &found["rows"][0]["count"]), (&json!(["sum(token)"]), &json!(1)));
     assert!(found["remarks"][0]["text"].as_str().unwrap().ends_with("did you mean `tokens`?"), "{found}");
-    assert_eq!(run(&["query", "-", "--sum", "service"], &chats()).0, 2);
+    run(&["query", "-", "--sum", "service"], &chats()).exits(2);
 }
 
 #[test]
@@ -252,9 +238,9 @@ fn the_gate_limits_sums_and_percentiles_of_attributes() {
         (r#"attribute.sum("absent") < 1"#.to_owned(), "empty", "empty"),
     ];
     let complete: Vec<_> = claims.iter().map(|(that, verdict, _)| (&**that, *verdict)).collect();
-    judge("tokens", "fail", &chats(), &complete);
+    judge("fail", &chats(), &complete);
     let incomplete: Vec<_> = claims.iter().map(|(that, _, verdict)| (&**that, *verdict)).collect();
-    judge("lost-tokens", "fail", &[&chats()[..], &[span(1, 99, 98, "tool")]].concat(), &incomplete);
+    judge("fail", &[&chats()[..], &[span(1, 99, 98, "tool")]].concat(), &incomplete);
 }
 
 /// 60 traces, a second apart. In those that are `new`, `cart` has another version, and takes 20 times as long.
@@ -294,7 +280,8 @@ fn a_diff_within_one_input_is_that_of_its_two_parts() {
     for (arguments, is_base, is_head) in cases {
         let spans = rollout(is_head);
         let part = |is: fn(u64) -> bool| spans.iter().filter(|span| is(span.trace)).cloned().collect::<Vec<_>>();
-        let base = scratch("base.jsonl", &otlp(&part(is_base)));
+        let desk = Desk::new();
+        let base = desk.write("base.jsonl", otlp(&part(is_base)));
         let (_, apart) = report(&["diff", &base, "-"], &part(is_head));
         let (code, within) = report(&[&["diff", "-", "--fail-on", "high"][..], arguments].concat(), &spans);
         assert_eq!((code, without_lines(&within)), (1, without_lines(&apart)), "{arguments:?}");
@@ -313,14 +300,14 @@ fn a_diff_within_one_input_is_that_of_its_two_parts() {
         (&["--reference-window", "2020-01-01..2020-01-02"], 2, "starts in the reference window"),
         (&[], 2, "expected two inputs"),
     ] {
-        let (code, out, err) = run(&[&["diff", "-"][..], arguments].concat(), &spans);
-        assert!(code == expected && (out.clone() + &err).contains(message), "{arguments:?}: {code}\n{out}{err}");
+        run(&[&["diff", "-"][..], arguments].concat(), &spans).exits(expected).says(message);
     }
 }
 
 #[test]
 fn diff_and_convert_have_the_filters_of_analyze() {
-    let base = scratch("old.jsonl", &otlp(&rollout(|_| false)));
+    let desk = Desk::new();
+    let base = desk.write("old.jsonl", otlp(&rollout(|_| false)));
     let (_, diff) = report(&["diff", &base, "-", "--service", "cart-service", "--since", "-29s"], &rollout(|_| true));
     assert_eq!([&diff["diff"]["base"]["traces"], &diff["diff"]["head"]["traces"]], [30, 30]);
     let services: Vec<&Value> = diff["diff"]["calls"].as_array().unwrap().iter().map(|call| &call["service"]).collect();
@@ -331,10 +318,11 @@ fn diff_and_convert_have_the_filters_of_analyze() {
     for (filter, kept) in
         [(["--service", "auth-service"], 0..3), (["--trace-id", "2"], 3..5), (["--since", "-0.5s"], 3..5)]
     {
-        let (code, out, _) = converted(&filter, &calls());
-        assert_eq!((code, out), (0, converted(&[], &calls()[kept]).1), "{filter:?}");
+        assert_eq!(converted(&filter, &calls()).exits(0).stdout, converted(&[], &calls()[kept]).stdout, "{filter:?}");
     }
-    assert_eq!(converted(&["--until", "2020-01-01"], &calls()).0, 4);
-    let (code, _, err) = run(&["convert", "testdata/cli/input/register.jsonl", "--to", "jsonl", "--since", "-1h"], &[]);
-    assert!(code == 2 && err.contains("filters select traces"), "{err}");
+    converted(&["--until", "2020-01-01"], &calls()).exits(4);
+    causet("convert testdata/cli/input/register.jsonl --to jsonl --since -1h")
+        .ran()
+        .exits(2)
+        .warns("filters select traces");
 }

@@ -3,13 +3,16 @@
 //! The data in `testdata/released` comes from the released binary and source, and never changes. Additions pass these
 //! tests, unless they break Rust programs. See `docs/compatibility.md`.
 
+use crate::kit::{Desk, run, run_in};
+#[cfg(all(unix, feature = "collect"))]
+use crate::kit::{Launch, causet};
 use causet::outcome::Report;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::path::Path;
+use std::process::Command;
 
 const RELEASE: &str = "testdata/released/ad4881a";
 /// Its files have the spans of the first release's `traces.jsonl`. `serving/folders.rs` opens the folders of its servers.
@@ -65,47 +68,22 @@ fn the_version_is_that_of_no_earlier_release() {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output().ok().filter(|_| Path::new(".git").exists());
     let commit = head.map_or("unknown commit".into(), |head| String::from_utf8_lossy(&head.stdout[..10]).into_owned());
     let commit = option_env!("CAUSET_COMMIT").unwrap_or(if cfg!(debug_assertions) { "debug build" } else { &commit });
-    assert_eq!(stdout(".", "--version", 0), format!("causet {} ({commit})\n", env!("CARGO_PKG_VERSION")));
+    assert_eq!(run("--version").exits(0).stdout, format!("causet {} ({commit})\n", env!("CARGO_PKG_VERSION")));
 }
 
 /// A copy of the stored files, since a collector and a simulation write beside them.
-fn stored_files(test: &str) -> PathBuf {
-    stored_by(&[RELEASE], test)
+fn stored_files() -> Desk {
+    stored_by(&[RELEASE])
 }
 
 /// The files of several releases in one folder. The store is that of the last one.
-pub(crate) fn stored_by(releases: &[&str], test: &str) -> PathBuf {
-    fn copy(from: &Path, to: &Path) {
-        fs::create_dir_all(to).unwrap();
-        for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
-            if entry.path().is_dir() {
-                copy(&entry.path(), &to.join(entry.file_name()));
-            } else {
-                fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
-            }
-        }
-    }
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{test}"));
-    let _ = fs::remove_dir_all(&folder);
+pub(crate) fn stored_by(releases: &[&str]) -> Desk {
+    let folder = Desk::new();
     for release in releases {
         let _ = fs::remove_dir_all(folder.join("store"));
-        copy(&Path::new(release).join("stored"), &folder);
+        folder.copy(Path::new(release).join("stored"), "");
     }
     folder
-}
-
-fn causet(folder: impl AsRef<Path>, arguments: &str) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.current_dir(folder).env("NO_COLOR", "1").args(arguments.split(' '));
-    command
-}
-
-/// The standard output of a command that must exit with this code.
-fn stdout(folder: impl AsRef<Path>, arguments: &str, code: i32) -> String {
-    let Output { status, stdout, stderr } = causet(folder, arguments).output().unwrap();
-    let stdout = String::from_utf8(stdout).unwrap();
-    assert_eq!(status.code(), Some(code), "causet {arguments}\n{stdout}{}", String::from_utf8_lossy(&stderr));
-    stdout
 }
 
 fn parse(text: &str) -> Value {
@@ -125,7 +103,7 @@ fn assert_none_lost(lost: impl IntoIterator<Item = impl ToString>) {
 /// The spans of an input with all their fields and their resource, as sorted OTLP/JSON.
 fn spans(folder: &Path, input: &str) -> Vec<String> {
     let mut spans = Vec::new();
-    for line in stdout(folder, &format!("convert {input} --to otlp-json --strict"), 0).lines() {
+    for line in run_in(folder, &format!("convert {input} --to otlp-json --strict")).exits(0).stdout.lines() {
         for group in elements(&parse(line)["resourceSpans"]) {
             let of_resource = elements(&group["scopeSpans"]).flat_map(|scope| elements(&scope["spans"]));
             spans.extend(of_resource.map(|span| json!([group["resource"], span]).to_string()));
@@ -148,21 +126,21 @@ fn assert_store_is_whole(folder: &Path, [first, second]: [char; 2]) {
 
 #[test]
 fn the_store_has_all_its_spans() {
-    assert_store_is_whole(&stored_files("store"), ['1', '2']);
+    assert_store_is_whole(&stored_files(), ['1', '2']);
 }
 
 #[cfg(all(unix, feature = "collect"))]
 #[test]
 fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
-    assert_store_is_whole(collect_on(&stored_files("collector")), ['1', '2']);
-    assert_store_is_whole(collect_on(&stored_by(&[RELEASE, LATER_RELEASE], "later-collector")), ['0', 'f']);
-    assert_spans_and_logs_are_whole(collect_on(&stored_by(&[RELEASE_0_1_1], "latest-collector")), "store");
-    assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_2], "indexed-collector")));
-    assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_3], "merged-collector")));
+    assert_store_is_whole(collect_on(&stored_files()), ['1', '2']);
+    assert_store_is_whole(collect_on(&stored_by(&[RELEASE, LATER_RELEASE])), ['0', 'f']);
+    assert_spans_and_logs_are_whole(collect_on(&stored_by(&[RELEASE_0_1_1])), "store");
+    assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_2])));
+    assert_indexed_store_is_whole(collect_on(&stored_by(&[RELEASE_0_1_3])));
 
-    let folder = stored_by(&[RELEASE_0_1_4], "killed-collector");
+    let folder = stored_by(&[RELEASE_0_1_4]);
     assert_exceptions_are_whole(collect_on(&folder), "store");
-    assert_eq!(spans(collect_on(&stored_by(&[RELEASE_0_1_5], "multi-key-collector")), "store").len(), 43);
+    assert_eq!(spans(collect_on(&stored_by(&[RELEASE_0_1_5])), "store").len(), 43);
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -171,8 +149,7 @@ fn collect_on(folder: &Path) -> &Path {
     use std::io::{BufRead, BufReader};
 
     let ports = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
-    let mut command = causet(folder, &format!("collect --no-config --store store {ports}"));
-    let mut collector = command.stderr(std::process::Stdio::piped()).spawn().unwrap();
+    let mut collector = causet(&format!("collect --no-config --store store {ports}")).current_dir(folder).piped();
     let mut notes = BufReader::new(collector.stderr.take().unwrap()).lines().map(Result::unwrap);
     let has_started = notes.any(|line| line.contains("storing traces"));
     crate::signal("TERM", collector.id());
@@ -182,9 +159,9 @@ fn collect_on(folder: &Path) -> &Path {
 }
 
 fn assert_spans_and_logs_are_whole(folder: &Path, input: &str) {
-    let summary = &parse(&stdout(folder, &format!("analyze {input} --no-config --report json"), 0))["summary"];
+    let summary = &run_in(folder, &format!("analyze {input} --no-config --report json")).exits(0).json()["summary"];
     assert_eq!([&summary["spans"], &summary["errors"]], [16, 4]);
-    let converted = stdout(folder, &format!("convert {input} --to otlp-json --strict"), 0);
+    let converted = run_in(folder, &format!("convert {input} --to otlp-json --strict")).exits(0).stdout;
     for log in ["shelf is empty 1", "shelf is empty 2", "item reserved 1", "item reserved 2"] {
         assert_eq!(converted.matches(log).count(), 1, "{input}: {log}");
     }
@@ -192,57 +169,57 @@ fn assert_spans_and_logs_are_whole(folder: &Path, input: &str) {
 
 fn assert_indexed_store_is_whole(folder: &Path) {
     assert_eq!(spans(folder, "store").len(), 30);
-    let sums = stdout(folder, "query store --sum batch --report csv", 0);
+    let sums = run_in(folder, "query store --sum batch --report csv").exits(0).stdout;
     assert!(sums.trim_end().ends_with(",135"), "{sums}");
 
-    let one = stdout(folder, "analyze store --trace-id 00000000000000000000000000abc004 --report json", 0);
+    let one = run_in(folder, "analyze store --trace-id 00000000000000000000000000abc004 --report json").exits(0).stdout;
     assert_eq!(parse(&one)["summary"]["spans"], 1);
 }
 
 #[test]
 fn the_files_of_0_1_3_give_what_they_gave() {
-    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_3], "commands"), 27);
+    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_3]), 27);
 }
 
 #[test]
 fn the_files_of_0_1_4_give_what_they_gave() {
-    let folder = stored_by(&[RELEASE_0_1_4], "later-commands");
+    let folder = stored_by(&[RELEASE_0_1_4]);
     assert_commands_give_what_they_gave(&folder, 49);
     for input in ["store", "traces.parquet", "traces.jsonl.gz", "traces.jsonl.zst"] {
         assert_exceptions_are_whole(&folder, input);
     }
 
     unpack(&folder, "lossy.tar.gz");
-    assert!(stdout(&folder, "gate --config lossy/causet.toml", 3).contains("1 export request"));
+    folder.run("gate --config lossy/causet.toml").exits(3).prints("1 export request");
 }
 
 #[test]
 fn the_files_of_0_1_5_give_what_they_gave() {
-    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_5], "commands-0.1.5"), 26);
+    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_5]), 26);
 }
 
 #[test]
 fn the_reports_of_0_1_5_deserialize_and_their_fields_are_written() {
-    let folder = stored_by(&[RELEASE_0_1_5], "reports-0.1.5");
+    let folder = stored_by(&[RELEASE_0_1_5]);
     for (report, command, code) in [
         ("gate", "gate --config tests/causet.toml tests/replaced.jsonl.zst", 3),
         ("servers", "analyze run.tar.xz --limit 3 --no-config", 0),
         ("simulate", "simulate --replay simulated/stale-read.toml --out sim", 1),
     ] {
-        let written = stdout(&folder, &format!("{command} --json"), code);
+        let written = folder.run(&format!("{command} --json")).exits(code).stdout;
         assert_report_is_kept(&folder.join(format!("reports/{report}.json")), &written);
     }
 
     for report in ["provoke-app", "provoke-tests"] {
-        let text = fs::read_to_string(folder.join(format!("reports/{report}.json"))).unwrap();
+        let text = folder.read(format!("reports/{report}.json"));
         serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
     }
 }
 
 fn assert_exceptions_are_whole(folder: &Path, input: &str) {
     let query = format!("query {input} --no-config --report csv");
-    assert!(stdout(folder, &query, 0).contains("\n360,45,"), "{input}");
-    assert!(stdout(folder, &format!("{query} --where recipes.py:52"), 0).contains("\n15,15,"), "{input}");
+    assert!(run_in(folder, &query).exits(0).stdout.contains("\n360,45,"), "{input}");
+    assert!(run_in(folder, &format!("{query} --where recipes.py:52")).exits(0).stdout.contains("\n15,15,"), "{input}");
 }
 
 fn unpack(folder: &Path, archive: &str) {
@@ -252,13 +229,13 @@ fn unpack(folder: &Path, archive: &str) {
 
 #[test]
 fn the_reports_of_0_1_4_deserialize_and_their_fields_are_written() {
-    let folder = stored_by(&[RELEASE_0_1_4], "reports");
+    let folder = stored_by(&[RELEASE_0_1_4]);
     for (report, command, code) in [
         ("races", "races races/unique.jsonl --no-config", 1),
         ("selection", "analyze slow.jsonl.zst --where >300ms --no-config", 0),
         ("tests", "gate --config tests/causet.toml tests/lost-condition.jsonl.zst", 1),
     ] {
-        let written = stdout(&folder, &format!("{command} --json"), code);
+        let written = folder.run(&format!("{command} --json")).exits(code).stdout;
         assert_report_is_kept(&folder.join(format!("reports/{report}.json")), &written);
     }
 }
@@ -288,68 +265,64 @@ fn assert_commands_give_what_they_gave(folder: &Path, count: usize) {
             continue;
         }
 
-        let output = causet(folder, arguments[0]).args(&arguments[1..]).output().unwrap();
-        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert_eq!(json!(output.status.code()), command["exit"], "{arguments:?}\n{printed}");
-        for text in elements(&command["contains"]).filter_map(Value::as_str) {
-            assert!(printed.contains(text), "{arguments:?} lacks {text:?}\n{printed}");
-        }
+        let texts: Vec<&str> = elements(&command["contains"]).filter_map(Value::as_str).collect();
+        run_in(folder, &arguments).exits(command["exit"].as_i64().unwrap() as i32).says_all(&texts);
     }
 }
 
 #[test]
 fn the_report_of_races_deserializes_and_its_fields_are_written() {
-    let folder = stored_by(&[RELEASE_0_1_3], "races");
-    let written = stdout(&folder, "races races/causet-gate/traces --no-config --json", 1);
+    let folder = stored_by(&[RELEASE_0_1_3]);
+    let written = folder.run("races races/causet-gate/traces --no-config --json").exits(1).stdout;
     assert_report_is_kept(&folder.join("races/report.json"), &written);
 }
 
 #[test]
 fn the_files_of_0_1_2_open_whole() {
-    let folder = stored_by(&[RELEASE_0_1_2], "indexed");
+    let folder = stored_by(&[RELEASE_0_1_2]);
     assert_indexed_store_is_whole(&folder);
 
-    let report = parse(&stdout(&folder, "gate --report json", 0));
+    let report = folder.run("gate --report json").exits(0).json();
     assert_eq!(report["summary"]["spans"], 10_040);
     assert_eq!(elements(&report["gate"]["excuses"]).count(), 14);
 
     unpack(&folder, "run.tar.gz");
-    stdout(&folder, "check run --no-config", 1);
+    folder.run("check run --no-config").exits(1);
 }
 
 #[test]
 fn the_files_of_0_1_1_open_whole() {
-    let folder = stored_by(&[RELEASE_0_1_1], "latest");
+    let folder = stored_by(&[RELEASE_0_1_1]);
     ["store", "traces.parquet"].into_iter().for_each(|input| assert_spans_and_logs_are_whole(&folder, input));
-    assert!(stdout(&folder, "gate", 1).contains("requests.error_rate is 25 % over 8 requests"));
+    folder.run("gate").exits(1).prints("requests.error_rate is 25 % over 8 requests");
     unpack(&folder, "run.tar.gz");
-    assert_eq!(elements(&parse(&stdout(&folder, "check run --no-config --report json", 0))["results"]).count(), 5);
+    assert_eq!(elements(&folder.run("check run --no-config --report json").exits(0).json()["results"]).count(), 5);
 }
 
 #[cfg(all(unix, feature = "serve"))]
 #[test]
 #[ignore = "slow"]
 fn the_schedule_catches_its_bug_and_passes_without_it() {
-    let folder = stored_by(&[RELEASE_0_1_1], "schedule");
-    stdout(&folder, "run --out bug --replay schedule.toml", 1);
-    stdout(&folder, "run --out correct --replay schedule.toml raft", 0);
+    let folder = stored_by(&[RELEASE_0_1_1]);
+    folder.run("run --out bug --replay schedule.toml").exits(1);
+    folder.run("run --out correct --replay schedule.toml raft").exits(0);
 }
 
 #[test]
 fn the_files_of_the_later_release_open_whole() {
-    let folder = stored_by(&[RELEASE, LATER_RELEASE], "later");
+    let folder = stored_by(&[RELEASE, LATER_RELEASE]);
     assert_store_is_whole(&folder, ['0', 'f']);
     assert_eq!(spans(&folder, "traces.parquet"), spans(&folder, "traces.jsonl"));
-    stdout(&folder, "check run", 0);
-    let text = fs::read_to_string(folder.join("report.json")).unwrap();
+    folder.run("check run").exits(0);
+    let text = folder.read("report.json");
     serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
-    let written = parse(&stdout(&folder, "check history.jsonl --report json", 1));
+    let written = folder.run("check history.jsonl --report json").exits(1).json();
     assert_none_lost(fields(&parse(&text), "").difference(&fields(&written, "")));
 }
 
 #[test]
 fn the_parquet_file_has_the_spans_that_it_was_made_of() {
-    let folder = stored_files("parquet");
+    let folder = stored_files();
     let original = spans(&folder, "traces.jsonl");
     assert_eq!(original.len(), 8);
     assert_eq!(spans(&folder, "traces.parquet"), original);
@@ -357,17 +330,17 @@ fn the_parquet_file_has_the_spans_that_it_was_made_of() {
 
 #[test]
 fn every_fingerprint_of_the_baseline_matches() {
-    let folder = stored_files("baseline");
+    let folder = stored_files();
     let values =
         |list: &Value, field: &str| elements(list).map(|item| item[field].to_string()).collect::<BTreeSet<_>>();
     let baseline = folder.join("causet-baseline.json");
     let fingerprints = values(&parse(&fs::read_to_string(&baseline).unwrap())["entries"], "fingerprint");
     assert_eq!(fingerprints.len(), 6);
-    let report = parse(&stdout(&folder, "gate --report json", 0));
+    let report = folder.run("gate --report json").exits(0).json();
     assert_eq!(values(&report["gate"]["excuses"], "key"), fingerprints);
     // It is the baseline that lets the gate pass.
     fs::remove_file(baseline).unwrap();
-    stdout(&folder, "gate", 1);
+    folder.run("gate").exits(1);
 }
 
 /// The fields of a document, such as `.results[].verdict`.
@@ -379,19 +352,19 @@ fn fields(value: &Value, path: &str) -> BTreeSet<String> {
 
 #[test]
 fn the_report_deserializes_and_its_fields_are_written() {
-    let folder = stored_files("report");
-    let text = fs::read_to_string(folder.join("report.json")).unwrap();
+    let folder = stored_files();
+    let text = folder.read("report.json");
     let released = fields(&parse(&text), "");
     assert!(released.contains(".results[].counterexamples[].operations[].process"));
     let report: Report = serde_json::from_str(&text).unwrap();
     let rewritten = causet::report::by_id("json").unwrap().render(&report, &causet::report::Look::default());
     assert_none_lost(released.difference(&fields(&parse(&rewritten), "")));
-    assert_none_lost(released.difference(&fields(&parse(&stdout(&folder, "gate --report json", 0)), "")));
+    assert_none_lost(released.difference(&fields(&folder.run("gate --report json").exits(0).json(), "")));
 }
 
 #[test]
 fn the_run_shows_the_same_stale_read() {
-    let report = parse(&stdout(stored_files("run"), "simulate --replay run.toml --report json", 1));
+    let report = run_in(stored_files(), "simulate --replay run.toml --report json").exits(1).json();
     let result = elements(&report["results"]).find(|result| result["property"] == "linearizable").unwrap();
     assert_eq!(result["verdict"], "violated");
     let operations = elements(&result["counterexamples"][0]["operations"]);
@@ -407,9 +380,9 @@ fn the_run_shows_the_same_stale_read() {
 #[test]
 fn verbs_flags_and_their_values_are_accepted() {
     let is_accepted = |arguments: &str| {
-        let output = causet(".", &format!("{arguments} --help")).output().unwrap();
+        let ran = run(&format!("{arguments} --help"));
         // `?` is for flags without a list of values: it is enough that the flag takes one.
-        output.status.success() || arguments.ends_with("=?") && output.stderr.starts_with(b"error: invalid value '?'")
+        ran.code == 0 || arguments.ends_with("=?") && ran.stderr.starts_with("error: invalid value '?'")
     };
     for wrong in ["chekc", "check --modle=?", "check --lenient=?", "check --model", "check --shrink=no", "list no"] {
         assert!(!is_accepted(wrong), "{wrong}");
@@ -429,11 +402,11 @@ fn verbs_flags_and_their_values_are_accepted() {
 
 /// The flags that the help lists, as lines of `command-line.txt`. `verb` is empty or ends with a space.
 fn flags_in_help(verb: &str) -> Vec<String> {
-    let help = causet(".", &format!("{verb}--help")).output().unwrap().stdout;
+    let help = run(&format!("{verb}--help")).stdout;
     let entry = regex::Regex::new(r"(?m)^  (?:(-[a-zA-Z]), |    )(--[a-z0-9-]+)( <|\.\.\.|  |$)").unwrap();
 
     let mut flags = Vec::new();
-    for found in entry.captures_iter(&String::from_utf8(help).unwrap()) {
+    for found in entry.captures_iter(&help) {
         let value = if &found[3] == " <" { "=?" } else { "" };
         flags.extend([1, 2].into_iter().filter_map(|at| Some(format!("{verb}{}{value}", found.get(at)?.as_str()))));
     }
@@ -446,7 +419,7 @@ fn registries_list_their_entries() {
     let lines: Vec<Vec<&str>> = lines.iter().map(|line| line.split(' ').collect()).collect();
     let mut lost = Vec::new();
     for lines in lines.chunk_by(|a, b| a[0] == b[0]) {
-        let list = parse(&stdout(".", &format!("list {} --report json", lines[0][0]), 0));
+        let list = run(&format!("list {} --report json", lines[0][0])).exits(0).json();
         for line in lines {
             let (system, id) = line[1].split_once('/').map_or((None, line[1]), |(system, id)| (Some(system), id));
             let is_it = |entry: &&Value| entry["id"] == id && system.is_none_or(|system| entry["system"] == system);
@@ -465,11 +438,11 @@ fn entries_keep_their_operations_options_thresholds_and_workloads() {
     let mut lost = Vec::new();
     for line in promised_lines("options.txt") {
         let (id, names) = line.split_once(' ').unwrap();
-        let mut page = stdout(".", &format!("explain {id}"), 0);
+        let mut page = run(&format!("explain {id}")).exits(0).stdout;
         // The list has one line for all entries with an id, such as the model and the system `kv`.
         let others = page.split_once("## Also named").map_or("", |(_, others)| others).to_owned();
         for command in others.lines().filter_map(|line| line.strip_prefix("- `causet ")?.split('`').next()) {
-            page += &stdout(".", command, 0);
+            page += &run(command).exits(0).stdout;
         }
         let missing = names.split(' ').filter(|name| !page.contains(&format!("\n- `{name}`")));
         lost.extend(missing.map(|name| format!("{id}: {name}")));
@@ -537,7 +510,7 @@ impl<'a> SchemaFacts<'a> {
 fn assert_schema_is_kept(file: &str, verb: &str, is_output: bool, samples: &[&str]) {
     let released = SchemaFacts::of(&parse(&promised(file)), is_output);
     assert!(samples.iter().all(|sample| released.contains(*sample)), "{released:#?}");
-    assert_none_lost(released.difference(&SchemaFacts::of(&parse(&stdout(".", verb, 0)), is_output)));
+    assert_none_lost(released.difference(&SchemaFacts::of(&run(verb).exits(0).json(), is_output)));
 }
 
 #[test]

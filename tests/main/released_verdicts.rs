@@ -5,6 +5,7 @@
 //! They write the missing files, also those of `collect/timed.rs` and `provoke/released.rs`, which needs PostgreSQL.
 //! The corrections up to that release are then part of them; the changelog keeps their reasons.
 
+use crate::kit::run_in;
 use causet::outcome::{Report, Severity};
 use rayon::prelude::*;
 use serde::Deserialize;
@@ -12,7 +13,6 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 const PINNED: &str = "testdata/released/7dbe6df/verdicts";
 /// Each folder of recordings, with one of normal operation.
@@ -25,10 +25,6 @@ const FOLDERS: [(&str, &str); 4] = [
 
 /// What a command gave, as words such as `exit=1`.
 pub(crate) type Facts = BTreeSet<String>;
-
-pub(crate) fn under_test() -> Command {
-    Command::new(std::env::var_os("CAUSET_UNDER_TEST").unwrap_or_else(|| env!("CARGO_BIN_EXE_causet").into()))
-}
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -46,11 +42,8 @@ pub(crate) struct Judgment {
 
 impl Judgment {
     pub(crate) fn of(folder: &Path, command: &str) -> Self {
-        let options = ["--fail-on", "medium", "--report", "json", "--limit", "0"];
-        let output = under_test().current_dir(folder).args(command.split(' ')).args(options).output().unwrap();
-        let report = serde_json::from_slice(&output.stdout)
-            .unwrap_or_else(|error| panic!("{command}: {error}\n{}", String::from_utf8_lossy(&output.stderr)));
-        Self { exit_code: output.status.code().unwrap(), report }
+        let ran = run_in(folder, &format!("{command} --fail-on medium --report json --limit 0"));
+        Self { exit_code: ran.code, report: ran.parse() }
     }
 
     /// The highest value of `--fail-on` with which the command fails.
@@ -170,9 +163,7 @@ fn recordings_keep_their_verdicts_unless_a_correction_says_why() {
 fn races_keep_their_fingerprints_and_certainties() {
     let files = recordings("races").into_iter().chain(["released/c46daca/stored/races/mysql.jsonl".to_owned()]);
     assert_kept("races.txt", files.map(|file| format!("races {file}")), 23, |command| {
-        let options = ["--no-config", "--json", "--limit", "0"];
-        let output = under_test().current_dir("testdata").args(command.split(' ')).args(options).output().unwrap();
-        let report: Value = serde_json::from_slice(&output.stdout).expect(command);
-        listed_facts(output.status.code(), report["races"].as_array().expect(command), "certainty")
+        let ran = run_in("testdata", &format!("{command} --no-config --json --limit 0"));
+        listed_facts(Some(ran.code), ran.json()["races"].as_array().expect(command), "certainty")
     });
 }

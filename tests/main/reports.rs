@@ -1,9 +1,10 @@
 //! Validates reports: SARIF and JUnit by their schemas, Markdown and annotations by their limits, HTML in a browser.
 
 use super::looking::on_a_terminal;
+use crate::kit::{Desk, Launch, causet, report, skip_without};
 use crate::public_data;
 use serde_json::Value;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 /// Runs with every possible outcome.
 const RUNS: [&[&str]; 8] = [
@@ -16,16 +17,6 @@ const RUNS: [&[&str]; 8] = [
     &["analyze", "testdata/cli/input/nothing.json", "no-such-file"],
     &["analyze", "testdata/otlp/sample.jsonl", "--trace-id", "5b8efff798038103d269b633813fc60c", "--limit", "2"],
 ];
-
-fn report(arguments: &[&str], format: &str) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet"))
-        .args(arguments)
-        .args(["--report", format])
-        .env_remove("GITHUB_STEP_SUMMARY")
-        .output()
-        .unwrap();
-    String::from_utf8(output.stdout).unwrap()
-}
 
 #[test]
 fn sarif_is_what_its_schema_says() {
@@ -79,16 +70,9 @@ fn junit_is_what_its_schema_says() {
         if crate::lacks(&["xmllint"]) {
             break;
         }
-        let mut child = Command::new("xmllint")
-            .args(schema.iter().flat_map(|schema| ["--schema".as_ref(), schema.as_os_str()]))
-            .args(["--noout", "-"])
-            .stdin(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .unwrap();
-        std::io::Write::write_all(&mut child.stdin.take().unwrap(), text.as_bytes()).unwrap();
-        let output = child.wait_with_output().unwrap();
-        assert!(output.status.success(), "{arguments:?}: {}\n{text}", String::from_utf8_lossy(&output.stderr));
+        let mut xmllint = Command::new("xmllint");
+        xmllint.args(schema.iter().flat_map(|schema| ["--schema".as_ref(), schema.as_os_str()]));
+        xmllint.args(["--noout", "-"]).fed(&text).assert_exit(&[0], (arguments, &text));
     }
     let text = report(RUNS[1], "junit");
     assert!(
@@ -105,15 +89,8 @@ fn annotations_come_before_the_summary_or_the_summary_goes_to_its_file() {
     let text = report(RUNS[1], "github");
     assert!(text.starts_with("::error file="), "{text}");
     assert!(text.contains("\n## ❌ causet gate: violated\n"), "{text}");
-    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("step-summary.md");
-    let _ = std::fs::remove_file(&path);
-    let output = Command::new(env!("CARGO_BIN_EXE_causet"))
-        .args(RUNS[1])
-        .args(["--report", "github"])
-        .env("GITHUB_STEP_SUMMARY", &path)
-        .output()
-        .unwrap();
-    assert!(!String::from_utf8_lossy(&output.stdout).contains("##"));
+    let path = Desk::vacant("summary.md");
+    causet(RUNS[1]).args(["--report", "github"]).env("GITHUB_STEP_SUMMARY", &path).ran().omits("##");
     assert!(std::fs::read_to_string(&path).unwrap().starts_with("## ❌ causet gate: violated\n"));
 }
 
@@ -125,16 +102,13 @@ fn console(page: &str, name: &str) -> Option<Vec<String>> {
 
 /// Opens a page; returns its DOM and the browser's messages, or `None` without a browser.
 fn open(page: &str, name: &str) -> Option<(String, String)> {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("browser");
-    std::fs::create_dir_all(&folder).unwrap();
-    let path = folder.join(format!("{name}.html"));
-    std::fs::write(&path, page).unwrap();
+    let folder = Desk::new();
+    let path = folder.write(format!("{name}.html"), page);
     for browser in ["chromium", "chromium-browser", "google-chrome"] {
         let run = Command::new(browser)
             .args(["--headless", "--no-sandbox", "--disable-gpu", "--enable-logging=stderr", "--dump-dom"])
             .args(["--host-resolver-rules=MAP * ~NOTFOUND", "--virtual-time-budget=5000"])
-            .arg(format!("--user-data-dir={}", folder.join(format!("profile-{name}")).display()))
-            .arg(format!("file://{}", path.display()))
+            .args([format!("--user-data-dir={}", folder.path("profile")), format!("file://{path}")])
             .output();
         let Ok(output) = run else { continue };
         let [dom, said] = [output.stdout, output.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
@@ -289,14 +263,11 @@ fn names_and_messages_are_whole_unless_there_is_a_terminal() {
     let text = format!(
         r#"{{"resourceSpans":[{{"resource":{{"attributes":[{{"key":"service.name","value":{{"stringValue":"{service}"}}}}]}},"scopeSpans":[{{"spans":[{span}]}}]}}]}}"#
     );
-    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("long-names.json");
-    std::fs::write(&path, text).unwrap();
-    let path = path.to_str().unwrap();
+    let desk = Desk::new();
+    let path = &*desk.write("long-names.json", text);
     for (more, verbosity) in [(&[][..], 0), (&["--trace-id", "a"][..], 0), (&["-v"][..], 1)] {
         let arguments = [&[path], more].concat();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let command = command.arg("analyze").args(&arguments).env("COLUMNS", "80").env("LINES", "24");
-        let piped = String::from_utf8(command.output().unwrap().stdout).unwrap();
+        let piped = causet("analyze").args(&arguments).env("COLUMNS", "80").env("LINES", "24").ran().stdout;
         assert!(!piped.contains('…'), "{piped}");
         for whole in [&service, &name, &message] {
             assert!(piped.contains(whole.as_str()), "{whole} in {piped}");
@@ -331,9 +302,7 @@ fn no_limit_takes_a_finding_from_a_machine() {
 
 #[test]
 fn a_page_of_hostile_names_stays_a_page() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("hostile");
-    std::fs::create_dir_all(&folder).unwrap();
-    let path = folder.join("history.jsonl");
+    let path = Desk::vacant("history.jsonl");
     let evil = "</svg></script><script>alert(1)</script>\\u2028";
     let mut text = String::new();
     for key in 0..300 {
@@ -357,36 +326,22 @@ fn the_picture_is_xml() {
     for arguments in RUNS {
         let picture = report(arguments, "svg");
         assert!(picture.starts_with("<svg xmlns=") && picture.ends_with("</svg>\n"));
-        if crate::lacks(&["xmllint"]) {
-            return;
-        }
-        let mut child = Command::new("xmllint").args(["--noout", "-"]).stdin(Stdio::piped()).spawn().unwrap();
-        std::io::Write::write_all(&mut child.stdin.take().unwrap(), picture.as_bytes()).unwrap();
-        assert!(child.wait().unwrap().success(), "{arguments:?}");
+        skip_without!(&["xmllint"]);
+        Command::new("xmllint").args(["--noout", "-"]).fed(picture).assert_exit(&[0], arguments);
     }
-}
-
-/// Runs the program; returns its standard output and standard error.
-fn causet(arguments: &[&str]) -> (String, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).env("NO_COLOR", "1").output().unwrap();
-    (String::from_utf8(output.stdout).unwrap(), String::from_utf8(output.stderr).unwrap())
 }
 
 #[test]
 fn faults_of_a_run_are_bands_behind_its_counterexample() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("bands");
-    let _ = std::fs::remove_dir_all(&folder);
-    let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();
-    let run = "simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s --seed 13";
-    let run: Vec<&str> = run.split(' ').chain(["--out", folder.to_str().unwrap(), "--report", "html"]).collect();
-    let config = path("causet.toml");
-    let checked = |input: &str, format: &str| causet(&["check", &path(input), "--model", "kv", "--report", format]).0;
-    let simulated = causet(&run).0;
-    std::fs::write(&config, "[[check]]\ninputs = [\"history.jsonl\"]\nmodel = \"kv\"\n").unwrap();
+    let folder = Desk::vacant("bands");
+    let simulate = "simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s --seed 13";
+    let checked = |input: &str, format: &str| report(&["check", &folder.path(input), "--model", "kv"], format);
+    let simulated = causet(simulate).args(["--report", "html", "--out"]).arg(&folder).ran().stdout;
+    let config = folder.write("causet.toml", "[[check]]\ninputs = [\"history.jsonl\"]\nmodel = \"kv\"\n");
     let band = "<title>partition of n3, c2, c3 from 596 ms to 1.66 s</title><rect class=\"f\"";
     // The traces show the same faults, although the nodes' clocks are wrong.
     let pages = [simulated, checked("history.jsonl", "html"), checked("traces.otlp.jsonl", "html")];
-    let gated = causet(&["gate", "--config", &config, "--report", "html"]).0;
+    let gated = report(&["gate", "--config", &config], "html");
     for page in pages.iter().chain([&gated, &checked("history.jsonl", "svg")]) {
         assert_eq!(page.matches(band).count(), 1, "{page}");
     }
@@ -395,29 +350,25 @@ fn faults_of_a_run_are_bands_behind_its_counterexample() {
     let json: Value = serde_json::from_str(&checked("history.jsonl", "json")).unwrap();
     assert_eq!(json["results"][0]["counterexamples"][0]["faults"][0]["start_ns"], 596_005_382);
     // The run is checked once; there are no messages about those that are not inputs.
-    let (text, notes) = causet(&["check", folder.to_str().unwrap()]);
-    assert_eq!((text.matches("⚡ meanwhile: partition of n3, c2, c3 from").count(), &*notes), (1, ""));
+    let ran = causet("check").arg(&folder).ran();
+    assert_eq!((ran.stdout.matches("⚡ meanwhile: partition of n3, c2, c3 from").count(), &*ran.stderr), (1, ""));
     // Other files in the folder are not part of the run, nor is a history of other processes.
-    std::fs::copy(path("history.jsonl"), path("other.jsonl")).unwrap();
+    folder.copy(folder.join("history.jsonl"), "other.jsonl");
     assert!(!checked("other.jsonl", "html").contains("class=\"f\""));
-    let strangers =
-        std::fs::read_to_string(path("history.jsonl")).unwrap().replace("\"process\":\"c", "\"process\":\"stranger");
-    let known = std::fs::read_to_string(path("history.jsonl")).unwrap();
-    std::fs::write(path("history.jsonl"), strangers).unwrap();
+    let known = folder.read("history.jsonl");
+    folder.write("history.jsonl", known.replace("\"process\":\"c", "\"process\":\"stranger"));
     assert!(!checked("history.jsonl", "html").contains("class=\"f\""));
-    std::fs::write(path("history.jsonl"), known).unwrap();
+    folder.write("history.jsonl", known);
     // If the file is damaged, only the faults are missing, not the verdict.
-    std::fs::write(path("truth.json"), "{\"nodes\": [").unwrap();
-    let (text, notes) = causet(&["check", &path("history.jsonl"), "--model", "kv"]);
-    assert!(text.starts_with("✗ violated") && !text.contains("meanwhile"), "{text}");
-    assert!(notes.contains("truth.json: no faults are shown: EOF while parsing"), "{notes}");
+    folder.write("truth.json", "{\"nodes\": [");
+    let ran = causet(&["check", &folder.path("history.jsonl"), "--model", "kv"]).ran();
+    assert!(ran.stdout.starts_with("✗ violated") && !ran.stdout.contains("meanwhile"), "{ran}");
+    ran.warns("truth.json: no faults are shown: EOF while parsing");
 }
 
 #[test]
 fn what_comes_in_cannot_talk_to_a_terminal() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("terminal");
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).unwrap();
+    let folder = Desk::new();
     let path = folder.join("a\u{1b}[31m\n\u{202e}b.jsonl");
     let line = |f: &str, value: &str, call: u32| {
         format!(
@@ -427,12 +378,10 @@ fn what_comes_in_cannot_talk_to_a_terminal() {
     };
     let text = line("write", "\"input\":\"\\u001b[1m\"", 1) + &line("read", "\"output\":\"\\u001b[5m\"", 3);
     std::fs::write(&path, &text).unwrap();
-    std::fs::write(folder.join("\u{1b}c.jsonl"), text + "{\"process\":\"\\u001b[2J\"").unwrap();
+    folder.write("\u{1b}c.jsonl", text + "{\"process\":\"\\u001b[2J\"");
     let folder = folder.to_str().unwrap();
     for arguments in [&["check", folder, "--model", "register"][..], &["check", folder, "no\u{1b}[31mfile"]] {
-        let output =
-            Command::new(env!("CARGO_BIN_EXE_causet")).args(arguments).args(["--color", "always"]).output().unwrap();
-        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        let said = causet(arguments).args(["--color", "always"]).ran().text;
         for wild in ["\u{1b}[31m\n", "\u{1b}[2J", "\u{1b}]", "\u{1b}c", "\u{1b}[5m", "\u{202e}"] {
             assert!(!said.contains(wild), "{wild:?} in {said:?}");
         }

@@ -1,5 +1,6 @@
 //! Damaged, truncated, deeply nested, long and huge inputs: no panic, no hang, and no data lost without a message.
 
+use crate::kit::{Desk, Draws, Random};
 use causet::causal::{CausalGraph, ExactOrder, critical_path, disagreements, overview};
 use causet::formats::{self, Format, Reading, Source, by_id};
 use causet::store::{NewSpan, StoreBuilder};
@@ -168,13 +169,12 @@ fn text_that_is_not_utf_8_is_kept_and_told() {
 fn compressed_streams_cut_before_their_first_byte_are_errors() {
     let whole = zstd::encode_all(&b"{\"resourceSpans\":[]}"[..], 1).unwrap();
     for cut in [4, 6] {
-        let path = std::env::temp_dir().join(format!("causet-cut-{}-{cut}.zst", std::process::id()));
+        let path = Desk::vacant("cut.zst");
         fs::write(&path, &whole[..cut]).unwrap();
-        let place = formats::input::InputPlace::File { path: path.clone(), named: true, goes_on: false };
+        let place = formats::input::InputPlace::File { path: path.to_path_buf(), named: true, goes_on: false };
         let (mut stream, mut reading) = Default::default();
         let loaded =
             formats::input::load(&place, &[], &mut stream, Default::default(), &mut reading, Box::new(|_| true));
-        fs::remove_file(path).unwrap();
         assert!(loaded.is_err(), "cut at {cut}");
     }
 }
@@ -347,13 +347,13 @@ fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
 }
 
 /// Damages bytes in one of five ways; returns the position.
-fn damage(bytes: &mut Vec<u8>, mut random: impl FnMut(usize) -> usize) -> usize {
-    let at = random(bytes.len());
-    let until = (at + 1 + random(40)).min(bytes.len());
-    match random(5) {
-        0 => bytes[at] ^= 1 << random(8),
+fn damage(bytes: &mut Vec<u8>, random: &mut Random) -> usize {
+    let at = random.index(bytes.len());
+    let until = (at + 1 + random.index(40)).min(bytes.len());
+    match random.index(5) {
+        0 => bytes[at] ^= 1 << random.index(8),
         1 => drop(bytes.drain(at..until)),
-        2 => bytes[at..until].iter_mut().for_each(|byte| *byte = random(256) as u8),
+        2 => bytes[at..until].iter_mut().for_each(|byte| *byte = random.index(256) as u8),
         3 => {
             let copy = bytes[at..until].to_vec();
             bytes.splice(at..at, copy);
@@ -366,11 +366,7 @@ fn damage(bytes: &mut Vec<u8>, mut random: impl FnMut(usize) -> usize) -> usize 
 #[test]
 #[ignore = "slow"]
 fn real_files_damaged_at_random_are_read_as_far_as_they_go() {
-    let mut state = 5u64;
-    let mut random = |bound: usize| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        ((u128::from(state) * bound as u128) >> 64) as usize
-    };
+    let mut random = Random::new(5);
     let files = real_files();
     assert!(files.len() > 40, "{}", files.len());
     let mut ids: Vec<&str> = files.iter().map(|(_, format, _)| format.entry.id).collect();
@@ -412,10 +408,8 @@ fn real_files_damaged_at_random_are_read_as_far_as_they_go() {
 }
 
 /// Reads the files of a new folder in order; returns their accounts, and the reading after the last history.
-fn read_folder(name: &str, files: &[(&str, &str)]) -> (Vec<causet::outcome::InputAccount>, Reading) {
-    let folder = std::env::temp_dir().join(format!("causet-rotated-{}-{name}", std::process::id()));
-    fs::create_dir_all(&folder).unwrap();
-    files.iter().for_each(|(name, text)| fs::write(folder.join(name), text).unwrap());
+fn read_folder(files: &[(&str, &str)]) -> (Vec<causet::outcome::InputAccount>, Reading) {
+    let folder = Desk::with(files);
     let (places, errors) =
         formats::input::expand(&[folder.to_str().unwrap().to_owned()], &Default::default(), &|| true);
     assert_eq!(errors, []);
@@ -427,7 +421,6 @@ fn read_folder(name: &str, files: &[(&str, &str)]) -> (Vec<causet::outcome::Inpu
         let loaded = formats::input::load(place, &rest, &mut stream, Default::default(), &mut reading, watch);
         accounts.extend(loaded.unwrap());
     }
-    fs::remove_dir_all(&folder).unwrap();
     (accounts, reading)
 }
 
@@ -444,7 +437,7 @@ fn a_rotated_history_is_one_history() {
         let parts = [&text[..first], &text[first..second], &text[second..]];
         let parts = if first == length - 1 { parts.map(|part| part.trim_matches('\n')) } else { parts };
         let files = [("h.jsonl.2", parts[0]), ("h.jsonl.1", parts[1]), ("h.jsonl", parts[2])];
-        let (accounts, reading) = read_folder(&first.to_string(), &files);
+        let (accounts, reading) = read_folder(&files);
         let [account] = &accounts[..] else { panic!("{accounts:?}") };
         assert_eq!((account.operations, account.skipped.total()), (4, 1), "{first}: {:?}", account.skipped);
         assert!(account.path.ends_with("h.jsonl") && account.skipped.first()[0].position.contains("h.jsonl, line "));
@@ -462,7 +455,7 @@ fn a_rotated_history_is_one_history() {
 #[test]
 fn a_missing_file_of_a_rotated_log_is_reported() {
     let line = r#"{"process":"a","f":"read","output":1,"call":1,"return":2}"#;
-    let (accounts, _) = read_folder("gap", &[("h.jsonl.3", line), ("h.jsonl.1", line), ("h.jsonl", line)]);
+    let (accounts, _) = read_folder(&[("h.jsonl.3", line), ("h.jsonl.1", line), ("h.jsonl", line)]);
     let first = &accounts[0].skipped.first()[0];
     assert!(first.position.ends_with("h.jsonl.2") && first.reason.contains("missing"), "{first:?}");
 }

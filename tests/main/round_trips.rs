@@ -1,43 +1,38 @@
 //! Converts random traces from OTLP to another format and back: nothing is lost except what the format declares.
 
+use crate::kit::{Draws, Random};
 use causet::formats::{self, Format, Reading, Source, Writes, by_id};
 use causet::store::SpanStore;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-struct Random(u64);
+/// Generates traces that use every field of OTLP.
+struct Generator {
+    random: Random,
+}
 
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        ((u128::from(self.0) * u128::from(bound)) >> 64) as u64
-    }
-
-    fn one_in(&mut self, bound: u64) -> bool {
-        self.below(bound) == 0
-    }
-
+impl Generator {
     fn text(&mut self) -> String {
         const TEXTS: [&str; 10] =
             ["", "a", "GET /cart", "\u{e9}\u{1f980}", "a\"b\\c", "1", "true", "false", "{\"x\":1}", "line\nline|2"];
-        TEXTS[self.below(10) as usize].to_owned()
+        TEXTS[self.random.below(10) as usize].to_owned()
     }
 
     fn scalar(&mut self) -> Value {
-        match self.below(7) {
+        match self.random.below(7) {
             0 | 1 => json!({"stringValue": self.text()}),
-            2 => json!({"boolValue": self.one_in(2)}),
-            3 => json!({"intValue": (self.below(u64::MAX) as i64).to_string()}),
-            4 => json!({"intValue": self.below(100).to_string()}),
-            5 => json!({"doubleValue": self.below(1000) as f64 / 8.0}),
+            2 => json!({"boolValue": self.random.one_in(2)}),
+            3 => json!({"intValue": (self.random.below(u64::MAX) as i64).to_string()}),
+            4 => json!({"intValue": self.random.below(100).to_string()}),
+            5 => json!({"doubleValue": self.random.below(1000) as f64 / 8.0}),
             _ => json!({"bytesValue": "AQID/w=="}),
         }
     }
 
     fn value(&mut self, depth: u64) -> Value {
-        match self.below(8) {
+        match self.random.below(8) {
             0 if depth > 0 => {
-                let items: Vec<Value> = (0..self.below(3)).map(|_| self.value(depth - 1)).collect();
+                let items: Vec<Value> = (0..self.random.below(3)).map(|_| self.value(depth - 1)).collect();
                 json!({"arrayValue": {"values": items}})
             }
             1 if depth > 0 => json!({"kvlistValue": {"values": self.attributes("k", depth - 1)}}),
@@ -48,43 +43,43 @@ impl Random {
 
     /// With keys that occur nowhere else.
     fn attributes(&mut self, prefix: &str, depth: u64) -> Value {
-        let count = self.below(4);
+        let count = self.random.below(4);
         (0..count).map(|at| json!({"key": format!("{prefix}.{at}"), "value": self.value(depth)})).collect()
     }
 
     fn dropped(&mut self) -> u64 {
-        if self.one_in(4) { 1 + self.below(9) } else { 0 }
+        if self.random.one_in(4) { 1 + self.random.below(9) } else { 0 }
     }
 
     fn id(&mut self, bytes: usize) -> String {
-        format!("{:0width$x}", 1 + self.below(u64::MAX - 1), width = bytes * 2)
+        format!("{:0width$x}", 1 + self.random.below(u64::MAX - 1), width = bytes * 2)
     }
 
     fn span(&mut self, trace: &str, id: u64) -> Value {
-        let start = 1_700_000_000_000_000_000 + self.below(1 << 40);
-        let end = match self.below(8) {
+        let start = 1_700_000_000_000_000_000 + self.random.below(1 << 40);
+        let end = match self.random.below(8) {
             0 => 0,
-            1 => start - self.below(1000),
-            _ => start + self.below(1 << 32),
+            1 => start - self.random.below(1000),
+            _ => start + self.random.below(1 << 32),
         };
-        let event = |random: &mut Self| {
-            json!({"timeUnixNano": (start + random.below(1 << 20)).to_string(), "name": random.text(),
-                "attributes": random.attributes("event", 2), "droppedAttributesCount": random.dropped()})
+        let event = |generator: &mut Self| {
+            json!({"timeUnixNano": (start + generator.random.below(1 << 20)).to_string(), "name": generator.text(),
+                "attributes": generator.attributes("event", 2), "droppedAttributesCount": generator.dropped()})
         };
-        let link = |random: &mut Self| {
-            json!({"traceId": random.id(16), "spanId": random.id(8), "traceState": random.text(),
-                "attributes": random.attributes("link", 1), "droppedAttributesCount": random.dropped(), "flags": random.below(2)})
+        let link = |generator: &mut Self| {
+            json!({"traceId": generator.id(16), "spanId": generator.id(8), "traceState": generator.text(),
+                "attributes": generator.attributes("link", 1), "droppedAttributesCount": generator.dropped(), "flags": generator.random.below(2)})
         };
-        let parent = if self.one_in(3) { String::new() } else { format!("{:016x}", self.below(id) + 1) };
+        let parent = if self.random.one_in(3) { String::new() } else { format!("{:016x}", self.random.below(id) + 1) };
         json!({
             "traceId": trace, "spanId": format!("{id:016x}"), "parentSpanId": parent,
-            "traceState": if self.one_in(4) { "a=1,b=2" } else { "" }, "flags": self.below(4),
-            "name": self.text(), "kind": self.below(6), "startTimeUnixNano": start.to_string(),
+            "traceState": if self.random.one_in(4) { "a=1,b=2" } else { "" }, "flags": self.random.below(4),
+            "name": self.text(), "kind": self.random.below(6), "startTimeUnixNano": start.to_string(),
             "endTimeUnixNano": end.to_string(), "attributes": self.attributes("span", 3),
-            "events": (0..self.below(3)).map(|_| event(self)).collect::<Vec<_>>(),
-            "links": (0..self.below(3)).map(|_| link(self)).collect::<Vec<_>>(),
+            "events": (0..self.random.below(3)).map(|_| event(self)).collect::<Vec<_>>(),
+            "links": (0..self.random.below(3)).map(|_| link(self)).collect::<Vec<_>>(),
             "droppedAttributesCount": self.dropped(), "droppedEventsCount": self.dropped(), "droppedLinksCount": self.dropped(),
-            "status": {"code": self.below(3), "message": self.text()},
+            "status": {"code": self.random.below(3), "message": self.text()},
         })
     }
 
@@ -92,14 +87,14 @@ impl Random {
     fn traces(&mut self) -> String {
         let mut next = 1;
         let mut text = String::new();
-        for resource in 0..1 + self.below(3) {
+        for resource in 0..1 + self.random.below(3) {
             let mut attributes = self.attributes("resource", 2);
             let service = json!({"key": "service.name", "value": {"stringValue": format!("service {resource}")}});
             attributes.as_array_mut().unwrap().push(service);
             let mut scopes = Vec::new();
-            for scope in 0..1 + self.below(2) {
+            for scope in 0..1 + self.random.below(2) {
                 let trace = self.id(16);
-                let spans: Vec<Value> = (0..1 + self.below(4))
+                let spans: Vec<Value> = (0..1 + self.random.below(4))
                     .map(|_| {
                         next += 1;
                         self.span(&trace, next)
@@ -289,7 +284,7 @@ fn writers() -> impl Iterator<Item = &'static Format> {
 fn nothing_is_lost_but_what_the_format_says() {
     let otlp = by_id("otlp-json").unwrap();
     for seed in 0..150 {
-        let text = Random(seed).traces();
+        let text = Generator { random: Random::new(seed) }.traces();
         let store = read(otlp, text.clone());
         for format in writers() {
             let id = format.entry.id;

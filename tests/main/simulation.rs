@@ -1,11 +1,12 @@
 //! Every system in the simulator: runs are reproducible, their causal order can be rebuilt from the traces, and correct
 //! systems are never reported as violated.
 
+use crate::kit::{Desk, Random};
 use causet::causal::{ExactOrder, Relation};
 use causet::formats::{self, json_text};
 use causet::lab::{self, Experiment, FaultChoice, JudgedBy, files};
+use causet::node::System;
 use causet::node::record::{EventDetail, EventRow};
-use causet::node::{Random, System};
 use causet::outcome::Answer;
 use causet::sim::{Recording, Run, SECOND, faults, simulate};
 use causet::store::{SpanStore, StoreBuilder};
@@ -390,12 +391,6 @@ fn a_server_halts_once() {
 
 #[test]
 fn all_orders_of_a_small_cluster_are_tried() {
-    let run = |arguments: &str| {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let command = command.args(["simulate", "--quiet", "--out"]).arg(env!("CARGO_TARGET_TMPDIR"));
-        let output = command.args(arguments.split(' ')).output().unwrap();
-        (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
-    };
     for (arguments, code) in [
         ("paxos --exhaustive=5", 0),
         ("paxos --exhaustive=5 --mutant accept-lower-ballot", 1),
@@ -405,22 +400,16 @@ fn all_orders_of_a_small_cluster_are_tried() {
         ("raft --exhaustive=2 --workload append --mutant half-majority", 1),
         ("clocks --exhaustive --mutant vector-not-merged", 2),
     ] {
-        let (found, said) = run(arguments);
-        assert_eq!(found, Some(code), "{arguments}: {said}");
+        Desk::new().run(&format!("simulate --quiet --out out {arguments}")).exits(code);
     }
 }
 
 #[test]
 #[ignore = "slow"]
 fn examples_of_faults_inject_them() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples-of-faults");
-    std::fs::create_dir_all(&folder).unwrap();
     faults::ALL.par_iter().step_by(crate::stride()).for_each(|fault| {
         let example = fault.entry.example.strip_prefix("causet ").unwrap();
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let out = command.args(example.split(' ')).args(["--quiet", "--out"]).arg(folder.join(fault.entry.id));
-        let code = out.output().unwrap().status.code();
-        assert!(matches!(code, Some(0 | 1)), "{example}: {code:?}");
+        Desk::new().run(&format!("{example} --quiet --out out")).assert_exit(&[0, 1], example);
     });
 }
 

@@ -1,11 +1,9 @@
 //! Changes of a handler's calls fail `diff` and the gate after a few requests, and noise does not.
 
-use crate::inputs::random;
-use crate::kit::{self, Desk, MS, Sketch};
+use crate::kit::{self, Desk, MS, Random, Sketch, encoded};
 use causet::store::{Any, NewSpan, StoreBuilder};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 const SERVER: i32 = 2;
 const CLIENT: i32 = 3;
@@ -46,7 +44,7 @@ const REGRESSIONS: [(Edit, &str, &str); 9] = [
 /// Records a test of a shop with three routes.
 struct Shop {
     builder: StoreBuilder,
-    random: Box<dyn FnMut(u64) -> u64>,
+    random: Random,
     edit: Edit,
     /// How many times as long each step takes.
     load: u64,
@@ -56,13 +54,13 @@ struct Shop {
 
 impl Shop {
     fn work(&mut self) {
-        self.now += (2_000_000 + (self.random)(1_000_000)) * self.load;
+        self.now += (2_000_000 + self.random.below(1_000_000)) * self.load;
     }
 
     fn begin(&mut self, service: &str, name: &str, kind: i32, parent: u64) -> NewSpan {
         let resource = self.builder.resource_of(&[("service.name", service)]);
         let name = self.builder.string(name);
-        let id = 1 + (self.random)(1 << 50);
+        let id = 1 + self.random.below(1 << 50);
         let span = NewSpan {
             trace_id: self.trace_id,
             id,
@@ -120,7 +118,7 @@ impl Shop {
         self.call(visit, "price", "GET /price");
         let first_end = self.now;
         if self.edit != Edit::Sequential {
-            self.now = start + (self.random)(100_000);
+            self.now = start + self.random.below(100_000);
         }
         self.call(visit, "stock", "GET /stock");
         self.now = self.now.max(first_end);
@@ -151,15 +149,15 @@ impl Shop {
 
 /// Six visits of each route. The cache misses in the first one, and with an odd seed also at random.
 fn record(path: &Path, seed: u64, edit: Edit, load: u64) {
-    let random = Box::new(random(seed + 1));
+    let random = Random::new(seed + 1);
     let mut shop =
         Shop { builder: StoreBuilder::new(), random, edit, load, trace_id: 0, now: 1_700_000_000_000_000_000 };
     for round in 0..6 {
         for route in ["GET /list", "GET /item", "POST /orders"].into_iter().skip(usize::from(edit == Edit::WithoutList))
         {
-            shop.trace_id = 1 + u128::from((shop.random)(1 << 50));
+            shop.trace_id = 1 + u128::from(shop.random.below(1 << 50));
             let visit = shop.begin("shop", route, SERVER, 0);
-            let is_cached = round > 0 && (seed.is_multiple_of(2) || (shop.random)(6) > 0);
+            let is_cached = round > 0 && (seed.is_multiple_of(2) || shop.random.below(6) > 0);
             match route {
                 "GET /list" => shop.list(visit.id),
                 "GET /item" => shop.item(visit.id, is_cached),
@@ -169,34 +167,16 @@ fn record(path: &Path, seed: u64, edit: Edit, load: u64) {
         }
     }
 
-    let mut bytes = Vec::new();
-    causet::formats::by_id("otlp-json").unwrap().write_spans(&shop.builder.finish(), &mut bytes).unwrap();
-    fs::write(path, bytes).unwrap();
-}
-
-#[track_caller]
-fn expect(folder: &Path, command: &str, codes: &[i32], text: &str) -> String {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_causet")).args(command.split(' ')).current_dir(folder).output().unwrap();
-    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    let code = output.status.code().unwrap();
-    assert!(codes.contains(&code) && said.contains(text), "{command}: exit {code}, expected {text:?}\n{said}");
-    said
+    fs::write(path, encoded("otlp-json", &shop.builder.finish())).unwrap();
 }
 
 /// A folder with a base, and its committed structure.
-fn project(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("structure").join(name);
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    fs::write(folder.join("causet.toml"), "[traces]\ninputs = 'head'\n[analyze]").unwrap();
+fn project() -> Desk {
+    let folder = Desk::new();
+    folder.write("causet.toml", "[traces]\ninputs = 'head'\n[analyze]");
     record(&folder.join("base"), 100, Edit::None, 1);
-    expect(&folder, "baseline structure base", &[0], "6 handlers");
+    folder.run("baseline structure base").exits(0).says("6 handlers");
     folder
-}
-
-fn committed(folder: &Path) -> String {
-    fs::read_to_string(folder.join("causet-structure.txt")).unwrap()
 }
 
 const DIFF: &str = "diff base head --fail-on medium";
@@ -204,88 +184,87 @@ const DIFF: &str = "diff base head --fail-on medium";
 #[test]
 fn each_regression_fails_on_any_machine_until_it_is_accepted() {
     for (seed, (edit, in_diff, in_gate)) in crate::sample::one_in(3, (0..).zip(REGRESSIONS)) {
-        let folder = project("regression");
+        let folder = project();
         for load in [1, 4] {
             record(&folder.join("head"), seed, edit, load);
-            let said = expect(&folder, DIFF, &[1], in_diff);
-            assert!(!said.contains("? unknown"), "{said}");
-            expect(&folder, "gate", &[1], in_gate);
+            folder.run(DIFF).exits(1).says(in_diff).omits("? unknown");
+            folder.run("gate").exits(1).says(in_gate);
         }
 
         // The baseline of known problems does not accept it.
-        expect(&folder, "baseline write", &[0], "known");
-        expect(&folder, "gate", &[1], "`causet baseline structure` accepts");
-        expect(&folder, "baseline structure", &[0], in_gate);
-        expect(&folder, "gate", &[0], "the handlers make the calls");
+        folder.run("baseline write").exits(0).says("known");
+        folder.run("gate").exits(1).says("`causet baseline structure` accepts");
+        folder.run("baseline structure").exits(0).says(in_gate);
+        folder.run("gate").exits(0).says("the handlers make the calls");
     }
 }
 
 #[test]
 fn twenty_unchanged_runs_pass_and_leave_the_file_alone() {
-    let folder = project("unchanged");
-    let file = committed(&folder);
+    let folder = project();
+    let file = folder.read("causet-structure.txt");
     assert!(!file.contains("secret") && file.contains("\n  calls 1x postgresql SELECT orders\n"), "{file}");
 
     for seed in (0..20).step_by(crate::stride()) {
         let load = [1, 2, 8][seed as usize % 3];
         record(&folder.join("head"), seed, if seed < 15 { Edit::None } else { Edit::FurtherColumn }, load);
-        let said = match load {
-            1 => expect(&folder, DIFF, &[0], "no significant worsening"),
+        let ran = folder.run(DIFF).omits(" cause");
+        match load {
+            1 => ran.says("no significant worsening").assert_exit(&[0], seed),
             // Six requests do not always prove so small a slowdown.
-            2 => expect(&folder, DIFF, &[0, 3], "slower alike"),
-            _ => expect(&folder, DIFF, &[3], "slower alike"),
-        };
-        assert!(!said.contains(" cause"), "{said}");
-        expect(&folder, "gate", &[0], "holds");
-        expect(&folder, "baseline structure", &[0], "6 handlers");
-        assert_eq!(committed(&folder), file);
+            2 => ran.says("slower alike").assert_exit(&[0, 3], seed),
+            _ => ran.says("slower alike").assert_exit(&[3], seed),
+        }
+        folder.run("gate").exits(0).says("holds");
+        folder.run("baseline structure").exits(0).says("6 handlers");
+        assert_eq!(folder.read("causet-structure.txt"), file);
     }
 }
 
 #[test]
 fn a_handler_that_is_far_slower_than_the_rest_fails_on_a_busy_machine() {
-    let folder = project("outstanding");
+    let folder = project();
     record(&folder.join("head"), 0, Edit::SlowList, 2);
-    expect(&folder, DIFF, &[1], "its own time in `GET /list`");
+    folder.run(DIFF).exits(1).says("its own time in `GET /list`");
 }
 
 #[test]
 fn what_was_not_recorded_is_named_and_no_violation() {
-    let folder = project("partial");
+    let folder = project();
     record(&folder.join("head"), 0, Edit::LostSpans, 1);
-    expect(&folder, "gate", &[3], "may be missing");
+    folder.run("gate").exits(3).says("may be missing");
 
     record(&folder.join("head"), 0, Edit::WithoutList, 1);
-    expect(&folder, "gate", &[0], "not visited, so not checked: shop GET /list");
-    expect(&folder, DIFF, &[0], "not visited, so not compared: shop GET /list");
-    expect(&folder, "baseline structure", &[0], "6 handlers");
-    expect(&folder, "baseline structure --prune", &[0], "- handler shop GET /list");
-    expect(&folder, "gate base", &[0], "not in the file, so not checked: shop GET /list");
+    folder.run("gate").exits(0).says("not visited, so not checked: shop GET /list");
+    folder.run(DIFF).exits(0).says("not visited, so not compared: shop GET /list");
+    folder.run("baseline structure").exits(0).says("6 handlers");
+    folder.run("baseline structure --prune").exits(0).says("- handler shop GET /list");
+    folder.run("gate base").exits(0).says("not in the file, so not checked: shop GET /list");
 }
 
 #[test]
 fn no_further_change_hides_a_regression() {
-    let folder = project("hidden");
+    let folder = project();
     record(&folder.join("head"), 0, Edit::OtherCallForCheck, 1);
-    expect(&folder, "diff base head --fail-on high", &[1], "no longer calls `auth POST /permit`");
+    folder.run("diff base head --fail-on high").exits(1).says("no longer calls `auth POST /permit`");
 
     record(&folder.join("head"), 0, Edit::LostInnerSpan, 1);
-    expect(&folder, "gate", &[3], "lacks a span");
+    folder.run("gate").exits(3).says("lacks a span");
 
     // Only half of the visits have these.
     for edit in [Edit::NoPermissionCheck, Edit::WriteFirst, Edit::QueryForEachRow] {
         record(&folder.join("head"), 0, edit, 1);
-        expect(&folder, "gate base head", &[1], "makes the calls");
+        folder.run("gate base head").exits(1).says("makes the calls");
     }
 }
 
 #[test]
 fn a_call_that_only_some_runs_make_is_optional() {
-    let folder = project("optional");
+    let folder = project();
     record(&folder.join("head"), 0, Edit::NewCall, 1);
-    expect(&folder, "baseline structure base head", &[0], "+   optional 1x postgresql DELETE carts");
-    expect(&folder, "gate base", &[0], "holds");
-    expect(&folder, "gate head", &[0], "holds");
+    folder.run("baseline structure base head").exits(0).says("+   optional 1x postgresql DELETE carts");
+    folder.run("gate base").exits(0).says("holds");
+    folder.run("gate head").exits(0).says("holds");
 }
 
 /// Ten visits, of which the first ones miss a cache and the last ones are rejected.
@@ -306,11 +285,10 @@ fn ten_visits(misses: u64, rejections: u64) -> Vec<Sketch> {
 fn a_cache_with_many_misses_and_a_handler_that_seldom_succeeds() {
     for misses in 1..5 {
         let desk = Desk::new();
-        let _ = fs::remove_file(desk.join("causet-structure.txt"));
         desk.write("causet.toml", "[analyze]");
         desk.record(&ten_visits(misses, 1));
         fs::rename(desk.join("spans.jsonl"), desk.join("base")).unwrap();
-        expect(&desk, "baseline structure base", &[0], "1 handler");
+        desk.run("baseline structure base").exits(0).says("1 handler");
 
         desk.write("causet.toml", "");
         for (head, code) in [(ten_visits(misses + 2, 2), 0), (ten_visits(10, 1), 1), (ten_visits(0, 9), 1)] {
@@ -318,25 +296,24 @@ fn a_cache_with_many_misses_and_a_handler_that_seldom_succeeds() {
             desk.run("diff base spans.jsonl --fail-on medium").assert_exit(&[code], misses);
             desk.run("gate spans.jsonl").assert_exit(&[code], misses);
         }
-        expect(&desk, "baseline structure spans.jsonl", &[0], "+   mostly-fails");
-        expect(&desk, "gate spans.jsonl", &[0], "holds");
+        desk.run("baseline structure spans.jsonl").exits(0).says("+   mostly-fails");
+        desk.run("gate spans.jsonl").exits(0).says("holds");
     }
 }
 
 #[test]
 fn forum_with_real_spans() {
     let desk = Desk::new();
-    let _ = fs::remove_file(desk.join("causet-structure.txt"));
     desk.write("causet.toml", "[analyze]");
-    fs::copy("testdata/forum/base.otlp.zst", desk.join("base")).unwrap();
-    expect(&desk, "baseline structure base", &[0], "handlers");
+    desk.copy("testdata/forum/base.otlp.zst", "base");
+    desk.run("baseline structure base").exits(0).says("handlers");
 
     let changed = ["cache", "context", "double", "n1", "new", "noauth", "seq", "swallow", "swap"];
     let changed = changed.map(|name| (name.to_owned(), 1, 1));
     let unchanged = (1..=14).map(|run| (format!("same{run}"), 0, 0));
     let busy = (1..=6).map(|run| (format!("busy{run}"), 3, 0));
     for (name, of_diff, of_gate) in crate::sample::one_in(5, unchanged.chain(busy).chain(changed)) {
-        fs::copy(format!("testdata/forum/{name}.otlp.zst"), desk.join("head")).unwrap();
+        desk.copy(format!("testdata/forum/{name}.otlp.zst"), "head");
         desk.run(DIFF).assert_exit(&[of_diff], &name);
         desk.run("gate head").assert_exit(&[of_gate], &name);
     }
@@ -344,14 +321,14 @@ fn forum_with_real_spans() {
 
 #[test]
 fn a_damaged_file_is_an_error_with_its_line() {
-    let folder = project("damaged");
+    let folder = project();
     for line in ["<<<<<<< HEAD", "calls 0x db", "calls 3-2x db", "calls db", "order a", "parallel a"] {
-        fs::write(folder.join("causet-structure.txt"), format!("version 1\r\nhandler a\r\n{line}\r\n")).unwrap();
-        expect(&folder, "gate base", &[2], "line 3");
-        expect(&folder, "baseline structure base", &[2], "line 3");
+        folder.write("causet-structure.txt", format!("version 1\r\nhandler a\r\n{line}\r\n"));
+        folder.run("gate base").exits(2).says("line 3");
+        folder.run("baseline structure base").exits(2).says("line 3");
     }
-    fs::write(folder.join("causet-structure.txt"), "version 1\nhandler of another application").unwrap();
-    expect(&folder, "gate base", &[4], "none of its handlers");
+    folder.write("causet-structure.txt", "version 1\nhandler of another application");
+    folder.run("gate base").exits(4).says("none of its handlers");
 }
 
 #[test]

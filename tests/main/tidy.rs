@@ -1,5 +1,6 @@
 //! House rules that reviewers need not check: head comments, leftovers, dependencies, registries.
 
+use crate::kit::Launch;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -266,14 +267,8 @@ fn public_items_are_documented() {
 /// The crates that `cargo tree` lists, each with its features.
 fn features(arguments: &str) -> Vec<String> {
     let mut cargo = std::process::Command::new(env!("CARGO"));
-    let output = cargo
-        .args(["tree", "--locked", "--prefix", "none", "--format", "{p} {f}"])
-        .args(arguments.split(' '))
-        .output()
-        .unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-
-    let text = String::from_utf8(output.stdout).unwrap();
+    cargo.args(["tree", "--locked", "--prefix", "none", "--format", "{p} {f}"]).args(arguments.split(' '));
+    let text = cargo.ran().exits(0).stdout;
     text.lines()
         .filter(|line| !line.starts_with("causet"))
         .map(|line| line.trim_end_matches(" (*)").to_owned())

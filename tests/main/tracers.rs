@@ -1,5 +1,6 @@
 //! Files in the formats of other tracers and tools, with their expected content: our own, and those that they publish.
 
+use crate::kit::attribute;
 use crate::public_data;
 use causet::causal::{CausalGraph, ExactOrder, Relation, disagreements};
 use causet::formats::{self, Reading, Source, by_id};
@@ -37,11 +38,6 @@ fn as_otlp(store: &SpanStore) -> Value {
     serde_json::from_slice(&written).unwrap()
 }
 
-/// An attribute in OTLP.
-fn text(key: &str, value: &str) -> Value {
-    serde_json::json!({"key": key, "value": {"stringValue": value}})
-}
-
 #[test]
 fn the_first_child_of_reference_is_the_parent_and_the_others_are_links() {
     let store = whole("testdata/jaeger/two-parents.json", "jaeger-json");
@@ -76,7 +72,7 @@ fn broken_references_of_jaeger_are_read_and_reported() {
 #[test]
 fn tags_logs_and_processes_of_jaeger_become_fields_of_otlp() {
     let expected = serde_json::json!({"resourceSpans": [{
-        "resource": {"attributes": [text("service.name", "loans"), text("host.name", "shelf-2")]},
+        "resource": {"attributes": [attribute("service.name", "loans"), attribute("host.name", "shelf-2")]},
         "scopeSpans": [{"scope": {"name": "library.sql", "version": "2.1"}, "spans": [{
             "traceId": "6c1b0a7e52d94f3388a1c07d2be4f519", "spanId": "71f3c2a9d05e8b46",
             "parentSpanId": "2d8e64b1f7a09c35", "name": "SELECT loans", "kind": 3,
@@ -85,7 +81,7 @@ fn tags_logs_and_processes_of_jaeger_become_fields_of_otlp() {
                 {"key": "db.response.returned_rows", "value": {"intValue": "0"}},
                 {"key": "db.cached", "value": {"boolValue": false}},
             ],
-            "events": [{"timeUnixNano": "1767225600000900000", "name": "waiting", "attributes": [text("lock", "loans_pkey")]}],
+            "events": [{"timeUnixNano": "1767225600000900000", "name": "waiting", "attributes": [attribute("lock", "loans_pkey")]}],
             "status": {"message": "lock timeout", "code": 2},
         }]}],
     }]});
@@ -98,12 +94,12 @@ fn endpoints_annotations_and_short_ids_of_zipkin_become_fields_of_otlp() {
         "traceId": "0000000000000000b65d02f8c41e97a3", "spanId": "93c7e05b1fa8d264",
         "parentSpanId": "004e1a7c90d2b35f", "name": "receive", "kind": 5,
         "startTimeUnixNano": "1767225600000125000", "endTimeUnixNano": "1767225600004855000",
-        "attributes": [text("queue", "overdue"), text("peer.service", "rabbitmq")],
+        "attributes": [attribute("queue", "overdue"), attribute("peer.service", "rabbitmq")],
         "events": [{"timeUnixNano": "1767225600004000000", "name": "acknowledged"}],
         "status": {},
     }]);
     let found = &as_otlp(&whole("testdata/zipkin/consumer.json", "zipkin-json"))["resourceSpans"][0];
-    assert_eq!(found["resource"]["attributes"][0], text("service.name", "mail"));
+    assert_eq!(found["resource"]["attributes"][0], attribute("service.name", "mail"));
     assert_eq!(found["scopeSpans"][0]["spans"], expected);
 }
 
@@ -319,12 +315,12 @@ fn exports_of_jaeger_say_what_otlp_said() {
     let Some(path) = public_data::path("public/jaeger/exported.json") else { return };
     // The original data, except for the schema URL.
     let expected = serde_json::json!({"resourceSpans": [{
-        "resource": {"attributes": [text("service.name", "telemetrygen")]},
+        "resource": {"attributes": [attribute("service.name", "telemetrygen")]},
         "scopeSpans": [{"scope": {"name": "telemetrygen"}, "spans": [{
             "traceId": "83a9efd15c1c98a977e0711cc93ee28b", "spanId": "e127af99e3b3e074",
             "parentSpanId": "909541b92cf05311", "name": "okey-dokey-0", "kind": 2,
             "startTimeUnixNano": "1706678909209712000", "endTimeUnixNano": "1706678909209835000",
-            "attributes": [text("net.peer.ip", "1.2.3.4"), text("peer.service", "telemetrygen-client")],
+            "attributes": [attribute("net.peer.ip", "1.2.3.4"), attribute("peer.service", "telemetrygen-client")],
             "status": {},
         }]}],
     }]});

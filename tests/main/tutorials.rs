@@ -9,10 +9,11 @@
 //!
 //! In expected output, `…` matches any part of a line, and any number of lines if it is a line by itself.
 
+use crate::kit::{Desk, shell, skip_without};
 use crate::processes::servers::Postgres;
 use std::fs;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 
 /// A command of a page, with the result that the page shows.
@@ -94,16 +95,14 @@ impl ShownCommand {
 }
 
 /// The reader's folder.
-struct Folder(PathBuf);
+struct Folder(Desk);
 
 impl Folder {
     /// A shell for a command line, which has the `causet` under test on its `PATH`.
     fn shell(&self, line: &str) -> Command {
-        let binaries = Path::new(env!("CARGO_BIN_EXE_causet")).parent().unwrap();
         let line = line.replace("../causet/", "\"$CHECKOUT\"/");
-        let mut shell = Command::new("sh");
+        let mut shell = shell("sh");
         shell.args(["-c", &format!("exec 2>&1; {line}")]).current_dir(&self.0);
-        shell.env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()));
         shell.env("CHECKOUT", std::env::current_dir().unwrap()).env("PYTHONDONTWRITEBYTECODE", "1");
         let names = std::env::vars_os().filter_map(|(name, _)| name.into_string().ok());
         for name in names.filter(|name| name.starts_with("CAUSET_") || name.starts_with("OTEL_")) {
@@ -120,9 +119,8 @@ fn run(shell: &mut Command) -> (Option<i32>, String) {
 
 /// Takes the steps of a tutorial, and leaves each command to `execute`.
 fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
-    let folder = Folder(Path::new(env!("CARGO_TARGET_TMPDIR")).join("tutorials").join(name));
-    let _ = fs::remove_dir_all(&folder.0);
-    fs::create_dir_all(&folder.0).unwrap();
+    let folder = Folder(Desk::vacant(name));
+    fs::create_dir(&folder.0).unwrap();
     let steps = steps(&fs::read_to_string(format!("docs/tutorials/{name}.md")).unwrap());
     assert!(steps.iter().any(|step| matches!(step, Step::Run(_))), "{name} has no commands");
     let mut saved = None;
@@ -187,9 +185,7 @@ fn from_a_serial_test_to_a_race_and_its_harm() {
 
 #[test]
 fn from_a_test_of_a_store_to_a_counterexample() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
 }
 
@@ -233,9 +229,7 @@ fn from_a_warm_cache_to_a_lagging_replica() {
     if std::env::var_os("CAUSET_PYPI").is_none() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
     }
-    if crate::lacks(&["redis-server", "redis-cli"]) {
-        return;
-    }
+    skip_without!(&["redis-server", "redis-cli"]);
 
     // The default port may belong to another collector.
     let address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();

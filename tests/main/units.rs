@@ -1,22 +1,17 @@
 //! A duration means the same wherever it is written: in an option of a system, in a script, and in an expectation.
 
+use crate::kit::{Desk, MS, Sketch, run};
 use causet::lab::Script;
 use serde_json::Value;
-use std::process::Command;
 
-fn sweep(values: &str) -> (Option<i32>, Value) {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet"))
-        .args(["simulate", "raft", "--seeds", "1..2", "--ops", "40", "--faults", "crash", "--report", "json"])
-        .args(["--sweep", &format!("election-timeout={values}")])
-        .output()
-        .unwrap();
-    (output.status.code(), serde_json::from_slice(&output.stdout).unwrap())
+fn sweep(values: &str, code: i32) -> Value {
+    let simulate = "simulate raft --seeds 1..2 --ops 40 --faults crash --report json";
+    run(&format!("{simulate} --sweep election-timeout={values}")).exits(code).json()
 }
 
 #[test]
 fn an_option_of_a_system_takes_any_unit() {
-    let (code, mut report) = sweep("1000ms,1s,150ms");
-    assert_eq!(code, Some(0), "{report}");
+    let mut report = sweep("1000ms,1s,150ms", 0);
     let rows = report["sweep"]["rows"].as_array_mut().unwrap();
     let values: Vec<Value> = rows.iter_mut().map(|row| row["value"].take()).collect();
     // Each value has a row without faults, and one with crashes.
@@ -24,7 +19,7 @@ fn an_option_of_a_system_takes_any_unit() {
     assert_eq!(rows[..2], rows[2..4]);
     assert_ne!(rows[..2], rows[4..]);
     for refused in ["2min", "1.5ms", "1000"] {
-        assert_eq!(sweep(refused).0, Some(2), "{refused}");
+        sweep(refused, 2);
     }
 }
 
@@ -39,16 +34,9 @@ fn a_script_waits_in_any_unit() {
 
 #[test]
 fn a_limit_of_an_expectation_is_exact() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("units-gate");
-    std::fs::create_dir_all(&folder).unwrap();
-    let span = r#"{"traceId":"00000000000000000000000000000001","spanId":"0000000000000001","name":"a",
-        "startTimeUnixNano":"1700000000000000000","endTimeUnixNano":"1700000000009000000"}"#;
-    let traces = format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{span}]}}]}}]}}"#);
-    std::fs::write(folder.join("traces.json"), traces).unwrap();
+    let desk = Desk::new();
+    desk.record(&[Sketch::new(1, "a", 0, 9 * MS)]);
     for (that, code) in [("< 9ms", 1), ("== 9_000us", 0), ("== \"0.009 s\"", 0)] {
-        let config = format!("[traces]\ninputs = [\"traces.json\"]\n[[expect]]\nthat = 'latency.max {that}'\n");
-        std::fs::write(folder.join("causet.toml"), config).unwrap();
-        let output = Command::new(env!("CARGO_BIN_EXE_causet")).arg("gate").current_dir(&folder).output().unwrap();
-        assert_eq!(output.status.code(), Some(code), "{that}: {output:?}");
+        desk.expect(&format!("latency.max {that}")).assert_exit(&[code], that);
     }
 }

@@ -1,6 +1,7 @@
 //! One incident is one finding, however much healthy traffic surrounds it.
 
 use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, brief, causes, record, services};
+use crate::kit::run_in;
 use causet::outcome::{Confidence, Report, Severity};
 use causet::pipeline::Data;
 use causet::report::{Look, by_id};
@@ -215,9 +216,8 @@ fn a_new_statement_that_fails_with_the_known_ones_is_the_fault_of_the_database()
 #[test]
 fn all_callers_of_a_cause_and_its_repetitions_stand_below_it() {
     for name in ["slow-dns", "n-plus-one"] {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.current_dir("testdata/bookshop").args(["analyze", "-q", "--reference", "reference.otlp.zst"]);
-        let text = String::from_utf8(command.arg(format!("{name}.otlp.zst")).output().unwrap().stdout).unwrap();
+        let text =
+            run_in("testdata/bookshop", &format!("analyze -q --reference reference.otlp.zst {name}.otlp.zst")).stdout;
         let tops: Vec<&str> = text.lines().filter(|line| line.starts_with(" F-")).collect();
         assert!(matches!(tops[..], [only] if only.contains("root-cause")) && text.contains("↳ F-2"), "{text}");
     }

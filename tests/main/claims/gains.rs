@@ -65,7 +65,7 @@ fn a_call_that_two_libraries_record_gains_as_one() {
     };
 
     for is_beside_agent in [true, false] {
-        desk.write("spans.jsonl", &agent(2000, 600, is_beside_agent).iter().map(with_library).collect::<String>());
+        desk.write("spans.jsonl", agent(2000, 600, is_beside_agent).iter().map(with_library).collect::<String>());
         let report = analyze(&desk, "spans.jsonl");
         for (name, faster) in [("chat", agent(1000, 600, true)), ("tool", agent(2000, 300, true))] {
             let promised = promised_ms(&report, |row| row["operation"] == name).unwrap();

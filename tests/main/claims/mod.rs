@@ -38,10 +38,10 @@ fn recordings() -> Vec<(PathBuf, Option<PathBuf>)> {
 
 /// Puts a recording on the desk as OTLP/JSON, and returns that.
 fn import(desk: &Desk, recording: &Path, name: &str) -> String {
-    fs::copy(recording, desk.join("recording.zst")).unwrap();
+    desk.copy(recording, "recording.zst");
     let _ = fs::remove_file(desk.join(name));
     desk.run(&format!("convert recording.zst --to otlp-json={name}")).assert_exit(&[0], recording);
-    fs::read_to_string(desk.join(name)).unwrap()
+    desk.read(name)
 }
 
 fn write(desk: &Desk, spans: &[Sketch], name: &str) -> Spans {

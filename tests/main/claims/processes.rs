@@ -60,7 +60,7 @@ fn conclusions(report: &Value) -> Vec<String> {
 fn spreading_the_tags_of_processes_changes_no_conclusion() {
     let (desk, mut differences) = (Desk::new(), Vec::new());
     for (recording, _) in one_in(45, recordings()) {
-        desk.write("spread.jsonl", &spread(&import(&desk, &recording, "spans.jsonl")));
+        desk.write("spread.jsonl", spread(&import(&desk, &recording, "spans.jsonl")));
         let [whole, spread] = ["spans.jsonl", "spread.jsonl"].map(|input| conclusions(&analyze(&desk, input)));
         assert!(!whole.is_empty());
         if whole != spread {

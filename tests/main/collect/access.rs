@@ -1,6 +1,7 @@
 //! Who may send and read: bearer tokens, TLS and client certificates, hosts, web pages.
 
-use super::{Collector, PROTOBUF, TRACES, block_on, connect, folder, framed, request, stored};
+use super::{Collector, PROTOBUF, TRACES, block_on, connect, framed, request, stored};
+use crate::kit::{Desk, Launch, causet};
 use http_body_util::Full;
 use hyper::Request;
 use hyper::body::Bytes;
@@ -42,11 +43,9 @@ pub(super) async fn send_encrypted(address: &str, has_certificate: bool) -> Resu
 
 #[test]
 fn certificates_and_tokens_keep_others_out() {
-    let store = folder("tls");
+    let store = Desk::vacant("store");
     std::fs::create_dir_all(&store).unwrap();
-    let token = store.with_extension("token");
-    std::fs::write(&token, "secret\n").unwrap();
-    let token = ["--secret-file", token.to_str().unwrap()];
+    let token = ["--secret-file", &super::token(&store)];
     let plain = Collector::start(&store, &token);
     let headers = "content-type: application/x-protobuf\r\n";
     for (authorization, status) in
@@ -70,7 +69,7 @@ fn certificates_and_tokens_keep_others_out() {
 
 #[test]
 fn only_pages_of_allowed_origins_may_send() {
-    let store = folder("origins");
+    let store = Desk::vacant("store");
     let ask = |collector: &Collector, method: &str, origin: &str| {
         let mut stream = std::net::TcpStream::connect(&collector.http).unwrap();
         let question = "access-control-request-method: POST\r\naccess-control-request-headers: content-type\r\n";
@@ -116,7 +115,7 @@ fn admitted(collector: &Collector, host: &str, headers: &str) -> [bool; 4] {
 
 #[test]
 fn the_host_is_checked_on_every_protocol() {
-    let store = folder("hosts");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     assert_eq!(admitted(&collector, "rebound.example:4319", ""), [false; 4]);
     assert_eq!(admitted(&collector, "localhost:4319", ""), [true; 4]);
@@ -137,18 +136,17 @@ fn the_host_is_checked_on_every_protocol() {
 fn a_public_listener_without_a_token_gets_a_warning() {
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let said = |arguments: &[&str]| {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--quiet", "--listen", &format!("grpc={}", taken.local_addr().unwrap())]);
+        let mut command = causet(&format!("collect --quiet --listen grpc={}", taken.local_addr().unwrap()));
         command.args(["--listen", "http=127.0.0.1:0", "--listen", "page=0.0.0.0:0"]).args(arguments);
-        String::from_utf8(command.output().unwrap().stderr).unwrap()
+        command.ran().stderr
     };
     assert!(said(&[]).contains("warning: 0.0.0.0:0: no token is required"));
-    assert!(!said(&["--secret-file", &super::token(&folder("public"))]).contains("warning"));
+    assert!(!said(&["--secret-file", &super::token(&Desk::vacant("store"))]).contains("warning"));
 }
 
 #[test]
 fn the_store_is_searched_after_a_restart_and_only_with_the_token() {
-    let store = folder("search-page");
+    let store = Desk::vacant("store");
     let first = Collector::start(&store, &[]);
     assert!(first.send(&request(1..=30)));
     first.stop();

@@ -1,7 +1,8 @@
 //! Every span of a request is stored, or rejected in the response, or the request is refused whole; the sender learns
 //! whether to try again, and the operator learns of it.
 
-use super::{Collector, PROTOBUF, Reserved, TRACES, answer, folder, framed, request, stored, until};
+use super::{Collector, PROTOBUF, Reserved, TRACES, answer, framed, request, stored};
+use crate::kit::{Desk, until};
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use serde_json::Value;
@@ -30,7 +31,7 @@ fn rejected(collector: &Collector, body: &str) -> Option<u64> {
 
 #[test]
 fn a_flaw_in_json_costs_at_most_its_span() {
-    let store = folder("flaws");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     let spans = [
         (r#","name":404"#, 1),
@@ -75,7 +76,7 @@ fn a_flaw_in_json_costs_at_most_its_span() {
 
 #[test]
 fn spans_in_unknown_json_fields_are_counted_as_rejected() {
-    let store = folder("misplaced");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     let linked = format!(r#"{{"links":[{}],"spanId":"01","name":"\"spanId\":{{"}}"#, span(7, ""));
     let two = format!("[{linked},{}]", span(8, r#","attributes":[{"key":"spanId"}]"#));
@@ -94,7 +95,7 @@ fn spans_in_unknown_json_fields_are_counted_as_rejected() {
 
 #[test]
 fn unknown_and_deprecated_protobuf_fields_cost_nothing() {
-    let store = folder("fields");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     let mut deprecated = Vec::new();
     let scope = &TracesData::decode(&request([3])[..]).unwrap().resource_spans[0].scope_spans[0];
@@ -108,7 +109,7 @@ fn unknown_and_deprecated_protobuf_fields_cost_nothing() {
 
 #[test]
 fn a_request_that_can_never_fit_is_refused_for_good() {
-    let store = folder("never");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &["--max-memory", "8MiB", "--upload-timeout", "1h"]);
     let large = request(1..60_000);
     assert!((3 << 20..6 << 20).contains(&large.len()));
@@ -146,7 +147,8 @@ fn begin(collector: &Collector, length: usize) -> TcpStream {
 
 #[test]
 fn a_slow_upload_is_asked_to_retry() {
-    let collector = Collector::start(&folder("slow"), &["--upload-timeout", "100ms"]);
+    let store = Desk::vacant("store");
+    let collector = Collector::start(&store, &["--upload-timeout", "100ms"]);
     let (status, head, _) = answer(begin(&collector, 100)).unwrap();
     assert_eq!((status, head.contains("retry-after: 1")), (503, true), "{head}");
     assert!(collector.stop().contains("(timeout, 503)"));
@@ -155,8 +157,8 @@ fn a_slow_upload_is_asked_to_retry() {
 #[cfg(target_os = "linux")]
 #[test]
 fn what_is_stored_after_the_sender_gave_up_is_judged() {
-    let (store, gate) = (folder("deadline"), folder("deadline").with_extension("gate"));
-    let _ = std::fs::remove_file(&gate);
+    let store = Desk::vacant("store");
+    let gate = store.with_extension("gate");
     let mut command = super::recorded(&store, "disk");
     command.env("CAUSET_GATE", &gate);
     let collector = Collector::run(command);
@@ -180,7 +182,8 @@ fn what_is_stored_after_the_sender_gave_up_is_judged() {
 #[cfg(target_os = "linux")]
 #[test]
 fn decoding_stays_within_the_memory_limit() {
-    let collector = Collector::start(&folder("amplified"), &["--max-memory", "16MiB"]);
+    let store = Desk::vacant("store");
+    let collector = Collector::start(&store, &["--max-memory", "16MiB"]);
     let peak = || {
         let status = std::fs::read_to_string(format!("/proc/{}/status", collector.process.id())).unwrap();
         let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
@@ -214,7 +217,7 @@ fn decoding_stays_within_the_memory_limit() {
 
 #[test]
 fn every_compression_of_the_sdks_and_the_collector_is_accepted() {
-    let store = folder("compressions");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     let compress = |name: &str, is_grpc: bool, bytes: &[u8]| {
         let mut compressed = Vec::new();
@@ -243,7 +246,7 @@ fn every_compression_of_the_sdks_and_the_collector_is_accepted() {
 
 #[test]
 fn every_kind_of_refusal_is_logged_but_not_every_refusal() {
-    let store = folder("log");
+    let store = Desk::vacant("store");
     let token = super::token(&store);
     let collector = Collector::start(&store, &["--max-request", "1KiB", "--secret-file", &token]);
     let with_token = |headers: &str| format!("authorization: Bearer secret\r\n{headers}");
@@ -287,7 +290,8 @@ fn a_lack_of_memory_failed_handshakes_and_failures_to_forward_are_logged() {
         }
         collector
     };
-    let collector = Collector::start(&folder("log-busy"), &["--max-memory", "1MiB", "--upload-timeout", "1h"]);
+    let store = Desk::vacant("store");
+    let collector = Collector::start(&store, &["--max-memory", "1MiB", "--upload-timeout", "1h"]);
     let mut other = begin(&collector, 500_000);
     other.write_all(&vec![0; 499_999]).unwrap();
     until("the memory is held", || collector.metric("causet_held_bytes") == 499_999);
@@ -299,11 +303,11 @@ fn a_lack_of_memory_failed_handshakes_and_failures_to_forward_are_logged() {
     assert_logged(&collector.stop(), "(busy, 429)");
 
     let tls = ["--tls-cert", "testdata/tls/server.pem", "--tls-key", "testdata/tls/server.key"];
-    assert_logged(&log(Collector::start(&folder("log-tls"), &tls), b"", None).stop(), "(tls)");
+    assert_logged(&log(Collector::start(&Desk::vacant("store"), &tls), b"", None).stop(), "(tls)");
 
     let (own, absent) = ("127.0.0.1:0", Reserved::new());
     let peers = ["--cluster", &format!("{own},{}", absent.address), "--id", own, "--replicas", "2"];
-    let said = log(Collector::start(&folder("log-peer"), &peers), &request([1]), Some(503)).stop();
+    let said = log(Collector::start(&Desk::vacant("store"), &peers), &request([1]), Some(503)).stop();
     assert_logged(&said, &format!("can't forward to {}", absent.address));
     assert_logged(&said, "(unavailable, 503)");
 }

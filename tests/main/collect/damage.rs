@@ -1,13 +1,15 @@
 //! Damage costs the damaged record only, and files that are not provably the collector's are never touched.
 
-use super::{Collector, PROTOBUF, contents, folder, readable, request, stored, until};
+use super::{Collector, PROTOBUF, contents, readable, request, stored};
+#[cfg(target_os = "linux")]
+use crate::kit::skip_without;
+use crate::kit::{Desk, Draws, Launch, Ran, Random, causet, until};
 use parquet_format::FileMetaData;
 use parquet_format::thrift::protocol::TCompactInputProtocol;
 use std::collections::BTreeSet;
 use std::fs;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 use std::time::SystemTime;
 
 /// A name as the collector and the file exporter of the OpenTelemetry Collector give it.
@@ -27,17 +29,20 @@ fn batches() -> impl Iterator<Item = Range<u64>> {
 
 impl Segment {
     /// What a killed collector leaves.
-    fn collected(name: &str) -> Self {
-        let store = folder(name);
-        let collector = Collector::start(&store, &[]);
+    fn collected() -> Self {
+        Self::collected_in(&Desk::vacant("store"))
+    }
+
+    fn collected_in(store: &Path) -> Self {
+        let collector = Collector::start(store, &[]);
         let (mut records, mut end) = (Vec::new(), 0);
         for ids in batches() {
             assert!(collector.send(&request(ids.clone())));
-            let length = contents(&store).values().map(Vec::len).sum();
+            let length = contents(store).values().map(Vec::len).sum();
             records.push((std::mem::replace(&mut end, length)..length, ids));
         }
         collector.kill();
-        let (name, bytes) = contents(&store).pop_first().unwrap();
+        let (name, bytes) = contents(store).pop_first().unwrap();
         Self { name, bytes, records }
     }
 
@@ -53,8 +58,8 @@ impl Segment {
     }
 
     /// What a collector leaves that is stopped: three row groups.
-    fn converted(name: &str) -> Self {
-        let store = folder(name);
+    fn converted() -> Self {
+        let store = Desk::vacant("store");
         let collector = Collector::start(&store, &[]);
         assert!(collector.send(&request(1..=2100)));
         collector.stop();
@@ -74,11 +79,8 @@ impl Segment {
     }
 
     /// A store with these bytes in the place of the segment.
-    fn store(&self, name: &str, bytes: &[u8]) -> PathBuf {
-        let store = folder(name);
-        fs::create_dir_all(&store).unwrap();
-        fs::write(store.join(&self.name), bytes).unwrap();
-        store
+    fn store(&self, bytes: &[u8]) -> Desk {
+        Desk::with(&[(&self.name, bytes)])
     }
 
     /// The ids in the records that have none of these bytes.
@@ -89,19 +91,13 @@ impl Segment {
 
     /// A truncation, a bit flip anywhere or at the start of a record, or overwritten bytes; and which bytes that affects.
     fn damaged(&self, seed: u64) -> (Vec<u8>, Range<usize>) {
-        let mut state = seed;
-        let mut below = |limit: usize| {
-            // SplitMix64.
-            state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-            let mixed = (state ^ state >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-            ((mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb) >> 32) as usize % limit
-        };
+        let mut random = Random::new(seed);
         let mut bytes = self.bytes.clone();
-        let header = self.records[below(self.records.len())].0.start + below(32);
-        let at = if seed.is_multiple_of(4) { header } else { below(bytes.len()) };
+        let header = self.records[random.index(self.records.len())].0.start + random.index(32);
+        let at = if seed.is_multiple_of(4) { header } else { random.index(bytes.len()) };
         let end = match seed % 4 {
             0 | 1 => {
-                bytes[at] ^= 1 << below(8);
+                bytes[at] ^= 1 << random.index(8);
                 at + 1
             }
             2 => {
@@ -109,8 +105,8 @@ impl Segment {
                 usize::MAX
             }
             _ => {
-                let end = bytes.len().min(at + 1 + below(512));
-                bytes[at..end].fill([0, 0xff, b'{'][below(3)]);
+                let end = bytes.len().min(at + 1 + random.index(512));
+                bytes[at..end].fill([0, 0xff, b'{'][random.index(3)]);
                 end
             }
         };
@@ -126,12 +122,12 @@ fn cases() -> u64 {
 #[test]
 fn after_any_damage_and_a_start_every_span_outside_the_damaged_records_is_there() {
     let cases = cases();
-    for (version, segment) in [Segment::unversioned(), Segment::collected("damage-source")].iter().enumerate() {
+    for (version, segment) in [Segment::unversioned(), Segment::collected()].iter().enumerate() {
         let sent = segment.outside(&(0..0));
         // Reading is quick; a start is not.
         for seed in 0..10 * cases {
             let (bytes, damage) = segment.damaged(seed);
-            let store = segment.store("damage", &bytes);
+            let store = segment.store(&bytes);
             let (before, is_reported) = readable(&store);
             let case = format!("version {version}, seed {seed}, bytes {damage:?}");
             assert!(segment.outside(&damage).is_subset(&before), "{case}");
@@ -150,11 +146,11 @@ fn after_any_damage_and_a_start_every_span_outside_the_damaged_records_is_there(
 
 #[test]
 fn after_any_damage_to_a_parquet_file_and_a_start_every_span_outside_the_damaged_row_groups_is_there() {
-    let file = Segment::converted("parquet-damage-source");
+    let file = Segment::converted();
     let sent = file.outside(&(0..0));
     for seed in 0..cases() / 2 {
         let (bytes, damage) = file.damaged(seed);
-        let store = file.store("parquet-damage", &bytes);
+        let store = file.store(&bytes);
         Collector::start(&store, &[]).stop();
         let (found, is_reported) = readable(&store);
         let case = format!("seed {seed}, bytes {damage:?}");
@@ -169,7 +165,7 @@ fn after_any_damage_to_a_parquet_file_and_a_start_every_span_outside_the_damaged
 fn without_checksums_a_damaged_length_or_beginning_costs_only_its_record() {
     let segment = Segment::unversioned();
     let check = |bytes: Vec<u8>, damage: Range<usize>| {
-        let (found, is_reported) = readable(&segment.store("length", &bytes));
+        let (found, is_reported) = readable(&segment.store(&bytes));
         assert!(segment.outside(&damage).is_subset(&found) && is_reported, "bytes {damage:?}: {} spans", found.len());
     };
     for ((record, _), bit) in segment.records.iter().flat_map(|record| (0..32).map(move |bit| (record, bit))) {
@@ -186,17 +182,17 @@ fn without_checksums_a_damaged_length_or_beginning_costs_only_its_record() {
 
 #[test]
 fn a_segment_that_was_cut_between_records_zeroed_or_removed_is_reported_once() {
-    let source = folder("shorter-source");
-    let segment = Segment::collected("shorter-source");
+    let source = Desk::vacant("store");
+    let segment = Segment::collected_in(&source);
     let mark = fs::read(source.join(".causet-end")).unwrap();
     let (whole, end) = (&segment.bytes, segment.records[4].0.end);
     let zeroed = [&whole[..end], &vec![0; whole.len() - end]].concat();
     for bytes in [Some(&whole[..]), Some(&whole[..end]), Some(&zeroed[..]), Some(&[][..]), None] {
-        let store = segment.store("shorter", bytes.unwrap_or_default());
+        let store = segment.store(bytes.unwrap_or_default());
         if bytes.is_none() {
             fs::remove_file(store.join(&segment.name)).unwrap();
         }
-        fs::write(store.join(".causet-end"), &mark).unwrap();
+        store.write(".causet-end", &mark);
         let is_reported = || Collector::start(&store, &[]).stop().contains("acknowledged spans are lost");
         assert_eq!((is_reported(), is_reported()), (bytes != Some(&whole[..]), false));
     }
@@ -204,10 +200,10 @@ fn a_segment_that_was_cut_between_records_zeroed_or_removed_is_reported_once() {
 
 #[test]
 fn a_damaged_segment_is_kept_and_reported() {
-    for segment in [Segment::unversioned(), Segment::collected("aside-source")] {
+    for segment in [Segment::unversioned(), Segment::collected()] {
         let mut bytes = segment.bytes.clone();
         bytes[segment.records[1].0.start + 1] ^= 1;
-        let store = segment.store("aside", &bytes);
+        let store = segment.store(&bytes);
         let said = Collector::start(&store, &[]).stop();
         assert!(said.contains("damaged") && said.contains(&segment.name) && said.contains("is kept"), "{said}");
         Collector::start(&store, &[]).stop();
@@ -216,50 +212,48 @@ fn a_damaged_segment_is_kept_and_reported() {
     }
 }
 
-fn analyze(store: &Path, arguments: &[&str]) -> (i32, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).arg("analyze").args(arguments).arg(store).output().unwrap();
-    (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+fn analyze(store: &Path, arguments: &[&str]) -> Ran {
+    causet("analyze").args(arguments).arg(store).ran()
 }
 
 #[test]
 fn a_file_that_is_cut_before_its_first_span_does_not_refuse_the_store() {
-    let (segment, parquet) = (Segment::collected("stub-segment"), Segment::converted("stub-parquet"));
-    let store = segment.store("stub", &segment.bytes[..segment.records[5].0.end - 1]);
-    let (damaged, _) = analyze(&store, &[]);
+    let (segment, parquet) = (Segment::collected(), Segment::converted());
+    let store = segment.store(&segment.bytes[..segment.records[5].0.end - 1]);
+    let damaged = analyze(&store, &[]).code;
     assert_ne!(damaged, 2);
-    fs::write(store.join(&segment.name), &segment.bytes).unwrap();
+    store.write(&segment.name, &segment.bytes);
     for (file, extension, cuts) in [(&segment, "otlp", [1, 7, 31, 40]), (&parquet, "parquet", [0, 3, 31, 500])] {
         let stub = store.join(format!("{NAME}.{extension}"));
         for cut in cuts {
             fs::write(&stub, &file.bytes[..cut]).unwrap();
-            let (code, said) = analyze(&store, &[]);
-            assert!(code == damaged && said.contains(NAME), "{extension}, {cut} bytes: {code} {said}");
+            analyze(&store, &[]).says(NAME).assert_exit(&[damaged], (extension, cut));
             assert_eq!(readable(&store), (segment.outside(&(0..0)), true));
         }
-        assert_eq!((analyze(&store, &["--strict"]).0, analyze(&stub, &[]).0), (2, 2));
+        assert_eq!((analyze(&store, &["--strict"]).code, analyze(&stub, &[]).code), (2, 2));
         fs::remove_file(stub).unwrap();
     }
 }
 
 #[test]
 fn a_cut_parquet_file_is_still_the_collectors_own_and_does_not_hide_its_segment() {
-    let segment = Segment::collected("cut-own-source");
-    let store = segment.store("cut-own", &segment.bytes);
+    let segment = Segment::collected();
+    let store = segment.store(&segment.bytes);
     Collector::start(&store, &[]).stop();
     let (name, whole) = contents(&store).pop_first().unwrap();
-    fs::write(store.join(&name), &whole[..100]).unwrap();
-    fs::write(store.join(&segment.name), &segment.bytes).unwrap();
+    store.write(&name, &whole[..100]);
+    store.write(&segment.name, &segment.bytes);
     assert_eq!(readable(&store), (segment.outside(&(0..0)), true));
     Collector::start(&store, &[]).stop();
     assert_eq!((contents(&store).len(), readable(&store)), (1, (segment.outside(&(0..0)), false)));
-    fs::write(store.join(&name), &whole[..100]).unwrap();
+    store.write(&name, &whole[..100]);
     age(&store);
     assert!(Collector::start(&store, &["--keep", "7d"]).stop().contains("note: deleted"));
     assert!(contents(&store).is_empty());
 }
 
 fn convert(input: &Path, to: &str) -> Vec<u8> {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(["convert", "--to", to]).arg(input).output().unwrap();
+    let output = causet(&["convert", "--to", to]).arg(input).output().unwrap();
     assert!(output.status.success());
     output.stdout
 }
@@ -272,8 +266,8 @@ fn age(store: &Path) {
 
 #[test]
 fn files_of_others_are_never_changed_or_deleted() {
-    let own = Segment::collected("others-source");
-    let store = own.store("others", &own.bytes);
+    let own = Segment::collected();
+    let store = own.store(&own.bytes);
     Collector::start(&store, &[]).stop();
     let (archive, archived) = contents(&store).pop_first().unwrap();
     let sample = Path::new("testdata/otlp/sample.jsonl");
@@ -290,7 +284,7 @@ fn files_of_others_are_never_changed_or_deleted() {
     ];
     for (at, (extension, bytes)) in kinds.iter().enumerate() {
         for stem in [format!("traces-golden{at}"), format!("traces-2024-01-02T03-04-05.00{at}")] {
-            fs::write(store.join(format!("{stem}.{extension}")), bytes).unwrap();
+            store.write(format!("{stem}.{extension}"), bytes);
         }
     }
     let hidden = [".lock", ".archiving", ".causet-end"].map(|name| store.join(name));
@@ -312,8 +306,8 @@ fn files_of_others_are_never_changed_or_deleted() {
 
 #[test]
 fn a_segment_is_not_given_up_for_a_parquet_file_that_only_has_its_name() {
-    let segment = Segment::collected("namesake-source");
-    let store = segment.store("namesake", &segment.bytes);
+    let segment = Segment::collected();
+    let store = segment.store(&segment.bytes);
     let namesake = store.join(&segment.name).with_extension("parquet");
     fs::write(namesake, convert(Path::new("testdata/otlp/sample.jsonl"), "parquet")).unwrap();
     let before = contents(&store);
@@ -324,25 +318,25 @@ fn a_segment_is_not_given_up_for_a_parquet_file_that_only_has_its_name() {
 
 #[test]
 fn a_segment_is_not_given_up_for_the_parquet_file_of_its_beginning() {
-    let segment = Segment::collected("longer-source");
-    let store = segment.store("longer", &segment.bytes[..segment.records[4].0.end]);
+    let segment = Segment::collected();
+    let store = segment.store(&segment.bytes[..segment.records[4].0.end]);
     Collector::start(&store, &[]).stop();
-    fs::write(store.join(&segment.name), &segment.bytes).unwrap();
+    store.write(&segment.name, &segment.bytes);
     Collector::start(&store, &[]).stop();
     assert_eq!((contents(&store).len(), readable(&store).0), (1, segment.outside(&(0..0))));
 }
 
 #[test]
 fn a_damaged_parquet_file_is_not_given_up_for_a_shorter_segment() {
-    let store = folder("shorter");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     assert!(collector.send(&request([1])));
     let (segment, beginning) = contents(&store).pop_first().unwrap();
     assert!(collector.send(&request(2..=2100)));
     collector.stop();
     let (parquet, whole) = contents(&store).pop_first().unwrap();
-    fs::write(store.join(parquet), &whole[..whole.len() * 3 / 5]).unwrap();
-    fs::write(store.join(segment), beginning).unwrap();
+    store.write(parquet, &whole[..whole.len() * 3 / 5]);
+    store.write(segment, beginning);
     let before = contents(&store);
     assert!(readable(&store).0.len() >= 1000);
     assert!(Collector::start(&store, &[]).stop().contains("both are kept"));
@@ -351,15 +345,15 @@ fn a_damaged_parquet_file_is_not_given_up_for_a_shorter_segment() {
 
 #[test]
 fn a_store_of_which_nothing_is_left_is_an_error() {
-    let parquet = Segment::converted("nothing-left-source");
-    let store = parquet.store("nothing-left", &parquet.bytes[..31]);
-    fs::write(store.join(".lock"), "").unwrap();
-    assert_eq!(analyze(&store, &[]).0, 2);
+    let parquet = Segment::converted();
+    let store = parquet.store(&parquet.bytes[..31]);
+    store.write(".lock", "");
+    analyze(&store, &[]).exits(2);
 }
 
 #[test]
 fn a_cut_segment_of_version_0_takes_nothing_from_the_next_file() {
-    let (old, new) = (Segment::unversioned(), folder("cut-source"));
+    let (old, new) = (Segment::unversioned(), Desk::vacant("store"));
     let collector = Collector::start(&new, &[]);
     assert!(collector.send(&request([77_777])));
     let mut next = contents(&new);
@@ -367,8 +361,8 @@ fn a_cut_segment_of_version_0_takes_nothing_from_the_next_file() {
     next.extend(contents(&new));
     let last = old.records.last().unwrap().0.clone();
     for ((name, bytes), end) in next.iter().flat_map(|file| (last.end - 70..last.end).map(move |end| (file, end))) {
-        let store = old.store("cut", &old.bytes[..end]);
-        fs::write(store.join(name), bytes).unwrap();
+        let store = old.store(&old.bytes[..end]);
+        store.write(name, bytes);
         let found = readable(&store).0;
         assert!(found.contains(&77_777) && old.outside(&last).is_subset(&found), "{name}, {end} bytes");
     }
@@ -376,7 +370,7 @@ fn a_cut_segment_of_version_0_takes_nothing_from_the_next_file() {
 
 #[test]
 fn a_store_of_version_0_takes_new_spans() {
-    let (released, store) = (Path::new("testdata/released/ad4881a/stored/store"), folder("version-0"));
+    let (released, store) = (Path::new("testdata/released/ad4881a/stored/store"), Desk::vacant("store"));
     fs::create_dir_all(&store).unwrap();
     contents(released).iter().for_each(|(name, bytes)| fs::write(store.join(name), bytes).unwrap());
     let mut expected = stored(released);
@@ -391,17 +385,15 @@ fn a_store_of_version_0_takes_new_spans() {
 
 #[test]
 fn a_newer_version_is_refused() {
-    let segment = Segment::collected("newer-source");
+    let segment = Segment::collected();
     let mut bytes = segment.bytes[..32].to_vec();
     bytes[11] += 1;
     let checksum = crc32c::crc32c(&bytes[..28]);
     bytes[28..].copy_from_slice(&checksum.to_be_bytes());
-    let store = segment.store("newer", &bytes);
+    let store = segment.store(&bytes);
     let ports = ["--listen=grpc=127.0.0.1:0", "--listen=http=127.0.0.1:0", "--listen=page=127.0.0.1:0"];
     for verb in [&[&["collect", "--timeout", "1s"][..], &ports, &["--store"]].concat()[..], &["analyze"]] {
-        let output = Command::new(env!("CARGO_BIN_EXE_causet")).args(verb).arg(&store).output().unwrap();
-        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert!(output.status.code() == Some(2) && said.contains("format version 2 is newer"), "{said}");
+        causet(verb).arg(&store).ran().exits(2).says("format version 2 is newer");
     }
     assert!(contents(&store).into_values().eq([bytes]));
 }
@@ -410,16 +402,14 @@ fn a_newer_version_is_refused() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_conversion_that_fills_the_disk_is_cleaned_up_and_readiness_tells_the_truth() {
-    if crate::lacks(&["bash", "prlimit"]) {
-        return;
-    }
-    let store = folder("conversion");
+    skip_without!(&["bash", "prlimit"]);
+    let store = Desk::vacant("store");
     let collector = Collector::limited(&store, 8, &[]);
     assert!(collector.send(&request(1..=3)));
     assert!(collector.stop().contains("was not converted to Parquet"));
     assert!(!store.join(".archiving").exists());
     // As after a crash during the conversion.
-    fs::write(store.join(".archiving"), b"PAR1 and so on").unwrap();
+    store.write(".archiving", b"PAR1 and so on");
     let collector = Collector::limited(&store, 8, &[]);
     assert_eq!(collector.get("/readyz", "").0, 200);
     assert_eq!(collector.post("/v1/traces", PROTOBUF, &request(100..1000)).unwrap().0, 503);
@@ -439,10 +429,8 @@ fn a_conversion_that_fills_the_disk_is_cleaned_up_and_readiness_tells_the_truth(
 #[cfg(target_os = "linux")]
 #[test]
 fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
-    if crate::lacks(&["bash", "prlimit"]) {
-        return;
-    }
-    let store = folder("memory-full");
+    skip_without!(&["bash", "prlimit"]);
+    let store = Desk::vacant("store");
     let collector = Collector::limited(&store, 0, &["--durability", "memory"]);
     assert!(collector.send(&request([1])));
     // The answer comes after the attempt to write.
@@ -456,10 +444,9 @@ fn what_was_acknowledged_from_memory_waits_for_a_full_disk() {
 #[cfg(target_os = "linux")]
 #[test]
 fn losing_what_was_acknowledged_from_memory_is_an_error() {
-    if crate::lacks(&["bash"]) {
-        return;
-    }
-    let collector = Collector::limited(&folder("memory-lost"), 0, &["--durability", "memory"]);
+    skip_without!(&["bash"]);
+    let store = Desk::vacant("store");
+    let collector = Collector::limited(&store, 0, &["--durability", "memory"]);
     assert!(collector.send(&request([1])));
     let said = collector.stop_with(2);
     assert!(said.contains("1 of the requests that were acknowledged from memory could not be stored"), "{said}");

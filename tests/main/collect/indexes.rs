@@ -1,6 +1,6 @@
 //! What is found through the indexes of a store equals what is found by reading all of it.
 
-use super::{Collector, PROTOBUF, contents, folder, request};
+use super::{Collector, PROTOBUF, contents, request};
 use crate::kit::{Desk, MS, Sketch};
 use crate::logs::{events, load, protobuf};
 use causet::pipeline::{Context, Data, Filter, Inputs, Scale, read_selected};
@@ -22,7 +22,7 @@ fn is_intact(data: &Data) -> bool {
 #[test]
 fn a_trace_has_all_its_logs_or_the_corruption_is_reported() {
     const TRACES: u64 = 400;
-    let store = folder("log-index");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     assert!(collector.send(&request(1..=TRACES)));
     for batch in 0..30 {
@@ -39,14 +39,14 @@ fn a_trace_has_all_its_logs_or_the_corruption_is_reported() {
 
     let (mut unread, mut reported) = (0, 0);
     for trace in 1..=100 {
-        fs::write(store.join(&name), &intact).unwrap();
+        store.write(&name, &intact);
         assert_eq!(events(&one_trace(&store, trace), trace), events(&whole, trace));
 
         // The first cases hit the directory.
         let mut corrupt = intact.clone();
         let from_end = if trace < 20 { trace as usize } else { 1 + mixed(trace) as usize % intact.len() };
         corrupt[intact.len() - from_end] ^= 0x10;
-        fs::write(store.join(&name), corrupt).unwrap();
+        store.write(&name, corrupt);
 
         let found = one_trace(&store, trace);
         assert!(events(&found, trace) == events(&whole, trace) || trace >= 20 && !is_intact(&found), "{trace}");
@@ -57,7 +57,7 @@ fn a_trace_has_all_its_logs_or_the_corruption_is_reported() {
 
 #[test]
 fn the_latest_traces_are_those_of_a_complete_search() {
-    let (desk, store) = (Desk::new(), folder("latest-traces"));
+    let (desk, store) = (Desk::new(), Desk::vacant("store"));
     fs::create_dir_all(&store).unwrap();
 
     // Some children begin long after their root, in a later file.

@@ -1,6 +1,7 @@
 //! The files in `integrations/`: what they say must fit to causet, and to each other.
 
-use super::{Collector, folder};
+use super::Collector;
+use crate::kit::{Desk, binary, isolated};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
@@ -65,12 +66,12 @@ fn commands() -> Vec<Vec<String>> {
 
 #[test]
 fn causet_accepts_the_commands() {
-    let store = folder("integrations");
+    let store = Desk::vacant("store");
     for mut words in commands() {
         if let Some(flag) = words.iter().position(|word| word == "--secret-file") {
             words[flag + 1] = super::token(&store);
         }
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
+        let mut command = isolated(binary());
         let place = words.iter().position(|word| word == "--store").unwrap() + 1;
         command.args(&words[..place]).arg(&store).args(&words[place + 1..]);
         Collector::run(command).stop();
@@ -113,8 +114,8 @@ fn the_compose_file_has_fixed_versions_and_shows_no_spans_without_the_token() {
 #[test]
 fn systemd_accepts_the_unit() {
     let unit = std::fs::read_to_string("integrations/causet-collect.service").unwrap();
-    let copy = folder("unit").with_extension("service");
-    std::fs::write(&copy, unit.replace("/usr/local/bin/causet", env!("CARGO_BIN_EXE_causet"))).unwrap();
+    let desk = Desk::new();
+    let copy = desk.write("collect.service", unit.replace("/usr/local/bin/causet", binary().to_str().unwrap()));
     // Not every computer has systemd.
     if let Ok(output) = Command::new("systemd-analyze").arg("verify").arg(&copy).output() {
         let said = String::from_utf8_lossy(&output.stderr);

@@ -1,13 +1,13 @@
 //! What is judged while spans arrive, and the page that shows it. What depends on when they arrive is tested in simulated
 //! time, in `crates/collect/src/live/tests.rs`.
 
-use super::{Collector, answer, request, until};
+use super::{Collector, request};
+use crate::kit::{causet, until};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
-use std::io::{BufRead, BufReader, Write};
-use std::net::TcpStream;
-use std::process::{Command, Stdio};
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
 
 /// A request with operations on one object, as spans: function, input or output, start and end.
 pub(super) fn operations(first_id: u64, operations: &[(&str, i64, u64, u64)]) -> Vec<u8> {
@@ -41,8 +41,8 @@ fn next_line(lines: &mut impl BufRead) -> serde_json::Value {
 #[test]
 fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_one() {
     let arguments = ["--property", "linearizable", "--model", "register", "--report", "ndjson"];
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["collect", "--max-delay", "2s"]).args(arguments).stdout(Stdio::piped());
+    let mut command = causet("collect --max-delay 2s");
+    command.args(arguments).stdout(Stdio::piped());
     let mut collector = Collector::run(command);
     let mut lines = BufReader::new(collector.process.stdout.take().unwrap());
     // The write of 3 is missing, and may be late: no violation yet.
@@ -64,8 +64,8 @@ fn a_violation_is_reported_with_the_span_that_proves_it_and_corrected_by_a_late_
 
 #[test]
 fn sampled_operations_are_not_judged() {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["collect", "--max-delay", "1h", "--property", "linearizable", "--json"]).stdout(Stdio::piped());
+    let mut command = causet("collect --max-delay 1h --property linearizable --json");
+    command.stdout(Stdio::piped());
     let mut collector = Collector::run(command);
     let mut lines = BufReader::new(collector.process.stdout.take().unwrap());
 
@@ -83,15 +83,10 @@ fn sampled_operations_are_not_judged() {
 
 #[test]
 fn the_page_shows_what_arrives() {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["collect", "--max-delay", "100ms"]).stdout(Stdio::null());
+    let mut command = causet("collect --max-delay 100ms");
+    command.stdout(Stdio::null());
     let collector = Collector::run(command);
-    let get = |path: &str, headers: &str| {
-        let mut stream = TcpStream::connect(&collector.page).unwrap();
-        write!(stream, "GET {path} HTTP/1.1\r\nconnection: close\r\n{headers}\r\n").unwrap();
-        let (status, _, body) = answer(stream).unwrap();
-        (status, String::from_utf8(body).unwrap())
-    };
+    let get = |path: &str, headers: &str| collector.get(path, headers);
     let host = "host: localhost:4319\r\n";
     assert_eq!(get("/healthz", host), (200, "ok\n".to_owned()));
     assert!(collector.send(&request(1..=3)));

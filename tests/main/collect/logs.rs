@@ -1,15 +1,15 @@
 //! Log records are stored as durably as spans, and find their spans wherever those are.
 
-use super::{Collector, PROTOBUF, Reserved, contents, folder, framed, request, until};
+use super::{Collector, PROTOBUF, Reserved, contents, framed, request};
+use crate::kit::{Desk, causet, until};
 use crate::logs::{events, load, protobuf};
 use serde_json::{Value, json};
-use std::process::Command;
 
 const LOGS: &str = "/opentelemetry.proto.collector.logs.v1.LogsService/Export";
 
 #[test]
 fn logs_survive_a_crash_and_the_conversion_of_their_segment() {
-    let store = folder("logs");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     assert!(collector.send(&request([1])));
     let message = protobuf(&[((1, 1), 17, "over HTTP"), ((0, 0), 9, "in no span"), ((3, 3), 17, "before its span")]);
@@ -46,10 +46,10 @@ fn logs_survive_a_crash_and_the_conversion_of_their_segment() {
 fn logs_go_to_the_owners_of_their_spans() {
     let reserved = [0; 2].map(|_| Reserved::new());
     let peers = reserved.each_ref().map(|port| port.address.clone());
-    let stores = ["a", "b"].map(|name| folder(&format!("logs-{name}")));
+    let stores = [Desk::vacant("a"), Desk::vacant("b")];
     let [first, second] = [0, 1].map(|at| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--store"]).arg(&stores[at]).args(["--cluster", &peers.join(","), "--id", &peers[at]]);
+        let mut command = causet("collect --store");
+        command.arg(&stores[at]).args(["--cluster", &peers.join(","), "--id", &peers[at]]);
         Collector::run_with(command, &format!("http={}", peers[at]))
     });
     let records: Vec<_> = (1..=20u64).map(|id| ((id.into(), id), 9, "hello")).collect();
@@ -64,7 +64,8 @@ fn logs_go_to_the_owners_of_their_spans() {
 
 #[test]
 fn the_page_quotes_logs_and_says_what_it_counts() {
-    let collector = Collector::start(&folder("logs-page"), &["--max-delay", "100ms"]);
+    let store = Desk::vacant("store");
+    let collector = Collector::start(&store, &["--max-delay", "100ms"]);
     assert!(collector.send(&request([1])));
     until("the trace is shown", || collector.get("/", "").1.contains("Latest traces"));
     assert_eq!(collector.post("/v1/logs", PROTOBUF, &protobuf(&[((1, 1), 13, "cache is cold")])).unwrap().0, 200);

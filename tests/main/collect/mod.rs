@@ -15,6 +15,7 @@ mod several;
 mod storing;
 mod timed;
 
+use crate::kit::{binary, causet, isolated};
 use http_body_util::{BodyExt, Full};
 use hyper::Request;
 use hyper::body::Bytes;
@@ -27,7 +28,7 @@ use prost::Message;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
@@ -48,17 +49,17 @@ pub(crate) struct Collector {
 
 impl Collector {
     fn start(store: &Path, arguments: &[&str]) -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--store"]).arg(store).args(arguments);
+        let mut command = causet("collect --store");
+        command.arg(store).args(arguments);
         Self::run(command)
     }
 
     /// With a limit on the size of files, in KiB.
     #[cfg(target_os = "linux")]
     fn limited(store: &Path, kibibytes: u32, arguments: &[&str]) -> Self {
-        let mut command = Command::new("bash");
+        let mut command = isolated("bash");
         let script = format!("trap '' XFSZ; ulimit -S -f {kibibytes}; exec \"$0\" collect --store \"$@\"");
-        command.args(["-c", &script, env!("CARGO_BIN_EXE_causet")]).arg(store).args(arguments);
+        command.args(["-c", &script]).arg(binary()).arg(store).args(arguments);
         Self::run(command)
     }
 
@@ -172,8 +173,8 @@ fn recorded(store: &Path, durability: &str) -> Command {
     let recorder = store.with_extension("so");
     let arguments = ["-shared", "-fPIC", "tests/main/collect/power.c", "-o"];
     assert!(Command::new("cc").args(arguments).arg(&recorder).status().unwrap().success());
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["collect", "--durability", durability, "--store"]).arg(store);
+    let mut command = causet(&["collect", "--durability", durability, "--store"]);
+    command.arg(store);
     command.env("LD_PRELOAD", &recorder).env("CAUSET_DURABLE", store.with_extension("log"));
     command
 }
@@ -213,17 +214,6 @@ impl Reserved {
     }
 }
 
-/// Waits for something that a collector does in the background.
-fn until(what: &str, is_done: impl Fn() -> bool) {
-    for _ in 0..1200 {
-        if is_done() {
-            return;
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    panic!("waited in vain until {what}");
-}
-
 /// The path of a file with the token `secret`, beside a store.
 fn token(store: &Path) -> String {
     let path = store.with_extension("token");
@@ -250,13 +240,6 @@ fn answer(mut stream: TcpStream) -> Option<(u16, String, Vec<u8>)> {
     let body = response.split_off(end + 4);
     let head = String::from_utf8(response).unwrap().to_ascii_lowercase();
     Some((head.split(' ').nth(1)?.parse().ok()?, head, body))
-}
-
-/// An empty folder for a test.
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("collect-{name}"));
-    let _ = std::fs::remove_dir_all(&folder);
-    folder
 }
 
 /// A request with one span for each id.

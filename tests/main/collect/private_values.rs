@@ -1,20 +1,16 @@
 //! The live page and the printed findings hide private values; the store keeps them.
 
 use super::*;
+use crate::kit::{Desk, causet};
 use crate::private_values::{CONFIG, leak, traces, unpacked};
 
 #[test]
 fn only_the_store_has_secrets_unless_they_are_asked_for() {
     for shows_values in [false, true] {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("private-live-{shows_values}"));
-        let _ = std::fs::remove_dir_all(&folder);
-        std::fs::create_dir_all(&folder).unwrap();
-        std::fs::write(folder.join("causet.toml"), CONFIG).unwrap();
+        let folder = Desk::with(&[("causet.toml", CONFIG)]);
 
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command
-            .args(["collect", "--store", "data", "--max-delay", "100ms"])
-            .args(shows_values.then_some("--show-values"));
+        let mut command = causet("collect --store data --max-delay 100ms");
+        command.args(shows_values.then_some("--show-values"));
         command.current_dir(&folder).stdout(std::fs::File::create(folder.join("news")).unwrap());
         let collector = Collector::run(command);
         let sent = collector.post("/v1/traces", "content-type: application/json\r\n", traces(0, 20, 10).as_bytes());
@@ -26,13 +22,11 @@ fn only_the_store_has_secrets_unless_they_are_asked_for() {
         });
         let page = pages.find(|page| page.contains("text/harmless")).expect("the page shows the traces");
         let trace = unpacked(&collector.get(&format!("/trace/{:032x}", 15), "").1);
-        let printed = collector.stop() + &std::fs::read_to_string(folder.join("news")).unwrap();
+        let printed = collector.stop() + &folder.read("news");
         for output in [page, trace, printed] {
             assert_eq!(leak(&output).is_some(), shows_values, "{:?}", leak(&output));
         }
 
-        let mut convert = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let stored = convert.args(["convert", "data", "--to", "otlp-json"]).current_dir(&folder).output().unwrap();
-        assert!(leak(&String::from_utf8_lossy(&stored.stdout)).is_some());
+        assert!(leak(&folder.run("convert data --to otlp-json").stdout).is_some());
     }
 }

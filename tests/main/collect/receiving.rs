@@ -1,12 +1,13 @@
 //! The protocol, also with clients that do not follow it.
 
-use super::{Collector, TRACES, answer, folder, framed, request, stored};
+use super::{Collector, TRACES, answer, framed, request, stored};
+use crate::kit::Desk;
 use std::io::Write;
 use std::net::{Shutdown, TcpStream};
 
 #[test]
 fn every_way_of_sending_stores_the_same() {
-    let store = folder("ways");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     let gzip = |bytes: &[u8]| {
         let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -47,7 +48,7 @@ fn every_way_of_sending_stores_the_same() {
 
 #[test]
 fn refusals_are_those_of_the_protocol() {
-    let store = folder("refusals");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &["--max-request", "100KiB"]);
     let large = request(1..5000);
     let bomb = zstd::encode_all(&large[..], 1).unwrap();
@@ -87,7 +88,7 @@ fn refusals_are_those_of_the_protocol() {
 
 #[test]
 fn hostile_clients_do_not_disturb_the_others() {
-    let store = folder("hostile");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &["--max-memory", "8MiB"]);
     let open = |text: &[u8]| {
         let mut stream = TcpStream::connect(&collector.http).unwrap();

@@ -1,12 +1,12 @@
 //! A system that runs in real time: what losses and periods do to the live verdict and to that of the store.
 
 use super::live::operations;
-use super::{Collector, PROTOBUF, folder, until};
+use super::{Collector, PROTOBUF};
+use crate::kit::{Desk, Launch, causet, until};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::{TracesData, span::Event};
 use prost::Message;
 use std::path::Path;
-use std::process::Command;
 
 fn now() -> u64 {
     jiff::Timestamp::now().as_nanosecond() as u64
@@ -18,16 +18,15 @@ fn send(collector: &Collector, id: u64, function: &str, value: i64) {
 }
 
 fn check(input: &Path, arguments: &[&str]) -> i32 {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let output = command.args(["check", "--model", "register"]).arg(input).args(arguments).output().unwrap();
-    assert!(!String::from_utf8_lossy(&output.stdout).contains("ignored"), "the journal is a part of the store");
-    output.status.code().unwrap()
+    let ran = causet("check --model register").arg(input).args(arguments).ran();
+    assert!(!ran.stdout.contains("ignored"), "the journal is a part of the store");
+    ran.code
 }
 
 #[test]
 fn a_loss_matters_only_to_the_violations_that_it_overlaps() {
     for loss in ["refusal", "downtime"] {
-        let store = folder(&format!("running-{loss}"));
+        let store = Desk::vacant("store");
         let arguments = ["--property", "linearizable", "--model", "register", "--max-delay", "100ms"];
         let pause = || std::thread::sleep(std::time::Duration::from_millis(300));
 
@@ -57,7 +56,7 @@ fn a_loss_matters_only_to_the_violations_that_it_overlaps() {
 
 #[test]
 fn a_gap_in_the_sequence_is_a_loss() {
-    let file = folder("running-gap").with_extension("pb");
+    let file = Desk::vacant("spans.pb");
     for (numbers, expected) in [([1, 2, 3], 1), ([1, 3, 4], 1), ([1, 2, 4], 3)] {
         let stale = operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 50, 60)]);
         let mut data = TracesData::decode(&stale[..]).unwrap();
@@ -73,7 +72,7 @@ fn a_gap_in_the_sequence_is_a_loss() {
 
 #[test]
 fn no_period_of_a_valid_history_is_violated() {
-    let file = folder("running-period").with_extension("pb");
+    let file = Desk::vacant("spans.pb");
     let valid =
         [("write", 1, 10, 50), ("read", 1, 12, 18), ("write", 2, 20, 30), ("read", 2, 60, 70), ("read", 2, 80, 90)];
     std::fs::write(&file, operations(1, &valid)).unwrap();
@@ -89,22 +88,22 @@ fn no_period_of_a_valid_history_is_violated() {
 
 #[test]
 fn a_corrupt_journal_is_reported() {
-    let store = folder("running-corrupt");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     send(&collector, 1, "write", 1);
     collector.stop();
 
-    std::fs::write(store.join(".causet-journal"), "{").unwrap();
+    store.write(".causet-journal", "{");
     let notes = Collector::start(&store, &[]).stop();
     assert!(notes.contains("starting a new journal"), "{notes}");
 }
 
 #[test]
 fn private_values_are_redacted_live_and_from_the_store() {
-    let store = folder("running-private");
+    let store = Desk::vacant("store");
     let config = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/tutorials/live/causet.toml");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(["collect", "--property", "linearizable", "--config", config, "--max-delay", "100ms", "--store"]);
+    let mut command =
+        causet(&["collect", "--property", "linearizable", "--config", config, "--max-delay", "100ms", "--store"]);
     command.arg(&store).stdout(std::process::Stdio::piped());
     let mut collector = Collector::run(command);
     let stdout = collector.process.stdout.take().unwrap();
@@ -131,10 +130,7 @@ fn private_values_are_redacted_live_and_from_the_store() {
     assert!(live.contains("stale read") && !live.contains("secret"), "{live}");
 
     for arguments in [&[][..], &["--report", "json"], &["--report", "html"], &["--show-values"]] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["check", "--config", config]).arg(&store).args(arguments).output().unwrap();
-        let text = String::from_utf8_lossy(&output.stdout);
-        assert!(text.contains("stale read"), "{text}");
+        let text = causet(&["check", "--config", config]).arg(&store).args(arguments).ran().prints("stale read").stdout;
         assert_eq!(text.contains("secret-"), arguments == ["--show-values"], "{arguments:?}");
     }
 }

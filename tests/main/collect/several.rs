@@ -1,21 +1,21 @@
 //! Several instances that share the load.
 
-use super::{Collector, PROTOBUF, Reserved, folder, request, stored, until};
+use super::{Collector, PROTOBUF, Reserved, request, stored};
+use crate::kit::{Desk, Launch, causet, until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceResponse;
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use std::io::Read;
 use std::path::Path;
-use std::process::Command;
 
 #[test]
 fn instances_share_the_load_and_keep_copies() {
     let reserved = [0; 3].map(|_| Reserved::new());
     let peers = reserved.each_ref().map(|port| port.address.clone());
-    let stores = ["a", "b", "c"].map(|name| folder(&format!("peers-{name}")));
+    let stores = ["a", "b", "c"].map(Desk::vacant);
     let start = |at: usize| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--store"]).arg(&stores[at]).args(["--cluster", &peers.join(",")]);
+        let mut command = causet("collect --store");
+        command.arg(&stores[at]).args(["--cluster", &peers.join(",")]);
         command.args(["--id", &peers[at], "--replicas", "2", "--route", "consistent-hash"]);
         Collector::run_with(command, &format!("http={}", peers[at]))
     };
@@ -46,7 +46,7 @@ fn beside(other: &str, store: &Path, arguments: &[&str]) -> Collector {
 fn copies_for_a_slow_instance_count_against_the_memory_limit() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let arguments = ["--replicas", "2", "--quorum", "1", "--consistency", "eventual", "--max-memory", "1MiB"];
-    let store = folder("peers-slow");
+    let store = Desk::vacant("store");
     let collector = beside(&silent.local_addr().unwrap().to_string(), &store, &arguments);
     // A few spans with long names fill the memory long before a copy is given up, also on a slow computer.
     let status = |id: u64| {
@@ -65,7 +65,7 @@ fn copies_for_a_slow_instance_count_against_the_memory_limit() {
 
 #[test]
 fn only_spans_that_are_too_large_for_their_owner_are_rejected() {
-    let stores = ["peers-large", "peers-small"].map(folder);
+    let stores = ["large", "small"].map(Desk::vacant);
     let small = Collector::start(&stores[1], &["--max-request", "1KiB"]);
     let large = beside(&small.http, &stores[0], &["--replicas", "2", "--quorum", "2"]);
     let mut data = TracesData::decode(&request(1..=200)[..]).unwrap();
@@ -86,26 +86,18 @@ fn settings_that_contradict_each_other_are_errors() {
         (&["--replicas", "3", "--quorum", "1"], "strong consistency needs a majority"),
         (&["--replicas", "4"], "impossible with 3 instances"),
     ] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--cluster", "a:1,b:1,c:1", "--id", "a:1"]).args(arguments);
-        let output = command.output().unwrap();
-        let said = String::from_utf8(output.stderr).unwrap();
-        assert_eq!((output.status.code(), said.contains(expected)), (Some(2), true), "{said}");
+        causet("collect --cluster a:1,b:1,c:1 --id a:1").args(arguments).ran().exits(2).warns(expected);
     }
 }
 
 /// Starts an instance with TLS and a token, whose spans are stored on both of two peers. Returns the status of a request.
-fn forward(
-    name: &str,
-    arguments: &[&str],
-    other: impl FnOnce(&str, &dyn Fn(usize) -> Collector) -> Option<Collector>,
-) -> u16 {
+fn forward(arguments: &[&str], other: impl FnOnce(&str, &dyn Fn(usize) -> Collector) -> Option<Collector>) -> u16 {
     let reserved = [0; 2].map(|_| Reserved::new());
     let peers = reserved.each_ref().map(|port| port.address.clone());
-    let stores = [0, 1].map(|at| folder(&format!("{name}-{at}")));
+    let stores = ["first", "second"].map(Desk::vacant);
     let start = |at: usize| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["collect", "--store"]).arg(&stores[at]).args(["--secret-file", &super::token(&stores[at])]);
+        let mut command = causet("collect --store");
+        command.arg(&stores[at]).args(["--secret-file", &super::token(&stores[at])]);
         command.args(["--tls-cert", "testdata/tls/server.pem", "--tls-key", "testdata/tls/server.key"]);
         command.args(["--cluster", &peers.join(","), "--id", &peers[at], "--replicas", "2"]).args(arguments);
         Collector::run_with(command, &format!("http={}", peers[at]))
@@ -121,7 +113,7 @@ fn forward(
 
 #[test]
 fn instances_with_certificates_forward_over_tls() {
-    let status = |arguments: &[&str]| forward("peers-tls", arguments, |_, start| Some(start(1)));
+    let status = |arguments: &[&str]| forward(arguments, |_, start| Some(start(1)));
     assert_eq!(status(&[]), 200, "the same certificate on both");
     assert_eq!(status(&["--tls-peer-ca", "testdata/tls/issuer.pem"]), 200);
     assert_eq!(status(&["--tls-peer-ca", "testdata/tls/client.pem"]), 503, "another issuer");
@@ -135,7 +127,7 @@ fn instances_with_certificates_forward_over_tls() {
 #[expect(clippy::disallowed_methods, reason = "the other instance is a thread that listens")]
 fn nothing_is_forwarded_in_clear_text_with_a_certificate() {
     let mut listening = None;
-    let status = forward("peers-clear", &[], |address, _| {
+    let status = forward(&[], |address, _| {
         let listener = std::net::TcpListener::bind(address).unwrap();
         listening = Some(std::thread::spawn(move || {
             let mut first = [0; 2];

@@ -1,6 +1,9 @@
 //! What is stored after a crash, a power failure, on a full disk, and when the store exceeds its limits.
 
-use super::{Collector, PROTOBUF, TRACES, folder, framed, post, request, stored, until};
+use super::{Collector, PROTOBUF, TRACES, framed, post, request, stored};
+#[cfg(target_os = "linux")]
+use crate::kit::skip_without;
+use crate::kit::{Desk, until};
 use causet::collect::{Addresses, CollectOptions, Durability, Publish, StoreOptions, collect};
 use causet::pipeline::Context;
 use causet_checkers::verdict::CauseKind;
@@ -72,7 +75,7 @@ fn assert_kept(store: &Path, acknowledged: &BTreeSet<u64>) {
 
 #[test]
 fn a_crash_loses_nothing_that_was_acknowledged() {
-    let store = folder("crash");
+    let store = Desk::vacant("store");
     let acknowledged = crash(rounds(15), || Collector::start(&store, &[]), |_| {});
     assert_kept(&store, &acknowledged);
 }
@@ -116,16 +119,11 @@ fn lose_power(store: &Path, round: u64) {
 #[test]
 fn a_power_failure_loses_nothing_that_was_acknowledged_from_the_disk() {
     let start = |store: &Path, durability: &str| Collector::run(super::recorded(store, durability));
-    let empty = |name: &str| {
-        let store = folder(name);
-        let _ = fs::remove_file(store.with_extension("log"));
-        store
-    };
-    let store = empty("power-disk");
+    let store = Desk::vacant("store");
     let acknowledged = crash(rounds(9), || start(&store, "disk"), |round| lose_power(&store, round));
     assert_kept(&store, &acknowledged);
     // Without waiting for the disk, it would be lost. Otherwise, this test would prove nothing.
-    let store = empty("power-os");
+    let store = Desk::vacant("store");
     let collector = start(&store, "os");
     assert!(collector.send(&request([1])));
     collector.kill();
@@ -137,10 +135,8 @@ fn a_power_failure_loses_nothing_that_was_acknowledged_from_the_disk() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_full_disk_throttles_and_recovers() {
-    if crate::lacks(&["bash", "prlimit"]) {
-        return;
-    }
-    let store = folder("full");
+    skip_without!(&["bash", "prlimit"]);
+    let store = Desk::vacant("store");
     let collector = Collector::limited(&store, 64, &[]);
     let sent =
         (0..100).take_while(|batch| collector.send(&request(batch * 100 + 1..=batch * 100 + 100))).count() as u64;
@@ -160,7 +156,7 @@ fn a_full_disk_throttles_and_recovers() {
 #[cfg(unix)]
 #[test]
 fn what_is_written_to_a_deleted_file_is_not_acknowledged() {
-    let store = folder("deleted");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);
     assert!(collector.send(&request([1])));
     let segment = fs::read_dir(&store).unwrap().map(|file| file.unwrap().path());
@@ -226,9 +222,8 @@ fn is_archived(store: &Path, last: u64) -> bool {
 #[cfg(target_os = "linux")]
 #[test]
 fn requests_that_pile_up_do_not_make_a_segment_larger() {
-    let store = folder("pile");
+    let store = Desk::vacant("store");
     let gate = store.with_extension("gate");
-    let _ = fs::remove_file(&gate);
     let mut command = super::recorded(&store, "memory");
     command.args(["--keep-size", "120KB"]).env("CAUSET_GATE", &gate);
     let collector = Collector::run(command);
@@ -244,7 +239,7 @@ fn requests_that_pile_up_do_not_make_a_segment_larger() {
 
 #[test]
 fn the_oldest_traces_are_deleted_above_a_size_and_an_age() {
-    let store = folder("limits");
+    let store = Desk::vacant("store");
     let files = |extension: &str| files(&store, extension);
     let size =
         || files("parquet").iter().filter_map(|path| fs::metadata(path).ok()).map(|about| about.len()).sum::<u64>();
@@ -252,7 +247,7 @@ fn the_oldest_traces_are_deleted_above_a_size_and_an_age() {
         durability: Durability::Memory,
         segment_bytes: 30_000,
         keep_bytes: Some(120_000),
-        ..StoreOptions::new(&store)
+        ..StoreOptions::new(&*store)
     };
     // An acknowledgment from memory does not mean that anything is in the folder yet.
     collect_with(limits, 100, || is_archived(&store, 10_000) && size() <= 120_000);
@@ -264,7 +259,7 @@ fn the_oldest_traces_are_deleted_above_a_size_and_an_age() {
     let oldest = files("parquet").remove(0);
     let long_ago = SystemTime::UNIX_EPOCH + Duration::from_secs(8 * 24 * 3600);
     fs::File::options().append(true).open(&oldest).unwrap().set_modified(long_ago).unwrap();
-    let limits = StoreOptions { keep_age: Some(Duration::from_secs(7 * 24 * 3600)), ..StoreOptions::new(&store) };
+    let limits = StoreOptions { keep_age: Some(Duration::from_secs(7 * 24 * 3600)), ..StoreOptions::new(&*store) };
     let before = files("parquet").len();
     collect_with(limits, 0, || !oldest.exists());
     assert_eq!(files("parquet").len(), before - 1);
@@ -287,7 +282,7 @@ fn unconverted(store: &Path, requests: impl Iterator<Item = Vec<u8>>) {
 
 #[test]
 fn segments_that_wait_for_their_conversion_count_and_the_oldest_go() {
-    let store = folder("backlog");
+    let store = Desk::vacant("store");
     unconverted(&store, (0..40).map(|batch| request(batch * 1000 + 1..=batch * 1000 + 1000)));
     assert!(size(&store) > 2_000_000);
     let collector = Collector::start(&store, &["--keep-size", "400KB"]);
@@ -300,7 +295,7 @@ fn segments_that_wait_for_their_conversion_count_and_the_oldest_go() {
 #[cfg(target_os = "linux")]
 #[test]
 fn senders_are_refused_while_the_conversion_is_stuck() {
-    let store = folder("stuck");
+    let store = Desk::vacant("store");
     unconverted(&store, (0..2).map(|batch| request(batch * 1000 + 1..=batch * 1000 + 1000)));
     let (gate, keep) = (store.with_extension("gate"), (size(&store) * 3 / 2).to_string());
     fs::write(&gate, "").unwrap();
@@ -318,7 +313,7 @@ fn senders_are_refused_while_the_conversion_is_stuck() {
 
 #[test]
 fn small_files_are_merged_while_they_are_read_and_the_page_finds_their_traces() {
-    let store = folder("merged");
+    let store = Desk::vacant("store");
     unconverted(&store, (0..17).map(|batch| request(batch * 10 + 1..=batch * 10 + 10)));
     let collector = Collector::start(&store, &[]);
     until("the files are merged", || {
@@ -337,14 +332,14 @@ fn small_files_are_merged_while_they_are_read_and_the_page_finds_their_traces() 
 #[test]
 fn the_copies_of_an_interrupted_merge_are_deleted_and_nothing_else() {
     use causet::formats::traces::otlp::segment::{FileKind, StoreName};
-    let store = folder("interrupted-merge");
+    let store = Desk::vacant("store");
     fs::create_dir_all(&store).unwrap();
 
     // The fourth file is merged from the two before it, and from others that are gone. The first has one span of its own.
     for (time, ids) in (1_700_000_000_000..).zip([10..=20, 31..=40, 41..=50, 11..=60, 61..=70]) {
         let spans = causet::pipeline::read_bytes("request", &request(ids), &Default::default()).spans;
         let content = causet::formats::traces::parquet::encode(&spans, time).unwrap();
-        fs::write(store.join(StoreName { time, kind: FileKind::Parquet }.file_name()), content).unwrap();
+        store.write(StoreName { time, kind: FileKind::Parquet }.file_name(), content);
     }
 
     let collector = Collector::start(&store, &[]);
@@ -355,7 +350,7 @@ fn the_copies_of_an_interrupted_merge_are_deleted_and_nothing_else() {
 
 #[test]
 fn a_hangup_ends_the_collector_cleanly() {
-    let store = folder("hangup");
+    let store = Desk::vacant("store");
     let collector = Collector::start(&store, &["--durability", "memory"]);
     assert!(collector.send(&request([1, 2])));
     // Under `nohup` the signal is ignored, so SIGTERM follows. Unhandled, it would be fatal first.

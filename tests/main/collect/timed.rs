@@ -1,8 +1,9 @@
 //! The verdict of a collector that `--timeout` ends before `--max-delay` has passed.
 
 use super::live::operations;
-use super::{Collector, PROTOBUF, folder};
-use crate::released_verdicts::{Facts, assert_kept, under_test};
+use super::{Collector, PROTOBUF};
+use crate::kit::{Desk, causet};
+use crate::released_verdicts::{Facts, assert_kept};
 use std::io::read_to_string;
 use std::process::Stdio;
 
@@ -36,11 +37,11 @@ fn until_timeout(run: &str, has_store: bool) -> Ending {
 
     // On a busy machine, the time may run out before the requests arrive.
     for timeout in ["1s", "4s", "20s"] {
-        let mut command = under_test();
-        command.args(["collect", "--max-delay", "1h", "--property", "linearizable", "--model", model]);
+        let store = Desk::vacant("store");
+        let mut command = causet(&format!("collect --max-delay 1h --property linearizable --model {model}"));
         command.args(["--timeout", timeout]).stdout(Stdio::piped());
         if has_store {
-            command.arg("--store").arg(folder(run));
+            command.arg("--store").arg(&store);
         }
 
         let mut collector = Collector::run(command);

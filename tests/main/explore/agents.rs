@@ -1,10 +1,10 @@
 //! `causet mcp`, spoken to in JSON-RPC. `tests/mcp/` does the same with the official client.
 
-use super::{SECRET, expect, recorded, requests};
-use crate::kit::{Desk, Sketch};
+use super::{SECRET, recorded, requests};
+use crate::kit::{Desk, Sketch, causet};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
-use std::process::{Child, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdout, Stdio};
 
 struct Agent {
     server: Child,
@@ -14,8 +14,8 @@ struct Agent {
 
 impl Agent {
     fn start(desk: &Desk, arguments: &str) -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.arg("mcp").args(arguments.split(' ')).current_dir(&desk);
+        let mut command = causet(&format!("mcp {arguments}"));
+        command.current_dir(desk);
         let mut server = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         let mut agent = Self { responses: BufReader::new(server.stdout.take().unwrap()), server, requests: 0 };
 
@@ -55,7 +55,7 @@ impl Drop for Agent {
 
 #[test]
 fn every_tool_answers_without_private_values() {
-    let desk = recorded("tools", &requests(30));
+    let desk = recorded(&requests(30));
     let (trace, span) = (format!("{:032x}", 28), format!("{:016x}", 1028));
     let calls = [
         ("list_attributes", json!({}), "db.statement (private"),
@@ -90,7 +90,7 @@ fn every_tool_answers_without_private_values() {
 
 #[test]
 fn an_agent_reaches_no_other_file_no_program_and_no_private_attribute() {
-    let desk = recorded("guards", &requests(3));
+    let desk = recorded(&requests(3));
     desk.write("model.py", "open('started', 'w')");
     desk.write("history.jsonl", r#"{"process": 1, "f": "write", "input": 1, "call": 1, "return": 2}"#);
     desk.write("causet.toml", "[private]\nattributes = ['tenant']");
@@ -114,27 +114,27 @@ fn an_agent_reaches_no_other_file_no_program_and_no_private_attribute() {
     }
     assert!(!desk.join("started").exists());
 
-    expect(&desk, "mcp -", 2, &["expected a file"]);
-    expect(&desk, "mcp missing.jsonl", 0, &["missing.jsonl"]);
+    desk.run("mcp -").exits(2).says("expected a file");
+    desk.run("mcp missing.jsonl").exits(0).says("missing.jsonl");
 }
 
 #[test]
 fn a_server_follows_its_configuration_or_does_not_start() {
-    let desk = recorded("configured", &requests(3));
+    let desk = recorded(&requests(3));
     desk.write("causet.toml", "ignore = ['old.jsonl']");
-    desk.write("old.jsonl", &Sketch::new(77, "outdated", 1, 2).line());
+    desk.write("old.jsonl", Sketch::new(77, "outdated", 1, 2).line());
     let listed = Agent::start(&desk, ".").call("search_traces", &json!({})).unwrap();
     assert!(listed.contains("GET /login") && !listed.contains("outdated"), "{listed}");
 
     desk.write("causet.toml", "[private]\nattributez = ['tenant']");
-    expect(&desk, "mcp spans.jsonl", 2, &["attributez"]);
+    desk.run("mcp spans.jsonl").exits(2).says("attributez");
     #[cfg(feature = "collect")]
-    expect(&desk, "view spans.jsonl --timeout 1s", 2, &["attributez"]);
+    desk.run("view spans.jsonl --timeout 1s").exits(2).says("attributez").text;
 }
 
 #[test]
 fn the_pages_of_a_long_answer_are_bounded_and_add_up_to_it() {
-    let desk = recorded("pages", &requests(200));
+    let desk = recorded(&requests(200));
     let whole =
         Agent::start(&desk, "spans.jsonl --max-answer 1MB").call("search_traces", &json!({"limit": 200})).unwrap();
     assert!(whole.len() > 16_000);
@@ -174,7 +174,7 @@ fn an_agent_compares_two_files_of_a_folder_and_finds_the_line_that_raised() {
     let desk = Desk::new();
     std::fs::create_dir_all(desk.join("runs")).unwrap();
     for file in ["runs/a.zst", "runs/b.zst"] {
-        std::fs::copy("testdata/field/browse/thrown.jsonl.zst", desk.join(file)).unwrap();
+        desk.copy("testdata/field/browse/thrown.jsonl.zst", file);
     }
 
     let mut agent = Agent::start(&desk, "runs");

@@ -1,10 +1,10 @@
 //! Each test begins with a file that gives no result, and does what the message says. The histories have a violation, which must survive.
 
-use super::{advised, expect, recorded, requests};
+use super::{advised, recorded, requests};
 use crate::kit::{CONSUMER, Desk, MS, SERVER, Sketch};
 use serde_json::{Value, json};
 
-fn desk_with(name: &str, text: &str) -> Desk {
+fn desk_with(text: &str) -> Desk {
     let desk = Desk::new();
     desk.write("input", text);
     desk
@@ -25,27 +25,27 @@ fn history(change: &str, observe: &str, result: u64) -> Vec<Value> {
 
 #[test]
 fn a_history_without_a_header() {
-    let desk = desk_with("headless-history", "a,write,1,1,2\na,write,2,3,4\nb,read,1,5,6\n");
-    expect(&desk, "init --from input", 2, &["no header"]);
-    let hint = expect(&desk, "check input", 2, &["no header", "5 columns"]);
+    let desk = desk_with("a,write,1,1,2\na,write,2,3,4\nb,read,1,5,6\n");
+    desk.run("init --from input").exits(2).says("no header");
+    let hint = desk.run("check input").exits(2).says("no header").says("5 columns").text;
 
-    desk.write("causet.toml", &advised(&hint, "[history] columns", "]").replacen(' ', "\n", 1));
-    expect(&desk, "check input", 1, &["3 operations", "input:2  write 2", "input:3  read → 1"]);
+    desk.write("causet.toml", advised(&hint, "[history] columns", "]").replacen(' ', "\n", 1));
+    desk.run("check input").exits(1).says_all(&["3 operations", "input:2  write 2", "input:3  read → 1"]);
 
     desk.write("other", "f,process,value,call,return\nwrite,a,1,1,2\nread,b,1,3,4\n");
-    expect(&desk, "check other", 0, &["2 operations"]);
+    desk.run("check other").exits(0).says("2 operations");
     desk.write("other", "name,city,age,a,b\nann,Oslo,30,1,2\n");
-    expect(&desk, "check other", 2, &["unknown format"]);
+    desk.run("check other").exits(2).says("unknown format");
 }
 
 #[test]
 fn spans_without_a_header() {
     let rows = (1..=3).map(|id| format!("a{id:031x};b{id:015x};GET /;1800000000000;1800000000020\n"));
-    let desk = desk_with("headless-spans", &rows.collect::<String>());
-    let hint = expect(&desk, "analyze input", 2, &["no header"]);
+    let desk = desk_with(&rows.collect::<String>());
+    let hint = desk.run("analyze input").exits(2).says("no header").text;
 
-    desk.write("causet.toml", &advised(&hint, "[spans] columns", "]").replacen(' ', "\n", 1));
-    expect(&desk, "analyze input", 0, &["3 spans in 3 traces", "20.0 ms"]);
+    desk.write("causet.toml", advised(&hint, "[spans] columns", "]").replacen(' ', "\n", 1));
+    desk.run("analyze input").exits(0).says("3 spans in 3 traces").says("20.0 ms");
 }
 
 fn step(id: &str, status: &str) -> Value {
@@ -58,13 +58,13 @@ fn spans_inside_their_trace_and_inside_each_other() {
     agent["children"] = json!([step("tool", "error")]);
     let text = lines(["one", "two"].map(|id| json!({"id": id, "spans": [agent]})));
 
-    let desk = desk_with("nested", &text);
-    expect(&desk, "query input --where failed --where parent('agent')", 0, &["2 of 4 spans in 2 of 2 traces"]);
+    let desk = desk_with(&text);
+    desk.run("query input --where failed --where parent('agent')").exits(0).says("2 of 4 spans in 2 of 2 traces");
 
-    desk.write("input", &text.replace("spans", "steps"));
-    expect(&desk, "analyze input", 2, &["for spans with other names, run `causet init --from FILE`"]);
-    expect(&desk, "init --from input", 0, &["list = \"steps\""]);
-    expect(&desk, "query input --where failed --where parent('agent')", 0, &["2 of 4 spans in 2 of 2 traces"]);
+    desk.write("input", text.replace("spans", "steps"));
+    desk.run("analyze input").exits(2).says("for spans with other names, run `causet init --from FILE`");
+    desk.run("init --from input").exits(0).says("list = \"steps\"");
+    desk.run("query input --where failed --where parent('agent')").exits(0).says("2 of 4 spans in 2 of 2 traces");
 }
 
 #[test]
@@ -76,23 +76,22 @@ fn a_trace_that_has_its_root_span_in_place_of_a_list() {
         })
     };
     let root = span(1, "web", json!([span(2, "cart", json!([span(3, "stock", json!([]))]))]));
-    let desk = desk_with("root-span", &lines([1, 2].map(|id| json!({"ID": format!("{id:032x}"), "RootSpan": root}))));
+    let desk = desk_with(&lines([1, 2].map(|id| json!({"ID": format!("{id:032x}"), "RootSpan": root}))));
 
-    let proposal = expect(&desk, "init --from input", 0, &["[spans]", "list = \"RootSpan\""]);
-    assert!(!proposal.contains("Children"), "{proposal}");
+    desk.run("init --from input").exits(0).says("[spans]").says("list = \"RootSpan\"").omits("Children");
     let found = "2 of 6 spans in 2 of 2 traces";
-    expect(&desk, "query input --where service=stock --where parent('cart') --where ancestor('web')", 0, &[found]);
+    desk.run("query input --where service=stock --where parent('cart') --where ancestor('web')").exits(0).says(found);
 }
 
 #[test]
 fn a_trace_with_nothing_but_its_id_and_its_spans() {
     for name in ["trace", "traceId", "trace_id", "request_id", "correlation"] {
         let steps = json!([step("agent", "ok"), step("tool", "error")]);
-        let desk = desk_with("bare-trace", &lines(["one", "two"].map(|id| json!({name: id, "steps": steps}))));
+        let desk = desk_with(&lines(["one", "two"].map(|id| json!({name: id, "steps": steps}))));
 
-        expect(&desk, "analyze input", 2, &["causet init --from"]);
-        expect(&desk, "init --from input", 0, &["list = \"steps\""]);
-        expect(&desk, "query input --where failed", 0, &["2 of 4 spans in 2 of 2 traces"]);
+        desk.run("analyze input").exits(2).says("causet init --from");
+        desk.run("init --from input").exits(0).says("list = \"steps\"");
+        desk.run("query input --where failed").exits(0).says("2 of 4 spans in 2 of 2 traces");
     }
 }
 
@@ -100,19 +99,22 @@ fn a_trace_with_nothing_but_its_id_and_its_spans() {
 fn a_trace_is_found_by_the_id_that_its_file_has() {
     let ids = ["t1", "request/2026/0017", "6ba7b810-9dad-11d1-80b4-00c04fd430c8", "0x5b8a"];
     let traces = ids.iter().enumerate().map(|(n, id)| json!({"id": id, "spans": [step(&format!("step{n}"), "ok")]}));
-    let desk = desk_with("own-ids", &lines(traces));
+    let desk = desk_with(&lines(traces));
 
     for (n, id) in ids.iter().enumerate() {
-        let hint = expect(&desk, &format!("query input --trace-id {id}"), 2, &[]);
+        let hint = desk.run(&format!("query input --trace-id {id}")).exits(2).text;
         let option = advised(&hint, "id, use", "\n").replace("id, use", "--trace-id");
-        expect(&desk, &format!("query input --by operation {option}"), 0, &["1 of 4 traces", &format!("step{n}")]);
+        desk.run(&format!("query input --by operation {option}"))
+            .exits(0)
+            .says("1 of 4 traces")
+            .says(&format!("step{n}"));
     }
 }
 
 #[test]
 fn every_format_that_a_hint_names_can_be_written() {
-    let desk = recorded("formats", &requests(3));
-    desk.write("history", &lines(history("write", "read", 1)));
+    let desk = recorded(&requests(3));
+    desk.write("history", lines(history("write", "read", 1)));
 
     for (input, guess, before) in [
         ("spans.jsonl", "json", "for traces, use "),
@@ -120,38 +122,38 @@ fn every_format_that_a_hint_names_can_be_written() {
         ("history", "jepsen-edn", "for a history, use "),
         ("history", "parquet", "is a history; use "),
     ] {
-        let hint = expect(&desk, &format!("convert {input} --to {guess}"), 2, &[before]);
+        let hint = desk.run(&format!("convert {input} --to {guess}")).exits(2).says(before).text;
         let list = hint.split_once(before).unwrap().1.split([';', '\n']).next().unwrap();
         for format in list.split(", ") {
-            expect(&desk, &format!("convert {input} --to {format}={format}"), 0, &[]);
+            desk.run(&format!("convert {input} --to {format}={format}")).exits(0);
         }
     }
-    expect(&desk, "analyze otlp-json", 0, &["6 spans"]);
-    expect(&desk, "check jsonl", 1, &["3 operations"]);
+    desk.run("analyze otlp-json").exits(0).says("6 spans");
+    desk.run("check jsonl").exits(1).says("3 operations");
 }
 
 #[test]
 fn the_id_of_a_response_is_not_that_of_a_trace() {
     let spans =
         ["a", "b"].map(|id| json!({"tid": id, "sid": id, "op": "x", "began": 1_760_000_000_000_u64, "took_ms": 5}));
-    let desk = desk_with("response", &json!({"request_id": "abc", "results": spans}).to_string());
-    expect(&desk, "init --from input", 0, &["trace-id = \"tid\""]);
+    let desk = desk_with(&json!({"request_id": "abc", "results": spans}).to_string());
+    desk.run("init --from input").exits(0).says("trace-id = \"tid\"");
 
     let events = [0, 10].map(|time| json!({"who": 1, "verb": "write", "arg": 1, "t0": time, "t1": time + 5}));
-    let desk = desk_with("response", &json!({"request_id": "abc", "events": events}).to_string());
-    expect(&desk, "init --from input", 0, &["[history]", "call = \"t0\""]);
+    let desk = desk_with(&json!({"request_id": "abc", "events": events}).to_string());
+    desk.run("init --from input").exits(0).says("[history]").says("call = \"t0\"");
 }
 
 #[test]
 fn transactions_without_a_name() {
     let transactions = (1..=2).map(|n| json!({"process": n, "call": 1, "return": 2, "input": [["r", "x", null], ["w", "x", n]], "output": [["r", "x", null], ["w", "x", n]]}));
-    let desk = desk_with("nameless", &lines(transactions));
-    expect(&desk, "check input", 2, &["causet init --from"]);
+    let desk = desk_with(&lines(transactions));
+    desk.run("check input").exits(2).says("causet init --from");
 
-    let hint = expect(&desk, "init --from input", 0, &[]);
-    desk.write("causet.toml", &format!("[history]\n{}", advised(&hint, "f = \"=", "\"")));
-    expect(&desk, "check input --property serializable --unknown-fields deny", 1, &["lost-update"]);
-    expect(&desk, "check input --property strongest", 0, &["satisfies", "allows lost-update"]);
+    let hint = desk.run("init --from input").exits(0).text;
+    desk.write("causet.toml", format!("[history]\n{}", advised(&hint, "f = \"=", "\"")));
+    desk.run("check input --property serializable --unknown-fields deny").exits(1).says("lost-update");
+    desk.run("check input --property strongest").exits(0).says("satisfies").says("allows lost-update");
 }
 
 /// The records as JSON text in the field `payload`: in CSV, and in JSON.
@@ -165,12 +167,12 @@ fn in_cells(records: &[Value]) -> [String; 2] {
 fn operations_as_json_in_a_cell() {
     let paths = ["process", "f", "input", "output", "call", "return"].map(|key| format!("{key} = 'payload.{key}'\n"));
     for text in in_cells(&history("write", "read", 1)) {
-        let desk = desk_with("cells", &text);
-        expect(&desk, "check input", 2, &["causet init --from"]);
-        expect(&desk, "init --from input", 0, &["payload.process"]);
+        let desk = desk_with(&text);
+        desk.run("check input").exits(2).says("causet init --from");
+        desk.run("init --from input").exits(0).says("payload.process");
 
-        desk.write("causet.toml", &format!("[history]\nignore = ['source']\n{}", paths.concat()));
-        expect(&desk, "check input --unknown-fields deny", 1, &["but the value was 2"]);
+        desk.write("causet.toml", format!("[history]\nignore = ['source']\n{}", paths.concat()));
+        desk.run("check input --unknown-fields deny").exits(1).says("but the value was 2");
     }
 }
 
@@ -180,24 +182,24 @@ fn spans_as_json_in_a_cell() {
     span["trace"] = "one".into();
     span["id"] = "first".into();
     for text in in_cells(&[span]) {
-        let desk = desk_with("span-cells", &text);
-        expect(&desk, "init --from input", 0, &["[spans]"]);
-        expect(&desk, "query input --where failed --by operation", 0, &["tool"]);
+        let desk = desk_with(&text);
+        desk.run("init --from input").exits(0).says("[spans]");
+        desk.run("query input --where failed --by operation").exits(0).says("tool");
     }
 }
 
 #[test]
 fn operations_with_other_names() {
     for (change, observe, result) in [("enq", "deq", 2), ("X.Write", "X.Read", 1), ("publish", "dequeue", 2)] {
-        let desk = desk_with("names", &lines(history(change, observe, result)));
-        let hint = expect(&desk, "check input", 2, &[]);
+        let desk = desk_with(&lines(history(change, observe, result)));
+        let hint = desk.run("check input").exits(2).text;
 
         desk.write(
             "causet.toml",
-            &format!("[history]\n{}", advised(&hint, "operations = {", "}").replace('…', "enqueue")),
+            format!("[history]\n{}", advised(&hint, "operations = {", "}").replace('…', "enqueue")),
         );
         let model = if result == 2 { "fifo-queue" } else { "register" };
-        expect(&desk, &format!("check input --model {model}"), 1, &["no valid order"]);
+        desk.run(&format!("check input --model {model}")).exits(1).says("no valid order");
     }
 }
 
@@ -207,38 +209,38 @@ fn an_error_that_is_an_answer() {
     records.push(
         json!({"process": 2, "f": "dequeue", "output": null, "error": "the queue is empty", "call": 7, "return": 8}),
     );
-    let desk = desk_with("answer", &lines(records));
-    let hint = expect(&desk, "check input --model fifo-queue --unknown-fields deny", 3, &["as `ok`"]);
+    let desk = desk_with(&lines(records));
+    let hint = desk.run("check input --model fifo-queue --unknown-fields deny").exits(3).says("as `ok`").text;
 
-    desk.write("causet.toml", &format!("[history]\n{}", advised(&hint, "words.ok = [", "]")));
-    expect(&desk, "check input --model fifo-queue --unknown-fields deny", 1, &[]);
+    desk.write("causet.toml", format!("[history]\n{}", advised(&hint, "words.ok = [", "]")));
+    desk.run("check input --model fifo-queue --unknown-fields deny").exits(1);
 }
 
 #[test]
 fn a_hint_fits_the_verb() {
-    let desk = recorded("verbs", &requests(3));
+    let desk = recorded(&requests(3));
     for verb in ["check", "why"] {
-        let hint = expect(&desk, &format!("{verb} spans.jsonl"), 4, &[]);
-        expect(&desk, &advised(&hint, "analyze ", "\n"), 0, &["6 spans"]);
+        let hint = desk.run(&format!("{verb} spans.jsonl")).exits(4).text;
+        desk.run(&advised(&hint, "analyze ", "\n")).exits(0).says("6 spans");
     }
 
     desk.write("input", "who,what,when\nann,this,now\n");
-    expect(&desk, "check input", 2, &["for a history"]);
-    expect(&desk, "analyze input", 2, &["for spans"]);
+    desk.run("check input").exits(2).says("for a history");
+    desk.run("analyze input").exits(2).says("for spans");
 }
 
 #[test]
 fn a_table_whose_columns_cannot_be_guessed() {
-    let desk = desk_with("access-log", "ts,req,what,spent\n2026-03-04T10:00:00Z,r1,login,20\n");
-    expect(&desk, "query input", 2, &["causet init --from"]);
-    expect(&desk, "init --from input", 0, &["write [spans] instead"]);
+    let desk = desk_with("ts,req,what,spent\n2026-03-04T10:00:00Z,r1,login,20\n");
+    desk.run("query input").exits(2).says("causet init --from");
+    desk.run("init --from input").exits(0).says("write [spans] instead");
 
     let ids = "[spans]\ntrace-id = 'req'\nspan-id = 'req'\nstart = 'ts'\n";
     desk.write("causet.toml", ids);
-    expect(&desk, "query input", 2, &["a field for `name`, and for `end` or `duration`"]);
+    desk.run("query input").exits(2).says("a field for `name`, and for `end` or `duration`");
 
-    desk.write("causet.toml", &format!("{ids}name = 'what'\nduration = 'spent'\nduration-unit = 'ms'"));
-    expect(&desk, "query input --by operation", 0, &["login", "20.0 ms"]);
+    desk.write("causet.toml", format!("{ids}name = 'what'\nduration = 'spent'\nduration-unit = 'ms'"));
+    desk.run("query input --by operation").exits(0).says("login").says("20.0 ms");
 }
 
 #[test]
@@ -248,8 +250,8 @@ fn a_nested_span_without_an_end_is_not_lost() {
     let root = json!({"id": "a", "name": "root", "start": start, "end": start + 9, "spans": [child]});
 
     let desk = Desk::new();
-    desk.write("run.json", &json!({"id": "run", "spans": [root]}).to_string());
-    expect(&desk, "query run.json --where failed", 0, &["1 of 2 spans"]);
+    desk.write("run.json", json!({"id": "run", "spans": [root]}).to_string());
+    desk.run("query run.json --where failed").exits(0).says("1 of 2 spans");
 }
 
 #[test]
@@ -259,30 +261,32 @@ fn nested_spans_with_a_mapped_id_have_their_parent() {
     let root =
         json!({"ref": "00000000000000a1", "name": "root", "start": start, "end": start + 9, "children": [child]});
 
-    let desk = desk_with("nested-id", &lines([json!({"id": "one", "spans": [root]})]));
+    let desk = desk_with(&lines([json!({"id": "one", "spans": [root]})]));
     desk.write("causet.toml", "[spans]\nspan-id = 'ref'");
-    expect(&desk, "query input --where parent('root')", 0, &["1 of 2 spans"]);
+    desk.run("query input --where parent('root')").exits(0).says("1 of 2 spans");
 }
 
 #[test]
 fn the_number_of_any_finding_is_explained() {
-    expect(&Desk::new(), "explain F-47", 0, &["the number of a finding"]);
+    Desk::new().run("explain F-47").exits(0).says("the number of a finding");
 }
 
 #[test]
 fn a_condition_on_one_name_of_an_attribute_is_told_of_the_other() {
     let [old, new] = ["http.status_code", "http.response.status_code"];
     let spans = requests(6).into_iter().zip([(old, 200), (new, 404)].repeat(6));
-    let desk = recorded("two-names", &spans.map(|(span, (key, code))| span.with(key, code)).collect::<Vec<_>>());
+    let desk = recorded(&spans.map(|(span, (key, code))| span.with(key, code)).collect::<Vec<_>>());
     let [by_old, by_new] = [old, new].map(|key| format!("attribute('{key}')>=400"));
 
     for input in ["spans.jsonl", "spans.parquet"] {
-        expect(&desk, &format!("query {input} --where {by_old}"), 4, &[new, "another name"]);
-        let both = expect(&desk, &format!("query {input} --where ({by_old})or({by_new})"), 0, &["6 of 12 spans"]);
-        assert!(!both.contains("another name"), "{both}");
+        desk.run(&format!("query {input} --where {by_old}")).exits(4).says(new).says("another name");
+        desk.run(&format!("query {input} --where ({by_old})or({by_new})"))
+            .exits(0)
+            .says("6 of 12 spans")
+            .omits("another name");
     }
     for verb in ["analyze spans.jsonl", "diff spans.jsonl spans.parquet"] {
-        let text = expect(&desk, &format!("{verb} --where attribute('{old}')>=200"), 0, &[new]);
+        let text = desk.run(&format!("{verb} --where attribute('{old}')>=200")).exits(0).says(new).text;
         assert_eq!(text.matches("another name").count(), 1, "{text}");
     }
     let gate = desk.gate(&format!("[[expect]]\nthat = \"spans.count({by_old}) == 0\""));
@@ -293,36 +297,35 @@ fn a_condition_on_one_name_of_an_attribute_is_told_of_the_other() {
 fn a_slow_trace_names_its_longest_part() {
     let root = Sketch::new(1, "POST /orders", 0, 10 * MS).of("web", SERVER);
     let task = |id, name, start, end| Sketch::new(id, name, start * MS, end * MS).below(&root).of("worker", CONSUMER);
-    let desk = recorded("longest-part", &[task(2, "print", 20, 2000), task(3, "notify", 2500, 2505), root.clone()]);
-    expect(&desk, "analyze spans.jsonl", 0, &["100 % worker print"]);
+    let desk = recorded(&[task(2, "print", 20, 2000), task(3, "notify", 2500, 2505), root.clone()]);
+    desk.run("analyze spans.jsonl").exits(0).says("100 % worker print");
 }
 
 #[test]
 fn a_listed_trace_has_the_name_of_its_handler_behind_a_proxy() {
     let root = Sketch::new(1, "GET", 0, 10 * MS).of("proxy", SERVER).with("url.path", "/orders/7");
     let handler = Sketch::new(2, "GET /orders/{id}", MS, 9 * MS).below(&root).of("web", SERVER);
-    let desk = recorded("proxied", &[root, handler.with("url.path", "/orders/7").with("http.route", "/orders/{id}")]);
+    let desk = recorded(&[root, handler.with("url.path", "/orders/7").with("http.route", "/orders/{id}")]);
 
     for input in ["spans.jsonl", "spans.parquet"] {
-        expect(&desk, &format!("query {input} --traces"), 0, &["web", "GET /orders/{id}"]);
+        desk.run(&format!("query {input} --traces")).exits(0).says("web").says("GET /orders/{id}");
     }
 }
 
 #[test]
 fn a_selection_of_spans_says_that_no_cause_was_searched_for() {
-    let desk = recorded("not-searched", &requests(30));
-    expect(&desk, "analyze spans.jsonl --service web", 0, &["no search for a cause with --service"]);
+    let desk = recorded(&requests(30));
+    desk.run("analyze spans.jsonl --service web").exits(0).says("no search for a cause with --service");
 
     for options in ["", "--service web --reference spans.parquet"] {
-        let text = expect(&desk, &format!("analyze spans.jsonl {options}"), 0, &[]);
-        assert!(!text.contains("no search"), "{text}");
+        desk.run(&format!("analyze spans.jsonl {options}")).exits(0).omits("no search");
     }
 }
 
 /// Commands that reports suggest, pasted into a shell.
 #[cfg(unix)]
 mod printed {
-    use crate::kit::{Desk, Launch, Ran, binary, isolated};
+    use crate::kit::{Desk, Launch, Ran, shell};
     use std::collections::BTreeSet;
 
     /// Files of `testdata`, and the names of their copies.
@@ -353,9 +356,7 @@ mod printed {
     ];
 
     fn paste(desk: &Desk, line: &str) -> Ran {
-        let mut shell = isolated("sh");
-        shell.args(["-c", &format!("exec 2>&1; causet() {{ \"$BINARY\" \"$@\"; }}; {line}")]).current_dir(desk);
-        shell.env("BINARY", binary()).ran()
+        shell("sh").args(["-c", &format!("exec 2>&1; {line}")]).current_dir(desk).ran()
     }
 
     /// The commands that follow a label, or have a line of their own.
@@ -369,7 +370,7 @@ mod printed {
     fn no_suggested_command_ends_in_an_error() {
         let desk = Desk::new();
         for (source, name) in INPUTS {
-            std::fs::copy(format!("testdata/{source}"), desk.join(name)).unwrap();
+            desk.copy(format!("testdata/{source}"), name);
         }
 
         let mut followed = BTreeSet::new();

@@ -1,6 +1,5 @@
 //! `causet explain` knows the ids that reports print.
 
-use super::expect;
 use crate::kit::Desk;
 use causet::outcome::{Answer, Certainty, Mechanism, RaceKind};
 use causet_checkers::isolation::Anomaly;
@@ -67,21 +66,21 @@ fn every_id_is_explained() {
 fn an_anomaly_is_explained_in_the_words_of_its_report() {
     let desk = Desk::new();
     for anomaly in Anomaly::ALL {
-        expect(&desk, &format!("explain {}", anomaly.id()), 0, &[anomaly.summary()]);
+        desk.run(&format!("explain {}", anomaly.id())).exits(0).says(anomaly.summary());
     }
 
-    expect(&desk, "explain G-single-realtime", 0, &["read skew", "needs real time"]);
-    expect(&desk, "explain lost-update", 0, &["explain report-ids", "explain races", "explain mechanisms"]);
-    expect(&desk, "explain timeout", 0, &["## Thresholds", "the time limit was reached"]);
-    expect(&desk, "explain lock", 0, &["returns: `True`"]);
-    expect(&desk, "explain write-skev", 2, &["`write-skew`"]);
+    desk.run("explain G-single-realtime").exits(0).says("read skew").says("needs real time");
+    desk.run("explain lost-update").exits(0).says_all(&["explain report-ids", "explain races", "explain mechanisms"]);
+    desk.run("explain timeout").exits(0).says("## Thresholds").says("the time limit was reached");
+    desk.run("explain lock").exits(0).says("returns: `True`");
+    desk.run("explain write-skev").exits(2).says("`write-skew`");
 }
 
 #[test]
 fn an_id_is_explained_although_a_page_or_a_command_has_its_name() {
     let desk = Desk::new();
-    expect(&desk, "explain clocks", 0, &["how far the violation depends on the clocks"]);
-    expect(&desk, "explain order", 0, &["causet order --help", "the order of two statements"]);
-    expect(&desk, "explain returned-befor", 2, &["`returned-before`"]);
-    expect(&desk, "explain warning-process", 2, &["no entry"]);
+    desk.run("explain clocks").exits(0).says("how far the violation depends on the clocks");
+    desk.run("explain order").exits(0).says("causet order --help").says("the order of two statements");
+    desk.run("explain returned-befor").exits(2).says("`returned-before`");
+    desk.run("explain warning-process").exits(2).says("no entry");
 }

@@ -31,21 +31,11 @@ fn requests(count: u64) -> Vec<Sketch> {
 }
 
 /// A folder with these spans in `spans.jsonl` and in `spans.parquet`.
-fn recorded(name: &str, spans: &[Sketch]) -> Desk {
+fn recorded(spans: &[Sketch]) -> Desk {
     let desk = Desk::new();
     desk.record(spans);
-    desk.run("convert spans.jsonl --to parquet=spans.parquet").assert_exit(&[0], name);
+    desk.run("convert spans.jsonl --to parquet=spans.parquet").exits(0);
     desk
-}
-
-#[track_caller]
-fn expect(desk: &Desk, command: &str, code: i32, parts: &[&str]) -> String {
-    let ran = desk.run(command);
-    ran.assert_exit(&[code], command);
-    for part in parts {
-        assert!(ran.text.contains(part), "{command}: no `{part}` in\n{}", ran.text);
-    }
-    ran.text
 }
 
 /// The part of a message from `start` to `end`, with both.

@@ -1,7 +1,7 @@
 //! `query --traces`, `--where` in other verbs, `--trace-id -v`, `--json` and the log.
 
-use super::{SECRET, expect, recorded, requests};
-use crate::kit::{Desk, MS, Sketch};
+use super::{SECRET, recorded, requests};
+use crate::kit::{Desk, Launch, MS, Random, Sketch, causet};
 use crate::partitions::TINY;
 use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Filter, Inputs, QueryOptions, Scale, TraceOrder};
 use serde_json::Value;
@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 const TENANT: &str = "attribute('tenant')==1";
 
 fn json(desk: &Desk, command: &str) -> Value {
-    serde_json::from_str(&expect(desk, &format!("{command} --json"), 0, &[])).unwrap()
+    serde_json::from_str(&desk.run(&format!("{command} --json")).exits(0).text).unwrap()
 }
 
 fn inputs(desk: &Desk, file: &str) -> Inputs {
@@ -19,18 +19,20 @@ fn inputs(desk: &Desk, file: &str) -> Inputs {
 
 #[test]
 fn a_list_is_the_beginning_of_all_matching_traces_however_they_are_read() {
-    let mut below = crate::inputs::random(7);
+    let mut random = Random::new(7);
     let mut spans = Vec::new();
     for id in 1..=400 {
         // A child may outlast its root, and many traces are equally long.
-        let start = below(50) * MS;
-        let root = Sketch::new(id, "root", start, start + (1 + below(9)) * MS);
+        let start = random.below(50) * MS;
+        let root = Sketch::new(id, "root", start, start + (1 + random.below(9)) * MS);
         spans.extend([
-            Sketch::new(1000 + id, "child", start, start + (1 + below(20)) * MS).below(&root).with("tenant", below(3)),
+            Sketch::new(1000 + id, "child", start, start + (1 + random.below(20)) * MS)
+                .below(&root)
+                .with("tenant", random.below(3)),
             root,
         ]);
     }
-    let (desk, context) = (recorded("lists", &spans), Context::default());
+    let (desk, context) = (recorded(&spans), Context::default());
 
     for order in [TraceOrder::Slowest, TraceOrder::Latest] {
         let mut matching: Vec<&[Sketch]> = spans.chunks(2).filter(|trace| trace[0].attributes[0].1 == 1).collect();
@@ -60,47 +62,52 @@ fn a_list_is_the_beginning_of_all_matching_traces_however_they_are_read() {
 
 #[test]
 fn a_list_is_bounded_in_every_report() {
-    let desk = recorded("bounded", &requests(30));
-    expect(&desk, "query spans.jsonl --traces", 0, &["web GET /login", "and 15 more"]);
+    let desk = recorded(&requests(30));
+    desk.run("query spans.jsonl --traces").exits(0).says("web GET /login").says("and 15 more");
     assert_eq!(json(&desk, "query spans.jsonl --traces")["filtered"]["rows"]["traces"], 10);
     assert_eq!(json(&desk, "query spans.jsonl --traces --limit 0")["traces"].as_array().unwrap().len(), 30);
 
     let latest = format!("{:032x},web,GET /login,", 1);
-    expect(
-        &desk,
-        "query spans.jsonl --traces --sort latest --limit 1 --report csv",
-        0,
-        &[&latest, ",11000000,2,0,2", "29 more"],
-    );
-    expect(&desk, "query spans.jsonl --traces --report ndjson", 0, &[r#""type":"trace""#]);
-    expect(&desk, "query spans.jsonl --traces --where failed", 4, &[]);
-    expect(&desk, "query spans.jsonl --traces --by service", 2, &["omit --by"]);
+    desk.run("query spans.jsonl --traces --sort latest --limit 1 --report csv").exits(0).says_all(&[
+        &latest,
+        ",11000000,2,0,2",
+        "29 more",
+    ]);
+    desk.run("query spans.jsonl --traces --report ndjson").exits(0).says(r#""type":"trace""#);
+    desk.run("query spans.jsonl --traces --where failed").exits(4);
+    desk.run("query spans.jsonl --traces --by service").exits(2).says("omit --by");
 }
 
 #[test]
 fn a_query_leads_to_a_trace_and_its_statement_without_private_values() {
-    let desk = recorded("closer", &requests(9));
+    let desk = recorded(&requests(9));
     let report = json(&desk, &format!("query spans.jsonl --where {TENANT}"));
     let next = report["next"][0].as_str().unwrap().strip_prefix("causet ").unwrap();
 
-    let text = expect(&desk, next, 0, &["tenant = 1", "db.statement = SELECT id FROM users WHERE password = ‹1›"]);
-    assert!(!text.contains(SECRET) && !text.contains("service.name"), "{text}");
-    expect(&desk, &format!("{next} -v --show-values"), 0, &[SECRET, "service.name = web"]);
+    desk.run(next)
+        .exits(0)
+        .says("tenant = 1")
+        .says("db.statement = SELECT id FROM users WHERE password = ‹1›")
+        .omits(SECRET)
+        .omits("service.name");
+    desk.run(&format!("{next} -v --show-values")).exits(0).says(SECRET).says("service.name = web");
     assert_eq!(json(&desk, next)["span_attributes"][format!("{:016x}", 7)]["tenant"], "1");
 }
 
 #[test]
 fn the_name_of_a_listed_trace_has_no_private_value() {
-    let desk = recorded("named", &requests(1)[..1]);
+    let desk = recorded(&requests(1)[..1]);
     for file in ["spans.jsonl", "spans.parquet"] {
-        assert!(!expect(&desk, &format!("query {file} --traces"), 0, &["FROM users"]).contains(SECRET));
+        desk.run(&format!("query {file} --traces")).exits(0).says("FROM users").omits(SECRET);
     }
 }
 
 #[test]
 fn conditions_select_whole_traces_in_every_verb() {
-    let desk = recorded("whole", &requests(30));
-    expect(&desk, &format!("convert spans.jsonl --where {TENANT} --to otlp-json=some.jsonl"), 0, &["10 of 30 traces"]);
+    let desk = recorded(&requests(30));
+    desk.run(&format!("convert spans.jsonl --where {TENANT} --to otlp-json=some.jsonl"))
+        .exits(0)
+        .says("10 of 30 traces");
 
     let (selected, converted) =
         (json(&desk, &format!("analyze spans.jsonl --where {TENANT}")), json(&desk, "analyze some.jsonl"));
@@ -110,13 +117,13 @@ fn conditions_select_whole_traces_in_every_verb() {
     let compared = json(&desk, &format!("diff spans.jsonl spans.parquet --where {TENANT} --where duration>30ms"));
     assert!(compared["filtered"]["matching"]["traces"] == 3 && compared["filtered"]["reference"]["traces"] == 3);
 
-    expect(&desk, "diff some.jsonl spans.jsonl --where attribute('tenant')==2 --allow-empty", 3, &["one side only"]);
-    expect(&desk, "query spans.jsonl --where tenant==1", 0, &["10 of 60 spans"]);
+    desk.run("diff some.jsonl spans.jsonl --where attribute('tenant')==2 --allow-empty").exits(3).says("one side only");
+    desk.run("query spans.jsonl --where tenant==1").exits(0).says("10 of 60 spans");
 
     for verb in ["analyze", "diff spans.jsonl", "convert --to otlp-json"] {
-        expect(&desk, &format!("{verb} spans.jsonl --where failed"), 4, &[]);
-        expect(&desk, &format!("{verb} spans.jsonl --where service=='wep'"), 2, &["column 10", "web"]);
-        expect(&desk, &format!("{verb} spans.jsonl --where duration>"), 2, &["column"]);
+        desk.run(&format!("{verb} spans.jsonl --where failed")).exits(4);
+        desk.run(&format!("{verb} spans.jsonl --where service=='wep'")).exits(2).says("column 10").says("web");
+        desk.run(&format!("{verb} spans.jsonl --where duration>")).exits(2).says("column");
     }
 }
 
@@ -124,7 +131,7 @@ fn conditions_select_whole_traces_in_every_verb() {
 fn partitions_select_the_same_although_most_lack_the_name() {
     let mut spans = requests(600);
     spans.push(Sketch::new(5000, "rare", spans[1].start, spans[1].end).below(&spans[1]));
-    let desk = recorded("partitions", &spans);
+    let desk = recorded(&spans);
     let (inputs, spill) = (inputs(&desk, "spans.jsonl"), (TINY, &*desk));
     let context = Context::default().with_conditions(&["operation == 'rare' or duration > 600ms".to_owned()]).unwrap();
 
@@ -146,11 +153,11 @@ fn partitions_select_the_same_although_most_lack_the_name() {
 
 #[test]
 fn json_is_short_for_a_report() {
-    let desk = recorded("json", &requests(3));
+    let desk = recorded(&requests(3));
     for command in ["analyze spans.jsonl", "query spans.jsonl", "list models"] {
         assert_eq!(
             desk.run(&format!("{command} --json")).text,
-            expect(&desk, &format!("{command} --report json"), 0, &[])
+            desk.run(&format!("{command} --report json")).exits(0).text
         );
     }
     assert_eq!(json(&desk, "analyze spans.jsonl --report html=page.html")["command"], "analyze");
@@ -160,17 +167,10 @@ fn json_is_short_for_a_report() {
 #[test]
 fn the_log_says_what_was_read_and_chosen() {
     for (level, is_logged) in [("debug", true), ("off", false)] {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command
-            .args(["check", "testdata/cli/input/register.jsonl", "--json"])
-            .env("CAUSET_LOG", level)
-            .output()
-            .unwrap();
-        assert_eq!(serde_json::from_slice::<Value>(&output.stdout).unwrap()["verdict"], "violated");
-
-        let log = String::from_utf8(output.stderr).unwrap();
+        let ran = causet("check testdata/cli/input/register.jsonl --json").env("CAUSET_LOG", level).ran();
+        assert_eq!(ran.json()["verdict"], "violated");
         for part in ["register.jsonl as `jsonl`", "with the model `register`"] {
-            assert_eq!(log.contains(part), is_logged, "{log}");
+            assert_eq!(ran.stderr.contains(part), is_logged, "{ran}");
         }
     }
 }
@@ -178,10 +178,10 @@ fn the_log_says_what_was_read_and_chosen() {
 #[test]
 fn a_page_states_its_cause_once() {
     let desk = Desk::new();
-    std::fs::copy("testdata/rides/locked-table.jsonl.zst", desk.join("rides.zst")).unwrap();
+    desk.copy("testdata/rides/locked-table.jsonl.zst", "rides.zst");
     let report = json(&desk, "analyze rides.zst --report html=page.html");
 
-    let page = std::fs::read_to_string(desk.join("page.html")).unwrap();
+    let page = desk.read("page.html");
     let visible = page.split_once("<main>").unwrap().1.split_once("<script").unwrap().0;
     let reason = report["root_causes"][0]["reason"].as_str().unwrap().rsplit('`').next().unwrap();
     assert_eq!(visible.matches("postgresql is the").count(), 1);

@@ -1,6 +1,6 @@
 //! The short forms of searches, groups in any order, and the comparison of a selection with the other traces.
 
-use super::{SECRET, expect, recorded, requests};
+use super::{SECRET, recorded, requests};
 use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use crate::partitions::TINY;
 use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, QueryOptions, Scale};
@@ -16,9 +16,9 @@ fn query(path: &str, change: impl FnOnce(&mut QueryOptions)) -> Result<Report, S
     pipeline::query_inputs(&Inputs::new([path]), &options, Scale::of(&context), &|_| {}, &context)
 }
 
-fn copied(name: &str, path: &str) -> Desk {
+fn copied(path: &str) -> Desk {
     let desk = Desk::new();
-    std::fs::copy(path, desk.join("spans.zst")).unwrap();
+    desk.copy(path, "spans.zst");
     desk
 }
 
@@ -30,8 +30,8 @@ fn second_questions() {
 /// Each line has a search and the number of its traces. The page is tested with the same ones.
 #[test]
 fn searches_find_the_same_traces_in_any_format() {
-    let desk = copied("language", THROWN);
-    expect(&desk, "convert spans.zst --to parquet=spans.parquet", 0, &[]);
+    let desk = copied(THROWN);
+    desk.run("convert spans.zst --to parquet=spans.parquet").exits(0);
 
     for line in std::fs::read_to_string("testdata/field/browse/searches.txt").unwrap().lines() {
         let (traces, search) = line.split_once(' ').unwrap();
@@ -50,14 +50,14 @@ fn searches_find_the_same_traces_in_any_format() {
 
 #[test]
 fn a_word_does_not_search_private_attributes() {
-    let desk = recorded("word", &[requests(1).remove(1).with("http.request.body", SECRET)]);
-    expect(&desk, "query spans.jsonl --where LOGIN", 0, &["1 of 1 span"]);
-    expect(&desk, "query spans.jsonl --where hunter2", 4, &[]);
+    let desk = recorded(&[requests(1).remove(1).with("http.request.body", SECRET)]);
+    desk.run("query spans.jsonl --where LOGIN").exits(0).says("1 of 1 span");
+    desk.run("query spans.jsonl --where hunter2").exits(4);
 }
 
 #[test]
 fn groups_are_sorted_before_they_are_cut() {
-    let desk = recorded("sorted", &requests(7));
+    let desk = recorded(&requests(7));
     for (column, tenant) in [
         ("count", 1),
         ("p99", 1),
@@ -70,12 +70,12 @@ fn groups_are_sorted_before_they_are_cut() {
     ] {
         let command =
             format!("query spans.jsonl --where kind=server --by tenant --sum tenant --sort {column} --limit 1 --json");
-        let report: Value = serde_json::from_str(&expect(&desk, &command, 0, &[])).unwrap();
+        let report: Value = serde_json::from_str(&desk.run(&command).exits(0).text).unwrap();
         assert_eq!(report["rows"][0]["tenant"], tenant, "{column}");
         assert_eq!(report["filtered"]["rows"]["groups"], 2);
     }
-    expect(&desk, "query spans.jsonl --by tenant --sort p95", 2, &["tenant, count, errors"]);
-    expect(&desk, "query spans.jsonl --traces --sort p99", 2, &["slowest"]);
+    desk.run("query spans.jsonl --by tenant --sort p95").exits(2).says("tenant, count, errors");
+    desk.run("query spans.jsonl --traces --sort p99").exits(2).says("slowest");
 }
 
 #[test]
@@ -87,12 +87,12 @@ fn traces_are_sorted_in_both_directions_in_any_format() {
         spans.push(Sketch::new(100 + number, "send", 5 * MS, 50 * MS).below(&root).of("web", CLIENT));
         spans.push(root);
     }
-    let desk = recorded("directions", &spans);
+    let desk = recorded(&spans);
 
     for input in ["spans.jsonl", "spans.parquet"] {
         let listed = |sort: &str, limit: usize, field: &str| -> Vec<String> {
             let command = format!("query {input} --sort {sort} --limit {limit} --json");
-            let report: Value = serde_json::from_str(&expect(&desk, &command, 0, &[])).unwrap();
+            let report: Value = serde_json::from_str(&desk.run(&command).exits(0).text).unwrap();
             report["traces"].as_array().unwrap().iter().map(|trace| trace[field].as_str().unwrap().to_owned()).collect()
         };
         for (sort, names) in [("root", "ab"), ("root:desc", "dc"), ("duration:asc", "ca"), ("start:asc", "bd")] {
@@ -103,7 +103,7 @@ fn traces_are_sorted_in_both_directions_in_any_format() {
         assert!(ids.is_sorted());
         assert_eq!(listed("trace:desc", 1, "trace_id")[0], ids[3]);
     }
-    expect(&desk, "query spans.jsonl --traces --sort root:up", 2, &[":asc or :desc"]);
+    desk.run("query spans.jsonl --traces --sort root:up").exits(2).says(":asc or :desc");
 }
 
 #[test]
@@ -129,8 +129,8 @@ fn a_printed_period_includes_its_last_second() {
 
 #[test]
 fn the_cause_of_a_selection_is_no_finding() {
-    let desk = copied("no-finding", ONE_SLOW);
-    expect(&desk, "convert spans.zst --where >400ms --to otlp-json=slow.jsonl", 0, &[]);
+    let desk = copied(ONE_SLOW);
+    desk.run("convert spans.zst --where >400ms --to otlp-json=slow.jsonl").exits(0);
     let [selected, alone] = ["spans.zst --where >400ms", "slow.jsonl"].map(|input| {
         serde_json::from_str::<Value>(&desk.run(&format!("analyze {input} --fail-on low --json")).text).unwrap()
     });
@@ -154,10 +154,9 @@ fn a_selection_keeps_its_cause_in_partitions() {
 
 #[test]
 fn a_page_hides_a_stack_that_is_configured_as_private() {
-    let desk = copied("private-stack", THROWN);
-    expect(&desk, "analyze spans.zst --report html=-", 0, &["ZeroDivisionError at portions.py"]);
+    let desk = copied(THROWN);
+    desk.run("analyze spans.zst --report html=-").exits(0).says("ZeroDivisionError at portions.py");
 
-    std::fs::write(desk.join("causet.toml"), "[private]\nattributes = ['exception.stacktrace']\n").unwrap();
-    let page = expect(&desk, "analyze spans.zst --report html=-", 0, &["ZeroDivisionError at ‹"]);
-    assert!(!page.contains("Traceback"));
+    desk.write("causet.toml", "[private]\nattributes = ['exception.stacktrace']\n");
+    desk.run("analyze spans.zst --report html=-").exits(0).says("ZeroDivisionError at ‹").omits("Traceback");
 }

@@ -1,7 +1,7 @@
 //! A search finds what reports show, and nothing that they hide. The same words in a gate keep their narrower meaning.
 
-use super::{SECRET, expect, recorded, requests};
-use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
+use super::{SECRET, recorded, requests};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch, attribute};
 use causet::pipeline::{self, Context, Inputs, QueryOptions, Scale};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -21,10 +21,7 @@ fn found(desk: &Desk, search: &str) -> u64 {
 }
 
 /// Three requests with an instance, a status, a URL and an event each. Only the first has `attempt` itself.
-fn orders(name: &str) -> Desk {
-    let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
-    let number = |key: &str, value: u64| json!({"key": key, "value": {"intValue": value.to_string()}});
-
+fn orders() -> Desk {
     let line = |(id, instance, status, message): (u64, &str, u64, &str)| {
         let sketch = Sketch::new(id, "POST", id * MS, 9 * MS)
             .of("shop", SERVER)
@@ -36,16 +33,16 @@ fn orders(name: &str) -> Desk {
 
         let mut line: Value = serde_json::from_str(&sketch.line()).unwrap();
         let group = &mut line["resourceSpans"][0];
-        group["resource"]["attributes"].as_array_mut().unwrap().push(text("service.instance.id", instance));
-        let attributes = [text("message", message), number("attempt", id), text("gen_ai.reply", SECRET)];
+        group["resource"]["attributes"].as_array_mut().unwrap().push(attribute("service.instance.id", instance));
+        let attributes = [attribute("message", message), attribute("attempt", id), attribute("gen_ai.reply", SECRET)];
         group["scopeSpans"][0]["spans"][0]["events"] = json!([{"name": "lookup", "attributes": attributes}]);
         format!("{line}\n")
     };
 
     let desk = Desk::new();
     let all = [(1, "shop-1", 409, "cache miss"), (2, "shop-12", 200, "Cache miss again"), (3, "shop-12", 200, "hit")];
-    desk.write("spans.jsonl", &all.map(line).concat());
-    expect(&desk, "convert spans.jsonl --to parquet=spans.parquet", 0, &[]);
+    desk.write("spans.jsonl", all.map(line).concat());
+    desk.run("convert spans.jsonl --to parquet=spans.parquet").exits(0);
     desk
 }
 
@@ -56,7 +53,7 @@ fn searches_as_users_type_them() {
 
 #[test]
 fn words_phrases_and_attributes_of_events_are_found() {
-    let desk = orders("words");
+    let desk = orders();
     for (search, spans) in [
         ("shop-1", 1),
         ("shop/shop-12", 2),
@@ -82,19 +79,19 @@ fn words_phrases_and_attributes_of_events_are_found() {
 
 #[test]
 fn no_word_or_phrase_finds_what_reports_hide() {
-    let desk = orders("hidden-words");
+    let desk = orders();
     for search in [SECRET.to_owned(), "token".to_owned(), format!("'token={SECRET}'"), "'a409f1?token'".to_owned()] {
         assert_eq!(found(&desk, &search), 0, "{search}");
     }
-    expect(&desk, &format!("query spans.jsonl --where {SECRET} --show-values"), 0, &["3 of 3 spans"]);
+    desk.run(&format!("query spans.jsonl --where {SECRET} --show-values")).exits(0).says("3 of 3 spans");
 
     desk.write("causet.toml", "[private]\nattributes = ['message', 'http.*']\n");
     for word in ["miss", "'again'", "409"] {
-        expect(&desk, &format!("query spans.jsonl --where {word}"), 4, &[]);
+        desk.run(&format!("query spans.jsonl --where {word}")).exits(4);
     }
 
     let query = Sketch { name: "query", ..requests(1).remove(0) };
-    let desk = recorded("hidden-literals", &[Sketch { parent: 0, ..query }.of("web", CLIENT)]);
+    let desk = recorded(&[Sketch { parent: 0, ..query }.of("web", CLIENT)]);
     assert_eq!(found(&desk, "'FROM users WHERE password = ?'"), 1);
     assert_eq!(found(&desk, "users"), 1);
     assert_eq!(found(&desk, SECRET), 0);
@@ -103,14 +100,14 @@ fn no_word_or_phrase_finds_what_reports_hide() {
 /// These are the numbers of release 0.1.4.
 #[test]
 fn conditions_in_a_gate_select_no_further_spans() {
-    let desk = orders("released-conditions");
+    let desk = orders();
     for (condition, spans) in [
-        (r#"text("shop-1")"#, 0),
-        (r#"text("409")"#, 0),
-        (r#"text("cache miss")"#, 0),
-        (r#"text("/carts")"#, 0),
-        (r#"text("LOOK")"#, 3),
-        (r#"not text("Pay")"#, 3),
+        (r#"attribute("shop-1")"#, 0),
+        (r#"attribute("409")"#, 0),
+        (r#"attribute("cache miss")"#, 0),
+        (r#"attribute("/carts")"#, 0),
+        (r#"attribute("LOOK")"#, 3),
+        (r#"not attribute("Pay")"#, 3),
         (r#""POST""#, 3),
         (r#"attribute("message")"#, 0),
         (r#"attribute("message") == "hit""#, 0),
@@ -127,11 +124,11 @@ fn conditions_in_a_gate_select_no_further_spans() {
 fn each_value_that_a_trace_shows_finds_that_trace() {
     const RECORDING: &str = "testdata/rides/refused-connections.jsonl.zst";
     let (desk, context) = (Desk::new(), Context::default());
-    std::fs::copy(RECORDING, desk.join("spans.zst")).unwrap();
+    desk.copy(RECORDING, "spans.zst");
     let trace = "f4148c598cdd9df66bc1f6264e16c952";
-    expect(&desk, &format!("convert spans.zst --trace-id {trace} --to otlp-json=trace.jsonl"), 0, &[]);
+    desk.run(&format!("convert spans.zst --trace-id {trace} --to otlp-json=trace.jsonl")).exits(0);
 
-    let report = expect(&desk, &format!("analyze trace.jsonl --trace-id {trace} -vv --json"), 0, &[]);
+    desk.run(&format!("analyze trace.jsonl --trace-id {trace} -vv --json")).exits(0);
     let report: Value = serde_json::from_str(&report[report.find('{').unwrap()..]).unwrap();
     let pairs = report["span_attributes"].as_object().unwrap().values().flat_map(|span| span.as_object().unwrap());
     let lines = pairs.filter(|(key, _)| *key != "(note)").flat_map(|(_, value)| value.as_str().unwrap().lines());
@@ -151,15 +148,15 @@ fn each_value_that_a_trace_shows_finds_that_trace() {
 
 #[test]
 fn a_list_says_what_a_request_does() {
-    let desk = orders("titles");
+    let desk = orders();
     for file in ["spans.jsonl", "spans.parquet"] {
-        expect(&desk, &format!("query {file} --traces"), 0, &["shop POST [Pay]", "shop POST [Browse]"]);
+        desk.run(&format!("query {file} --traces")).exits(0).says("shop POST [Pay]").says("shop POST [Browse]");
     }
 }
 
 #[test]
 fn a_useless_suppression_explains_its_star() {
-    let desk = recorded("suppressed-star", &requests(3));
+    let desk = recorded(&requests(3));
     let gate = |glob: &str| {
         let suppression = format!("[[suppress]]\nrule = 'error-status'\nreason = 'known'\noperation = '{glob}'");
         desk.gate(&format!("[analyze]\nfail-on = 'high'\n{suppression}")).text
@@ -174,16 +171,13 @@ fn a_phrase_does_not_spell_out_a_hidden_error_message() {
     let message = "no card of Kim Lee";
     let span = &mut line["resourceSpans"][0]["scopeSpans"][0]["spans"][0];
     span["status"] = json!({"code": 2, "message": message});
-    let attribute = json!({"key": "exception.message", "value": {"stringValue": message}});
-    span["events"] = json!([{"name": "exception", "attributes": [attribute]}]);
+    span["events"] = json!([{"name": "exception", "attributes": [attribute("exception.message", message)]}]);
 
     let desk = Desk::new();
-    desk.write("spans.jsonl", &format!("{line}\n"));
+    desk.write("spans.jsonl", format!("{line}\n"));
     let found = |attributes: &str| {
-        desk.write("causet.toml", &format!("[private]\nattributes = [{attributes}]\n"));
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["query", "spans.jsonl", "--where", "\"card of K\""]).current_dir(&desk).output();
-        output.unwrap().status.code()
+        desk.write("causet.toml", format!("[private]\nattributes = [{attributes}]\n"));
+        desk.run(&["query", "spans.jsonl", "--where", "\"card of K\""]).code
     };
-    assert_eq!([found("'user.*'"), found("'exception.*'")], [Some(0), Some(4)]);
+    assert_eq!([found("'user.*'"), found("'exception.*'")], [0, 4]);
 }

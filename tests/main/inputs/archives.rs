@@ -1,6 +1,7 @@
 //! Zip and tar archives are read like folders.
 
-use super::{STALE, content, expect, folder, read};
+use super::{STALE, content, read};
+use crate::kit::Desk;
 use flate2::Compression;
 use flate2::write::{DeflateEncoder, GzEncoder};
 use std::io::Write;
@@ -54,12 +55,17 @@ fn members_are_inputs_with_the_rules_of_a_folder() {
     let archives =
         [zip(files), tar(files), tarball(files), zip(&[("inner.tar.gz", &tarball(files))]), gzip(&zip(files))];
     for archive in archives {
-        let folder = folder("members", &[("x", &archive)]);
-        expect(&folder, "check x", 2, &["x/out/c.txt", "unknown format"]);
-        expect(&folder, "check x --ignore *.txt", 1, &["holds", "x/out/a.jsonl", "violated", "x/out/b.jsonl.gz"]);
+        let folder = Desk::with(&[("x", &archive)]);
+        folder.run("check x").exits(2).says("x/out/c.txt").says("unknown format");
+        folder.run("check x --ignore *.txt").exits(1).says_all(&[
+            "holds",
+            "x/out/a.jsonl",
+            "violated",
+            "x/out/b.jsonl.gz",
+        ]);
     }
     assert_eq!(read(zip(&[("only.jsonl", STALE.as_bytes())])).inputs[0].path, "input");
-    expect(folder("no-members", &[("x.zip", &zip(&[]))]), "check x.zip", 4, &[]);
+    Desk::with(&[("x.zip", &zip(&[]))]).run("check x.zip").exits(4);
 }
 
 #[test]
@@ -80,7 +86,7 @@ fn the_parts_of_a_rotated_history_do_not_pass_one_by_one() {
     let (first, second) = STALE.split_at(STALE.rfind("{").unwrap());
     let second = second.replace("\"output\":1", "\"output\":null");
     let archive = zip(&[("h.jsonl.1", first.as_bytes()), ("h.jsonl", second.as_bytes())]);
-    expect(folder("rotated", &[("x.zip", &archive)]), "check x.zip", 3, &["unpack it first"]);
+    Desk::with(&[("x.zip", &archive)]).run("check x.zip").exits(3).says("unpack it first");
 }
 
 #[test]

@@ -1,11 +1,10 @@
 //! A backend gives the traces that a file with the same traces gives, or the result says that it is incomplete.
 
 use super::backend_server::{Backend, Kind, Limit, MILLISECOND, Request, SECOND, Server, Stored, ok, refusal};
-use super::{expect, folder, random};
+use crate::kit::{Desk, Draws, Launch, Random, causet, run_in};
 use causet::pipeline::{Context, Data, Inputs, read};
 use serde_json::json;
 use std::collections::BTreeSet;
-use std::process::Command;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 const BEGIN: u64 = 1_790_000_000 * SECOND;
@@ -47,11 +46,11 @@ fn problem(data: &Data) -> String {
 fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
     let seeds = crate::sized(4, 200);
     for (seed, kind) in (0..seeds).flat_map(|seed| Kind::ALL.map(|kind| (seed, kind))) {
-        let mut random = random(seed * 5 + kind as u64);
+        let mut random = Random::new(seed * 5 + kind as u64);
         // Sparse traffic around the window, a burst, several traces at one moment, and traces at both edges.
-        let (burst, moment) = (BEGIN + random(HOUR), BEGIN + random(3600) * SECOND);
-        let mut starts: Vec<u64> = (0..25).map(|_| BEGIN - HOUR / 8 + random(HOUR + HOUR / 4)).collect();
-        starts.extend((0..20).map(|_| burst + random(20 * SECOND)));
+        let (burst, moment) = (BEGIN + random.below(HOUR), BEGIN + random.below(3600) * SECOND);
+        let mut starts: Vec<u64> = (0..25).map(|_| BEGIN - HOUR / 8 + random.below(HOUR + HOUR / 4)).collect();
+        starts.extend((0..20).map(|_| burst + random.below(20 * SECOND)));
         starts.extend([moment; 7].into_iter().chain([
             BEGIN - MILLISECOND,
             BEGIN,
@@ -60,7 +59,7 @@ fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
         ]));
         let all = traces(starts);
         // The limit that is asked for, or one that the server applies without a word.
-        let (cap, page) = if seed % 2 == 0 { (usize::MAX, 6) } else { (12 + random(8) as usize, 100) };
+        let (cap, page) = if seed % 2 == 0 { (usize::MAX, 6) } else { (12 + random.index(8), 100) };
         let server = Backend { cap, ..Backend::new(kind, &all) }.start();
         let of_stock = seed % 4 > 1;
         let data =
@@ -82,24 +81,38 @@ fn every_trace_of_the_window_is_read_once_whatever_the_server_cuts() {
 #[test]
 fn a_window_is_whole_or_reported_whatever_the_server_limits() {
     let (seeds, mut reported) = (crate::sized(20, 400), 0);
-    // In the last one, a trace at the very end of a search fills its response.
-    for seed in (0..seeds).chain([371]) {
-        let mut random = random(seed);
+    for seed in 0..seeds {
+        let mut random = Random::new(seed);
         let limit = [Limit::Traces, Limit::AnyTraces, Limit::Rows, Limit::Size][seed as usize % 4];
         let is_by_traces = matches!(limit, Limit::Traces | Limit::AnyTraces);
-        let kind = Kind::ALL[random(if is_by_traces { 5 } else { 2 }) as usize];
+        let kind = Kind::ALL[random.below(if is_by_traces { 5 } else { 2 }) as usize];
         // Traces that are far apart or overlap, on whole milliseconds and seconds too; some are long.
-        let grain = [MILLISECOND, 7 * MILLISECOND, SECOND, 60 * SECOND][random(4) as usize];
-        let mut all = traces((0..1 + random(30)).map(|_| BEGIN + random(60) * grain));
-        all.iter_mut().for_each(|trace| trace.steps = if random(8) == 0 { random(40) } else { random(3) });
-        let cap = if is_by_traces { 2 + random(20) } else { 45 + random(60) } as usize;
-        let page = [2, 5, 10, 100][random(4) as usize];
+        let grain = [MILLISECOND, 7 * MILLISECOND, SECOND, 60 * SECOND][random.index(4)];
+        let mut all = traces((0..1 + random.below(30)).map(|_| BEGIN + random.below(60) * grain));
+        all.iter_mut()
+            .for_each(|trace| trace.steps = if random.below(8) == 0 { random.below(40) } else { random.below(3) });
+        let cap = if is_by_traces { 2 + random.below(20) } else { 45 + random.below(60) } as usize;
+        let page = [2, 5, 10, 100][random.index(4)];
         let data = fetch(&Backend { cap, limit, ..Backend::new(kind, &all) }.start(), &format!("page-size={page}"));
         let is_whole = ids(&data) == all.iter().map(|trace| trace.id).collect();
         assert!(is_whole || !problem(&data).is_empty(), "seed {seed}: {kind:?}, {limit:?} {cap}, page {page}");
         reported += u64::from(!problem(&data).is_empty());
     }
     assert!(4 * reported < seeds, "{reported}");
+}
+
+#[test]
+fn a_trace_at_the_very_end_of_a_search_may_fill_its_response() {
+    let ticks = [
+        27, 28, 29, 6, 41, 58, 32, 27, 52, 55, 5, 17, 19, 46, 2, 30, 39, 59, 8, 37, 43, 39, 46, 22, 57, 21, 56, 10, 41,
+    ];
+    let steps = [2, 0, 2, 0, 0, 2, 1, 1, 0, 0, 32, 11, 1, 2, 37, 0, 0, 2, 27, 1, 1, 0, 1, 2, 1, 2, 1, 2, 2];
+    let mut all = traces(ticks.map(|tick: u64| BEGIN + tick * SECOND));
+    all.iter_mut().zip(steps).for_each(|(trace, steps)| trace.steps = steps);
+
+    let server = Backend { cap: 72, limit: Limit::Size, ..Backend::new(Kind::Jaeger, &all) }.start();
+    let data = fetch(&server, "page-size=100");
+    assert!(ids(&data) == all.iter().map(|trace| trace.id).collect() || !problem(&data).is_empty());
 }
 
 #[test]
@@ -130,7 +143,7 @@ fn a_trace_that_is_refused_costs_no_other() {
 fn a_secret_is_hidden_in_any_spelling() {
     const TOKEN: &str = "Qx7/Zk9+Wm\"4&Jv5==";
     let headers = "Cookie: first=Hp3Tn8; second=Rd6Ls2";
-    let folder = folder("backend-spellings", &[("token", TOKEN.as_bytes()), ("headers", headers.as_bytes())]);
+    let folder = Desk::with(&[("token", TOKEN.as_bytes()), ("headers", headers.as_bytes())]);
     let encoded = |text: &str| url::form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
     let escaped = json!(TOKEN).to_string().replace('/', "\\/").replace('&', "\\u0026");
     let html = TOKEN.replace('&', "&amp;").replace('"', "&#34;");
@@ -138,8 +151,11 @@ fn a_secret_is_hidden_in_any_spelling() {
         [json!(escaped).to_string(), encoded(&escaped), escaped, encoded(&encoded(TOKEN)), html, "Hp3Tn8".to_owned()]
     {
         let server = Server::start(Kind::Zipkin, move |_| refusal("401 Unauthorized", &format!("wrong: {echo}")));
-        let said =
-            expect(&folder, &format!("analyze {}?token-file=token&header-file=headers", server.url), 2, &["***"]);
+        let said = folder
+            .run(&format!("analyze {}?token-file=token&header-file=headers", server.url))
+            .exits(2)
+            .says("***")
+            .text;
         assert!(!["Qx7", "Zk9", "Jv5", "Hp3Tn8"].iter().any(|part| said.contains(part)), "{said}");
     }
 }
@@ -214,8 +230,8 @@ fn the_seconds_that_tempo_does_not_search_yet_are_awaited() {
 #[test]
 fn a_sample_is_even_and_cheaper_than_the_window() {
     // The second half of the time has three quarters of the traffic.
-    let mut random = random(1);
-    let all = traces((0..4000).map(|at| BEGIN + random(HOUR / 2) + if at % 4 > 0 { HOUR / 2 } else { 0 }));
+    let mut random = Random::new(1);
+    let all = traces((0..4000).map(|at| BEGIN + random.below(HOUR / 2) + if at % 4 > 0 { HOUR / 2 } else { 0 }));
     let server = Backend::new(Kind::Tempo, &all).start();
     let data = fetch(&server, "max-traces=200&page-size=20");
     assert!(problem(&data).contains("an even sample"), "{}", problem(&data));
@@ -247,55 +263,54 @@ fn a_gate_passes_only_on_a_whole_window() {
         ("sample.toml", gate("?max-traces=20", "90", "")),
         ("accepted.toml", gate("?max-traces=20", "90", "incomplete = \"warn\"")),
     ];
-    let folder = folder("backend-gate", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
-    expect(&folder, "gate --config whole.toml", 0, &["30 traces"]);
-    expect(&folder, "gate --config whole.toml --since -10m", 0, &["10 traces"]);
-    expect(&folder, "gate --config whole.toml --until -1h", 4, &["0 traces"]);
-    expect(&folder, "gate --config strict.toml", 1, &[]);
-    expect(&folder, "gate --config sample.toml", 3, &["an even sample"]);
-    expect(&folder, "gate --config accepted.toml", 0, &["an even sample"]);
-    expect(&folder, "gate --config whole.toml --since -10m whole.toml", 2, &["no input is one"]);
+    let folder = Desk::with(&files);
+    folder.run("gate --config whole.toml").exits(0).says("30 traces");
+    folder.run("gate --config whole.toml --since -10m").exits(0).says("10 traces");
+    folder.run("gate --config whole.toml --until -1h").exits(4).says("0 traces");
+    folder.run("gate --config strict.toml").exits(1);
+    folder.run("gate --config sample.toml").exits(3).says("an even sample");
+    folder.run("gate --config accepted.toml").exits(0).says("an even sample");
+    folder.run("gate --config whole.toml --since -10m whole.toml").exits(2).says("no input is one");
 }
 
 #[test]
 fn verbs_push_their_filters_down_and_count_times_from_now() {
     let all = recent();
     let server = Backend::new(Kind::Zipkin, &all).start();
-    let (url, folder) = (&server.url, folder("backend-verbs", &[]));
+    let (url, folder) = (&server.url, Desk::new());
     // From the latest span, which is 30 s old, the window would have another trace.
-    expect(&folder, &format!("analyze {url} --since -615s --until -2m"), 0, &["12 spans", "8 traces"]);
-    expect(&folder, &format!("analyze {url} --since -10m --reference-window -30m..-10m"), 0, &["30 traces from"]);
-    expect(
-        &folder,
-        &format!("analyze {url} --since -10m --reference {url}?until=-10m"),
-        0,
-        &["10 traces from", "20 traces from"],
-    );
-    expect(&folder, &format!("diff {url}?until=-15m {url}?since=-15m"), 0, &["15 traces from"]);
-    expect(&folder, &format!("order {url} --since -1m --concurrent-with 0000000000000002"), 0, &["1 trace from"]);
-    expect(&folder, &format!("check {url} --since -1m"), 4, &["1 trace from"]);
-    expect(&folder, &format!("diff {url} --since -10m --reference-window -30m..-10m"), 0, &["30 traces from"]);
-    expect(
-        &folder,
-        &format!("convert {url} --since -615s --until -2m --service stock --to otlp-json=saved"),
-        0,
-        &["4 of 4 traces"],
-    );
-    expect(
-        &folder,
-        &format!("query {url} --since -615s --until -2m --by service --report csv"),
-        0,
-        &["web,8,", "stock,4,"],
-    );
-    expect(&folder, &format!("convert {url}?max-traces=10 --to otlp-json=sample"), 3, &["an even sample"]);
+    folder.run(&format!("analyze {url} --since -615s --until -2m")).exits(0).says("12 spans").says("8 traces");
+    folder.run(&format!("analyze {url} --since -10m --reference-window -30m..-10m")).exits(0).says("30 traces from");
+    folder
+        .run(&format!("analyze {url} --since -10m --reference {url}?until=-10m"))
+        .exits(0)
+        .says("10 traces from")
+        .says("20 traces from");
+    folder.run(&format!("diff {url}?until=-15m {url}?since=-15m")).exits(0).says("15 traces from");
+    folder.run(&format!("order {url} --since -1m --concurrent-with 0000000000000002")).exits(0).says("1 trace from");
+    folder.run(&format!("check {url} --since -1m")).exits(4).says("1 trace from");
+    folder.run(&format!("diff {url} --since -10m --reference-window -30m..-10m")).exits(0).says("30 traces from");
+    folder
+        .run(&format!("convert {url} --since -615s --until -2m --service stock --to otlp-json=saved"))
+        .exits(0)
+        .says("4 of 4 traces");
+    folder
+        .run(&format!("query {url} --since -615s --until -2m --by service --report csv"))
+        .exits(0)
+        .says("web,8,")
+        .says("stock,4,");
+    folder.run(&format!("convert {url}?max-traces=10 --to otlp-json=sample")).exits(3).says("an even sample");
     let before = server.requests().len();
-    expect(&folder, &format!("analyze {url} --trace-id {:032x}", all[0].id), 0, &["stock"]);
+    folder.run(&format!("analyze {url} --trace-id {:032x}", all[0].id)).exits(0).says("stock");
     assert_eq!(server.requests().len(), before + 1);
-    expect(&folder, &format!("analyze {url} --trace-id {}", &format!("{:032x}", all[1].id)[..8]), 0, &["1 trace from"]);
-    expect(&folder, &format!("analyze {url} --trace-id {:032x}", 5), 4, &["no trace has this id"]);
+    folder
+        .run(&format!("analyze {url} --trace-id {}", &format!("{:032x}", all[1].id)[..8]))
+        .exits(0)
+        .says("1 trace from");
+    folder.run(&format!("analyze {url} --trace-id {:032x}", 5)).exits(4).says("no trace has this id");
     let jaeger = Backend::new(Kind::JaegerV3, &all).start().url;
-    expect(&folder, &format!("analyze {jaeger}/trace/{:032x}", all[0].id), 0, &["2 spans"]);
-    expect(&folder, &format!("analyze {jaeger} --service stok"), 2, &["no service `stok`; did you mean `stock`?"]);
+    folder.run(&format!("analyze {jaeger}/trace/{:032x}", all[0].id)).exits(0).says("2 spans");
+    folder.run(&format!("analyze {jaeger} --service stok")).exits(2).says("no service `stok`; did you mean `stock`?");
 }
 
 #[test]
@@ -387,17 +402,10 @@ fn secrets_go_to_their_server_and_nowhere_else() {
         ("headers", headers.as_bytes()),
         ("gate.toml", config.as_bytes()),
     ];
-    let folder = folder("backend-secrets", &files);
+    let folder = Desk::with(&files);
     let run = |input: &str, code: i32, text: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command
-            .args(["analyze", input, "--report", "json"])
-            .env("TOKEN", TOKEN)
-            .current_dir(&folder)
-            .output()
-            .unwrap();
-        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert!(output.status.code() == Some(code) && said.contains(text) && !said.contains(TOKEN), "{input}: {said}");
+        let mut command = causet(&["analyze", input, "--report", "json"]);
+        command.env("TOKEN", TOKEN).current_dir(&folder).ran().exits(code).says(text).omits(TOKEN);
     };
     let header = |name: &str| server.requests().last().unwrap().headers[name].clone();
     let url = &server.url;
@@ -417,7 +425,8 @@ fn secrets_go_to_their_server_and_nowhere_else() {
     run(&format!("{url}?token-env={TOKEN}"), 2, "no such variable");
     run(&url.replace("zipkin+", ""), 2, "expected jaeger+URL");
     // Files are relative to the configuration.
-    expect(folder.parent().unwrap(), "gate --config backend-secrets/gate.toml", 0, &["30 traces"]);
+    let config = format!("{}/gate.toml", folder.file_name().unwrap().display());
+    run_in(folder.parent().unwrap(), &["gate", "--config", &config]).exits(0).says("30 traces");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! With `unknown-fields = "deny"`, no field and no guess gives a wrong verdict, and the proposed lines give the right one.
 
+use super::STALE;
 use super::unread::{check, proposed};
-use super::{STALE, expect, folder};
+use crate::kit::{Desk, Draws, Random};
 use causet::config;
 use causet::formats::UnknownFields;
 use causet::outcome::{Answer, FullReport};
@@ -12,22 +13,13 @@ use std::path::Path;
 
 pub(super) const DENY: &str = "--unknown-fields deny";
 
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) as usize % bound
-    }
-
-    /// Random letters, or a name that sounds harmless; sometimes in an object.
-    fn name(&mut self) -> String {
-        let plain =
-            ["node", "host", "index", "level", "id", "seq", "note", "trace_id", "attempts", "span_id", "n", "thread"];
-        let letters: String = (0..4 + self.below(5)).map(|_| char::from(b'a' + self.below(26) as u8)).collect();
-        let name = if self.below(2) == 0 { letters } else { plain[self.below(plain.len())].to_owned() };
-        format!("{}{name}", ["", "", "", "metadata.", "options."][self.below(5)])
-    }
+/// Random letters, or a name that sounds harmless; sometimes in an object.
+fn field_name(random: &mut Random) -> String {
+    let plain =
+        ["node", "host", "index", "level", "id", "seq", "note", "trace_id", "attempts", "span_id", "n", "thread"];
+    let letters: String = (0..4 + random.index(5)).map(|_| char::from(b'a' + random.index(26) as u8)).collect();
+    let name = if random.one_in(2) { letters } else { random.choose(&plain).to_owned() };
+    format!("{}{name}", ["", "", "", "metadata.", "options."][random.index(5)])
 }
 
 /// What the further field of a history means.
@@ -43,9 +35,8 @@ fn records(random: &mut Random, (path, meaning): (&str, Meaning), is_wrong: bool
     let flags = [[json!(false), json!(true)], [json!(0), json!(1)]];
     let parts = [[json!("a"), json!("b")], [json!(3), json!(4)], [json!(0), json!(1)]];
     let values =
-        if meaning == Meaning::PartOfKey { parts[random.below(3)].clone() } else { flags[random.below(2)].clone() };
-    let mut steps: Vec<(bool, bool)> =
-        (0..random.below(8)).map(|_| (random.below(2) == 0, random.below(2) == 0)).collect();
+        if meaning == Meaning::PartOfKey { parts[random.index(3)].clone() } else { flags[random.index(2)].clone() };
+    let mut steps: Vec<(bool, bool)> = (0..random.index(8)).map(|_| (random.one_in(2), random.one_in(2))).collect();
     steps.extend([(true, false), (true, true), (false, false)]);
     let (mut stored, last) = (BTreeMap::new(), steps.len() - 1);
     let record = |(at, (is_put, is_marked)): (usize, (bool, bool))| {
@@ -98,10 +89,10 @@ pub(super) fn report(history: &str, section: &str, unknown_fields: UnknownFields
 #[test]
 fn a_field_of_any_name_gives_no_wrong_verdict_and_one_line_gives_the_right_one() {
     for seed in crate::sample::seeds(60, 600) {
-        let mut random = Random(seed);
-        let (path, is_wrong) = (random.name(), random.below(2) == 0);
-        let meaning = [Meaning::PartOfKey, Meaning::Refused, Meaning::Applied][random.below(3)];
-        let history = written(&records(&mut random, (&path, meaning), is_wrong), random.below(4));
+        let mut random = Random::new(seed);
+        let (path, is_wrong) = (field_name(&mut random), random.one_in(2));
+        let meaning = [Meaning::PartOfKey, Meaning::Refused, Meaning::Applied][random.index(3)];
+        let history = written(&records(&mut random, (&path, meaning), is_wrong), random.index(4));
         let denied = report(&history, "", UnknownFields::Deny);
         assert_eq!(denied.answer(), Some(Answer::Unknown), "seed {seed}:\n{history}");
         let [field] = &denied.unread_fields[..] else { panic!("seed {seed}: {:?}\n{history}", denied.unread_fields) };
@@ -130,16 +121,16 @@ fn neither_an_empty_value_nor_a_failure_excuses_a_field() {
         ("'status':'fail','later':true", "later"),
     ] {
         let operations = ["put 'input':1", &format!("put 'input':1,{rest}"), "get 'output':1"];
-        check("denied", &operations, ("", DENY), 3, &[&format!("line 2: the field `{field}`")]);
-        check("denied", &operations, ("", &format!("{DENY} --ignore-field {field}")), 0, &[]);
+        check(&operations, ("", DENY), 3, &[&format!("line 2: the field `{field}`")]);
+        check(&operations, ("", &format!("{DENY} --ignore-field {field}")), 0, &[]);
     }
-    check("denied", &["put 'input':1,'output':{'dryRun':true}", "get 'output':1"], ("", DENY), 3, &["`put.output`"]);
-    check("denied", &["put 'input':1", "get 'input':'stale','output':null"], ("", DENY), 3, &["`get.input`"]);
-    check("denied", &["put 'input':1,'row':1", "get 'output':1,'row':1"], ("key = 'row'", DENY), 3, &["field `key`"]);
+    check(&["put 'input':1,'output':{'dryRun':true}", "get 'output':1"], ("", DENY), 3, &["`put.output`"]);
+    check(&["put 'input':1", "get 'input':'stale','output':null"], ("", DENY), 3, &["`get.input`"]);
+    check(&["put 'input':1,'row':1", "get 'output':1,'row':1"], ("key = 'row'", DENY), 3, &["field `key`"]);
     let swap = "operations.swap = { f = 'cas', input = ['old', 'input'] }";
-    check("denied", &["put 'input':1,'old':5", "get 'output':1"], (swap, DENY), 3, &["field `old`"]);
+    check(&["put 'input':1,'old':5", "get 'output':1"], (swap, DENY), 3, &["field `old`"]);
     let null = ["put 'input':1", "put 'input':2,'old':null"];
-    check("denied", &null, ("roles.old = 'if-value'", DENY), 3, &["field `old`"]);
+    check(&null, ("roles.old = 'if-value'", DENY), 3, &["field `old`"]);
 }
 
 #[test]
@@ -147,9 +138,9 @@ fn a_stated_flag_counts_for_reads_and_failures_too() {
     let refused = ("roles.wrongLeader = 'refused'", DENY);
     for (flag, code) in [(true, 0), (false, 1)] {
         let read = format!("get 'output':null,'wrongLeader':{flag}");
-        check("flags", &["put 'input':1", &read, "get 'output':1"], refused, code, &[]);
+        check(&["put 'input':1", &read, "get 'output':1"], refused, code, &[]);
         let write = format!("put 'input':2,'status':'fail','timedOut':{flag}");
-        check("flags", &["put 'input':1", &write, "get 'output':2"], ("roles.timedOut = 'unknown'", DENY), code, &[]);
+        check(&["put 'input':1", &write, "get 'output':2"], ("roles.timedOut = 'unknown'", DENY), code, &[]);
     }
 }
 
@@ -158,29 +149,23 @@ fn names_that_differ_only_in_separators_keep_their_own_roles() {
     let roles = ("roles.rev = 'version'\nroles._rev = 'if-version'", DENY);
     for (expected, code) in [("2-b", 0), ("1-a", 1)] {
         let third = format!("put 'input':3,'_rev':'{expected}','rev':'3-c'");
-        check(
-            "twins",
-            &["put 'input':1,'rev':'1-a'", "put 'input':2,'_rev':'1-a','rev':'2-b'", &third],
-            roles,
-            code,
-            &[],
-        );
+        check(&["put 'input':1,'rev':'1-a'", "put 'input':2,'_rev':'1-a','rev':'2-b'", &third], roles, code, &[]);
     }
 }
 
 #[test]
 fn a_field_of_other_operations_is_not_excused_by_its_role_or_by_zero() {
     let operations = ["put 'input':1", "put 'input':2", "get 'output':1,'at':1"];
-    check("conditions", &operations, ("roles.at = 'if-version'", DENY), 3, &["`at`"]);
-    check("conditions", &operations, ("roles.at = 'if-version'\nignore = ['at']", DENY), 1, &[]);
+    check(&operations, ("roles.at = 'if-version'", DENY), 3, &["`at`"]);
+    check(&operations, ("roles.at = 'if-version'\nignore = ['at']", DENY), 1, &[]);
     let cas = "operations.cas = { f = 'cas', input = ['old', 'input'] }";
-    check("conditions", &["put 'input':1", "put 'input':2,'old':0", "get 'output':1"], (cas, DENY), 3, &["`old`"]);
+    check(&["put 'input':1", "put 'input':2,'old':0", "get 'output':1"], (cas, DENY), 3, &["`old`"]);
 }
 
 #[test]
 fn a_flag_of_unknown_meaning_is_proposed_both_ways() {
     let operations = ["put 'input':1,'undone':false", "put 'input':2,'undone':true", "get 'output':2"];
-    check("both", &operations, ("", DENY), 3, &["\"applied\"  # if true says", "\"refused\"  # if true says"]);
+    check(&operations, ("", DENY), 3, &["\"applied\"  # if true says", "\"refused\"  # if true says"]);
 }
 
 #[test]
@@ -194,12 +179,12 @@ fn a_guess_needs_its_line() {
         ("put 'input':2,'if_absent':true", "roles", 1),
     ] {
         let operations = ["put 'input':1", second, "get 'output':2"];
-        let said = check("guess", &operations, ("", DENY), 3, &["not understood"]);
-        check("guess", &operations, (&proposed(&said, &[start]), DENY), code, &[]);
+        let said = check(&operations, ("", DENY), 3, &["not understood"]);
+        check(&operations, (&proposed(&said, &[start]), DENY), code, &[]);
     }
     for error in ["read timeout", "read ETIMEDOUT"] {
         let failed = format!("put 'input':2,'status':'failed','error':'{error}'");
-        check("guess", &["put 'input':1", &failed, "get 'output':2"], ("", DENY), 0, &[]);
+        check(&["put 'input':1", &failed, "get 'output':2"], ("", DENY), 0, &[]);
     }
 }
 
@@ -207,8 +192,8 @@ fn a_guess_needs_its_line() {
 fn a_further_convention_is_a_line_of_configuration() {
     let create = |value: u8| format!("put 'input':{value},'condition':'attribute_not_exists(pk)'");
     let section = "roles.condition = 'if-absent'\nwords.if-absent = 'attribute_not_exists*'";
-    check("conventions", &[&create(1), "get 'output':1"], (section, DENY), 0, &[]);
-    check("conventions", &[&create(1), &create(2)], (section, DENY), 1, &[]);
+    check(&[&create(1), "get 'output':1"], (section, DENY), 0, &[]);
+    check(&[&create(1), &create(2)], (section, DENY), 1, &[]);
     for (took, answer) in [(900, Answer::Holds), (100, Answer::Violated)] {
         let line = |(f, value, ts, took)| {
             json!({"client": f, "op": f, "value": value, "ts": ts, "elapsed": took}).to_string() + "\n"
@@ -232,12 +217,12 @@ fn a_further_convention_is_a_line_of_configuration() {
 fn every_report_has_the_condition() {
     let history = STALE.replace("\"key\"", "\"cf\":1,\"key\"");
     for (history, code) in [(history.replace("\"output\":1", "\"output\":2"), 0), (history, 1)] {
-        let folder = folder("conditions", &[("h", history.as_bytes()), ("causet.toml", b"[check]\ninputs = 'h'")]);
+        let folder = Desk::with(&[("h", history.as_bytes()), ("causet.toml", b"[check]\ninputs = 'h'".as_slice())]);
         for report in ["text", "json", "ndjson", "junit", "sarif", "github", "html"] {
             for command in ["check h", "gate"] {
                 let command = format!("{command} --report {report}=out");
-                expect(&folder, &command, code, &[]);
-                let written = std::fs::read_to_string(folder.join("out")).unwrap();
+                folder.run(&command).exits(code);
+                let written = folder.read("out");
                 assert!(written.contains("if `cf` does not matter"), "{command}: {written}");
             }
         }
@@ -255,38 +240,36 @@ fn the_fields_of_jepsen_and_of_our_recorders_need_no_entry() {
     let nemesis = format!("{edn}{{:process :nemesis :type :info :f :kill :targets [1]}}");
     let further = edn.replace(":index 2", ":index 2 :cf 1");
     let files = [("a.edn", nemesis.as_bytes()), ("b.edn", further.as_bytes()), ("run/history.edn", further.as_bytes())];
-    let folder = folder("formats", &files[..2]);
-    expect(&folder, &format!("check a.edn {DENY}"), 0, &[]);
-    expect(&folder, &format!("check b.edn {DENY}"), 3, &["line 3: the field `cf`"]);
-    std::fs::create_dir(folder.join("run")).unwrap();
-    std::fs::write(folder.join(files[2].0), files[2].1).unwrap();
-    std::fs::write(folder.join("run/results.edn"), "{:valid? true}").unwrap();
-    expect(&folder, &format!("check run {DENY}"), 0, &["as in Jepsen, `cf` does not matter"]);
-    expect(&folder, "simulate raft --ops 40 --seed 1 --out simulated", 0, &[]);
-    std::fs::copy(folder.join("simulated/history.jsonl"), folder.join("copy.jsonl")).unwrap();
-    expect(&folder, &format!("check copy.jsonl {DENY}"), 0, &[]);
+    let folder = Desk::with(&files[..2]);
+    folder.run(&format!("check a.edn {DENY}")).exits(0);
+    folder.run(&format!("check b.edn {DENY}")).exits(3).says("line 3: the field `cf`");
+    folder.write(files[2].0, files[2].1);
+    folder.write("run/results.edn", "{:valid? true}");
+    folder.run(&format!("check run {DENY}")).exits(0).says("as in Jepsen, `cf` does not matter");
+    folder.run("simulate raft --ops 40 --seed 1 --out simulated").exits(0);
+    folder.copy(folder.join("simulated/history.jsonl"), "copy.jsonl");
+    folder.run(&format!("check copy.jsonl {DENY}")).exits(0);
 }
 
 #[test]
 fn init_shows_each_field_and_sets_no_guess() {
     let history = STALE.replace("\"key\"", "\"cf\":\"lock\",\"if_absent\":false,\"key\"");
-    let folder = folder("init-fields", &[("h", history.as_bytes())]);
+    let folder = Desk::with(&[("h", history.as_bytes())]);
     let shown = [
         "# \"ann\", \"bob\"",
         "## \"cf\": \"lock\"",
         "# key = [\"cf\", \"key\"]",
         "# roles.\"if_absent\" = \"if-absent\"",
     ];
-    expect(&folder, "init --from h", 0, &shown);
-    expect(&folder, "convert h --to jsonl", 0, &["not converted: `cf`"]);
-    let table =
-        super::folder("init-table", &[("t", b"client,op,key,value,start,end,cf\n1,put,k,1,0,5,a\n2,get,k,,6,9,a\n")]);
-    expect(table, "init --from t", 0, &["# ignore = [\"cf\"]"]);
-    expect(&folder, "gate", 3, &["`cf` and `if_absent`"]);
-    let config = std::fs::read_to_string(folder.join("causet.toml")).unwrap();
+    folder.run("init --from h").exits(0).says_all(&shown);
+    folder.run("convert h --to jsonl").exits(0).says("not converted: `cf`");
+    let table = Desk::with(&[("t", b"client,op,key,value,start,end,cf\n1,put,k,1,0,5,a\n2,get,k,,6,9,a\n")]);
+    table.run("init --from t").exits(0).says("# ignore = [\"cf\"]");
+    folder.run("gate").exits(3).says("`cf` and `if_absent`");
+    let config = folder.read("causet.toml");
     let config = config.replace(shown[2], &shown[2][2..]).replace(shown[3], &shown[3][2..]);
-    std::fs::write(folder.join("causet.toml"), config).unwrap();
-    expect(&folder, "gate", 1, &[]);
+    folder.write("causet.toml", config);
+    folder.run("gate").exits(1);
 }
 
 #[test]
@@ -295,9 +278,9 @@ fn a_word_that_nobody_wrote_may_be_the_recorders() {
         let (put, take) = (format!("enqueue 'input':{element}"), |output: &str| format!("dequeue 'output':{output}"));
         let operations = [put, take(element), take(marker)];
         let operations = operations.each_ref().map(String::as_str);
-        let said = check("marker", &operations, ("", DENY), 3, &["line 3", "nobody wrote that"]);
-        check("marker", &operations, (&proposed(&said, &["status", "output", "words"]), DENY), 0, &[]);
-        check("marker", &operations, ("", "--model-option results=unchecked"), 1, &[]);
+        let said = check(&operations, ("", DENY), 3, &["line 3", "nobody wrote that"]);
+        check(&operations, (&proposed(&said, &["status", "output", "words"]), DENY), 0, &[]);
+        check(&operations, ("", "--model-option results=unchecked"), 1, &[]);
     }
 }
 
@@ -325,7 +308,7 @@ fn any_field_can_select_the_keys_of_a_listing() {
         }
     }
     let of_get = ["put 'input':1", "get 'output':1,'cursor':'a'"];
-    check("cursor", &of_get, ("roles.cursor = 'after'", DENY), 3, &["field `cursor`"]);
+    check(&of_get, ("roles.cursor = 'after'", DENY), 3, &["field `cursor`"]);
 }
 
 #[test]
@@ -333,8 +316,8 @@ fn the_entries_of_a_listing_can_be_taken_out_of_its_reply() {
     let history = r#"{"process":0,"f":"put","key":"p/1","input":1,"call":0,"return":1}
         {"process":0,"f":"list","prefix":"p/","output":{"Contents":[],"Count":7},"call":2,"return":3}"#;
     let setting = r#"{ f = "list", output = "output.Contents" }"#;
-    let folder = folder("wrapped", &[("h", history.as_bytes())]);
-    expect(&folder, "check h", 3, &[setting]);
+    let folder = Desk::with(&[("h", history.as_bytes())]);
+    folder.run("check h").exits(3).says(setting);
     let with = |more: &str| report(history, &format!("operations.list = {setting}\n{more}"), UnknownFields::Deny);
     assert_eq!(with("").unread_fields[0].field, "output.Count");
     assert_eq!(with("ignore = ['output.Count']").answer(), Some(Answer::Violated));
@@ -351,7 +334,7 @@ fn any_word_can_say_why_a_change_was_refused() {
             ([&missed, "put 'input':1,'nx':true", "get 'output':1"], 0),
             (["put 'input':1,'nx':true", "get 'output':1", &missed], 1),
         ] {
-            check("refusals", &operations, (&section, DENY), code, &[]);
+            check(&operations, (&section, DENY), code, &[]);
         }
     }
 }
@@ -362,32 +345,31 @@ fn the_version_zero_means_what_a_line_says() {
     let put = |value: u8, old: u8| format!("put 'input':{value},'old':{old},'new':{}", value - 1);
     for (old, code) in [(1, 0), (0, 1)] {
         let operations = ["put 'input':1,'new':0", &put(2, 0), &put(3, old), "get 'output':3"];
-        check("zero", &operations, (roles, ""), 3, &["first-version = 0"]);
-        let said = check("zero", &operations, (roles, DENY), 3, &["first-version = 1"]);
+        check(&operations, (roles, ""), 3, &["first-version = 0"]);
+        let said = check(&operations, (roles, DENY), 3, &["first-version = 1"]);
         let section = format!("{roles}\n{}", proposed(&said, &["first-version = 0"]));
-        check("zero", &operations, (&section, DENY), code, &["shown plus 1"]);
+        check(&operations, (&section, DENY), code, &["shown plus 1"]);
     }
     let unshifted = ["put 'input':1,'new':0", "get 'output':{'value':1,'version':0}"];
-    check("zero", &unshifted, ("roles.new = 'version'\nfirst-version = 0", DENY), 3, &["needs an entry in `roles`"]);
+    check(&unshifted, ("roles.new = 'version'\nfirst-version = 0", DENY), 3, &["needs an entry in `roles`"]);
     for (first, code) in [(0, 1), (1, 0)] {
-        check("zero", &[&put(2, 0), "get 'output':2"], (&format!("{roles}\nfirst-version = {first}"), DENY), code, &[]);
+        check(&[&put(2, 0), "get 'output':2"], (&format!("{roles}\nfirst-version = {first}"), DENY), code, &[]);
     }
 }
 
 #[test]
 fn a_condition_of_any_name_inside_the_input_gives_no_wrong_verdict() {
     for seed in 0..100 {
-        let mut random = Random(seed);
-        let (name, is_wrong, is_list) = (random.name().replace('.', "_"), random.below(2) == 0, random.below(2) == 0);
+        let mut random = Random::new(seed);
+        let (name, is_wrong, is_list) = (field_name(&mut random).replace('.', "_"), random.one_in(2), random.one_in(2));
         let create = if is_list { json!([2, true]) } else { json!({"data": 2, &name: true}) };
         let mut records = vec![
             json!({"process": 0, "f": "put", "key": "a", "value": 1}),
             json!({"process": 0, "f": "get", "key": "a", "value": 1}),
             json!({"process": 0, "f": "put", "key": if is_wrong { "a" } else { "b" }, "value": create}),
         ];
-        records.extend(
-            (random.below(2) == 0).then(|| json!({"process": 0, "f": "get", "key": records[2]["key"], "value": 2})),
-        );
+        records
+            .extend(random.one_in(2).then(|| json!({"process": 0, "f": "get", "key": records[2]["key"], "value": 2})));
         let history = written(&records, 0);
         assert_eq!(report(&history, "", UnknownFields::Deny).answer(), Some(Answer::Unknown), "{history}");
         let [value, flag] = if is_list { ["0", "1"] } else { ["data", &name] };
@@ -396,8 +378,8 @@ fn a_condition_of_any_name_inside_the_input_gives_no_wrong_verdict() {
         assert_eq!(report(&history, &section, UnknownFields::Deny).answer(), Some(right), "{history}");
     }
     let documents = ["put 'input':{'a':1}", "get 'output':{'a':1}", "put 'input':{'a':2}", "get 'output':{'a':1}"];
-    check("documents", &documents, ("", DENY), 1, &[]);
-    check("documents", &[documents[0], "get 'output':null"], ("ignore = ['put.input']", DENY), 1, &[]);
+    check(&documents, ("", DENY), 1, &[]);
+    check(&[documents[0], "get 'output':null"], ("ignore = ['put.input']", DENY), 1, &[]);
 }
 
 #[test]
@@ -410,14 +392,14 @@ fn the_hint_for_a_condition_that_does_not_fit_settles_it() {
         (["put 'input':1", "put 'input':2,'at':null", "get 'output':2"], "if-value", "words", 1),
     ] {
         let section = format!("roles.at = '{role}'\n");
-        let said = check("unfit", &operations, (&section, DENY), 3, &["`at`"]);
-        check("unfit", &operations, (&(section + &proposed(&said, &[start])), DENY), code, &[]);
+        let said = check(&operations, (&section, DENY), 3, &["`at`"]);
+        check(&operations, (&(section + &proposed(&said, &[start])), DENY), code, &[]);
     }
     let columns = ["put 'input':1,'at':null", "delete 'at':null", "get 'output':null,'at':null"];
-    check("unfit", &columns, ("roles.at = 'if-version'\nwords.if-absent = 'null'", DENY), 0, &[]);
+    check(&columns, ("roles.at = 'if-version'\nwords.if-absent = 'null'", DENY), 0, &[]);
     let modes = ("roles.mode = 'if-absent'\nwords.if-present = 'XX'", DENY);
     for (first, code) in [("put 'input':1,'mode':'NX'", 0), ("get 'output':null", 1)] {
-        check("unfit", &[first, "put 'input':2,'mode':'XX'", "get 'output':2"], modes, code, &[]);
+        check(&[first, "put 'input':2,'mode':'XX'", "get 'output':2"], modes, code, &[]);
     }
 }
 
@@ -425,11 +407,11 @@ fn the_hint_for_a_condition_that_does_not_fit_settles_it() {
 fn an_operation_that_the_model_lacks_may_explain_any_read() {
     for (model, seen) in [("pn-counter", "3"), ("counter", "7"), ("set", "[2,5]"), ("g-set", "[]")] {
         let operations = ["add 'input':5", "tweak 'input':2", &format!("read 'output':{seen}")];
-        check("lacking", &operations, ("", &format!("--model {model}")), 3, &["tweak"]);
+        check(&operations, ("", &format!("--model {model}")), 3, &["tweak"]);
     }
     for (sum, code) in [(3, 0), (7, 1)] {
         let operations = ["read 'output':0", "add 'input':5", "decr 'input':2", &format!("read 'output':{sum}")];
-        check("lacking", &operations, ("operations.decr = { f = 'add', input = '-input' }", DENY), code, &[]);
+        check(&operations, ("operations.decr = { f = 'add', input = '-input' }", DENY), code, &[]);
     }
 }
 
@@ -457,21 +439,20 @@ fn a_field_of_jepsens_maps_can_be_a_part_of_the_key() {
 #[test]
 fn what_the_mapping_names_needs_no_further_line() {
     let dry = ["put 'input':1,'options':{}", "put 'input':2,'options':{'dry':true}", "get 'output':2"];
-    check("named", &dry, ("roles.'options.dry' = 'refused'", DENY), 1, &[]);
+    check(&dry, ("roles.'options.dry' = 'refused'", DENY), 1, &[]);
     let stored = "operations.add = 'put-if-absent'\nroles.said = 'outcome'\nwords = { ok = 'Y', mismatch = 'N' }";
     let swap = "value = 'item'\noperations.swap = { f = 'cas', input = ['old', 'item'], output = 'won' }";
     for (said, old, code) in [("N", 1, 0), ("Y", 5, 1)] {
         check(
-            "named",
             &["add 'input':1,'said':'Y'", &format!("add 'input':2,'said':'{said}'"), "get 'output':1"],
             (stored, DENY),
             code,
             &[],
         );
-        check("named", &["put 'item':1", &format!("swap 'item':2,'old':{old},'won':true")], (swap, DENY), code, &[]);
+        check(&["put 'item':1", &format!("swap 'item':2,'old':{old},'won':true")], (swap, DENY), code, &[]);
     }
-    let folder = folder("nameless", &[("h", br#"{"who":"ann","op":"put","value":1,"start":0,"end":1}"#)]);
-    expect(&folder, "init --from h", 0, &["no field looks like `process`", "## \"who\": \"ann\""]);
+    let folder = Desk::with(&[("h", br#"{"who":"ann","op":"put","value":1,"start":0,"end":1}"#)]);
+    folder.run("init --from h").exits(0).says("no field looks like `process`").says("## \"who\": \"ann\"");
 }
 
 #[test]

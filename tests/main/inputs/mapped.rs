@@ -42,23 +42,17 @@ fn operations_are_brought_into_the_shape_of_their_model() {
     ];
     for (model, section, first, lasts) in cases {
         for (code, last) in (0..).zip(lasts) {
-            check("shaped", &[first, &[last]].concat(), (section, &format!("{DENY} --model {model}")), code, &[]);
+            check(&[first, &[last]].concat(), (section, &format!("{DENY} --model {model}")), code, &[]);
         }
     }
-    check("shaped", &["put 'mode':'tail','input':'b'"], ("f = ['f', 'mode']", DENY), 2, &["operations.\"put tail\""]);
+    check(&["put 'mode':'tail','input':'b'"], ("f = ['f', 'mode']", DENY), 2, &["operations.\"put tail\""]);
 }
 
 #[test]
 fn a_stored_list_does_not_vouch_for_arguments() {
     let stored = ["put 'input':[1,2]", "get 'output':[1,2]"];
-    check("vouch", &[&stored[..], &["put 'input':[3]"]].concat(), ("", DENY), 0, &[]);
-    check(
-        "vouch",
-        &[&stored[..], &["put 'input':'a'", "put 'input':['b','NX']"]].concat(),
-        ("", DENY),
-        3,
-        &["put.input"],
-    );
+    check(&[&stored[..], &["put 'input':[3]"]].concat(), ("", DENY), 0, &[]);
+    check(&[&stored[..], &["put 'input':'a'", "put 'input':['b','NX']"]].concat(), ("", DENY), 3, &["put.input"]);
 }
 
 #[test]
@@ -66,27 +60,27 @@ fn a_role_drops_no_output_unnamed() {
     let roles = "roles.nx = 'if-absent'\nroles.done = 'applied'\nroles.tag = 'version'";
     let first = "put 'input':5,'nx':true,'done':true,'tag':1";
     let refused = [first, "put 'input':6,'nx':true,'done':false,'output':[9]"];
-    check("dropped", &refused, (roles, DENY), 3, &["put.output"]);
-    check("dropped", &refused, (&format!("{roles}\nignore = ['put.output']"), DENY), 0, &[]);
+    check(&refused, (roles, DENY), 3, &["put.output"]);
+    check(&refused, (&format!("{roles}\nignore = ['put.output']"), DENY), 0, &[]);
     let variant = "roles.output = 'outcome'\nwords.fail = 'Err'";
-    check("dropped", &["put 'input':5,'output':{'Err':9}"], (variant, DENY), 3, &["output.Err"]);
+    check(&["put 'input':5,'output':{'Err':9}"], (variant, DENY), 3, &["output.Err"]);
     let part = "roles.'output.done' = 'applied'";
-    check("dropped", &["put 'input':5,'output':{'done':true,'was':9}"], (part, DENY), 3, &["output.was"]);
-    check("dropped", &[first, "get 'tag':1"], (roles, DENY), 3, &["a version but no value"]);
-    check("dropped", &[first, "get 'tag':1,'output':null"], (roles, DENY), 1, &[]);
+    check(&["put 'input':5,'output':{'done':true,'was':9}"], (part, DENY), 3, &["output.was"]);
+    check(&[first, "get 'tag':1"], (roles, DENY), 3, &["a version but no value"]);
+    check(&[first, "get 'tag':1,'output':null"], (roles, DENY), 1, &[]);
 }
 
 #[test]
 fn a_sign_belongs_to_its_alternative_and_a_missing_output_is_null() {
     for section in ["input = 'up|-down'", "input = '-down|up'"] {
         for (code, read) in [(0, "read 'output':3"), (1, "read 'output':7")] {
-            check("signs", &["read 'output':0", "add 'up':5", "add 'down':2", read], (section, DENY), code, &[]);
+            check(&["read 'output':0", "add 'up':5", "add 'down':2", read], (section, DENY), code, &[]);
         }
     }
     let section = "operations.nx = { f = 'put-if-absent', true = 'OK', false = 'null' }";
-    check("signs", &["nx 'input':5,'output':'OK'", "nx 'input':6", "get 'output':5"], (section, DENY), 0, &[]);
-    check("signs", &["nx 'input':5,'output':'OK'", "nx 'input':6,'output':'timeout'"], (section, DENY), 0, &[]);
-    check("signs", &["on", "get 'output':'on'"], ("operations.on = { f = 'put', input = '=on' }", DENY), 0, &[]);
+    check(&["nx 'input':5,'output':'OK'", "nx 'input':6", "get 'output':5"], (section, DENY), 0, &[]);
+    check(&["nx 'input':5,'output':'OK'", "nx 'input':6,'output':'timeout'"], (section, DENY), 0, &[]);
+    check(&["on", "get 'output':'on'"], ("operations.on = { f = 'put', input = '=on' }", DENY), 0, &[]);
 }
 
 #[test]
@@ -115,12 +109,12 @@ fn an_unknown_outcome_overrides_every_way_to_fail_and_a_dry_run_tests_no_conditi
     for failure in ["'code':9", "'code':3", "'done':false", "'no':true", "'status':'fail'"] {
         for (code, doubt) in [(0, true), (1, false)] {
             let put = format!("put 'input':5,{failure},'doubt':{doubt}");
-            check("overrides", &["put 'input':4", &put, "get 'output':5"], (roles, DENY), code, &[]);
+            check(&["put 'input':4", &put, "get 'output':5"], (roles, DENY), code, &[]);
         }
     }
     for (code, read) in [(0, "get 'output':4"), (1, "get 'output':5")] {
         let operations = ["put 'input':4", "put 'input':5,'old':4,'dry':['All']", read];
-        check("overrides", &operations, ("roles = { old = 'if-value', dry = 'dry-run' }", DENY), code, &[]);
+        check(&operations, ("roles = { old = 'if-value', dry = 'dry-run' }", DENY), code, &[]);
     }
 }
 
@@ -131,18 +125,17 @@ fn objects_and_lists_are_built_from_the_parts_that_are_named() {
         [(0, "{'id':'k','body':5}"), (1, "{'id':'k','body':4}"), (1, ""), (3, "{'id':'k','body':5,'gone':1}")]
     {
         check(
-            "built",
             &["put 'id':'k','input':4", "put 'id':'k','input':5", &format!("scan 'rows':[{rows}]")],
             (scan, DENY),
             code,
             &[],
         );
     }
-    check("built", &["put 'id':'k','input':5", "scan 'rows':{'id':'k','body':5}"], (scan, DENY), 0, &[]);
+    check(&["put 'id':'k','input':5", "scan 'rows':{'id':'k','body':5}"], (scan, DENY), 0, &[]);
     let pay = "operations.pay = { f = 'transfer', input = { from = 'payer', to = 'payee', amount = 'cents' } }";
     for (code, read) in [(0, "read 'output':{'a':3,'b':7}"), (1, "read 'output':{'a':7,'b':3}")] {
         let operations = ["read 'output':{'a':5,'b':5}", "pay 'payer':'a','payee':'b','cents':2", read];
-        check("built", &operations, (pay, &format!(r#"{DENY} --model-option balances={{"a":5,"b":5}}"#)), code, &[]);
+        check(&operations, (pay, &format!(r#"{DENY} --model-option balances={{"a":5,"b":5}}"#)), code, &[]);
     }
 }
 
@@ -150,25 +143,25 @@ fn objects_and_lists_are_built_from_the_parts_that_are_named() {
 fn a_put_of_null_may_be_a_delete() {
     let operations = ["put 'input':4", "put 'input':null", "contains 'output':false"];
     let options = &format!("{DENY} --model map");
-    check("null-put", &operations, ("", options), 3, &["If that deletes the key"]);
-    check("null-put", &operations, ("ignore = ['put.input']", options), 1, &[]);
+    check(&operations, ("", options), 3, &["If that deletes the key"]);
+    check(&operations, ("ignore = ['put.input']", options), 1, &[]);
     let section = "f = ['f', 'input']\ninput = 'input'\noperations = { put = 'delete', 'put *' = 'put' }";
-    check("null-put", &operations, (section, options), 0, &[]);
+    check(&operations, (section, options), 0, &[]);
 }
 
 #[test]
 fn what_a_role_says_is_checked_or_named() {
-    check("said", &["put 'input':4", "put 'input':5,'was':false"], ("roles.was = 'found'", DENY), 3, &["put.output"]);
+    check(&["put 'input':4", "put 'input':5,'was':false"], ("roles.was = 'found'", DENY), 3, &["put.output"]);
     let section = "roles = { rev = 'if-version', new = 'version' }\nwords.mismatch = '409'";
     let (first, refused) = ("put 'input':4,'new':'a'", "put 'input':5,'status':409");
-    check("said", &[first, refused], (section, DENY), 3, &["put.output"]);
+    check(&[first, refused], (section, DENY), 3, &["put.output"]);
     let creates = &format!("{section}\nwords.if-absent = 'missing'");
-    check("said", &[first, refused], (creates, DENY), 0, &[]);
-    check("said", &[first, "put 'input':5,'new':'b'"], (creates, DENY), 1, &[]);
+    check(&[first, refused], (creates, DENY), 0, &[]);
+    check(&[first, "put 'input':5,'new':'b'"], (creates, DENY), 1, &[]);
     let lock = "operations.try = { f = 'acquire', false = 'BUSY' }";
-    check("said", &["try 'output':'BUSY'"], (lock, &format!("{DENY} --model mutex")), 3, &["acquire.output"]);
+    check(&["try 'output':'BUSY'"], (lock, &format!("{DENY} --model mutex")), 3, &["acquire.output"]);
     let tried = ["put 'input':4", "put 'input':5,'dry':true,'status':'info'", "get 'output':5,'dry':true"];
-    check("said", &tried, ("roles.dry = 'dry-run'", DENY), 1, &[]);
+    check(&tried, ("roles.dry = 'dry-run'", DENY), 1, &[]);
 }
 
 #[test]
@@ -176,8 +169,8 @@ fn data_is_taken_neither_for_fewer_arguments_nor_for_a_list_of_items() {
     let both = |paths: &str| {
         format!("operations = {{ put = {{ f = 'put', input = {paths} }}, get = {{ f = 'get', output = {paths} }} }}")
     };
-    check("data", &["put 'a':[3]", "get 'a':[3]"], (&both("['a.0', 'a.1']"), DENY), 0, &[]);
-    check("data", &["put 'v[]':3", "put 'v[]':4", "get 'v[]':3"], (&both("'v[]'"), DENY), 1, &[]);
+    check(&["put 'a':[3]", "get 'a':[3]"], (&both("['a.0', 'a.1']"), DENY), 0, &[]);
+    check(&["put 'v[]':3", "put 'v[]':4", "get 'v[]':3"], (&both("'v[]'"), DENY), 1, &[]);
 }
 
 #[test]
@@ -226,8 +219,8 @@ fn a_value_that_an_operation_takes_from_elsewhere_leaves_the_usual_one_unread() 
         ("read = { f = 'read', output = 'sum' }", "add 'input':-1", "read 'output':1,'sum':2", "output"),
     ] {
         let (operations, options) = (["add 'input':3", down, read], &format!("{DENY} --model counter"));
-        check("displaced", &operations, (&format!("operations.{own}"), options), 3, &[&format!("`{field}`")]);
-        check("displaced", &operations, (&format!("operations.{own}\nignore = ['{field}']"), options), 0, &[]);
+        check(&operations, (&format!("operations.{own}"), options), 3, &[&format!("`{field}`")]);
+        check(&operations, (&format!("operations.{own}\nignore = ['{field}']"), options), 0, &[]);
     }
 }
 
@@ -235,9 +228,9 @@ fn a_value_that_an_operation_takes_from_elsewhere_leaves_the_usual_one_unread() 
 fn a_role_that_can_have_no_effect_is_named() {
     let operations = ["put 'input':4", "get 'output':4"];
     for roles in ["roles", "roles-in.put"] {
-        check("idle-role", &operations, (&format!("{roles}.'rev|=0' = 'if-version'"), DENY), 2, &["takes no constant"]);
+        check(&operations, (&format!("{roles}.'rev|=0' = 'if-version'"), DENY), 2, &["takes no constant"]);
     }
-    check("idle-role", &operations, ("roles-in.PUT.rev = 'if-version'", DENY), 0, &["no operation is called `PUT`"]);
+    check(&operations, ("roles-in.PUT.rev = 'if-version'", DENY), 0, &["no operation is called `PUT`"]);
 }
 
 #[test]
@@ -247,8 +240,8 @@ fn a_condition_makes_no_put_of_another_operation() {
     {
         let operations = ["put 'input':4", &format!("{name} 'input':5,'when':{condition}"), "get 'output':5"];
         let (role, line) = (format!("roles.when = '{role}'"), format!("operations.\"{name}\" = \"put\""));
-        check("renamed", &operations, (&role, DENY), 3, &[&line]);
-        check("renamed", &operations, (&format!("{role}\n{line}"), DENY), 0, &[]);
+        check(&operations, (&role, DENY), 3, &[&line]);
+        check(&operations, (&format!("{role}\n{line}"), DENY), 0, &[]);
     }
 }
 
@@ -294,6 +287,6 @@ fn compare_and_delete_takes_its_value_from_a_role() {
     for (code, expected) in [(0, 4), (1, 5)] {
         let operations =
             ["put 'input':4", &format!("compareAndDelete 'when':{expected},'output':true"), "get 'output':null"];
-        check("compared", &operations, ("roles.when = 'if-value'", &format!("{DENY} --model map")), code, &[]);
+        check(&operations, ("roles.when = 'if-value'", &format!("{DENY} --model map")), code, &[]);
     }
 }

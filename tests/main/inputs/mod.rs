@@ -22,25 +22,12 @@ mod vendors;
 
 use causet::formats::by_id;
 use causet::pipeline::{Context, Data, read_bytes};
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// A stale read, as complete operations.
 const STALE: &str = r#"{"process":"ann","f":"write","key":"x","input":1,"call":100,"return":150}
 {"process":"ann","f":"write","key":"x","input":2,"call":200,"return":250}
 {"process":"bob","f":"read","key":"x","output":1,"call":300,"return":350}
 "#;
-
-pub(crate) fn random(seed: u64) -> impl FnMut(u64) -> u64 {
-    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
-    move |bound| {
-        state ^= state << 13;
-        state ^= state >> 7;
-        state ^= state << 17;
-        (state >> 8) % bound
-    }
-}
 
 fn read(bytes: impl AsRef<[u8]>) -> Data {
     read_bytes("input", bytes.as_ref(), &Context::default())
@@ -57,26 +44,4 @@ fn content(data: &Data) -> Result<String, String> {
     by_id("otlp-json").unwrap().write_spans(&data.spans, &mut text).unwrap();
     data.histories.iter().for_each(|(_, history)| by_id("jsonl").unwrap().write_history(history, &mut text).unwrap());
     Ok(String::from_utf8(text).unwrap())
-}
-
-/// A new folder with these files.
-fn folder(name: &str, files: &[(&str, &[u8])]) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("inputs").join(name);
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    files.iter().for_each(|(name, bytes)| fs::write(folder.join(name), bytes).unwrap());
-    folder
-}
-
-/// Runs a command in a folder, and expects its exit code and these texts in its output.
-fn expect(folder: impl AsRef<Path>, command: &str, code: i32, texts: &[&str]) -> String {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_causet")).args(command.split(' ')).current_dir(folder).output().unwrap();
-    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(
-        output.status.code() == Some(code) && texts.iter().all(|text| said.contains(text)),
-        "{command}: {}\n{said}",
-        output.status
-    );
-    said
 }

@@ -1,6 +1,7 @@
 //! A request succeeded, failed, or is undecided: no gate passes on a guess, and one round of configuration settles it.
 
-use super::{content, expect, folder, random, read};
+use super::{content, read};
+use crate::kit::{Desk, Draws, Random, attribute};
 use causet::config::parse;
 use causet::outcome::Answer;
 use causet::pipeline::{Context, Inputs, Plan};
@@ -9,18 +10,18 @@ use serde_json::{Value, json};
 const RATE: &str = "[[expect]]\nthat = 'requests.error_rate < 10%'\n";
 
 /// The verdict of a gate on one file.
-fn verdict(name: &str, data: &str, top: &str, rest: &str) -> Answer {
-    let folder = folder(name, &[("data", data.as_bytes())]);
+fn verdict(data: &str, top: &str, rest: &str) -> Answer {
+    let folder = Desk::with(&[("data", data.as_bytes())]);
     let text = format!("{top}\n[traces]\ninputs = 'data'\n{rest}");
     let plan = Plan::new(parse(&folder.join("causet.toml"), text).unwrap()).unwrap();
     plan.run(&Inputs::default(), &Context::default()).answer().unwrap()
 }
 
 /// Without `deny`, a gate believes the status, and names the field that it has not read.
-fn assert_holds_unless_it_matters(name: &str, data: &str, field: &str) {
-    let folder = folder(name, &[("data", data.as_bytes()), ("causet.toml", RATE.as_bytes())]);
+fn assert_holds_unless_it_matters(data: &str, field: &str) {
+    let folder = Desk::with(&[("data", data.as_bytes()), ("causet.toml", RATE.as_bytes())]);
     for verb in ["gate data", "analyze data --fail-on high"] {
-        expect(&folder, verb, 0, &[&format!("{field}` does not matter")]);
+        folder.run(verb).exits(0).says(&format!("{field}` does not matter"));
     }
 }
 
@@ -55,8 +56,9 @@ fn csv(rows: &[Value]) -> String {
 #[test]
 fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
     for seed in crate::sample::seeds(21, 700) {
-        let mut random = random(seed);
-        let mut word = || (0..4 + random(6)).map(|_| char::from(b'a' + random(26) as u8)).collect::<String>();
+        let mut random = Random::new(seed);
+        let mut word =
+            || (0..4 + random.below(6)).map(|_| char::from(b'a' + random.below(26) as u8)).collect::<String>();
         let (column, one, other) = (word(), word(), word());
         let marks = [
             [json!(true), json!(false)],
@@ -65,25 +67,28 @@ fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
             [json!("ok"), json!(other)],
             [json!(null), json!(other)],
             [json!("-"), json!(other)],
-            [json!(0), json!(1 + random(20))],
+            [json!(0), json!(1 + random.below(20))],
             [json!(1), json!(0)],
-            [json!(200), json!(201 + random(200))],
+            [json!(200), json!(201 + random.below(200))],
         ];
-        let ([good, bad], style, is_healthy) = (&marks[random(9) as usize], seed % 7, random(3) == 0);
+        let ([good, bad], style, is_healthy) = (&marks[random.index(9)], seed % 7, random.below(3) == 0);
         let marked = |at: u64| {
             let mut row = row(style, at);
             row[&column] = if !is_healthy && at % 3 == 1 { bad.clone() } else { good.clone() };
             row
         };
         let rows: Vec<Value> = (0..9).map(marked).collect();
-        let data =
-            if style < 2 && random(2) == 0 { csv(&rows) } else { rows.iter().map(|row| format!("{row}\n")).collect() };
-        let gate = |top: &str, spans: &str| verdict("marked", &data, top, &format!("{RATE}[spans]\n{spans}"));
+        let data = if style < 2 && random.below(2) == 0 {
+            csv(&rows)
+        } else {
+            rows.iter().map(|row| format!("{row}\n")).collect()
+        };
+        let gate = |top: &str, spans: &str| verdict(&data, top, &format!("{RATE}[spans]\n{spans}"));
         assert_eq!(gate("unknown-fields = 'deny'", ""), Answer::Unknown, "seed {seed}\n{data}");
         match style {
             // No field says that a span succeeded.
             0 | 2 => assert_eq!(gate("", ""), Answer::Unknown, "seed {seed}\n{data}"),
-            1 => assert_holds_unless_it_matters("marked", &data, &column),
+            1 => assert_holds_unless_it_matters(&data, &column),
             _ => {}
         }
         let ok = if good.is_null() { String::new() } else { good.to_string().replace('"', "") };
@@ -96,8 +101,9 @@ fn a_column_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
 #[test]
 fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
     for seed in crate::sample::seeds(8, 60) {
-        let mut random = random(seed);
-        let mut word = || (0..4 + random(6)).map(|_| char::from(b'a' + random(26) as u8)).collect::<String>();
+        let mut random = Random::new(seed);
+        let mut word =
+            || (0..4 + random.below(6)).map(|_| char::from(b'a' + random.below(26) as u8)).collect::<String>();
         let (key, good, bad, is_healthy) = (format!("{}.{}", word(), word()), word(), word(), seed % 2 == 0);
         let marked = |at: u64| {
             let (mut row, mark) = (row(1, at), if !is_healthy && at % 3 == 1 { &bad } else { &good });
@@ -110,8 +116,8 @@ fn an_attribute_with_any_name_that_marks_failures_gives_no_wrong_verdict() {
             format!("{row}\n")
         };
         let data: String = (0..9).map(marked).collect();
-        let gate = |top: &str, spans: &str| verdict("attribute", &data, top, &format!("{RATE}[spans]\n{spans}"));
-        assert_holds_unless_it_matters("attribute", &data, &key);
+        let gate = |top: &str, spans: &str| verdict(&data, top, &format!("{RATE}[spans]\n{spans}"));
+        assert_holds_unless_it_matters(&data, &key);
         assert_eq!(gate("unknown-fields = 'deny'", ""), Answer::Unknown, "{data}");
         assert_eq!(gate("unknown-fields = 'deny'", "status = 'status'"), Answer::Unknown, "{data}");
         assert_eq!(gate("unknown-fields = 'deny'", "ignore = 'attributes'"), Answer::Holds, "{data}");
@@ -132,7 +138,7 @@ fn an_attribute_that_counts_errors_can_be_declared() {
         let mut row = row(0, 1);
         (row["http_status"], row["attributes"]) = (json!(200), json!({"graphql.errors.count": errors}));
         let rest = format!("{RATE}[spans]\n{spans}");
-        assert_eq!(verdict("counted", &row.to_string(), "unknown-fields = 'deny'", &rest), answer, "{errors} {spans}");
+        assert_eq!(verdict(&row.to_string(), "unknown-fields = 'deny'", &rest), answer, "{errors} {spans}");
     }
 }
 
@@ -143,7 +149,7 @@ fn a_path_leads_into_a_cell_with_json() {
             "trace_id,span_id,name,start,duration_ms,tags\nb1,a1,GET,1790000000000,5,\"{{\"\"db.errors\"\": {errors}}}\"\n"
         );
         let rest = format!("{RATE}[spans]\nerror = 'tags.db.errors'");
-        assert_eq!(verdict("cell", &data, "unknown-fields = 'deny'", &rest), answer);
+        assert_eq!(verdict(&data, "unknown-fields = 'deny'", &rest), answer);
     }
 }
 
@@ -153,7 +159,7 @@ fn a_status_that_is_named_inside_an_object_is_read() {
         let mut row = row(0, 1);
         row["status"] = json!({"code": code});
         let rest = format!("{RATE}[spans]\nstatus = 'status.code'");
-        assert_eq!(verdict("nested", &row.to_string(), "unknown-fields = 'deny'", &rest), answer);
+        assert_eq!(verdict(&row.to_string(), "unknown-fields = 'deny'", &rest), answer);
     }
 }
 
@@ -168,7 +174,7 @@ fn an_operation_whose_failure_is_trusted_need_not_have_happened() {
     let (input, output) = ("causet.op.input", "causet.op.output");
     let data = [(1, "write", input, 1), (2, "write", input, 2), (3, "read", output, 1)].map(line).concat();
     for (trust, answer) in [("failure", Answer::Holds), ("success", Answer::Violated)] {
-        assert_eq!(verdict("trusted", &data, "", &format!("[[check]]\n[spans]\ntrust = '{trust}'")), answer);
+        assert_eq!(verdict(&data, "", &format!("[[check]]\n[spans]\ntrust = '{trust}'")), answer);
     }
 }
 
@@ -183,7 +189,7 @@ fn a_request_with_the_id_of_its_trace_is_the_parent_of_its_dependencies() {
     // The second trace has no request, so its dependency is a root.
     let data = [("op-1", "call-1", "dependency"), ("op-1", "op-1", "request"), ("op-2", "call-2", "dependency")];
     let rest = "[[expect]]\nthat = 'spans.count(parent(\"request\")) == 1 and unbroken()'";
-    assert_eq!(verdict("own-id", &data.map(line).concat(), "", rest), Answer::Holds);
+    assert_eq!(verdict(&data.map(line).concat(), "", rest), Answer::Holds);
 }
 
 #[test]
@@ -226,19 +232,15 @@ fn an_expectation_is_definite_only_if_every_outcome_of_the_undecided_gives_its_a
     ] {
         for incomplete in ["fail", "warn"] {
             let rest = format!("incomplete = '{incomplete}'\n[[expect]]\nthat = '{that}'\n");
-            assert_eq!(verdict("undecided", &data, "", &rest), undecided, "{rest}");
-            assert_eq!(
-                verdict("undecided", &data, "", &format!("{rest}[spans]\ntrust = 'failure'")),
-                as_failed,
-                "{rest}"
-            );
+            assert_eq!(verdict(&data, "", &rest), undecided, "{rest}");
+            assert_eq!(verdict(&data, "", &format!("{rest}[spans]\ntrust = 'failure'")), as_failed, "{rest}");
         }
     }
-    assert_eq!(verdict("undecided", &data, "", &format!("{RATE}[spans]\ntrust = 'success'")), Answer::Holds);
+    assert_eq!(verdict(&data, "", &format!("{RATE}[spans]\ntrust = 'success'")), Answer::Holds);
     let findings = "[analyze]\nfail-on = 'medium'\n";
-    assert_eq!(verdict("undecided", &data, "", findings), Answer::Unknown);
+    assert_eq!(verdict(&data, "", findings), Answer::Unknown);
     let suppressed = format!("{findings}[[suppress]]\nrule = 'error-status'\nreason = 'known'");
-    assert_eq!(verdict("undecided", &data, "", &suppressed), Answer::Holds);
+    assert_eq!(verdict(&data, "", &suppressed), Answer::Holds);
 }
 
 #[test]
@@ -254,14 +256,14 @@ fn an_undecided_outcome_survives_every_format() {
     {
         let files =
             [("data", data.as_bytes()), ("causet.toml", config.as_bytes()), ("trust.toml", trusting.as_bytes())];
-        let folder = folder("undecided-formats", &files);
-        expect(&folder, "analyze data --fail-on medium", 3, &["undecided"]);
+        let folder = Desk::with(&files);
+        folder.run("analyze data --fail-on medium").exits(3).says("undecided");
         for format in ["otlp-json", "otlp-proto", "jaeger-json", "zipkin-json", "parquet", "perfetto"] {
-            expect(&folder, &format!("convert data --to {format}={format}"), 0, &[]);
-            expect(&folder, &format!("gate {format}"), 3, &["undecided"]);
+            folder.run(&format!("convert data --to {format}={format}")).exits(0);
+            folder.run(&format!("gate {format}")).exits(3).says("undecided");
         }
-        expect(&folder, "gate parquet --config trust.toml", trusted, &[]);
-        expect(&folder, "query parquet --where failed", 4, &["may match"]);
+        folder.run("gate parquet --config trust.toml").exits(trusted);
+        folder.run("query parquet --where failed").exits(4).says("may match");
     }
 }
 
@@ -270,12 +272,12 @@ fn background_work_does_not_dilute_an_error_rate() {
     let with = |other| otlp(&[[FINE, (2, 2, "http.status_code", "500")].to_vec(), vec![other; 30]].concat());
     for that in ["requests.error_rate", "errors.rate"] {
         let rest = format!("[[expect]]\nthat = '{that} < 10%'");
-        assert_eq!(verdict("polls", &with((3, 0, "db.operation", "BRPOP")), "", &rest), Answer::Violated, "{that}");
-        assert_eq!(verdict("polls", &with((3, 0, "db.operation", "SELECT")), "", &rest), Answer::Unknown, "{that}");
-        assert_eq!(verdict("polls", &with(FINE), "", &rest), Answer::Holds, "{that}");
+        assert_eq!(verdict(&with((3, 0, "db.operation", "BRPOP")), "", &rest), Answer::Violated, "{that}");
+        assert_eq!(verdict(&with((3, 0, "db.operation", "SELECT")), "", &rest), Answer::Unknown, "{that}");
+        assert_eq!(verdict(&with(FINE), "", &rest), Answer::Holds, "{that}");
     }
     let selected = "[[expect]]\nthat = 'requests.error_rate(kind == \"server\") < 10%'";
-    assert_eq!(verdict("polls", &with((3, 0, "db.operation", "SELECT")), "", selected), Answer::Violated);
+    assert_eq!(verdict(&with((3, 0, "db.operation", "SELECT")), "", selected), Answer::Violated);
 }
 
 #[test]
@@ -295,7 +297,7 @@ fn a_job_without_spans_is_not_lost_among_polls() {
         let data = json!({"resourceSpans": [{"scopeSpans": [{"spans": spans}]}]}).to_string();
         for metric in ["max", "p95", "mean"] {
             let rest = format!("[[expect]]\nthat = 'latency.{metric} < 1s'");
-            assert_eq!(verdict("jobs", &data, "", &rest), answer, "{metric} {work}");
+            assert_eq!(verdict(&data, "", &rest), answer, "{metric} {work}");
         }
     }
 }
@@ -303,10 +305,9 @@ fn a_job_without_spans_is_not_lost_among_polls() {
 #[test]
 fn an_operation_whose_span_contradicts_itself_has_not_simply_succeeded() {
     let span = |at: u64, f: &str, (key, value): (&str, &str), code: &str| {
-        let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
         json!({"traceId": format!("{at:032x}"), "spanId": format!("{at:016x}"), "name": f, "kind": 3, "status": {"code": 1},
             "startTimeUnixNano": 1_790_000_000_000_000_000 + 10 * at, "endTimeUnixNano": 1_790_000_000_000_000_005 + 10 * at,
-            "attributes": [text("causet.op.f", f), text(key, value), text("http.status_code", code)]})
+            "attributes": [attribute("causet.op.f", f), attribute(key, value), attribute("http.status_code", code)]})
     };
     let (input, output) = ("causet.op.input", "causet.op.output");
     let spans = [
@@ -316,8 +317,8 @@ fn an_operation_whose_span_contradicts_itself_has_not_simply_succeeded() {
     ];
     let data = json!({"resourceSpans": [{"scopeSpans": [{"spans": spans}]}]}).to_string();
     for (config, code) in [("", 3), ("[spans]\ntrust = 'failure'", 0), ("[spans]\ntrust = 'success'", 1)] {
-        let folder = folder("disputed", &[("data", data.as_bytes()), ("causet.toml", config.as_bytes())]);
-        expect(&folder, "check data", code, &[]);
+        let folder = Desk::with(&[("data", data.as_bytes()), ("causet.toml", config.as_bytes())]);
+        folder.run("check data").exits(code);
     }
 }
 
@@ -335,17 +336,17 @@ fn a_verdict_names_the_fields_that_it_rests_on() {
         ("absent.toml", absent("tenant")),
         ("type.toml", absent("error.type")),
     ];
-    let folder = folder("provisos", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
-    expect(&folder, "analyze data --fail-on high", 0, &[]);
-    expect(&folder, "analyze data --fail-on high --config deny.toml", 3, &["`region`"]);
-    expect(&folder, "gate -q", 0, &["< 10%, if `region` does not matter"]);
-    expect(&folder, "gate --report json", 0, &["holds if `region` does not matter"]);
-    expect(&folder, "gate --unknown-fields deny", 3, &["ignore = [\"region\"]"]);
-    assert!(!expect(&folder, "gate --unknown-fields deny --ignore-field region", 0, &[]).contains("region"));
-    expect(&folder, "gate --config absent.toml", 0, &["if `tenant` is rightly absent"]);
-    expect(&folder, "gate --config absent.toml --unknown-fields deny", 3, &["ignore = [\"tenant\"]"]);
-    expect(&folder, "gate --config absent.toml --unknown-fields deny --ignore-field tenant", 0, &[]);
-    expect(&folder, "gate --config type.toml --unknown-fields deny", 0, &["if `error.type` is rightly absent"]);
+    let folder = Desk::with(&files);
+    folder.run("analyze data --fail-on high").exits(0);
+    folder.run("analyze data --fail-on high --config deny.toml").exits(3).says("`region`");
+    folder.run("gate -q").exits(0).says("< 10%, if `region` does not matter");
+    folder.run("gate --report json").exits(0).says("holds if `region` does not matter");
+    folder.run("gate --unknown-fields deny").exits(3).says("ignore = [\"region\"]");
+    folder.run("gate --unknown-fields deny --ignore-field region").exits(0).omits("region");
+    folder.run("gate --config absent.toml").exits(0).says("if `tenant` is rightly absent");
+    folder.run("gate --config absent.toml --unknown-fields deny").exits(3).says("ignore = [\"tenant\"]");
+    folder.run("gate --config absent.toml --unknown-fields deny --ignore-field tenant").exits(0);
+    folder.run("gate --config type.toml --unknown-fields deny").exits(0).says("if `error.type` is rightly absent");
 }
 
 #[test]
@@ -388,10 +389,10 @@ fn an_export_is_complete_only_with_its_last_page() {
     let page = |at, token: &str| json!({"spans": [row(1, at)], "nextPageToken": token}).to_string();
     let (first, last, config) = (page(1, "more"), page(2, ""), format!("[traces]\n{RATE}"));
     let files = [("first", first.as_bytes()), ("last", last.as_bytes()), ("causet.toml", config.as_bytes())];
-    let folder = folder("pages", &files);
-    expect(&folder, "gate first", 3, &["a token for a further page"]);
-    expect(&folder, "gate first last", 0, &[]);
-    expect(&folder, "gate last first", 0, &[]);
+    let folder = Desk::with(&files);
+    folder.run("gate first").exits(3).says("a token for a further page");
+    folder.run("gate first last").exits(0);
+    folder.run("gate last first").exits(0);
     for (name, text, code) in [
         ("log", format!("{first}\n{{\"level\":\"error\",\"msg\":\"429\"}}\n"), 3),
         ("between", format!("{first}\n{{\"level\":\"error\",\"msg\":\"429\"}}\n{last}"), 3),
@@ -399,8 +400,8 @@ fn an_export_is_complete_only_with_its_last_page() {
         ("foreign", "{\"spans\":[{\"other\":1}]}".to_owned(), 2),
         ("empty", "{\"spans\":[]}".to_owned(), 0),
     ] {
-        std::fs::write(folder.join(name), text).unwrap();
-        expect(&folder, &format!("gate first {name}"), code, &[]);
+        folder.write(name, text);
+        folder.run(&format!("gate first {name}")).exits(code);
     }
 }
 
@@ -413,9 +414,9 @@ fn notes_have_no_control_characters_and_settings_no_passwords() {
     let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let config = format!("[traces]\ninputs = 'jaeger+http://ann:s3cret@{}'\n[analyze]\n", server.local_addr().unwrap());
     std::thread::spawn(move || server.incoming().for_each(drop));
-    let folder = folder("printed", &[("da\u{7}ta", table.as_bytes()), ("login.toml", config.as_bytes())]);
-    let said = expect(&folder, "analyze da\u{7}ta --report json --color always", 0, &["note: "]);
+    let folder = Desk::with(&[("da\u{7}ta", table.as_bytes()), ("login.toml", config.as_bytes())]);
+    let said = folder.run("analyze da\u{7}ta --report json --color always").exits(0).says("note: ").text;
     assert!(!said.contains(['\u{1b}', '\u{7}', '\u{202e}']), "{said:?}");
-    assert!(!expect(&folder, "config show --config login.toml", 0, &["ann:***@"]).contains("s3cret"));
-    assert!(!expect(&folder, "gate --config login.toml --report json", 2, &[]).contains("s3cret"));
+    folder.run("config show --config login.toml").exits(0).says("ann:***@").omits("s3cret");
+    folder.run("gate --config login.toml --report json").exits(2).omits("s3cret");
 }

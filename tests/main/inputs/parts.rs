@@ -1,7 +1,9 @@
 //! What an input has is read, and what it lacks is said.
 
-use super::{STALE, content, expect, folder, read};
+use super::{STALE, content, read};
 use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
+#[cfg(target_os = "linux")]
+use crate::kit::{Launch, causet};
 use serde_json::{Value, json};
 use std::fs;
 use std::ops::Range;
@@ -34,7 +36,7 @@ fn a_search_is_complete_with_all_its_pages() {
         let texts: Vec<String> = pages.iter().cloned().map(page).collect();
         let desk = Desk::new();
         desk.write("causet.toml", NO_ERRORS);
-        desk.write("all", &texts.concat());
+        desk.write("all", texts.concat());
         texts.iter().zip('a'..).for_each(|(text, name)| _ = desk.write(format!("page-{name}.json"), text));
 
         for command in ["gate all", "gate page-*"] {
@@ -78,7 +80,7 @@ fn spans_inside_a_span_are_read_or_skipped() {
     ] {
         let mut root = span(1);
         root[field] = list;
-        desk.write("root.json", &root.to_string());
+        desk.write("root.json", root.to_string());
 
         let ran = desk.run("gate root.json");
         ran.assert_exit(&[code], &root);
@@ -103,7 +105,7 @@ fn an_omitted_result_is_a_violation_only_if_it_means_null() {
         (&[r#""write","key":1,"input":0,"status":"ok""#, r#""read","key":1,"input":null,"status":"ok""#], 1),
     ] {
         let line = |(at, rest)| format!(r#"{{"process":1,"f":{rest},"call":{at}0,"return":{at}5}}"#);
-        desk.write("h.jsonl", &(1..).zip(operations).map(line).collect::<Vec<_>>().join("\n"));
+        desk.write("h.jsonl", (1..).zip(operations).map(line).collect::<Vec<_>>().join("\n"));
         desk.write("null.toml", "[history]\nignore = ['read.output']");
 
         desk.run("check h.jsonl --model register").assert_exit(&[code], operations);
@@ -116,7 +118,7 @@ fn an_omitted_result_may_be_the_initial_zero() {
     let desk = Desk::new();
     let line = |(at, rest)| format!(r#"{{"process":1,"f":{rest},"call":{at}0,"return":{at}5}}"#);
     let operations = [r#""read""#, r#""write","input":1"#, r#""read","output":1"#];
-    desk.write("h.jsonl", &(1..).zip(operations).map(line).collect::<Vec<_>>().join("\n"));
+    desk.write("h.jsonl", (1..).zip(operations).map(line).collect::<Vec<_>>().join("\n"));
 
     for (initial, code) in [(0, 3), (7, 1)] {
         desk.run(&format!("check h.jsonl --model register --model-option initial={initial}"))
@@ -131,7 +133,7 @@ fn a_title_above_a_table_is_passed_over_but_a_cut_row_is_not() {
     for (above, code) in
         [("Run 12\n", 0), ("Run 12,,,,,", 0), ("Run 12, node 3", 0), ("# a,b,c,d,e,1", 0), ("a,put,k,2", 2)]
     {
-        desk.write("h.csv", &format!("{above}\na,put,k,1,10,15\nb,get,k,1,20,25\n"));
+        desk.write("h.csv", format!("{above}\na,put,k,1,10,15\nb,get,k,1,20,25\n"));
         desk.run("check h.csv").assert_exit(&[code], above);
     }
 }
@@ -148,14 +150,14 @@ fn loops_that_run_beside_each_other_do_not_add_up() {
                 .with("db.statement", ["SELECT a FROM b", "SELECT c FROM d"][at as usize % 2])
         };
         desk.record(&(0..40).map(query).chain([request.clone()]).collect::<Vec<_>>());
-        expect(&desk, "analyze spans.jsonl", 0, &[&format!("40 sequential calls by 1 span: {share}")]);
+        desk.run("analyze spans.jsonl").exits(0).says(&format!("40 sequential calls by 1 span: {share}"));
     }
 }
 
 #[test]
 fn an_output_is_compressed_as_its_name_says() {
-    let folder = folder("compressed-outputs", &[("h", STALE.as_bytes())]);
-    expect(&folder, "convert h --to jsonl=h.gz --to jsonl=h.zst", 0, &[]);
+    let folder = Desk::with(&[("h", STALE.as_bytes())]);
+    folder.run("convert h --to jsonl=h.gz --to jsonl=h.zst").exits(0);
 
     for (name, magic) in [("h.gz", [0x1f, 0x8b]), ("h.zst", [0x28, 0xb5])] {
         let bytes = fs::read(folder.join(name)).unwrap();
@@ -167,15 +169,12 @@ fn an_output_is_compressed_as_its_name_says() {
 #[test]
 #[cfg(target_os = "linux")]
 fn standard_input_under_a_limit_keeps_its_name_and_leaves_no_file() {
-    let folder = folder("spooled", &[("spans", span(1).to_string().as_bytes())]);
+    let folder = Desk::with(&[("spans", span(1).to_string().as_bytes())]);
 
     // Without a folder for the copy, it is read once.
-    for temporary in [folder.clone(), folder.join("absent")] {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        command.args(["analyze", "-", "--json", "--max-memory", "1GB"]).env("TMPDIR", temporary);
-        let output = command.stdin(fs::File::open(folder.join("spans")).unwrap()).output().unwrap();
-
-        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+    for temporary in [folder.to_path_buf(), folder.join("absent")] {
+        let spans = fs::File::open(folder.join("spans")).unwrap();
+        let report = causet("analyze - --json --max-memory 1GB").env("TMPDIR", temporary).stdin(spans).ran().json();
         assert!(report["inputs"][0]["path"] == "-" && report["inputs"][0]["spans"] == 1, "{report}");
         assert_eq!(fs::read_dir(&folder).unwrap().count(), 1);
     }
@@ -191,7 +190,7 @@ fn more_work_on_a_busy_machine_is_inconclusive() {
             let request = Sketch::new(id, "GET /", start, start + (100 * factor + id % 7) * MS);
             request.of(service, SERVER).with("rows", 10 * factor).line()
         };
-        desk.write(name, &(1..=360).map(request).collect::<String>());
+        desk.write(name, (1..=360).map(request).collect::<String>());
     }
-    expect(&desk, "diff base head --fail-on medium", 3, &["general-slowdown", "more work"]);
+    desk.run("diff base head --fail-on medium").exits(3).says("general-slowdown").says("more work");
 }

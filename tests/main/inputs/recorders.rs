@@ -1,6 +1,7 @@
 //! Histories with the names, words and packaging of any recorder.
 
-use super::{STALE, content, expect, folder, read};
+use super::{STALE, content, read};
+use crate::kit::{Desk, run_in};
 use std::fs;
 
 const RECORDERS: &str = "testdata/recorders";
@@ -29,14 +30,13 @@ fn other_names_words_and_packagings_are_the_same_history() {
 
 #[test]
 fn known_recorders_show_their_stale_read() {
-    expect(RECORDERS, "check scylladb.jsonl", 1, &["4 operations"]);
-    expect(RECORDERS, "check porcupine-operations.json", 1, &["\"xy\""]);
-    expect(RECORDERS, "check porcupine-events.jsonl", 1, &["false for a call"]);
-    expect(RECORDERS, "check porcupine-register.jsonl", 2, &["[history.operations]"]);
-    expect(RECORDERS, "check porcupine-register.jsonl --config porcupine-register.toml", 1, &["cas"]);
-    expect(RECORDERS, "check s2.jsonl", 2, &["causet init --from"]);
-    let said = expect(RECORDERS, "check s2.jsonl --config s2.toml", 1, &["counter"]);
-    assert!(!said.contains("warning"), "{said}");
+    run_in(RECORDERS, "check scylladb.jsonl").exits(1).says("4 operations");
+    run_in(RECORDERS, "check porcupine-operations.json").exits(1).says("\"xy\"");
+    run_in(RECORDERS, "check porcupine-events.jsonl").exits(1).says("false for a call");
+    run_in(RECORDERS, "check porcupine-register.jsonl").exits(2).says("[history.operations]");
+    run_in(RECORDERS, "check porcupine-register.jsonl --config porcupine-register.toml").exits(1).says("cas");
+    run_in(RECORDERS, "check s2.jsonl").exits(2).says("causet init --from");
+    run_in(RECORDERS, "check s2.jsonl --config s2.toml").exits(1).says("counter").omits("warning");
     // With the value that the read should have had, each of them holds.
     for (file, config, from, to) in [
         ("scylladb.jsonl", "", "\"value\":1,\"status", "\"value\":4,\"status"),
@@ -47,41 +47,36 @@ fn known_recorders_show_their_stale_read() {
         let text = |name: &str| fs::read_to_string(format!("{RECORDERS}/{name}")).unwrap_or_default();
         let (history, config) = (text(file).replace(from, to), text(config));
         assert!(fs::read_to_string("docs/mapping.md").unwrap().contains(&config));
-        expect(folder("mended", &[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]), "check h", 0, &[]);
+        Desk::with(&[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]).run("check h").exits(0);
     }
 }
 
 #[test]
 fn init_proposes_a_mapping_that_reads_the_file() {
     let s2 = fs::read(format!("{RECORDERS}/s2.jsonl")).unwrap();
-    let folder = folder("init", &[("h.jsonl", &s2), ("own.jsonl", STALE.as_bytes())]);
-    expect(
-        &folder,
-        "init --from h.jsonl",
-        0,
-        &["f = \"event.Start\"", "fail = [\"AppendDefiniteFailure\"]", "id = \"op_id\""],
-    );
-    let config = fs::read_to_string(folder.join("causet.toml")).unwrap();
+    let folder = Desk::with(&[("h.jsonl", s2.as_slice()), ("own.jsonl", STALE.as_bytes())]);
+    folder.run("init --from h.jsonl").exits(0).says_all(&[
+        "f = \"event.Start\"",
+        "fail = [\"AppendDefiniteFailure\"]",
+        "id = \"op_id\"",
+    ]);
+    let config = folder.read("causet.toml");
     let config = config.replace("\"append\"", "\"add-and-get\"").replace("\"checktail\"", "\"read\"");
-    fs::write(folder.join("causet.toml"), config.replace("# words.", "words.")).unwrap();
-    expect(&folder, "gate", 3, &["`event.Start.Append.record_hashes`"]);
-    fs::write(
-        folder.join("causet.toml"),
-        config.replace("# words.", "words.").replace("# ignore = [\"e", "ignore = [\"e"),
-    )
-    .unwrap();
-    expect(&folder, "gate", 1, &[]);
-    expect(&folder, "convert h.jsonl --to jsonl", 0, &[r#""f":"add-and-get","input":2,"output":2"#]);
-    expect(&folder, "config show", 0, &["[history.words]"]);
-    expect(&folder, "check own.jsonl", 1, &[]);
-    expect(&folder, "init --from own.jsonl", 0, &["exists", "call = \"call\""]);
+    folder.write("causet.toml", config.replace("# words.", "words."));
+    folder.run("gate").exits(3).says("`event.Start.Append.record_hashes`");
+    folder.write("causet.toml", config.replace("# words.", "words.").replace("# ignore = [\"e", "ignore = [\"e"));
+    folder.run("gate").exits(1);
+    folder.run("convert h.jsonl --to jsonl").exits(0).says(r#""f":"add-and-get","input":2,"output":2"#);
+    folder.run("config show").exits(0).says("[history.words]");
+    folder.run("check own.jsonl").exits(1);
+    folder.run("init --from own.jsonl").exits(0).says("exists").says("call = \"call\"");
 }
 
 #[test]
 fn a_field_that_could_change_the_verdict_is_named() {
     let check = |pairs: &[(&str, &str)], code: i32, texts: &[&str]| {
         let text = pairs.iter().fold(STALE.to_owned(), |text, (from, to)| text.replace(from, to));
-        expect(folder("unknown-fields", &[("h", text.as_bytes())]), "check h", code, texts)
+        Desk::with(&[("h", text.as_bytes())]).run("check h").exits(code).says_all(texts).text
     };
     check(&[("input", "payload"), ("output", "payload")], 3, &["`payload` is not understood"]);
     check(&[("\"key\"", "\"slot\"")], 1, &["if `slot` does not matter"]);
@@ -105,15 +100,16 @@ fn a_file_for_each_client_is_one_history_on_request() {
         let config = "[[check]]\ninputs = \"*.jsonl\"\nmerge = true\nmodel = \"Register\"\n";
         let utf_16: Vec<u8> =
             format!("\u{feff}{config}").replace('\n', "\r").encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let folder = folder(
-            "clients",
-            &[("a.jsonl", writes.concat().as_bytes()), ("b.jsonl", read.as_bytes()), ("causet.toml", &utf_16)],
-        );
-        expect(&folder, "check a.jsonl b.jsonl --merge", code, &["3 operations"]);
-        expect(&folder, "gate", code, &[]);
-        expect(&folder, "gate a.jsonl b.jsonl", code, &[]);
-        fs::write(folder.join("c.jsonl"), read.replace(",\"time\"", ",\"index\"")).unwrap();
-        expect(&folder, "gate", 3, &["c.jsonl has events without a time"]);
+        let folder = Desk::with(&[
+            ("a.jsonl", writes.concat().as_bytes()),
+            ("b.jsonl", read.as_bytes()),
+            ("causet.toml", utf_16.as_slice()),
+        ]);
+        folder.run("check a.jsonl b.jsonl --merge").exits(code).says("3 operations");
+        folder.run("gate").exits(code);
+        folder.run("gate a.jsonl b.jsonl").exits(code);
+        folder.write("c.jsonl", read.replace(",\"time\"", ",\"index\""));
+        folder.run("gate").exits(3).says("c.jsonl has events without a time");
     }
 }
 
@@ -157,14 +153,14 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
         (table("start,end,id", "1,2,x", "3,4,x"), 1, "if `id` does not matter"),
         (table("start,latency", "1700000000.1,50", "1700000005.1,10"), 2, "`latency` has no unit"),
     ] {
-        expect(folder("outcomes", &[("x", text.as_bytes())]), "check x", code, &[said]);
+        Desk::with(&[("x", text.as_bytes())]).run("check x").exits(code).says(said);
     }
     let (seconds, whole) = (
         table("call,return", "1700000001.5,1700000002.5", "1700000001.5,1700000001.7"),
         table("call,return", "1700000005,1700000006", "1700000005,1700000006"),
     );
-    let folder = folder("units", &[("a.csv", seconds.as_bytes()), ("b.csv", whole.as_bytes())]);
-    expect(folder, "check . --merge", 3, &["over 500 times those of b.csv"]);
+    let folder = Desk::with(&[("a.csv", seconds.as_bytes()), ("b.csv", whole.as_bytes())]);
+    folder.run("check . --merge").exits(3).says("over 500 times those of b.csv");
 }
 
 #[test]
@@ -188,12 +184,7 @@ fn different_values_never_become_one_without_a_word() {
         (stale("1.1", "1.10"), "fractions = 'numbers'", 0, "holds"),
     ] {
         let config = format!("[history]\n{config}");
-        expect(
-            folder("rounded", &[("x", text.as_bytes()), ("causet.toml", config.as_bytes())]),
-            "check x",
-            code,
-            &[said],
-        );
+        Desk::with(&[("x", text.as_bytes()), ("causet.toml", config.as_bytes())]).run("check x").exits(code).says(said);
     }
 }
 
@@ -207,10 +198,9 @@ fn the_styles_of_many_clients_have_their_verdicts_and_none_is_wrong_without_its_
             let mut files =
                 fs::read_dir(&style).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
             let file = files.find(|name| name.starts_with(verdict)).unwrap();
-            expect(&style, format!("check {file} {options}").trim_end(), code, &[]);
-            let mut bare = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-            bare.current_dir(&style).args(["check", &file, "--no-config", "--unknown-fields", "deny"]);
-            assert_ne!(bare.output().unwrap().status.code(), Some(1 - code), "{style:?}: {file}");
+            run_in(&style, &format!("check {file} {options}")).exits(code);
+            let bare = run_in(&style, &["check", &file, "--no-config", "--unknown-fields", "deny"]);
+            assert_ne!(bare.code, 1 - code, "{bare}");
         }
     }
 }

@@ -1,11 +1,10 @@
 //! Tables of spans that a program for data frames has partitioned or edited.
 
-use super::folder;
+use crate::kit::Desk;
 use causet::formats::by_id;
 use causet::pipeline::{Context, Inputs, read, read_bytes};
 use causet::store::{SpanStore, StoreBuilder};
 use polars::prelude::{Column, DataFrame, ParquetReader, ParquetWriter, SerReader};
-use std::fs;
 use std::io::Cursor;
 
 fn spans_and_frame() -> (SpanStore, DataFrame) {
@@ -26,7 +25,7 @@ fn parquet(mut frame: DataFrame) -> Vec<u8> {
 fn partitions_by_any_column_have_the_same_spans() {
     let (spans, frame) = spans_and_frame();
     for name in ["status_code", "service_name", "name", "kind", "status_message"] {
-        let root = folder(&format!("hive-{name}"), &[]);
+        let root = Desk::new();
         let column = frame.column(name).unwrap();
         let values: Vec<String> = (0..frame.height())
             .map(|row| match column.get(row).unwrap() {
@@ -37,9 +36,7 @@ fn partitions_by_any_column_have_the_same_spans() {
 
         for value in std::collections::BTreeSet::from_iter(&values) {
             let rows = frame.filter(&values.iter().map(|own| own == value).collect()).unwrap();
-            let partition = root.join(format!("{name}={value}/day=1"));
-            fs::create_dir_all(&partition).unwrap();
-            fs::write(partition.join("part-0.parquet"), parquet(rows.drop(name).unwrap())).unwrap();
+            root.write(format!("{name}={value}/day=1/part-0.parquet"), parquet(rows.drop(name).unwrap()));
         }
 
         // Each span is a duplicate of its original, in all fields.
@@ -59,9 +56,8 @@ fn other_tables_have_the_status_of_their_partition() {
         [("status=ERROR", true), ("status_code=2", true), ("error=true", true), ("status=OK", false)]
     {
         for table in [csv, json] {
-            let root = folder("hive-tables", &[]).join("timestamp=2026-01-01").join(partition);
-            fs::create_dir_all(&root).unwrap();
-            fs::write(root.join("part-0"), table).unwrap();
+            let root = Desk::vacant(&format!("timestamp=2026-01-01/{partition}"));
+            root.write("part-0", table);
 
             let spans = read(&Inputs::new([root.display().to_string()]), &Context::default()).spans;
             let found: Vec<_> = spans.iter().map(|span| (span.has_failed(), span.start())).collect();

@@ -1,6 +1,7 @@
 //! Tables of spans: a field that marks failures or parents is understood, or no gate passes.
 
-use super::{content, expect, folder, read};
+use super::{content, read};
+use crate::kit::Desk;
 use causet::pipeline::Data;
 
 /// Four spans of one trace, with one more column; as CSV and as JSON lines.
@@ -178,7 +179,7 @@ fn a_mapping_decides_in_its_own_table_and_its_flags_in_all() {
             "[traces]\ninputs = 'own.jsonl'\n[[expect]]\nthat = 'errors.rate < 1% and latency.max < \"500ms\"'\n[spans]\n{mapping}\n"
         );
         let files = [("causet.toml", config.as_bytes()), ("own.jsonl", &format!("{{{fields}}}").into_bytes())];
-        expect(folder("own-table", &files), "gate", code, &[text]);
+        Desk::with(&files).run("gate").exits(code).says(text);
     }
 }
 
@@ -223,25 +224,25 @@ fn a_mapping_names_the_fields_for_every_verb() {
         ("slip.toml", complete.replace("\"red\"", "\"rde\"").replace("== 50%", "< 1%")),
         ("causet.toml", complete),
     ];
-    let folder = folder("span-mapping", &files.each_ref().map(|(name, text)| (*name, text.as_bytes())));
-    expect(&folder, "gate", 0, &[]);
-    expect(&folder, "analyze own.csv", 0, &["4 spans", "2 traces", "2 (50.0 %) failed"]);
-    expect(&folder, "analyze own.jsonl --config nested.toml", 0, &["1 span", "(100.0 %) failed"]);
-    expect(&folder, "query own.csv --by service --report csv", 0, &["stock,2,1,"]);
-    expect(&folder, "diff own.csv own.csv", 0, &[]);
-    expect(&folder, "convert own.csv --to zipkin-json", 0, &["/reserve"]);
-    expect(&folder, "analyze own.csv --no-config", 2, &["unknown format"]);
-    expect(&folder, "config show", 0, &["[spans]\ntrace-id = \"req\""]);
-    expect(&folder, "analyze own.csv --config words.toml --fail-on high", 3, &["`status` is \"red\""]);
-    expect(&folder, "gate --config flag.toml", 3, &["`db_errors` is 1"]);
-    expect(&folder, "gate --config slip.toml", 3, &["`status` is \"red\""]);
-    expect(&folder, "gate --config typo.toml", 3, &["did you mean `db_errors`?"]);
+    let folder = Desk::with(&files);
+    folder.run("gate").exits(0);
+    folder.run("analyze own.csv").exits(0).says_all(&["4 spans", "2 traces", "2 (50.0 %) failed"]);
+    folder.run("analyze own.jsonl --config nested.toml").exits(0).says("1 span").says("(100.0 %) failed");
+    folder.run("query own.csv --by service --report csv").exits(0).says("stock,2,1,");
+    folder.run("diff own.csv own.csv").exits(0);
+    folder.run("convert own.csv --to zipkin-json").exits(0).says("/reserve");
+    folder.run("analyze own.csv --no-config").exits(2).says("unknown format");
+    folder.run("config show").exits(0).says("[spans]\ntrace-id = \"req\"");
+    folder.run("analyze own.csv --config words.toml --fail-on high").exits(3).says("`status` is \"red\"");
+    folder.run("gate --config flag.toml").exits(3).says("`db_errors` is 1");
+    folder.run("gate --config slip.toml").exits(3).says("`status` is \"red\"");
+    folder.run("gate --config typo.toml").exits(3).says("did you mean `db_errors`?");
 }
 
 #[test]
 fn init_proposes_a_mapping_that_reads_the_table() {
     let table = OWN.replace("took", "took_ms").replace(",0.1", ",a.1");
-    let folder = folder("span-proposal", &[("own.csv", table.as_bytes())]);
+    let folder = Desk::with(&[("own.csv", table.as_bytes())]);
     let keys = [
         "trace-id = \"req\"",
         "span-id = \"hop\"",
@@ -249,9 +250,9 @@ fn init_proposes_a_mapping_that_reads_the_table() {
         "error = \"db_errors\"",
         "it has \"green\", \"red\"",
     ];
-    expect(&folder, "init --from own.csv", 0, &keys);
-    let config = std::fs::read_to_string(folder.join("causet.toml")).unwrap();
-    std::fs::write(folder.join("causet.toml"), config + "failed = \"red\"\n").unwrap();
-    expect(&folder, "analyze own.csv --strict", 0, &["4 spans", "3 (75.0 %) failed"]);
-    expect(&folder, "gate", 1, &[]);
+    folder.run("init --from own.csv").exits(0).says_all(&keys);
+    let config = folder.read("causet.toml");
+    folder.write("causet.toml", config + "failed = \"red\"\n");
+    folder.run("analyze own.csv --strict").exits(0).says("4 spans").says("3 (75.0 %) failed");
+    folder.run("gate").exits(1);
 }

@@ -1,6 +1,6 @@
 //! No verdict rests on a field or a result that was not read, and the advice of an unknown verdict settles it.
 
-use super::{expect, folder};
+use crate::kit::Desk;
 
 /// Operations of different clients on one key, one after the other. Each is given as the rest of its JSON object, with `'`
 /// for quotes.
@@ -13,16 +13,10 @@ fn history(operations: &[&str]) -> String {
     operations.iter().enumerate().map(line).collect::<String>().replace('\'', "\"")
 }
 
-pub(super) fn check(
-    name: &str,
-    operations: &[&str],
-    (config, options): (&str, &str),
-    code: i32,
-    texts: &[&str],
-) -> String {
+pub(super) fn check(operations: &[&str], (config, options): (&str, &str), code: i32, texts: &[&str]) -> String {
     let (history, config) = (history(operations), format!("[history]\n{config}\n"));
-    let folder = folder(name, &[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
-    expect(folder, format!("check h {options}").trim_end(), code, texts)
+    let folder = Desk::with(&[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
+    folder.run(&format!("check h {options}")).exits(code).says_all(texts).text
 }
 
 pub(super) const PLAIN: (&str, &str) = ("", "");
@@ -41,10 +35,8 @@ pub(super) fn proposed(said: &str, starts: &[&str]) -> String {
 
 /// The history is unknown at this line, and has the verdict `code` with the settings that its message proposes.
 fn settled(operations: &[&str], line: u32, settings: &[&str], code: i32) {
-    // Tests run side by side, so each has its own folder.
-    let name = format!("settled-{}", std::thread::current().name().unwrap_or_default().replace(':', "-"));
-    let said = check(&name, operations, PLAIN, 3, &[&format!("line {line}")]);
-    check(&name, operations, (&proposed(&said, settings), ""), code, &[]);
+    let said = check(operations, PLAIN, 3, &[&format!("line {line}")]);
+    check(operations, (&proposed(&said, settings), ""), code, &[]);
 }
 
 #[test]
@@ -57,9 +49,9 @@ fn the_advice_about_a_field_settles_the_verdict() {
     ];
     settled(&winners, 2, &["roles"], 1);
     let swaps = [first, "put 'input':2,'expected':1", "put 'input':3,'expected':1"];
-    check("unread-fields", &swaps, PLAIN, 3, &["if-value"]);
+    check(&swaps, PLAIN, 3, &["if-value"]);
     for (length, code) in [(2, 0), (3, 1)] {
-        check("unread-fields", &swaps[..length], ("roles.expected = \"if-value\"", ""), code, &[]);
+        check(&swaps[..length], ("roles.expected = \"if-value\"", ""), code, &[]);
     }
     settled(&["put 'input':1,'output':{'ok':true}", "put 'input':2,'output':{'ok':false}", read], 2, &["roles"], 0);
     settled(&["put 'input':1,'output':1", "put 'input':2,'output':0", "get 'output':2"], 2, &["roles"], 1);
@@ -128,20 +120,20 @@ fn deletes_are_checked_wherever_their_results_are() {
     ];
     for (hit, miss) in shapes {
         let (put, found, missed) = ("put 'input':4", &*format!("delete {hit}"), &*format!("delete {miss}"));
-        check("deletes", &[put, found, put, found], PLAIN, 0, &[]);
-        check("deletes", &[put, found, found], PLAIN, 3, &["`deletes=found`"]);
+        check(&[put, found, put, found], PLAIN, 0, &[]);
+        check(&[put, found, found], PLAIN, 3, &["`deletes=found`"]);
         for (operations, code) in [(&[put, found, missed][..], 0), (&[put, found, missed, found], 1)] {
             if hit.starts_with("'output'") {
-                check("deletes", operations, PLAIN, code, &[]);
+                check(operations, PLAIN, code, &[]);
             } else {
                 settled(operations, 3, &["roles"], code);
             }
         }
     }
     let rows = ["put 'input':4,'rows':1", "delete 'rows':1", "delete 'rows':1"];
-    check("deletes", &rows, ("roles.rows = \"applied\"", ""), 3, &["`deletes=found`"]);
+    check(&rows, ("roles.rows = \"applied\"", ""), 3, &["`deletes=found`"]);
     let words = ["put 'input':4", "delete 'output':'DELETED'", "delete 'output':'DELETED'"];
-    check("deletes", &words, ("roles.output = \"outcome\"\nwords.ok = \"DELETED\"", ""), 3, &["`deletes=found`"]);
+    check(&words, ("roles.output = \"outcome\"\nwords.ok = \"DELETED\"", ""), 3, &["`deletes=found`"]);
 }
 
 #[test]
@@ -149,8 +141,8 @@ fn a_version_that_never_advances_is_no_constant() {
     let (first, second) = ("put 'input':'a','version':1", "put 'input':'b','version':1");
     settled(&[first, second, "get 'output':'b'"], 1, &["roles"], 1);
     let everywhere = [first, second, "get 'output':'b','version':1"];
-    check("stuck", &everywhere, ("", "--model versioned-kv"), 3, &["no operation has a version"]);
-    check("stuck", &everywhere, ("roles.version = \"version\"", "--model versioned-kv"), 1, &[]);
+    check(&everywhere, ("", "--model versioned-kv"), 3, &["no operation has a version"]);
+    check(&everywhere, ("roles.version = \"version\"", "--model versioned-kv"), 1, &[]);
 }
 
 #[test]
@@ -168,8 +160,8 @@ fn one_field_may_have_the_expected_version_and_the_new_one() {
     {
         let (history, config) =
             ([(0, 1), (1, 2), last].map(put).concat(), format!("[history]\nroles.version = \"{role}\""));
-        let folder = folder("both-versions", &[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
-        expect(folder, "check h", code, &[]);
+        let folder = Desk::with(&[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
+        folder.run("check h").exits(code);
     }
 }
 
@@ -179,30 +171,30 @@ fn a_missing_result_is_not_null() {
     settled(&[put, "getAndSet 'input':2,'old_value':1", "get 'output':2"], 2, &["operations"], 0);
     settled(&[put, "LoadAndDelete 'removed':2"], 2, &["operations"], 1);
     settled(&["putIfAbsent 'input':1", "putIfAbsent 'input':2", read], 1, &["operations"], 1);
-    check("nulls", &["putIfAbsent 'input':1", "putIfAbsent 'input':2,'output':1", read], PLAIN, 0, &[]);
-    check("nulls", &["putIfAbsent 'input':1", "putIfAbsent 'input':2,'status':'fail'", read], PLAIN, 0, &[]);
+    check(&["putIfAbsent 'input':1", "putIfAbsent 'input':2,'output':1", read], PLAIN, 0, &[]);
+    check(&["putIfAbsent 'input':1", "putIfAbsent 'input':2,'status':'fail'", read], PLAIN, 0, &[]);
     let redis = ["putIfAbsent 'input':1,'output':'OK'", "putIfAbsent 'input':2,'output':null", read];
-    check("nulls", &redis, PLAIN, 3, &["line 2", "`setnx`"]);
-    check("nulls", &redis, ("operations.putIfAbsent = \"setnx\"", ""), 0, &[]);
+    check(&redis, PLAIN, 3, &["line 2", "`setnx`"]);
+    check(&redis, ("operations.putIfAbsent = \"setnx\"", ""), 0, &[]);
     for (stored, refused) in [("'output':'OK'", "'output':null"), ("'status':201", "'status':412")] {
         let put = |value: u8, rest: &str| format!("put 'input':{value},'if_absent':true,{rest}");
-        check("nulls", &[&put(1, stored), &put(2, refused), read], PLAIN, 0, &[]);
-        check("nulls", &[&put(2, refused), &put(1, stored), read], PLAIN, 1, &[]);
+        check(&[&put(1, stored), &put(2, refused), read], PLAIN, 0, &[]);
+        check(&[&put(2, refused), &put(1, stored), read], PLAIN, 1, &[]);
     }
 }
 
 #[test]
 fn what_the_model_allows_for_is_no_reason_for_doubt() {
     let grants = ["acquire 'output':1,'ttl_ms':50", "acquire 'output':2,'ttl_ms':50"];
-    check("allowed", &[grants[0], grants[1], "write 'input':[2,'v'],'output':true"], PLAIN, 0, &[" lease,"]);
-    check("allowed", &grants, ("", "--model fenced-lock"), 3, &["`ttl_ms`"]);
+    check(&[grants[0], grants[1], "write 'input':[2,'v'],'output':true"], PLAIN, 0, &[" lease,"]);
+    check(&grants, ("", "--model fenced-lock"), 3, &["`ttl_ms`"]);
     let puts = ["put 'input':1,'output':{'host':'a','took':3}", "put 'input':2,'output':{'host':'b','took':4}"];
-    check("allowed", &[puts[0], puts[1], "get 'output':2"], PLAIN, 0, &[]);
-    check("allowed", &[puts[0], puts[1], "get 'output':1"], PLAIN, 1, &[]);
-    check("allowed", &["lock 'fence':5", "unlock", "lock 'fence':6"], PLAIN, 2, &["fenced-lock"]);
+    check(&[puts[0], puts[1], "get 'output':2"], PLAIN, 0, &[]);
+    check(&[puts[0], puts[1], "get 'output':1"], PLAIN, 1, &[]);
+    check(&["lock 'fence':5", "unlock", "lock 'fence':6"], PLAIN, 2, &["fenced-lock"]);
     for (token, code) in [(6, 0), (5, 1)] {
         let again = format!("lock 'fence':{token}");
-        check("allowed", &["lock 'fence':5", "unlock", &again], ("", "--model fenced-lock"), code, &[]);
+        check(&["lock 'fence':5", "unlock", &again], ("", "--model fenced-lock"), code, &[]);
     }
 }
 
@@ -220,14 +212,13 @@ fn fields_that_cannot_matter_keep_the_verdict() {
         let operations = ["put 'input':1".to_owned(), "put 'input':2".to_owned(), format!("get 'output':{seen}")];
         let with = |(at, operation): (usize, &String)| format!("{operation},{}", fields.replace('@', &at.to_string()));
         let operations: Vec<String> = operations.iter().enumerate().map(with).collect();
-        check("harmless-fields", &operations.iter().map(String::as_str).collect::<Vec<_>>(), PLAIN, code, &[]);
+        check(&operations.iter().map(String::as_str).collect::<Vec<_>>(), PLAIN, code, &[]);
     }
 }
 
 #[test]
 fn results_are_checked_or_named() {
-    let check =
-        |operations: &[&str], options, code, texts: &[&str]| check("results", operations, ("", options), code, texts);
+    let check = |operations: &[&str], options, code, texts: &[&str]| check(operations, ("", options), code, texts);
     let positions = ["enqueue 'input':1,'output':5", "enqueue 'input':2,'output':4", "dequeue 'output':1"];
     check(&positions, "--model fifo-queue", 3, &["line 1", "`results=unchecked`"]);
     check(&positions, "--model fifo-queue --model-option results=unchecked", 0, &["does not check the results"]);
@@ -235,7 +226,7 @@ fn results_are_checked_or_named() {
     let refused = ["put 'input':1,'output':'STORED'", "put 'input':2,'output':'NOT_STORED'", "get 'output':1"];
     check(&refused, "", 3, &["line 2", "roles.output"]);
     let config = "roles.output = \"outcome\"\nwords = { ok = \"STORED\", fail = \"NOT_STORED\" }";
-    self::check("results", &refused, (config, ""), 0, &[]);
+    self::check(&refused, (config, ""), 0, &[]);
     let backwards = ["put 'input':'a','output':18", "put 'input':'b','output':17", "get 'output':'b'"];
     check(&backwards, "", 3, &["--model versioned-kv"]);
     check(&backwards, "--model versioned-kv", 1, &[]);
@@ -310,8 +301,8 @@ fn usual_shapes_need_no_flags() {
         ),
     ];
     for (model, [first, second, right], wrong) in cases {
-        check("shapes", &[first, second, right], PLAIN, 0, &[&format!(" {model},")]);
-        check("shapes", &[first, second, wrong], PLAIN, 1, &[]);
+        check(&[first, second, right], PLAIN, 0, &[&format!(" {model},")]);
+        check(&[first, second, wrong], PLAIN, 1, &[]);
     }
 }
 
@@ -321,7 +312,7 @@ fn paths_lead_into_lists() {
         "operations.put = { f = \"put\", input = \"args.-1\" }\noperations.get = { f = \"get\", output = \"kvs.0.v\" }";
     for (seen, code) in [(2, 0), (1, 1)] {
         let read = format!("get 'kvs':[{{'v':{seen}}}]");
-        check("lists", &["put 'args':[0,1]", "put 'args':[0,2]", &read], (config, ""), code, &[]);
+        check(&["put 'args':[0,1]", "put 'args':[0,2]", &read], (config, ""), code, &[]);
     }
 }
 
@@ -331,8 +322,8 @@ fn merged_files_and_gates_name_the_field_too() {
     let (first, rest) = text.split_once('\n').unwrap();
     let config = "[[check]]\ninputs = \"*.jsonl\"\nmerge = true\nfail-on = \"violated\"\nlenient = true\n";
     let files = [("a.jsonl", first.as_bytes()), ("b.jsonl", rest.as_bytes()), ("causet.toml", config.as_bytes())];
-    let folder = folder("unread-merged", &files);
+    let folder = Desk::with(&files);
     for command in ["check a.jsonl b.jsonl --merge", "gate"] {
-        expect(&folder, command, 3, &["b.jsonl, line 1", "`applied`"]);
+        folder.run(command).exits(3).says("b.jsonl, line 1").says("`applied`");
     }
 }

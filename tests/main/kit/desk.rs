@@ -1,6 +1,7 @@
 //! A temporary directory, in which a test writes files and runs the binary.
 
-use super::{Ran, Sketch, Words, run_in};
+use super::{Ran, Sketch, Words, encoded, run_in};
+use causet::store::SpanStore;
 use std::ffi::OsStr;
 use std::fs;
 use std::ops::Deref;
@@ -17,8 +18,12 @@ pub struct Desk {
 
 impl Desk {
     pub fn new() -> Self {
+        Self::below(Path::new(env!("CARGO_TARGET_TMPDIR")))
+    }
+
+    pub fn below(parent: &Path) -> Self {
         // Causet skips hidden directories, and the default prefix begins with a dot.
-        let root = TempDir::with_prefix_in("desk-", env!("CARGO_TARGET_TMPDIR")).unwrap();
+        let root = TempDir::with_prefix_in("desk-", parent).unwrap();
         Self { path: root.path().to_owned(), root }
     }
 
@@ -35,6 +40,12 @@ impl Desk {
             desk.write(name, content);
         }
         desk
+    }
+
+    /// Keeps the files, for a failure that the test reports later.
+    pub fn keep(mut self) -> PathBuf {
+        self.root.disable_cleanup(true);
+        self.path.clone()
     }
 
     /// The absolute path of a file, as an argument or an input.
@@ -67,6 +78,11 @@ impl Desk {
             fs::create_dir_all(target.parent().unwrap()).unwrap();
             fs::copy(source, target).unwrap();
         }
+    }
+
+    /// Writes spans in a format such as `parquet`, and returns the file's absolute path.
+    pub fn save(&self, name: &str, format: &str, spans: &SpanStore) -> String {
+        self.write(name, encoded(format, spans))
     }
 
     /// Writes `spans.jsonl`.

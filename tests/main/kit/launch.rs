@@ -6,7 +6,7 @@ use std::ffi::OsStr;
 use std::fmt::{self, Debug, Display};
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 
 /// Arguments: a line that is split at whitespace, or a list. Absolute paths belong in a list, because they may contain spaces.
 pub trait Words {
@@ -16,6 +16,12 @@ pub trait Words {
 impl Words for str {
     fn words(&self) -> Vec<&str> {
         self.split_whitespace().collect()
+    }
+}
+
+impl<T: Words + ?Sized> Words for &T {
+    fn words(&self) -> Vec<&str> {
+        T::words(self)
     }
 }
 
@@ -48,10 +54,20 @@ pub fn binary() -> PathBuf {
     std::env::var_os("CAUSET_UNDER_TEST").unwrap_or_else(|| env!("CARGO_BIN_EXE_causet").into()).into()
 }
 
-/// A program, such as a shell that runs the binary, which neither prints colors nor writes to the summary of a CI job.
+/// A program that runs the binary, which then neither prints colors nor writes to the summary of a CI job.
 pub fn isolated(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
     command.env_remove("FORCE_COLOR").env_remove("CLICOLOR_FORCE").env_remove("GITHUB_STEP_SUMMARY");
+    command
+}
+
+/// A shell that has the binary on its `PATH`.
+pub fn shell(program: &str) -> Command {
+    let mut directories = vec![binary().parent().unwrap().to_owned()];
+    directories.extend(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
+
+    let mut command = isolated(program);
+    command.env("PATH", std::env::join_paths(directories).unwrap());
     command
 }
 
@@ -68,16 +84,24 @@ pub fn run(arguments: &(impl Words + ?Sized)) -> Ran {
 }
 
 pub fn run_in(directory: impl AsRef<Path>, arguments: &(impl Words + ?Sized)) -> Ran {
-    causet(arguments).current_dir(directory).ran()
+    causet(arguments).current_dir(directory.as_ref()).ran()
 }
 
-/// Runs a command to its end. It must exit by itself, and print UTF-8.
+/// The report of a command in a format such as `html`, whatever its exit code.
+pub fn report(arguments: &[&str], format: &str) -> String {
+    causet(arguments).args(["--report", format]).ran().stdout
+}
+
+/// Ways to run a command. It must exit by itself, and print UTF-8.
 pub trait Launch {
     /// Standard input is empty unless the command sets it.
     fn ran(&mut self) -> Ran;
 
     /// Standard input is a pipe with this content.
     fn fed(&mut self, input: impl AsRef<[u8]>) -> Ran;
+
+    /// Starts it with pipes for all three streams. [`Ran::wait_for`] collects its output.
+    fn piped(&mut self) -> Child;
 }
 
 impl Launch for Command {
@@ -86,7 +110,7 @@ impl Launch for Command {
     }
 
     fn fed(&mut self, input: impl AsRef<[u8]>) -> Ran {
-        let mut child = self.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = self.piped();
         let mut pipe = child.stdin.take().unwrap();
         let input = input.as_ref();
         let output = std::thread::scope(|scope| {
@@ -95,6 +119,10 @@ impl Launch for Command {
             child.wait_with_output().unwrap()
         });
         Ran::new(format!("{self:?}"), output)
+    }
+
+    fn piped(&mut self) -> Child {
+        self.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 }
 
@@ -118,6 +146,10 @@ impl Ran {
         Self { command, code, stdout, stderr, text }
     }
 
+    pub fn wait_for(child: Child) -> Self {
+        child.wait_with_output().unwrap().into()
+    }
+
     #[track_caller]
     pub fn exits(self, code: i32) -> Self {
         assert!(self.code == code, "expected exit {code} from {self}");
@@ -134,6 +166,14 @@ impl Ran {
     #[track_caller]
     pub fn says(self, part: &str) -> Self {
         assert!(self.text.contains(part), "expected {part:?} from {self}");
+        self
+    }
+
+    #[track_caller]
+    pub fn says_all(mut self, parts: &[&str]) -> Self {
+        for part in parts {
+            self = self.says(part);
+        }
         self
     }
 
@@ -171,6 +211,12 @@ impl Ran {
             Ok(value) => value,
             Err(error) => panic!("{error} in the output of {self}"),
         }
+    }
+}
+
+impl From<Output> for Ran {
+    fn from(output: Output) -> Self {
+        Self::new("a spawned process".to_owned(), output)
     }
 }
 

@@ -9,10 +9,35 @@
 
 mod desk;
 mod launch;
+mod otlp;
 mod random;
 mod sketch;
 
 pub use desk::Desk;
-pub use launch::{Launch, Ran, Words, binary, causet, isolated, run, run_in};
+pub use launch::{Launch, Ran, Words, binary, causet, isolated, report, run, run_in, shell};
+pub use otlp::{attribute, attributes, encoded, export, otlp_line, span_of};
 pub use random::{Draws, Random};
-pub use sketch::{CLIENT, CONSUMER, MS, SERVER, Sketch, attributes, otlp_line};
+pub use sketch::{CLIENT, CONSUMER, MS, SERVER, Sketch};
+
+use std::time::{Duration, Instant};
+
+/// Ends the test if one of these programs is missing; see [`crate::lacks`].
+macro_rules! skip_without {
+    ($programs:expr) => {
+        if $crate::lacks($programs) {
+            return;
+        }
+    };
+}
+pub(crate) use skip_without;
+
+/// Waits for something that another process does. The limit only ends a test that would hang.
+#[track_caller]
+#[expect(clippy::disallowed_methods, reason = "waiting for a process needs a clock")]
+pub fn until(what: &str, mut is_done: impl FnMut() -> bool) {
+    let begin = Instant::now();
+    while !is_done() {
+        assert!(begin.elapsed() < Duration::from_secs(120), "gave up waiting until {what}");
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}

@@ -1,5 +1,6 @@
 //! Spans that a test makes up, as OTLP/JSON.
 
+use super::{attributes, otlp_line};
 use serde_json::{Value, json};
 
 pub const MS: u64 = 1_000_000;
@@ -62,20 +63,4 @@ impl Sketch {
         });
         otlp_line(&resource, &[span])
     }
-}
-
-/// A line of OTLP/JSON with the spans of one resource, for spans that a [`Sketch`] cannot describe.
-pub fn otlp_line(resource: &[(&str, Value)], spans: &[Value]) -> String {
-    let group = json!({"resource": {"attributes": attributes(resource)}, "scopeSpans": [{"spans": spans}]});
-    format!("{}\n", json!({"resourceSpans": [group]}))
-}
-
-/// Strings and numbers as attributes of OTLP/JSON.
-pub fn attributes(pairs: &[(&str, Value)]) -> Value {
-    let typed = pairs.iter().map(|(key, value)| match value {
-        Value::String(text) => json!({"key": key, "value": {"stringValue": text}}),
-        number if number.is_f64() => json!({"key": key, "value": {"doubleValue": number}}),
-        number => json!({"key": key, "value": {"intValue": number.to_string()}}),
-    });
-    typed.collect()
 }

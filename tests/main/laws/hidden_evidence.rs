@@ -198,7 +198,7 @@ impl Trial {
         match self.hiding {
             CorruptLines => {
                 let stumps: Vec<_> = evidence.lines().map(cut).collect();
-                self.desk.write("in/harmless.jsonl", &format!("{harmless}{}\n", stumps.join("\n")));
+                self.desk.write("in/harmless.jsonl", format!("{harmless}{}\n", stumps.join("\n")));
             }
             Truncated => _ = self.desk.write("in/evidence.jsonl", cut(evidence)),
             Emptied => _ = self.desk.write("in/evidence.jsonl", ""),
@@ -211,7 +211,7 @@ impl Trial {
     fn on_traces(&self, mut evidence: Vec<Sketch>) -> Ending {
         let mut harmless = requests(0..20, "/look", 200, &[READ]);
         let correct = requests(20..40, "/buy", 200, &[&format!("{READ} FOR UPDATE"), WRITE]);
-        self.desk.write("base.jsonl", &(lines(&harmless) + &lines(&correct)));
+        self.desk.write("base.jsonl", lines(&harmless) + &lines(&correct));
         self.desk.write("gate.toml", "[traces]\ninputs = ['in']\n[[expect]]\nthat = 'errors.rate < 1%'\n");
 
         match self.hiding {

@@ -1,13 +1,12 @@
 //! Worse input never gets a better verdict, and no input is worse than itself.
 
+use crate::kit::{Desk, Draws, Random};
 use crate::released_verdicts::Judgment;
 use causet::outcome::Severity;
 use causet::statistics::mixed;
 use causet::store::{NewSpan, SpanStore, StoreBuilder};
 use std::collections::BTreeMap;
-use std::fs;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
 
 const REQUESTS: u64 = 480;
 /// Each service has two routes, and three replicas.
@@ -81,17 +80,8 @@ fn record(seed: u64, faults: &[Fault], is_kept: impl Fn(u64) -> bool) -> SpanSto
     builder.finish()
 }
 
-fn new_folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("monotonic").join(name);
-    fs::create_dir_all(&folder).unwrap();
-    fs::write(folder.join("causet.toml"), "[analyze]").unwrap();
-    folder
-}
-
-fn save(path: &Path, spans: &SpanStore) {
-    let mut bytes = Vec::new();
-    causet::formats::by_id("otlp-proto").unwrap().write_spans(spans, &mut bytes).unwrap();
-    fs::write(path, bytes).unwrap();
+fn project() -> Desk {
+    Desk::with(&[("causet.toml", "[analyze]")])
 }
 
 /// The highest severity that the collector announces.
@@ -111,8 +101,8 @@ fn announced(spans: &SpanStore) -> Option<Severity> {
 }
 
 /// By verb: the highest value of `--fail-on` that fails.
-fn verdicts(folder: &Path, spans: &SpanStore) -> BTreeMap<&'static str, Option<Severity>> {
-    save(&folder.join("head"), spans);
+fn verdicts(folder: &Desk, spans: &SpanStore) -> BTreeMap<&'static str, Option<Severity>> {
+    folder.save("head", "otlp-proto", spans);
     let mut verdicts = BTreeMap::new();
     for command in ["diff base head", "analyze head", "analyze head --reference base", "gate head"] {
         let judgment = Judgment::of(folder, command);
@@ -126,21 +116,21 @@ fn verdicts(folder: &Path, spans: &SpanStore) -> BTreeMap<&'static str, Option<S
 
 /// Faults of different routes. The first seeds are the cases that chance seldom finds.
 fn faults(seed: u64) -> Vec<Fault> {
-    let mut random = crate::inputs::random(seed);
+    let mut random = Random::new(seed);
     let onsets = match seed {
         // An outage too short for the table of calls, and a slight change that is in it.
         0 => vec![(Harm::Failing(100), 440), (Harm::Slow(130), 0)],
         // Errors that outrank a more severe slowdown of the same service.
         1 => vec![(Harm::Slow(1600), 280), (Harm::Failing(70), 280)],
-        _ => (0..3).map(|_| (HARMS[random(7) as usize], [0, 280, 400][random(3) as usize])).collect(),
+        _ => (0..3).map(|_| (HARMS[random.index(7)], [0, 280, 400][random.index(3)])).collect(),
     };
     (0..).zip(onsets).map(|(route, (harm, onset))| Fault { route, harm, requests: onset..REQUESTS }).collect()
 }
 
 #[test]
 fn a_further_fault_never_lowers_a_verdict() {
-    let folder = new_folder("further");
-    save(&folder.join("base"), &record(1000, &[], |_| true));
+    let folder = project();
+    folder.save("base", "otlp-proto", &record(1000, &[], |_| true));
     let mut breaches = Vec::new();
     let mut worst = BTreeMap::new();
 
@@ -167,8 +157,8 @@ fn a_further_fault_never_lowers_a_verdict() {
 
 #[test]
 fn a_second_fault_of_one_route_never_lowers_a_verdict() {
-    let folder = new_folder("second");
-    save(&folder.join("base"), &record(1000, &[], |_| true));
+    let folder = project();
+    folder.save("base", "otlp-proto", &record(1000, &[], |_| true));
     let mut breaches = Vec::new();
 
     for (seed, first) in (0..).zip(HARMS).step_by(crate::stride()) {
@@ -186,8 +176,8 @@ fn a_second_fault_of_one_route_never_lowers_a_verdict() {
 
 #[test]
 fn a_dead_replica_stays_critical_while_its_peers_fail_too() {
-    let folder = new_folder("replica");
-    save(&folder.join("base"), &record(1000, &[], |_| true));
+    let folder = project();
+    folder.save("base", "otlp-proto", &record(1000, &[], |_| true));
 
     for percent in [15, 35, 60] {
         let faults = [Harm::FailingReplica, Harm::Failing(percent)].map(|harm| Fault {
@@ -195,7 +185,7 @@ fn a_dead_replica_stays_critical_while_its_peers_fail_too() {
             harm,
             requests: 160..REQUESTS,
         });
-        save(&folder.join("head"), &record(percent, &faults, |_| true));
+        folder.save("head", "otlp-proto", &record(percent, &faults, |_| true));
         for command in ["diff base head", "analyze head"] {
             assert_eq!(Judgment::of(&folder, command).severity(), Some(Severity::Critical), "{command}, {percent} %");
         }
@@ -204,18 +194,18 @@ fn a_dead_replica_stays_critical_while_its_peers_fail_too() {
 
 #[test]
 fn an_incident_is_no_regression_from_itself_or_from_its_other_half() {
-    let folder = new_folder("itself");
+    let folder = project();
     let seeds: u64 = crate::sized(2, 35);
     let mut differing_halves = Vec::new();
 
     for seed in 0..seeds {
         let start = 150 + mixed(seed) % 200;
         let faults = [Fault { route: seed % ROUTES, harm: HARMS[seed as usize % 7], requests: start..start + 130 }];
-        save(&folder.join("all"), &record(seed, &faults, |_| true));
+        folder.save("all", "otlp-proto", &record(seed, &faults, |_| true));
         assert_eq!(Judgment::of(&folder, "diff all all").severity(), None, "seed {seed}: {faults:?}");
 
         for (name, side) in [("one", 0), ("other", 1)] {
-            save(&folder.join(name), &record(seed, &faults, |request| mixed(request << 16 | seed) % 2 == side));
+            folder.save(name, "otlp-proto", &record(seed, &faults, |request| mixed(request << 16 | seed) % 2 == side));
         }
         differing_halves.extend(Judgment::of(&folder, "diff one other").severity().map(|_| seed));
     }
@@ -226,10 +216,10 @@ fn an_incident_is_no_regression_from_itself_or_from_its_other_half() {
 
 #[test]
 fn a_milder_incident_in_the_base_excuses_nothing() {
-    let folder = new_folder("milder");
+    let folder = project();
     for (name, percent) in [("base", 200), ("head", 3000)] {
         let fault = Fault { route: 0, harm: Harm::Slow(percent), requests: 400..REQUESTS };
-        save(&folder.join(name), &record(percent, &[fault], |_| true));
+        folder.save(name, "otlp-proto", &record(percent, &[fault], |_| true));
     }
     let judgment = Judgment::of(&folder, "diff base head");
     assert_eq!((judgment.exit_code, &*judgment.report.analysis.root_causes[0].service), (1, "cart"));

@@ -1,7 +1,6 @@
 //! A part is not the whole. Parts of a correct execution are never violated, and a fault that no missing part explains stays one.
 
-use crate::kit::{Desk, MS, Sketch};
-use causet::node::Random;
+use crate::kit::{Desk, MS, Random, Sketch};
 use std::collections::VecDeque;
 
 fn operation(id: u64, function: &'static str, key: u64) -> Sketch {
@@ -61,7 +60,7 @@ fn a_sample_of_a_correct_execution_is_not_violated() {
         let sample = whole.into_iter().filter(|_| random.chance(0.5)).map(|span| Sketch { state: "ot=th:8", ..span });
         assert_verdict(&desk, &sample.collect::<Vec<_>>(), model, &[0, 3], seed);
         desk.expect("traces.count >= 48").assert_exit(&[3], seed);
-        assert!(desk.run("analyze spans.jsonl --fail-on high").text.contains("a rare failure may not be among them"));
+        desk.run("analyze spans.jsonl --fail-on high").says("a rare failure may not be among them");
         desk.expect("traces.count < 5").assert_exit(&[1], seed);
     }
 }
@@ -98,7 +97,7 @@ fn a_store_that_was_not_emptied_has_a_value_for_each_key() {
                 "{{\"process\":1,\"f\":\"{f}\",\"key\":{key},\"{field}\":{value},\"call\":{at}0,\"return\":{at}5}}\n"
             )
         });
-        desk.write("history.jsonl", &lines.collect::<String>());
+        desk.write("history.jsonl", lines.collect::<String>());
         desk.write("causet.toml", "[[check]]\ninputs = 'history.jsonl'");
 
         for verb in ["check history.jsonl", "gate"] {

@@ -2,35 +2,32 @@
 //!
 //! The inputs mislead every estimate: their files are tiny, and their few spans are huge.
 
-use crate::inputs::random;
+use crate::kit::{Desk, Draws, Launch, Random, causet};
 use causet::outcome::{Answer, Severity};
 use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, Limits};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, Status, TracesData};
 use prost::Message;
-use serde_json::Value;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::Write;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::path::Path;
+use std::process::Command;
 
 const SPANS: u64 = 3000;
 /// The spans take about 120 MB.
 const SMALL_LIMIT: u64 = 110_000_000;
 
 /// A folder with `traces`, in which about a third of the requests fail, and a small `base` without failures.
-fn inputs(name: &str, seed: u64) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("resources-{name}"));
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    fs::write(folder.join("causet.toml"), "[[expect]]\nthat = 'spans.count(failed) < 100'\n").unwrap();
+fn inputs(seed: u64) -> Desk {
+    let folder = Desk::new();
+    folder.write("causet.toml", "[[expect]]\nthat = 'spans.count(failed) < 100'\n");
 
-    let mut random = random(seed);
+    let mut random = Random::new(seed);
     for (name, spans, failing_percent) in [("traces", SPANS, 33), ("base", 100, 0)] {
         let mut file = zstd::Encoder::new(File::create(folder.join(name)).unwrap(), 1).unwrap();
         for id in 1..=spans {
             let start = 1_790_000_000_000_000_000 + id * 1_000_000;
-            let document = format!("{id}{}", "x".repeat(30_000 + random(20_000) as usize));
+            let document = format!("{id}{}", "x".repeat(30_000 + random.index(20_000)));
             let value = Some(AnyValue { value: Some(any_value::Value::StringValue(document)) });
             let span = Span {
                 trace_id: u128::from(id).to_be_bytes().into(),
@@ -39,7 +36,10 @@ fn inputs(name: &str, seed: u64) -> PathBuf {
                 kind: 2,
                 start_time_unix_nano: start,
                 end_time_unix_nano: start + 500_000,
-                status: Some(Status { code: if random(100) < failing_percent { 2 } else { 1 }, ..Status::default() }),
+                status: Some(Status {
+                    code: if random.below(100) < failing_percent { 2 } else { 1 },
+                    ..Status::default()
+                }),
                 attributes: vec![KeyValue { key: "document".to_owned(), value, ..KeyValue::default() }],
                 ..Span::default()
             };
@@ -53,24 +53,22 @@ fn inputs(name: &str, seed: u64) -> PathBuf {
     folder
 }
 
-fn run(folder: &Path, arguments: &str, limit: u64, input: Stdio) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.args(arguments.split(' ')).args(["--threads", "2", "--max-memory", &limit.to_string()]);
-    command.current_dir(folder).stdin(input).output().unwrap()
+fn limited(folder: &Path, arguments: &str, limit: u64) -> Command {
+    let mut command = causet(&format!("{arguments} --threads 2 --max-memory {limit}"));
+    command.current_dir(folder);
+    command
 }
 
 #[test]
 fn a_gate_decides_although_every_estimate_says_that_its_spans_fit() {
-    let output = run(&inputs("gate", 5), "gate traces", SMALL_LIMIT, Stdio::null());
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.code() == Some(1) && said.contains("3,000 spans do not fit"), "{}: {said}", output.status);
+    limited(&inputs(5), "gate traces", SMALL_LIMIT).ran().exits(1).warns("3,000 spans do not fit");
 }
 
 #[test]
 #[ignore = "slow"]
 fn every_verb_decides_with_any_memory() {
-    let folder = inputs("verbs", 1);
-    let mut random = random(2);
+    let folder = inputs(1);
+    let mut random = Random::new(2);
 
     for (verb, code) in [
         ("gate traces", 1),
@@ -79,18 +77,14 @@ fn every_verb_decides_with_any_memory() {
         ("query traces --by status", 0),
     ] {
         // Too little to read the spans, and anything up to enough.
-        for limit in [SMALL_LIMIT, SMALL_LIMIT + random(2 * SMALL_LIMIT)] {
-            let output = run(&folder, &format!("{verb} --report json"), limit, Stdio::null());
-            let said = String::from_utf8_lossy(&output.stderr);
-            assert_eq!(output.status.code(), Some(code), "{verb} in {limit} bytes: {said}");
-
-            let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        for limit in [SMALL_LIMIT, SMALL_LIMIT + random.below(2 * SMALL_LIMIT)] {
+            let report = limited(&folder, &format!("{verb} --report json"), limit).ran().exits(code).json();
             let read = report["inputs"].as_array().unwrap().iter().filter(|input| input["path"] == "traces");
             assert_eq!(read.map(|input| input["spans"].as_u64()).collect::<Vec<_>>(), [Some(SPANS)], "{verb}");
         }
     }
 
-    let output = run(&folder, "convert traces --to otlp-proto", SMALL_LIMIT, Stdio::null());
+    let output = limited(&folder, "convert traces --to otlp-proto", SMALL_LIMIT).output().unwrap();
     assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stderr));
     let written = pipeline::read_bytes("output", &output.stdout, &Context::default());
     assert_eq!((written.inputs[0].spans, written.spans.len() as u64), (SPANS, SPANS));
@@ -98,10 +92,9 @@ fn every_verb_decides_with_any_memory() {
 
 #[test]
 fn the_rest_of_standard_input_is_not_taken_for_all_of_it() {
-    let folder = inputs("pipe", 3);
+    let folder = inputs(3);
     for verb in ["gate -", "analyze - --reference base", "diff base -"] {
-        let output = run(&folder, verb, SMALL_LIMIT / 3, File::open(folder.join("traces")).unwrap().into());
-        assert_eq!(output.status.code(), Some(3), "{verb}: {}", String::from_utf8_lossy(&output.stderr));
+        limited(&folder, verb, SMALL_LIMIT / 3).stdin(File::open(folder.join("traces")).unwrap()).ran().exits(3);
     }
 }
 
@@ -113,12 +106,12 @@ fn the_library_spills_too() {
     if std::env::var_os(ALONE).is_none() {
         let mut command = Command::new(std::env::current_exe().unwrap());
         command.args(["--ignored", "--exact", "laws::resources::the_library_spills_too"]);
-        let output = command.env(ALONE, "1").env("RAYON_NUM_THREADS", "2").output().unwrap();
-        let said = String::from_utf8_lossy(&output.stdout);
-        return assert!(said.contains("1 passed"), "{said}");
+        command.env(ALONE, "1").env("RAYON_NUM_THREADS", "2").ran().prints("1 passed");
+        return;
     }
 
-    let inputs = Inputs::new([inputs("library", 4).join("traces").display().to_string()]);
+    let folder = inputs(4);
+    let inputs = Inputs::new([folder.path("traces")]);
     let context = Context::limited(Limits { memory: Some(SMALL_LIMIT), ..Limits::default() });
 
     let (sizes, _) = pipeline::fold_traces(&inputs, &context, Vec::new, |sizes, spans| {
@@ -132,7 +125,6 @@ fn the_library_spills_too() {
     let report = pipeline::analyze_inputs(&inputs, &[], &options, &context).unwrap();
     assert_eq!((report.answer(), context.stopped()), (Some(Answer::Violated), None));
 
-    let base = Path::new(&inputs.paths[0]).with_file_name("base").display().to_string();
-    let report = pipeline::diff_inputs(&[base], &inputs, options.fail_on, &context).unwrap();
+    let report = pipeline::diff_inputs(&[folder.path("base")], &inputs, options.fail_on, &context).unwrap();
     assert_eq!((report.answer(), context.stopped()), (Some(Answer::Violated), None));
 }

@@ -1,6 +1,6 @@
 //! Only a coverage gives a pass, and the released forms of a report have the verdict of the inner one.
 
-use causet::node::Random;
+use crate::kit::{Random, run};
 use causet::pipeline::{Context, Inputs, RaceOptions, verbs};
 use causet_report::compat;
 use causet_report::outcome::{Answer, Coverage, Judge, Leniency, OmissionEffect, Report, Ruling};
@@ -39,11 +39,8 @@ fn each_form_of_a_report_has_the_same_verdict_and_expectations() {
         verbs::races(&Inputs::new([format!("{stored}/{file}")]), &RaceOptions::default(), &Context::default())
     });
     let gates = ["holds", "violated", "unknown", "empty"].map(|name| format!("testdata/gate/{name}.toml"));
-    let gates = gates.into_iter().chain([format!("{stored}/tests/causet.toml")]).map(|config| {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_causet"));
-        let output = command.args(["gate", "--json", "--config", &config]).output().unwrap();
-        serde_json::from_slice::<Report>(&output.stdout).unwrap()
-    });
+    let configs = gates.into_iter().chain([format!("{stored}/tests/causet.toml")]);
+    let gates = configs.map(|config| run(&["gate", "--json", "--config", &config]).parse::<Report>());
 
     for inner in races.into_iter().chain(gates) {
         let plain = Report::from(compat::Report::from(inner.clone()));

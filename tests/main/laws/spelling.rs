@@ -1,7 +1,6 @@
 //! Spelling does not matter. One execution is recorded in several ways; each gives the true verdict, or `unknown`.
 
-use crate::kit::{CLIENT, Desk, MS, Sketch};
-use causet::node::Random;
+use crate::kit::{CLIENT, Desk, MS, Random, Sketch};
 
 /// In ascending order.
 const NUMBERS: [&str; 12] = [
@@ -25,13 +24,13 @@ fn assert_verdict(desk: &Desk, operations: &[String], process_field: &str, codes
     let lines = (1..)
         .zip(operations)
         .map(|(at, fields)| format!("{{\"{process_field}\":1,\"call\":{at}0,\"return\":{at}5,{fields}}}\n"));
-    desk.write("history.jsonl", &lines.collect::<String>());
+    desk.write("history.jsonl", lines.collect::<String>());
 
     // Several models have the operations of a lock.
     let is_lock = operations[0].contains("acquire");
     let (setting, check) =
         if is_lock { ("model = 'mutex'", "check history.jsonl --model mutex") } else { ("", "check history.jsonl") };
-    desk.write("causet.toml", &format!("unknown-fields = 'deny'\n[[check]]\ninputs = 'history.jsonl'\n{setting}"));
+    desk.write("causet.toml", format!("unknown-fields = 'deny'\n[[check]]\ninputs = 'history.jsonl'\n{setting}"));
     for verb in [check, "gate"] {
         desk.run(verb).assert_exit(codes, operations);
     }

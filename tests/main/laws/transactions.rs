@@ -1,7 +1,6 @@
 //! The five laws for those who read statements: races, rules by key, the structure, and the severities of detectors.
 
-use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
-use causet::node::Random;
+use crate::kit::{CLIENT, Desk, MS, Random, SERVER, Sketch};
 use causet::outcome::{Answer, Severity};
 use causet::pipeline::{Context, Inputs, Plan, Scale};
 
@@ -74,7 +73,7 @@ struct Verdicts {
 }
 
 /// A desk with the structure of a run without faults.
-fn desk(name: &str, spelling: Spelling) -> Desk {
+fn desk(spelling: Spelling) -> Desk {
     let desk = Desk::new();
     desk.write("causet.toml", CONFIGURATION);
     desk.record(&record(0, &[], spelling));
@@ -121,7 +120,7 @@ fn seeded_faults() -> impl Iterator<Item = (u64, Vec<Fault>)> {
 
 #[test]
 fn no_fault_hides_another_with_any_memory() {
-    let desk = desk("laws-faults", Spelling::default());
+    let desk = desk(Spelling::default());
     for (seed, faults) in seeded_faults() {
         let answer = |is_faulty| Some(if is_faulty { Answer::Violated } else { Answer::Holds });
         let has_loop = faults.iter().any(|fault| matches!(fault, Fault::Loop(_)));
@@ -142,9 +141,9 @@ fn no_fault_hides_another_with_any_memory() {
 #[test]
 fn neither_parameters_nor_a_coarse_clock_change_a_verdict() {
     let usual = Spelling::default();
-    let usual_desk = desk("laws-usual", usual);
+    let usual_desk = desk(usual);
     for spelling in [Spelling { has_parameters: true, ..usual }, Spelling { has_coarse_clock: true, ..usual }] {
-        let desk = desk("laws-spelled", spelling);
+        let desk = desk(spelling);
         for (seed, faults) in seeded_faults() {
             let expected = verdicts(&usual_desk, &record(seed, &faults, usual));
             assert_eq!(verdicts(&desk, &record(seed, &faults, spelling)), expected, "seed {seed}: {faults:?}");
@@ -154,7 +153,7 @@ fn neither_parameters_nor_a_coarse_clock_change_a_verdict() {
 
 #[test]
 fn a_part_of_a_correct_run_neither_holds_nor_is_violated() {
-    let desk = desk("laws-part", Spelling::default());
+    let desk = desk(Spelling::default());
     for (seed, _) in seeded_faults() {
         let mut random = Random::new(seed);
         let victim = *random.pick(&["read", "take", "ship"]).unwrap();
@@ -163,7 +162,7 @@ fn a_part_of_a_correct_run_neither_holds_nor_is_violated() {
             true => format!("{}\n", &span.line()[..20 + random.below(100) as usize]),
             false => span.line(),
         });
-        desk.write("spans.jsonl", &lines.collect::<String>());
+        desk.write("spans.jsonl", lines.collect::<String>());
         assert_eq!(verdicts_at(&desk, Scale::of(&Context::default())).whole, Some(Answer::Unknown), "seed {seed}");
 
         let mut sample = record(seed, &[Fault::LostShipment], Spelling::default());

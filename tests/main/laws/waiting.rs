@@ -1,8 +1,8 @@
 //! However libraries record who waits for whom, the critical path leads to the work that a request waited for.
 
+use crate::kit::Random;
 use causet::calls::{Family, Stretch};
 use causet::causal::{critical_path, self_times};
-use causet::statistics::mixed;
 use causet::store::{NewLink, NewSpan, SpanStore, StoreBuilder};
 
 const MS: u64 = 1_000_000;
@@ -16,17 +16,12 @@ const LOST: u64 = 9999;
 struct Trace {
     builder: StoreBuilder,
     spans: u64,
-    seed: u64,
+    random: Random,
 }
 
 impl Trace {
     fn new(seed: u64) -> Self {
-        Self { builder: StoreBuilder::new(), spans: 0, seed }
-    }
-
-    fn random(&mut self, below: u64) -> u64 {
-        self.seed = mixed(self.seed.wrapping_add(1));
-        self.seed % below
+        Self { builder: StoreBuilder::new(), spans: 0, random: Random::new(seed) }
     }
 
     fn span(&mut self, parent: u64, service: u64, kind: i32, [start, end]: [u64; 2]) -> u64 {
@@ -54,7 +49,7 @@ impl Trace {
         let within = |margin: u64| [start + margin, end - margin];
         let brief = [start + 1, start + 2];
 
-        let caller = match self.random(7) {
+        let caller = match self.random.below(7) {
             0 => visit,
             1 => {
                 let resolver = self.span(visit, service, INTERNAL, brief);
@@ -98,13 +93,13 @@ fn critical_ms(store: &SpanStore, id: u64) -> u64 {
 fn the_path_has_all_of_the_awaited_work_and_none_of_a_forgotten_job() {
     for seed in 0..500 {
         let mut trace = Trace::new(seed);
-        let (mut period, hops) = ([100, 1100], 1 + trace.random(4));
+        let (mut period, hops) = ([100, 1100], 1 + trace.random.below(4));
         let mut visit = trace.span(0, 0, SERVER, period);
         for service in 0..hops {
             visit = trace.wait(visit, service, period);
             period = [period[0] + 10, period[1] - 10];
         }
-        let kinds = [[PRODUCER, CONSUMER], [CLIENT, SERVER], [INTERNAL; 2]][trace.random(3) as usize];
+        let kinds = [[PRODUCER, CONSUMER], [CLIENT, SERVER], [INTERNAL; 2]][trace.random.below(3) as usize];
         let sender = trace.span(visit, hops, kinds[0], [200, 200]);
         let job = trace.span(sender, 9, kinds[1], [210, 5000]);
 
@@ -119,7 +114,7 @@ fn with_any_parents_links_and_times_the_path_is_as_long_as_its_root() {
         let mut trace = Trace::new(seed);
         for id in 1..=12 {
             let [parent, service, kind, start, length, link] =
-                [id + 2, 2, 6, 6, 6, 30].map(|below| trace.random(below));
+                [id + 2, 2, 6, 6, 6, 30].map(|below| trace.random.below(below));
             trace.link(link);
             trace.span(parent, service, kind as i32, [1 + 20 * start, 1 + 20 * (start + length)]);
         }

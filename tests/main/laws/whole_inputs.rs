@@ -1,6 +1,6 @@
 //! A part is not the whole: no verb takes some files of a store, or of an unfinished output, for all of them.
 
-use crate::inputs::random;
+use crate::kit::{Desk, Random};
 use causet::formats::by_id;
 use causet::outcome::Answer;
 use causet::pipeline::{self, AnalyzeOptions, Context, Done, Filter, Inputs, Plan, Progress, QueryOptions, Scale};
@@ -9,7 +9,7 @@ use causet_formats::traces::otlp::segment::{FileKind, StoreName};
 use causet_formats::traces::parquet;
 use std::fs;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -54,9 +54,8 @@ fn merge(store: &Path, files: Range<u64>) {
     }
 }
 
-fn store(name: &str, files: u64) -> PathBuf {
-    let store = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("whole-{name}/store"));
-    let _ = fs::remove_dir_all(store.parent().unwrap());
+fn store(files: u64) -> Desk {
+    let store = Desk::vacant("store");
     fs::create_dir_all(&store).unwrap();
     (0..files).for_each(|file| merge(&store, file..file + 1));
     store
@@ -98,16 +97,16 @@ fn seen_by(verb: &str, store: &Path, context: &Context) -> u64 {
 
 #[test]
 fn a_reader_finds_the_spans_that_a_merge_moves_to_a_newer_file() {
-    let mut random = random(1);
+    let mut random = Random::new(1);
     for verb in ["read", "analyze", "analyze in partitions", "query", "convert", "gate", "gate in partitions"] {
         for _ in 0..3 {
-            let listed = 4 + random(4);
-            let first_merged = random(2);
+            let listed = 4 + random.below(4);
+            let first_merged = random.below(2);
             let merged = first_merged..first_merged + 8;
             let expected = merged.end * SPANS_PER_FILE;
 
-            let store = store("merge", listed);
-            let folder = store.clone();
+            let store = store(listed);
+            let folder = store.to_path_buf();
             let is_merged = AtomicBool::new(false);
             let context = meanwhile(move |_| {
                 if !is_merged.swap(true, Ordering::Relaxed) {
@@ -122,7 +121,7 @@ fn a_reader_finds_the_spans_that_a_merge_moves_to_a_newer_file() {
 #[test]
 fn an_output_is_never_seen_unfinished() {
     for format in ["parquet", "jaeger-json", "zipkin-json", "otlp-json"] {
-        let store = store("output", 12);
+        let store = store(12);
         let outputs = store.with_file_name("outputs");
         fs::create_dir(&outputs).unwrap();
         let written = Inputs::new([outputs.display().to_string()]);

@@ -1,7 +1,8 @@
 //! Client files as whole tests, the workloads that only they have, and how hard a run of a cluster file tries.
 
 use super::clusters::{Project, assert_says};
-use super::{causet, finish, verdicts};
+use super::{finish, trial, verdicts};
+use crate::kit::{Ran, until};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,8 +16,8 @@ def generate(random):
 ";
 
 /// A project whose client is a file of `testdata/clusters`, with some more lines.
-fn project(name: &str, cluster: &str, file: &str, more: &str) -> Option<Project> {
-    let project = Project::new(name, cluster, "file = 'client.py'")?;
+fn project(cluster: &str, file: &str, more: &str) -> Option<Project> {
+    let project = Project::new(cluster, "file = 'client.py'")?;
     project.write("client.py", &(fs::read_to_string(format!("testdata/clusters/{file}")).unwrap() + more));
     Some(project)
 }
@@ -24,9 +25,7 @@ fn project(name: &str, cluster: &str, file: &str, more: &str) -> Option<Project>
 /// A run with little time to settle, which some workloads wait for.
 fn brief(project: &Project, options: &str) -> Command {
     let options = format!("--duration 2s --settle 4s --op-timeout 20s --clients 3 {options}");
-    let mut command = causet("run", &project.0.join("out"), &options);
-    command.arg(project.0.join("store.toml"));
-    command
+    project.run_exactly(&options)
 }
 
 fn history(project: &Project) -> Vec<Value> {
@@ -35,7 +34,7 @@ fn history(project: &Project) -> Vec<Value> {
 
 #[test]
 fn each_workload_passes_a_correct_object_and_finds_its_bug() {
-    let Some(project) = project("objects", IDLE_NODES, "objects.py", "") else { return };
+    let Some(project) = project(IDLE_NODES, "objects.py", "") else { return };
     for (mut run, property) in [
         (project.run("--workload lock --duration 1s"), "linearizable"),
         (brief(&project, "--workload bank"), "constant-total"),
@@ -51,7 +50,7 @@ fn each_workload_passes_a_correct_object_and_finds_its_bug() {
 
 #[test]
 fn a_schedule_can_neither_omit_nor_invent_the_release_of_a_lock() {
-    let Some(project) = project("lock-replay", IDLE_NODES, "objects.py", "workload = 'lock'") else { return };
+    let Some(project) = project(IDLE_NODES, "objects.py", "workload = 'lock'") else { return };
     let steps = "operation = [
         { client = 'c2', at-ns = 1, return-ns = 2, f = 'release', key = '1' },
         { client = 'c2', at-ns = 3, return-ns = 4, f = 'acquire', key = '2' },
@@ -71,7 +70,7 @@ fn a_client_generates_from_the_seed_and_names_its_model() {
 def prepare(node, op):\n    op.input *= 1000
 def final_reads():\n    yield 'add-and-get', None, 0"
     );
-    let Some(project) = project("generated", IDLE_NODES, "objects.py", &more) else { return };
+    let Some(project) = project(IDLE_NODES, "objects.py", &more) else { return };
 
     let inputs = [1, 1, 2].map(|seed| {
         let report = finish(&mut project.run(&format!("--duration 500ms --clients 1 --seed {seed}")), 0);
@@ -92,12 +91,12 @@ fn a_client_brings_its_own_model_and_its_violation_shrinks_and_replays() {
         "{GENERATOR}def initial():\n    return 0
 def step(state, op):\n    return [state + op.input] if op.unknown or op.output == state + op.input else []"
     );
-    let Some(project) = project("own-model", &format!("nodes = 1\n{IDLE_NODES}"), "objects.py", &more) else { return };
+    let Some(project) = project(&format!("nodes = 1\n{IDLE_NODES}"), "objects.py", &more) else { return };
     let report = finish(project.run("--duration 500ms --clients 1 --shrink").env("BUG", "1"), 1);
     assert_eq!(report["results"][0]["model"], "client.py");
     assert_eq!(report["run"]["shrunk"]["after"]["operations"], 1);
 
-    let mut replay = causet("run", &project.0.join("again"), "--replay");
+    let mut replay = trial("run", &project.0.join("again"), "--replay");
     finish(replay.arg(project.0.join("out/schedule.toml")), 0);
     finish(replay.env("BUG", "1"), 1);
 }
@@ -112,7 +111,7 @@ fn the_mistakes_of_a_client_file_are_named() {
         ("workload = 'lock'\napply = lambda *_: None", "`acquire` must return a boolean"),
         ("apply = lambda _, op: op.served_by('n9')", "expected the name or the address of a node"),
     ] {
-        let Some(project) = project("mistakes", IDLE_NODES, "objects.py", more) else { return };
+        let Some(project) = project(IDLE_NODES, "objects.py", more) else { return };
         assert_says(&finish(&mut project.run("--clients 1"), 2), expected);
     }
 }
@@ -128,7 +127,7 @@ fn a_server_is_named_only_if_the_client_knows_it() {
         ("apply = lambda *_: None\nroutes = False", Some("n1")),
         ("apply = lambda node, op: op.served_by(node.nodes[2].ip)", Some("n3")),
     ] {
-        let Some(project) = project("served", IDLE_NODES, "objects.py", more) else { return };
+        let Some(project) = project(IDLE_NODES, "objects.py", more) else { return };
         let report = finish(&mut project.replay(steps), 1);
 
         let coverage = &report["run"]["coverage"];
@@ -143,7 +142,7 @@ fn a_server_is_named_only_if_the_client_knows_it() {
 fn a_weak_default_names_the_stronger_level_that_fails() {
     // Another initial value would explain these reads, but a run knows how it began.
     let more = format!("model = 'counter'\nmodel_options = {{'initial': 5}}\nproperties = ['available']{GENERATOR}");
-    let Some(project) = project("stronger", IDLE_NODES, "objects.py", &more) else { return };
+    let Some(project) = project(IDLE_NODES, "objects.py", &more) else { return };
 
     let report = finish(&mut project.run("--duration 1s --clients 1"), 0);
     assert_eq!(report["headline"], "holds, but the stronger linearizable is violated");
@@ -153,7 +152,7 @@ fn a_weak_default_names_the_stronger_level_that_fails() {
 #[test]
 fn keys_are_short_lived_in_a_surge_unless_the_rate_is_given() {
     let more = "workload = 'txn-list-append'\nproperties = ['available']\napply = lambda _, op: op.input";
-    let Some(project) = project("surges", IDLE_NODES, "objects.py", more) else { return };
+    let Some(project) = project(IDLE_NODES, "objects.py", more) else { return };
 
     for (rate, has_fresh_keys) in [("", true), ("--rate 200", false)] {
         finish(&mut project.run(&format!("--duration 3s --clients 1 {rate}")), 0);
@@ -170,7 +169,7 @@ fn a_fault_of_the_writer_lasts_until_the_failover() {
     let options = "--faults partition --duration 2s --fault-interval 100ms --rate 200 --clients 3";
     // The writer is known from the command, or from what the client says.
     for leader in ["leader = 'grep -q {name} leader'", ""] {
-        let Some(project) = project("failover", &format!("{nodes}\n{leader}"), "failover.py", "") else { return };
+        let Some(project) = project(&format!("{nodes}\n{leader}"), "failover.py", "") else { return };
         let report = finish(&mut project.run(options), 0);
         assert!(report["run"]["coverage"]["faults"][0]["failover_ns"].is_u64(), "{report}");
         assert_eq!(report["run"]["faults"].as_array().unwrap().last().unwrap()["nodes"][0], "n3");
@@ -183,7 +182,7 @@ fn a_fault_of_the_writer_lasts_until_the_failover() {
         ("leader = 'true'\nfailover-timeout = '200ms'", 3, "no failover was seen in a partition of n3"),
         ("failover-timeout = 'soon'", 2, "failover-timeout: "),
     ] {
-        let Some(project) = project("failover", &format!("{nodes}\n{setting}"), "failover.py", "") else { return };
+        let Some(project) = project(&format!("{nodes}\n{setting}"), "failover.py", "") else { return };
         // However long the harness takes to end a partition, the standby does not take over.
         project.write("client.py", &project.read("client.py").replace("PATIENCE = 40", "PATIENCE = 40_000"));
         assert_says(&finish(&mut project.run(options), code), expected);
@@ -202,7 +201,7 @@ def apply(connection, op):
         time.sleep(max(0, elected + 1.5 - time.time()))
     return perform(connection, op)
 ";
-    let Some(project) = project("slow-leader", nodes, "failover.py", slow_start) else { return };
+    let Some(project) = project(nodes, "failover.py", slow_start) else { return };
     let report =
         finish(&mut project.run("--faults partition --duration 1s --fault-interval 100ms --rate 200 --clients 3"), 0);
 
@@ -213,18 +212,18 @@ def apply(connection, op):
 
 #[test]
 fn a_stopped_run_counts_no_outage_after_its_end() {
-    let Some(project) = project("stopped", IDLE_NODES, "objects.py", "workload = 'bank'") else { return };
+    let Some(project) = project(IDLE_NODES, "objects.py", "workload = 'bank'") else { return };
     let run = project.run("--duration 30m --clients 1").spawn().unwrap();
-    super::until("a client has worked", || project.read("state.json").contains("balances"));
+    until("a client has worked", || project.read("state.json").contains("balances"));
     super::signal("TERM", run.id());
 
-    let report: Value = serde_json::from_slice(&run.wait_with_output().unwrap().stdout).unwrap();
+    let report = Ran::wait_for(run).json();
     assert!(report["run"]["coverage"]["stalled_ns"].as_u64().unwrap() <= report["run"]["elapsed_ns"].as_u64().unwrap());
 }
 
 #[test]
 fn a_silent_leader_command_and_an_overpaid_counter_do_not_pass() {
-    if Project::new("field-runs", "", "").is_some() {
+    if Project::new("", "").is_some() {
         crate::field::run("runs");
     }
 }
@@ -243,7 +242,7 @@ prepare = lambda _, op: op.function == 'read' and op.fail()"
         (&skipping, 3, "has skipped every `read`"),
         (unrelated, 0, "ignored the client's `model` and `properties`"),
     ] {
-        let Some(project) = project("untested", IDLE_NODES, "objects.py", more) else { return };
+        let Some(project) = project(IDLE_NODES, "objects.py", more) else { return };
         assert_says(&finish(&mut brief(&project, ""), code), expected);
     }
 }

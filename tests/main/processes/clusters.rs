@@ -2,21 +2,22 @@
 
 mod nodes;
 
-use super::{causet, finish, folder, report, signal, until, verdicts};
+use super::{finish, signal, trial, verdicts};
 use crate::is_required;
+use crate::kit::{Desk, until};
 use serde_json::Value;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 const PYTHON_CLIENT: &str = "file = 'client.py'";
 
 /// A folder with the server, its client and a cluster file.
-pub(super) struct Project(pub PathBuf);
+pub(super) struct Project(pub Desk);
 
 impl Project {
     /// `None` where namespaces are forbidden, unless `CAUSET_SERVERS` names them.
-    pub(super) fn new(name: &str, cluster: &str, client: &str) -> Option<Self> {
+    pub(super) fn new(cluster: &str, client: &str) -> Option<Self> {
         if crate::lacks(&["python3", "unshare", "ip", "setsid"]) {
             return None;
         }
@@ -26,39 +27,44 @@ impl Project {
             crate::public_data::skipped("user namespaces are forbidden");
             return None;
         }
-        let project = Self(folder(&format!("cluster-{name}")));
+        let project = Self(Desk::new());
         for name in ["server.py", "client.py"] {
-            fs::copy(Path::new("testdata/clusters").join(name), project.0.join(name)).unwrap();
+            project.0.copy(Path::new("testdata/clusters").join(name), name);
         }
         project.write("store.toml", &format!("[cluster]\nstart-timeout = '2m'\n{cluster}\n[client]\n{client}\n"));
         Some(project)
     }
 
-    fn of_server(name: &str, arguments: &str, more: &str) -> Option<Self> {
-        Self::new(name, &format!("start = 'python3 server.py {arguments}'\nport = 700\n{more}"), PYTHON_CLIENT)
+    fn of_server(arguments: &str, more: &str) -> Option<Self> {
+        Self::new(&format!("start = 'python3 server.py {arguments}'\nport = 700\n{more}"), PYTHON_CLIENT)
     }
 
     pub(super) fn write(&self, name: &str, text: &str) {
-        fs::write(self.0.join(name), text).unwrap();
+        self.0.write(name, text);
     }
 
     pub(super) fn read(&self, name: &str) -> String {
         fs::read_to_string(self.0.join(name)).unwrap_or_default()
     }
 
+    /// A run with time limits that a slow machine does not reach.
     pub(super) fn run(&self, options: &str) -> Command {
-        let mut command = causet("run", &self.0.join("out"), &format!("--op-timeout 20s --settle 60s {options}"));
+        self.run_exactly(&format!("--op-timeout 20s --settle 60s {options}"))
+    }
+
+    pub(super) fn run_exactly(&self, options: &str) -> Command {
+        let mut command = trial("run", &self.0.join("out"), options);
         command.arg(self.0.join("store.toml"));
         command
     }
 
     pub(super) fn replay(&self, steps: &str) -> Command {
-        let system = self.0.join("store.toml").display().to_string();
+        let system = self.0.path("store.toml");
         self.write(
             "replay.toml",
             &format!("format = 1\nsystem = ['{system}']\noptions = ['--op-timeout=20s']\nruns = 1\n{steps}"),
         );
-        let mut command = causet("run", &self.0.join("out"), "--replay");
+        let mut command = trial("run", &self.0.join("out"), "--replay");
         command.arg(self.0.join("replay.toml"));
         command
     }
@@ -78,27 +84,20 @@ pub(super) fn assert_says(report: &Value, text: &str) {
 
 #[test]
 fn a_correct_store_holds_under_each_fault_and_each_is_seen_to_bite() {
-    let Some(project) = Project::of_server("holds", "proxy {peers}", "leader = '[ {name} = n3 ]'") else { return };
+    let Some(project) = Project::of_server("proxy {peers}", "leader = '[ {name} = n3 ]'") else { return };
     // A client of n2 waits for as long as n1 is out of reach, so it needs the usual timeout.
-    let mut command = causet("run", &project.0.join("out"), "--faults all --duration 6s --seed 1 --settle 60s");
-    let report = finish(command.arg(project.0.join("store.toml")), 0);
+    let report = finish(&mut project.run_exactly("--faults all --duration 6s --seed 1 --settle 60s"), 0);
     assert_eq!(verdicts(&report), ["linearizable holds"]);
     let faults = report["run"]["coverage"]["faults"].as_array().unwrap();
     let bitten: Vec<&Value> =
         faults.iter().filter(|of| of["effects"].as_u64() > Some(0)).map(|of| &of["kind"]).collect();
-    assert_eq!(
-        bitten,
-        ["crash", "pause", "partition", "delay", "one-way", "bridge", "drop"]
-            .map(Value::from)
-            .iter()
-            .collect::<Vec<_>>()
-    );
+    assert_eq!(bitten, ["crash", "pause", "partition", "delay", "one-way", "bridge", "drop"]);
     assert_eq!(project.processes(), 0);
 }
 
 #[test]
 fn a_partition_cuts_udp_and_its_replay_has_the_stale_read() {
-    let Some(project) = Project::of_server("udp", "cache {peers}", "nodes = 2") else { return };
+    let Some(project) = Project::of_server("cache {peers}", "nodes = 2") else { return };
     let steps = |kind: &str, node: &str| {
         format!(
             "fault = [{{ kind = '{kind}', nodes = ['{node}'], start-ns = 0, duration-ns = 2_000_000_001 }}]
@@ -116,16 +115,17 @@ fn a_partition_cuts_udp_and_its_replay_has_the_stale_read() {
 
 #[test]
 fn a_partition_that_cuts_no_packet_is_no_pass() {
-    let Some(project) = Project::of_server("quiet", "alone {peers}", "nodes = 2") else { return };
-    let mut command =
-        causet("run", &project.0.join("out"), "--faults partition --duration 1s --settle 2s --property available");
-    assert_says(&finish(command.arg(project.0.join("store.toml")), 3), "the fault partition cut no message");
+    let Some(project) = Project::of_server("alone {peers}", "nodes = 2") else { return };
+    assert_says(
+        &finish(&mut project.run_exactly("--faults partition --duration 1s --settle 2s --property available"), 3),
+        "the fault partition cut no message",
+    );
 }
 
 #[test]
 fn nothing_is_left_after_sigkill_not_even_a_paused_daemon() {
     let start = "start = ['setsid python3 server.py proxy {peers} &', 'setsid sleep 600 &']\nport = 700";
-    let Some(project) = Project::new("sigkill", start, PYTHON_CLIENT) else { return };
+    let Some(project) = Project::new(start, PYTHON_CLIENT) else { return };
     let mut run =
         project.replay("fault = [{ kind = 'pause', nodes = ['n2'], start-ns = 0, duration-ns = 600_000_000_000 }]");
     let mut run = run.spawn().unwrap();
@@ -150,7 +150,7 @@ fn a_node_is_a_machine_of_its_own_and_its_spans_are_in_the_traces() {
         setup = 'echo $(hostname) {number} $(getent hosts n2) $(id -u) >>{data}/about'
         init = 'echo {peers} >initialized'
         ready = 'test -e tried-{name} || ! touch tried-{name}'";
-    let Some(project) = Project::of_server("machine", "proxy {peers} --spans", more) else { return };
+    let Some(project) = Project::of_server("proxy {peers} --spans", more) else { return };
     finish(&mut project.run("--duration 1s --faults crash"), 0);
     let about = project.read("out/nodes/n2/about");
     assert!(
@@ -160,22 +160,21 @@ fn a_node_is_a_machine_of_its_own_and_its_spans_are_in_the_traces() {
     assert_eq!(project.read("initialized"), "10.77.0.1,10.77.0.2\n");
     let traces = project.read("out/traces.otlp.jsonl");
     assert!(traces.lines().any(|line| line.contains(r#""name":"serve""#) && line.contains(r#""stringValue":"n1""#)));
-    let checked = Command::new(env!("CARGO_BIN_EXE_causet")).arg("check").arg(project.0.join("out")).output().unwrap();
-    assert_eq!(checked.status.code(), Some(0), "{checked:?}");
+    project.0.run("check out").exits(0);
 }
 
 #[test]
 #[cfg(feature = "collect")]
 fn received_spans_that_can_not_be_read_are_an_error_and_stay() {
     let more = "nodes = 1\ninit = 'echo damaged >out/nodes/.causet/store/part'";
-    let Some(project) = Project::of_server("received", "proxy {peers} --spans", more) else { return };
+    let Some(project) = Project::of_server("proxy {peers} --spans", more) else { return };
     assert_says(&finish(&mut project.run("--duration 1s"), 2), "what was received stays in");
     assert!(fs::read_dir(project.0.join("out/nodes/.causet/store")).unwrap().count() > 1);
 }
 
 #[test]
 fn a_python_client_may_have_the_name_of_its_library() {
-    let Some(project) = Project::new("shadow", "start = 'sleep 600'\nready = 'true'", "file = 'colorsys.py'") else {
+    let Some(project) = Project::new("start = 'sleep 600'\nready = 'true'", "file = 'colorsys.py'") else {
         return;
     };
     project.write("helper.py", "connect = str");
@@ -185,8 +184,7 @@ fn a_python_client_may_have_the_name_of_its_library() {
 
 #[test]
 fn a_command_speaks_the_protocol_and_may_have_a_part_of_the_workload() {
-    let Some(project) = Project::new("command", "start = 'sleep 600'\nready = 'true'", "command = 'sh client.sh'")
-    else {
+    let Some(project) = Project::new("start = 'sleep 600'\nready = 'true'", "command = 'sh client.sh'") else {
         return;
     };
     // It forgets each write.
@@ -206,7 +204,7 @@ fn a_command_speaks_the_protocol_and_may_have_a_part_of_the_workload() {
 
 #[test]
 fn a_python_client_fails_certainly_or_leaves_the_outcome_unknown() {
-    let Some(project) = Project::new("python", "start = 'sleep 600'\nready = 'true'", PYTHON_CLIENT) else { return };
+    let Some(project) = Project::new("start = 'sleep 600'\nready = 'true'", PYTHON_CLIENT) else { return };
     let client = "def connect(node):\n    print(node.nodes[2].name)\n\ndef apply(_, op):\n    return [op.fail, {}.pop, str][op.key]('full')\n";
     project.write("client.py", client);
     let read = |key| format!("{{ client = 'c1', at-ns = {key}, f = 'write', key = '{key}', input = '1' }}");
@@ -230,7 +228,7 @@ fn a_node_that_does_not_start_is_named_with_its_last_words() {
             "`setup` of n1 failed (exit status: 1): disk full",
         ),
     ] {
-        let Some(project) = Project::new("broken", cluster, PYTHON_CLIENT) else { return };
+        let Some(project) = Project::new(cluster, PYTHON_CLIENT) else { return };
         assert_says(&finish(&mut project.run(""), 2), expected);
         assert_eq!(project.processes(), 0);
     }
@@ -238,20 +236,20 @@ fn a_node_that_does_not_start_is_named_with_its_last_words() {
 
 #[test]
 fn where_namespaces_are_forbidden_the_message_names_the_setting() {
-    let Some(project) = Project::of_server("forbidden", "proxy {peers}", "") else { return };
+    let Some(project) = Project::of_server("proxy {peers}", "") else { return };
     // The limit is that of a new user namespace, not of the machine.
     let (run, script) = (project.run(""), r#"echo 0 >/proc/sys/user/max_user_namespaces && exec "$@""#);
     let mut limited = Command::new("unshare");
     limited.args(["--user", "--map-root-user", "sh", "-c", script, "sh"]).arg(run.get_program()).args(run.get_args());
-    assert_says(&report(&limited.output().unwrap(), 2), "sysctl -w user.max_user_namespaces=");
+    assert_says(&finish(&mut limited, 2), "sysctl -w user.max_user_namespaces=");
 }
 
 #[test]
 fn no_other_verb_runs_a_cluster_file() {
-    let Some(project) = Project::new("inert", "start = 'touch ran'\nport = 1", "command = 'touch ran'") else { return };
+    let Some(project) = Project::new("start = 'touch ran'\nport = 1", "command = 'touch ran'") else { return };
     for verb in ["check", "analyze", "why"] {
         for input in [".", "store.toml"] {
-            Command::new(env!("CARGO_BIN_EXE_causet")).args([verb, input]).current_dir(&project.0).output().unwrap();
+            project.0.run(&[verb, input]);
         }
     }
     assert!(!project.0.join("ran").exists());
@@ -262,7 +260,7 @@ fn no_other_verb_runs_a_cluster_file() {
 #[test]
 fn a_clock_jumps_or_the_run_is_refused() {
     let start = "nodes = 1\nready = 'test -s times'\nstart = 'while :; do date +%s >>times; sleep 0.05; done'";
-    let Some(project) = Project::new("clock", start, PYTHON_CLIENT) else { return };
+    let Some(project) = Project::new(start, PYTHON_CLIENT) else { return };
     let jump = "fault = [{ kind = 'clock-jump', nodes = ['n1'], offset-ms = 10_000_000, start-ns = 0, duration-ns = 2_000_000_000 }]";
     let refused = finish(project.replay(jump).env("CAUSET_LIBFAKETIME", "missing.so"), 2);
     assert_says(&refused, "install libfaketime");
@@ -286,7 +284,7 @@ fn a_power_loss_takes_what_was_not_synced() {
         ]";
     let has_fuse = cfg!(feature = "power-loss") && fs::File::options().write(true).open("/dev/fuse").is_ok();
     for (mode, code) in [("unsynced", 1), ("proxy", 0)] {
-        let Some(project) = Project::of_server("power", &format!("{mode} {{peers}}"), "nodes = 1") else { return };
+        let Some(project) = Project::of_server(&format!("{mode} {{peers}}"), "nodes = 1") else { return };
         let report = finish(&mut project.replay(steps), if has_fuse { code } else { 2 });
         assert_says(&report, if has_fuse { r#""kind":"power-loss""# } else { "the fault power-loss needs" });
     }

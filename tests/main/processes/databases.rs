@@ -1,14 +1,14 @@
 //! `causet probe` finds the known anomalies of real databases, and none where they have none.
 
 use super::servers::{self, ENCODED_PASSWORD, Mysql, PASSWORD, Postgres, Redis, certificate, etcdctl};
-use super::{causet, finish, folder, report, signal, until, verdicts};
+use super::{finish, signal, trial, verdicts};
+use crate::kit::{Desk, Launch, Ran, until};
 use serde_json::Value;
-use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 fn probe(out: &Path, url: &str, options: &str) -> Command {
-    let mut command = causet("probe", out, &format!("--clients 8 --settle 30s {options}"));
+    let mut command = trial("probe", out, &format!("--clients 8 --settle 30s {options}"));
     command.arg(url);
     command
 }
@@ -22,15 +22,12 @@ fn holds(command: &mut Command) -> String {
 /// An anomaly needs the right timing, so a slow machine may need several runs.
 #[track_caller]
 fn violation(command: &mut Command) -> Value {
-    let mut outputs = (0..10).map(|_| command.output().unwrap());
-    report(&outputs.find(|output| !matches!(output.status.code(), Some(0 | 3))).expect("an anomaly in ten runs"), 1)
+    let mut runs = (0..10).map(|_| command.ran());
+    runs.find(|ran| !matches!(ran.code, 0 | 3)).expect("an anomaly in ten runs").exits(1).json()
 }
 
 fn error(command: &mut Command) -> String {
-    let output = command.output().unwrap();
-    let printed = [&output.stdout[..], &output.stderr].map(String::from_utf8_lossy).concat();
-    assert!(!printed.contains("s3cr"), "{printed}");
-    report(&output, 2)["errors"][0]["message"].as_str().unwrap().to_owned()
+    command.ran().omits("s3cr").exits(2).json()["errors"][0]["message"].as_str().unwrap().to_owned()
 }
 
 fn with_tls(url: &str) -> String {
@@ -41,7 +38,7 @@ fn with_tls(url: &str) -> String {
 #[ignore = "slow"]
 fn postgres_keeps_its_promises_and_no_more() {
     let Some(postgres) = Postgres::start() else { return };
-    let (out, url) = (folder("postgres-levels"), postgres.url());
+    let (out, url) = (Desk::new(), postgres.url());
     let run = |options: &str| probe(&out, &url, &format!("--duration 1s {options}"));
     assert_eq!(holds(&mut run("")), "read-committed");
     assert_eq!(holds(&mut run("--isolation repeatable-read")), "snapshot-isolation");
@@ -57,9 +54,7 @@ fn postgres_keeps_its_promises_and_no_more() {
     let report = finish(disturbed.args(["--fault-command", &end_sessions]), 0);
     assert_eq!(verdicts(&report), ["serializable holds"]);
     assert_eq!(report["run"]["faults"][0]["kind"], "command");
-    for text in
-        ["history.jsonl", "traces.otlp.jsonl", "faults.json"].map(|name| fs::read_to_string(out.join(name)).unwrap())
-    {
+    for text in ["history.jsonl", "traces.otlp.jsonl", "faults.json"].map(|name| out.read(name)) {
         assert!(!text.contains("s3cr") && !report.to_string().contains("s3cr"));
     }
 
@@ -73,15 +68,15 @@ fn postgres_keeps_its_promises_and_no_more() {
         let running = command.env("CAUSET_PASSWORD", PASSWORD).spawn().unwrap();
         until("the table exists", || tables() == "1");
         signal(name, running.id());
-        assert_eq!(super::report(&running.wait_with_output().unwrap(), code)["cause"]["kind"], "cancelled");
+        assert_eq!(Ran::wait_for(running).exits(code).json()["cause"]["kind"], "cancelled");
         assert_eq!(tables(), "0");
     }
 }
 
 #[test]
 fn one_redis_is_linearizable_and_keeps_other_keys() {
-    let Some(redis) = Redis::start("redis-alone", None) else { return };
-    let out = folder("redis-levels");
+    let Some(redis) = Redis::start(None) else { return };
+    let out = Desk::new();
     redis.ask("set mine 1").unwrap();
     let identity = format!("&sslcert={}&sslkey={}", certificate("client.pem"), certificate("client.key"));
     let url = with_tls(&format!("rediss://127.0.0.1:{}", redis.tls_port)) + &identity;
@@ -99,20 +94,20 @@ fn one_redis_is_linearizable_and_keeps_other_keys() {
     assert!(report["run"]["failed"].as_u64() > Some(0), "{report}");
     let limited = finish(&mut probe(&out, &redis.url(), "--duration 1s --rate 200"), 0);
     assert!(limited["run"]["ok"].as_u64() < Some(300), "{limited}");
-    let stranger = Redis::start("redis-stranger", None).unwrap();
+    let stranger = Redis::start(None).unwrap();
     for workload in ["lin-kv", "txn-list-append"] {
         let other_database =
             format!("--duration 1s --settle 200ms --workload {workload} --read-from {}", stranger.url());
-        assert!(error(causet("probe", &out, &other_database).arg(redis.url())).contains("is it a replica"));
+        assert!(error(trial("probe", &out, &other_database).arg(redis.url())).contains("is it a replica"));
     }
     assert_eq!(redis.ask("keys '*'").unwrap(), "mine");
 }
 
 #[test]
 fn a_redis_replica_lags_and_a_failover_loses_writes() {
-    let Some(primary) = Redis::start("redis-primary", None) else { return };
-    let replica = Redis::start("redis-replica", Some(&primary)).unwrap();
-    let out = folder("redis-replication");
+    let Some(primary) = Redis::start(None) else { return };
+    let replica = Redis::start(Some(&primary)).unwrap();
+    let out = Desk::new();
     let pause = replica.cli("client pause 300 write") + "; sleep 0.3";
     let lagging = |options: &str| {
         let mut command =
@@ -138,12 +133,12 @@ fn a_redis_replica_lags_and_a_failover_loses_writes() {
 
 #[test]
 fn final_reads_notice_a_replica_that_has_stopped_following() {
-    let Some(primary) = Redis::start("redis-followed", None) else { return };
-    let out = folder("redis-detached");
+    let Some(primary) = Redis::start(None) else { return };
+    let out = Desk::new();
     for workload in ["lin-kv", "txn-list-append"] {
-        let replica = Redis::start("redis-detached-replica", Some(&primary)).unwrap();
+        let replica = Redis::start(Some(&primary)).unwrap();
         let options = format!("--workload {workload} --duration 2s --settle 300ms --rate 100 --keys 10");
-        let mut command = causet("probe", &out, &format!("{options} {} --read-from {}", primary.url(), replica.url()));
+        let mut command = trial("probe", &out, &format!("{options} {} --read-from {}", primary.url(), replica.url()));
         let report = finish(command.args(["--fault-command", &replica.cli("replicaof no one")]), 3);
         assert!(report["cause"]["detail"].as_str().unwrap().contains("did not show all acknowledged"), "{report}");
     }
@@ -151,11 +146,12 @@ fn final_reads_notice_a_replica_that_has_stopped_following() {
 
 #[test]
 fn data_that_one_server_keeps_is_named() {
-    let Some(keeper) = Redis::start("redis-keeper", None) else { return };
-    let other = Redis::start("redis-other", None).unwrap();
+    let Some(keeper) = Redis::start(None) else { return };
+    let other = Redis::start(None).unwrap();
     let options =
         format!("--workload g-counter --clients 1 --duration 1s --op-timeout 20s {} {}", keeper.url(), other.url());
-    let mut command = causet("probe", &folder("redis-leftovers"), &options);
+    let out = Desk::new();
+    let mut command = trial("probe", &out, &options);
     let report = finish(command.args(["--fault-command", &keeper.cli("config set min-replicas-to-write 1")]), 0);
     let expected = format!("may remain at 127.0.0.1:{}: NOREPLICAS", keeper.server.port);
     assert!(report.to_string().contains(&expected), "{report}");
@@ -164,7 +160,7 @@ fn data_that_one_server_keeps_is_named() {
 #[test]
 fn mysql_has_no_snapshot_isolation_at_repeatable_read() {
     let Some(mysql) = Mysql::start() else { return };
-    let (out, url) = (folder("mysql-levels"), mysql.url());
+    let (out, url) = (Desk::new(), mysql.url());
     // MariaDB has this switch, and with it, snapshot isolation.
     mysql.query("SET GLOBAL innodb_snapshot_isolation = OFF");
     let run = |options: &str| probe(&out, &with_tls(&url), &format!("--duration 2s {options}"));
@@ -183,11 +179,12 @@ fn mysql_has_no_snapshot_isolation_at_repeatable_read() {
 
 #[test]
 fn etcd_is_linearizable_unless_reads_are_serializable() {
-    let Some(members) = servers::etcd() else { return };
-    let out = folder("etcd-levels");
+    let home = Desk::new();
+    let Some(members) = servers::etcd(&home) else { return };
+    let out = Desk::new();
     etcdctl(&members[0], "put mine 1").unwrap();
     let run = |login: &str, options: &str| {
-        let mut command = causet("probe", &out, &format!("--clients 6 --settle 30s {options}"));
+        let mut command = trial("probe", &out, &format!("--clients 6 --settle 30s {options}"));
         command.args(members.iter().map(|member| with_tls(&format!("etcds://{login}127.0.0.1:{}", member.port))));
         command
     };
@@ -218,7 +215,7 @@ fn etcd_is_linearizable_unless_reads_are_serializable() {
 
 #[test]
 fn wrong_urls_are_explained_without_their_passwords() {
-    let out = folder("urls");
+    let out = Desk::new();
     for (url, options, expected) in [
         ("app:s3cr@127.0.0.1", "", "begins with postgres://"),
         ("postgres://app:s3cr/et@127.0.0.1/x", "", "%2F"),

@@ -1,7 +1,8 @@
 //! `causet probe` takes the connection strings of `psql`: both reach the same real server in the same way, or neither does.
 
 use super::servers::{ENCODED_PASSWORD, PASSWORD, Postgres, certificate, free_port};
-use super::{causet, finish, folder};
+use super::{finish, trial};
+use crate::kit::Desk;
 use causet::probe::{DatabaseUrl, ProbedDatabase};
 use std::process::Command;
 use std::time::Duration;
@@ -88,7 +89,8 @@ fn probe_and_psql_agree_on_a_connection_string() {
     assert_eq!(warnings(&format!("host=LOCALHOST&sslmode=verify-full&sslrootcert={issuer}")) + &warnings(""), "");
 
     // The environment fills in what the string lacks, and one server under two names counts once.
-    let mut command = causet("probe", &folder("libpq"), "--duration 300ms --op-timeout 20s --settle 30s");
+    let out = Desk::new();
+    let mut command = trial("probe", &out, "--duration 300ms --op-timeout 20s --settle 30s");
     command.args(["postgres://127.0.0.1", "hostaddr=127.0.0.1 host=alias.invalid"]);
     command.env("PGPORT", port.to_string()).envs([("PGUSER", "app"), ("PGDATABASE", "postgres")]);
     let report = finish(command.envs([("PGPASSWORD", PASSWORD), ("PGSSLMODE", "disable")]), 0);
@@ -116,6 +118,6 @@ fn connect_timeout_ends_the_wait_for_a_silent_server() {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("postgres://app@{}/x?connect_timeout=2", listener.local_addr().unwrap());
     // Without the keyword, the wait is longer than this limit.
-    let report = finish(&mut causet("probe", &folder("silent"), &format!("--timeout 9s {url}")), 2);
+    let report = finish(&mut trial("probe", &Desk::new(), &format!("--timeout 9s {url}")), 2);
     assert!(report["errors"].to_string().contains("timeout"), "{report}");
 }

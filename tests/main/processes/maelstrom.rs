@@ -1,19 +1,20 @@
 //! `causet maelstrom`: Maelstrom's command line, values and figures.
 
-use super::{finish, folder, verdicts};
+use super::{finish, verdicts};
+use crate::kit::{Desk, Launch, binary, causet, isolated, skip_without};
 use serde_json::{Value, json};
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/testdata/nodes/node.py");
 
 /// A test in a working folder, of a shell script. `$0` is the Python node.
 fn test(home: &Path, options: &str, script: &str) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.current_dir(home).args("maelstrom test --report json --seed 1 --bin sh".split(' '));
+    let mut command = causet("maelstrom test --report json --seed 1 --bin sh");
+    command.current_dir(home);
     command.args(options.split_whitespace()).args(["--", "-c", script, NODE]);
     command
 }
@@ -28,10 +29,8 @@ fn constant(fields: &str) -> String {
 
 #[test]
 fn the_nemesis_kills_and_pauses_and_warns_of_a_partition_that_cut_nothing() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let home = folder("maelstrom-nemesis");
+    skip_without!(&["python3"]);
+    let home = Desk::new();
     let options = "-w unique-ids --node-count 2 --time-limit 3 --rate 100 --nemesis-interval 0.2 --nemesis";
     let run = |faults: &str, store: &str, code: i32| {
         finish(
@@ -50,12 +49,10 @@ fn the_nemesis_kills_and_pauses_and_warns_of_a_partition_that_cut_nothing() {
 
 #[test]
 fn a_link_named_maelstrom_has_its_names_values_and_figures() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let home = folder("maelstrom-link");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_causet"), home.join("maelstrom")).unwrap();
-    let mut command = Command::new(home.join("maelstrom"));
+    skip_without!(&["python3"]);
+    let home = Desk::new();
+    std::os::unix::fs::symlink(binary(), home.join("maelstrom")).unwrap();
+    let mut command = isolated(home.join("maelstrom"));
     let options = "test -w broadcast --bin sh --node-count 2 --concurrency 2n --time-limit 1 --rate 60.5 --latency 100 \
         --topology tree2 --nemesis partition --nemesis-interval 0.2 --availability total --settle 2s --seed 1 --report json";
     let script = r#"tee "$CAUSET_DATA/input" | python3 "$0" broadcast gossip"#;
@@ -82,11 +79,9 @@ fn a_link_named_maelstrom_has_its_names_values_and_figures() {
 
 #[test]
 fn latency_includes_the_services() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let options = "-w unique-ids --node-count 1 --time-limit 2 --rate 100 --latency 60";
-    let report = finish(&mut test(&folder("maelstrom-latency"), options, r#"python3 "$0" unique-ids lin-tso"#), 0);
+    let report = finish(&mut test(&Desk::new(), options, r#"python3 "$0" unique-ids lin-tso"#), 0);
     // A lower bound holds on any machine.
     assert!(report["run"]["p50_ns"].as_u64() >= Some(120_000_000), "{report}");
     assert_eq!(report["run"]["messages"]["servers_per_operation"], 2.0);
@@ -94,10 +89,8 @@ fn latency_includes_the_services() {
 
 #[test]
 fn logs_of_kafka_must_be_shared_and_readable() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let home = folder("maelstrom-kafka");
+    skip_without!(&["python3"]);
+    let home = Desk::new();
     let options = "-w kafka --node-count 2 --time-limit 0.5 --rate 200 --settle 500ms";
     let report = finish(&mut test(&home, options, r#"python3 "$0" kafka memory"#), 1);
     assert_eq!(verdicts(&report), ["ordered-delivery violated"]);
@@ -109,7 +102,7 @@ fn logs_of_kafka_must_be_shared_and_readable() {
 
 #[test]
 fn availability_is_checked_in_addition_to_safety() {
-    let home = folder("maelstrom-availability");
+    let home = Desk::new();
     // Requests whose id ends with 5 fail.
     let refuses = r#"s/"type":"generate_ok"\(,"in_reply_to":[0-9]*5,\)/"type":"error","code":11\1/"#;
     let node = |id: &str| format!("{} | while read -r l; do echo \"$l\" | sed '{refuses}'; done", constant(id));
@@ -126,9 +119,7 @@ fn availability_is_checked_in_addition_to_safety() {
 
 #[test]
 fn a_node_that_starts_slowly_gets_init_alone() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     // n1 fails if anything follows `init` before it has answered, and then waits for the message of n0.
     let script = r#"
 import json, os, select, time
@@ -142,15 +133,14 @@ while me == "n1" and b"hello" not in os.read(0, 9999): pass
 send("c0", type="init_ok", in_reply_to=init["body"]["msg_id"])
 time.sleep(60)
 "#;
-    let mut command = test(&folder("maelstrom-slow"), "--node-count 2 --rate 0 --time-limit 0.1", r#"python3 -c "$1""#);
+    let out = Desk::new();
+    let mut command = test(&out, "--node-count 2 --rate 0 --time-limit 0.1", r#"python3 -c "$1""#);
     assert_eq!(finish(command.arg(script), 0)["run"]["messages"]["servers"], 5);
 }
 
 #[test]
 fn unwritten_keys_may_be_read_as_zero_also_when_the_folder_is_checked_again() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let script = r#"
 import json, sys
 values = {}
@@ -160,20 +150,17 @@ for message in map(json.loads, sys.stdin):
     body |= {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
     print(json.dumps(message | {"src": message["dest"], "dest": message["src"]}), flush=True)
 "#;
-    let home = folder("maelstrom-zero");
+    let home = Desk::new();
     let options =
         "-w txn-rw-register --node-count 1 --time-limit 0.5 --rate 200 --consistency-models serializable --out o";
     assert_eq!(verdicts(&finish(test(&home, options, r#"python3 -c "$1""#).arg(script), 0)), ["serializable holds"]);
-    let mut again = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let again = finish(again.args(["check", "--report", "json"]).arg(home.join("o/history.jsonl")), 0);
+    let again = home.run("check --report json o/history.jsonl").exits(0).json();
     assert!(again["remarks"].to_string().contains("initial=0"), "{again}");
 }
 
 #[test]
 fn a_pass_names_the_nodes_and_flags_that_did_nothing() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let script = r#"
 import json, sys
 for message in map(json.loads, sys.stdin):
@@ -184,8 +171,8 @@ for message in map(json.loads, sys.stdin):
     print(json.dumps(message | {"src": message["dest"], "dest": message["src"]}), flush=True)
 "#;
     let options = "-w echo --node-count 2 --time-limit 0.5 --rate 200 --max-txn-length 9 --nemesis-interval 1";
-    let output = test(&folder("maelstrom-idle"), options, r#"python3 -c "$1""#).arg(script).output().unwrap();
-    let said = format!("{}{}", super::report(&output, 0)["remarks"], String::from_utf8_lossy(&output.stderr));
+    let ran = test(&Desk::new(), options, r#"python3 -c "$1""#).arg(script).ran().exits(0);
+    let said = format!("{}{}", ran.json()["remarks"], ran.stderr);
     for part in ["no operation succeeded at n1,", "--max-txn-length has no effect", "--nemesis-interval has no effect"]
     {
         assert!(said.contains(part), "{said}");
@@ -194,33 +181,31 @@ for message in map(json.loads, sys.stdin):
 
 #[test]
 fn a_node_that_does_not_start_gets_a_hint() {
-    let home = folder("maelstrom-start");
-    fs::write(home.join("node"), "").unwrap();
+    let home = Desk::new();
+    home.write("node", "");
     for (program, hint) in [("./node", "chmod +x"), ("python3 node", "its arguments follow")] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-        let report =
-            finish(command.current_dir(&home).args(["maelstrom", "test", "--report", "json", "--bin", program]), 2);
+        let report = home.run(&["maelstrom", "test", "--report", "json", "--bin", program]).exits(2).json();
         assert!(report["errors"].to_string().contains(hint), "{report}");
     }
 }
 
 #[test]
 fn a_page_that_no_test_wrote_is_kept() {
-    let home = folder("maelstrom-page");
-    fs::write(home.join("report.html"), "mine").unwrap();
-    let output = test(&home, "-w echo --out .", "true").output().unwrap();
-    assert_eq!((output.status.code(), &*fs::read_to_string(home.join("report.html")).unwrap()), (Some(2), "mine"));
+    let home = Desk::new();
+    home.write("report.html", "mine");
+    test(&home, "-w echo --out .", "true").ran().exits(2);
+    assert_eq!(home.read("report.html"), "mine");
 }
 
 #[test]
 fn ids_may_have_more_than_64_bits() {
     let script = constant(r#""id":1000000000000000000000000'$msg_id'"#);
-    finish(&mut test(&folder("maelstrom-ids"), "-w unique-ids --nodes n1 --time-limit 0.5 --rate 100", &script), 0);
+    finish(&mut test(&Desk::new(), "-w unique-ids --nodes n1 --time-limit 0.5 --rate 100", &script), 0);
 }
 
 #[test]
 fn a_mistake_in_the_protocol_ends_the_test_with_the_message() {
-    let (home, right) = (folder("maelstrom-mistakes"), constant(r#""echo":1"#));
+    let (home, right) = (Desk::new(), constant(r#""echo":1"#));
     for (from, to, expected) in [
         (r#""in_reply_to""#, r#""reply_to""#, "n0 answered `init` without `in_reply_to`: {"),
         ("$type $msg_id", "$type 77", "with an `in_reply_to` that is not the `msg_id` of the request: {"),
@@ -240,16 +225,15 @@ fn tests_are_repeated_and_logs_are_shown() {
     let options =
         "-w echo --rate 0 --time-limit 0.1 --test-count 2 --log-stderr --log-net-send --log-net-recv --no-ssh";
     let script = format!("echo awake >&2; {}", constant(r#""echo":1"#));
-    let output = test(&folder("maelstrom-logs"), options, &script).output().unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(super::report(&output, 0)["run"]["nodes"], json!(["n1", "n2", "n3", "n4", "n5"]));
+    let ran = test(&Desk::new(), options, &script).ran().exits(0);
+    assert_eq!(ran.json()["run"]["nodes"], json!(["n1", "n2", "n3", "n4", "n5"]));
     let times = ["n5: awake", "send {", "recv {", "test 1 of 2", "have no effect", "no operation was called"];
-    assert_eq!(times.map(|text| said.matches(text).count()), [2, 20, 20, 1, 1, 1], "{said}");
+    assert_eq!(times.map(|text| ran.stderr.matches(text).count()), [2, 20, 20, 1, 1, 1], "{ran}");
 }
 
 #[test]
 fn a_wrong_command_line_is_refused_before_anything_is_written() {
-    let home = folder("maelstrom-usage");
+    let home = Desk::new();
     for options in [
         "--concurrency 2m",
         "--rate nan",
@@ -258,20 +242,17 @@ fn a_wrong_command_line_is_refused_before_anything_is_written() {
         "--nodes c1",
         "-w txn-rw-register --consistency-models x",
     ] {
-        assert_eq!(test(&home, options, "").output().unwrap().status.code(), Some(2), "{options}");
+        test(&home, options, "").ran().exits(2);
     }
     assert!(!home.join("store").exists());
 }
 
 #[test]
 fn the_server_shows_the_store_and_nothing_else() {
-    let home = folder("maelstrom-serve");
-    fs::create_dir_all(home.join("store/echo")).unwrap();
-    fs::write(home.join("store/echo/report.html"), "the page").unwrap();
-    fs::write(home.join("other"), "").unwrap();
-    let mut server = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let server = server.current_dir(&home).args(["maelstrom", "serve", "--port", "0"]).stderr(Stdio::piped());
-    let mut server = server.spawn().unwrap();
+    let home = Desk::new();
+    home.write("store/echo/report.html", "the page");
+    home.write("other", "");
+    let mut server = causet("maelstrom serve --port 0").current_dir(&home).piped();
     let line = BufReader::new(server.stderr.take().unwrap()).lines().next().unwrap().unwrap();
     let address = line.split('/').nth(2).unwrap();
     let get = |(path, host): (&str, &str)| {

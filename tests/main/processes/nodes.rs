@@ -1,6 +1,7 @@
 //! Nodes that speak Maelstrom's protocol: correct ones, wrong ones, and programs that are no nodes at all.
 
-use super::{causet, finish, folder, report, signal, until, verdicts};
+use super::{finish, signal, trial, verdicts};
+use crate::kit::{Desk, Launch, Ran, causet, skip_without, until};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,19 +12,19 @@ use std::process::Command;
 const INIT: &str = r#"read -r line; echo '{"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'"#;
 
 fn node(out: &Path, workload: &str, store: &str, options: &str) -> Command {
-    let mut command = causet("run", out, &format!("--bin python3 --workload {workload} --seed 1 {options}"));
+    let mut command = trial("run", out, &format!("--bin python3 --workload {workload} --seed 1 {options}"));
     command.args(["--", "testdata/nodes/node.py", workload, store]);
     command
 }
 
 fn shell(out: &Path, script: &str, options: &str) -> Command {
-    let mut command = causet("run", out, &format!("--bin sh --workload lin-kv --nodes 1 {options}"));
+    let mut command = trial("run", out, &format!("--bin sh --workload lin-kv --nodes 1 {options}"));
     command.args(["--", "-c", script]);
     command
 }
 
 fn read_again(verb: &str, input: &Path, code: i32) -> Value {
-    finish(Command::new(env!("CARGO_BIN_EXE_causet")).args([verb, "--report", "json"]).arg(input), code)
+    finish(causet(&[verb, "--report", "json"]).arg(input), code)
 }
 
 fn json_lines(path: &Path) -> Vec<Value> {
@@ -54,9 +55,7 @@ fn events(out: &Path) -> BTreeMap<String, BTreeMap<String, String>> {
 
 #[test]
 fn each_workload_tells_a_correct_node_from_a_wrong_one() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     for (workload, correct, wrong, property) in [
         ("lin-kv", "lin-kv", "seq-kv", "linearizable"),
         ("txn-list-append", "lin-kv", "memory", "strict-serializable"),
@@ -68,7 +67,7 @@ fn each_workload_tells_a_correct_node_from_a_wrong_one() {
     .into_iter()
     .step_by(crate::sized(2, 1))
     {
-        let out = folder(workload);
+        let out = Desk::new();
         let options = "--nodes 2 --duration 1500ms --settle 1s --op-timeout 20s";
         let holds = finish(&mut node(&out, workload, correct, options), 0);
         assert_eq!(verdicts(&holds)[0], format!("{property} holds"));
@@ -81,10 +80,8 @@ fn each_workload_tells_a_correct_node_from_a_wrong_one() {
 
 #[test]
 fn a_crash_loses_memory_but_not_the_data_folder() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("crash");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let options = "--nodes 1 --faults crash --duration 2s --op-timeout 300ms --settle 30s";
     let kept = finish(&mut node(&out, "lin-kv", "disk", options), 0);
     let history = json_lines(&out.join("history.jsonl"));
@@ -107,10 +104,8 @@ fn a_crash_loses_memory_but_not_the_data_folder() {
 
 #[test]
 fn messages_are_causal_edges_and_none_crosses_a_partition() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("partition");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let options = "--faults partition,pause --duration 2s --settle 2s --rate 50 --topology total";
     finish(&mut node(&out, "broadcast", "gossip", options), 0);
     let manifest: Value = serde_json::from_slice(&fs::read(out.join("faults.json")).unwrap()).unwrap();
@@ -143,7 +138,7 @@ fn messages_are_causal_edges_and_none_crosses_a_partition() {
 
 #[test]
 fn a_program_that_breaks_the_protocol_is_an_error() {
-    let out = folder("broken");
+    let out = Desk::new();
     let respond =
         |body: &str| format!(r#"{INIT}; read -r line; echo '{{"src":"n1","dest":"c1","body":{body}}}'; sleep 60"#);
     for (script, expected) in [
@@ -163,16 +158,14 @@ fn a_program_that_breaks_the_protocol_is_an_error() {
 
 #[test]
 fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("unwritten");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     for workload in ["lin-kv", "txn-list-append"] {
         // No operation is due so early, which leaves the final reads.
         let options = "--nodes 1 --clients 1 --duration 1ms --rate 1 --op-timeout 20s";
         let run = finish(&mut node(&out, workload, "memory", options), 3);
         assert_eq!(run["cause"]["detail"], "no operation wrote anything");
-        for input in [out.clone(), out.join("history.jsonl"), out.join("traces.otlp.jsonl")] {
+        for input in [out.to_path_buf(), out.join("history.jsonl"), out.join("traces.otlp.jsonl")] {
             let again = read_again("check", &input, 3);
             assert_eq!(
                 (&again["cause"], &again["results"][0]["verdict"]),
@@ -180,11 +173,8 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
             );
         }
     }
-    fs::write(out.join("faults.json"), "{").unwrap();
-    let mut merged = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let merged =
-        merged.args(["check", "--merge", "--report", "json"]).arg(out.join("traces.otlp.jsonl")).output().unwrap();
-    let merged: Value = serde_json::from_slice(&merged.stdout).unwrap();
+    out.write("faults.json", "{");
+    let merged = causet("check --merge --report json").arg(out.join("traces.otlp.jsonl")).ran().json();
     let is_warning =
         |remark: &Value| remark["kind"] == "warning" && remark["text"].as_str().unwrap().contains("faults.json");
     assert!(merged["remarks"].as_array().unwrap().iter().any(is_warning), "{merged}");
@@ -192,10 +182,8 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
 
 #[test]
 fn two_clients_both_write() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("two-clients");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let report = finish(&mut node(&out, "lin-kv", "memory", "--nodes 1 --clients 2 --duration 1s --op-timeout 20s"), 0);
     assert!(report["run"]["coverage"]["overlapping"].as_u64() >= Some(5), "{report}");
     let history = json_lines(&out.join("history.jsonl"));
@@ -206,9 +194,7 @@ fn two_clients_both_write() {
 
 #[test]
 fn a_fault_under_which_nothing_succeeds_has_tested_nothing() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     // A request passes all three nodes before it gets its reply.
     let script = r#"
 import json, sys
@@ -222,16 +208,14 @@ for line in sys.stdin:
     else: send(path[0], type="echo_ok", echo=body["echo"], in_reply_to=body["msg_id"])
 "#;
     let options = "--bin python3 --workload echo --faults partition --duration 1s --settle 300ms --op-timeout 500ms";
-    let report = finish(causet("run", &folder("ring"), options).args(["--", "-c", script]), 3);
+    let report = finish(trial("run", &Desk::new(), options).args(["--", "-c", script]), 3);
     assert!(report["cause"]["detail"].as_str().unwrap().contains("while the fault partition was active"), "{report}");
 }
 
 #[test]
 fn a_stopped_run_has_no_final_reads_and_its_folder_is_locked_until_then() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("locked");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let first = node(&out, "broadcast", "memory", "--nodes 2 --duration 200ms --settle 10m").spawn().unwrap();
     until("the first run has its nodes", || out.join("nodes/n2.log").exists());
     let second = finish(&mut node(&out, "lin-kv", "memory", ""), 2);
@@ -241,13 +225,13 @@ fn a_stopped_run_has_no_final_reads_and_its_folder_is_locked_until_then() {
     // A read that lacks an element, as that of a replica that lags does.
     let lagging = r#"{"process":"c1","f":"broadcast","input":1,"call":1,"return":2,"status":"ok"}
 {"process":"c2","f":"read","output":[],"call":3,"return":4,"status":"ok"}"#;
-    fs::write(out.join("history.jsonl"), lagging).unwrap();
+    out.write("history.jsonl", lagging);
     assert_eq!(verdicts(&read_again("check", &out.join("history.jsonl"), 3)), ["durable unknown", "eventual unknown"]);
 }
 
 #[test]
 fn a_log_is_bounded_and_a_reply_without_an_id_is_named() {
-    let out = folder("talkative");
+    let out = Desk::new();
     let reply = r#"echo '{"src":"n1","dest":"c1","body":{"type":"error","code":11}}'"#;
     let script = format!("yes | head -c 30000000 >&2; {INIT}; while read -r line; do {reply}; done");
     let report = finish(&mut shell(&out, &script, "--clients 1 --op-timeout 20s"), 2);
@@ -268,25 +252,21 @@ fn no_verb_echoes_a_password() {
     let verbs =
         ["run", "run raft --faults", "run raft --nodes", "check", "analyze --report json", "simulate", "explain", ""];
     for (url, verb) in urls.iter().flat_map(|url| verbs.map(|verb| (url, verb))) {
-        let output =
-            Command::new(env!("CARGO_BIN_EXE_causet")).args(verb.split_whitespace()).arg(url).output().unwrap();
-        let printed = [&output.stdout[..], &output.stderr].map(String::from_utf8_lossy).concat();
-        assert!(output.status.code() == Some(2) && !printed.contains("s3cr"), "{verb}: {printed}");
+        causet(verb).arg(url).ran().exits(2).omits("s3cr");
     }
 }
 
 #[test]
 fn files_that_no_run_has_written_are_kept() {
-    let out = folder("foreign");
-    fs::create_dir(out.join("nodes")).unwrap();
-    fs::write(out.join("nodes/mine"), "").unwrap();
+    let out = Desk::new();
+    out.write("nodes/mine", "");
     finish(&mut shell(&out, INIT, ""), 2);
     assert!(out.join("nodes/mine").exists());
 }
 
 #[test]
 fn a_run_deletes_only_what_the_last_one_wrote() {
-    let out = folder("reused");
+    let out = Desk::new();
     let script = format!("touch \"$CAUSET_DATA/data\"; {INIT}; cat >/dev/null");
     let run = |code| finish(&mut shell(&out, &script, "--duration 20ms --op-timeout 300ms --settle 1ms"), code);
     let is_kept = |name: &str| {
@@ -311,18 +291,16 @@ fn a_run_deletes_only_what_the_last_one_wrote() {
 
 #[test]
 fn every_report_says_what_was_covered_and_the_folder_knows_the_options_of_the_model() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let (out, reports) = (folder("reported"), folder("reported-files"));
+    skip_without!(&["python3"]);
+    let (out, reports) = (Desk::new(), Desk::new());
     let formats = ["text", "html", "junit", "github", "sarif", "ndjson"];
     let files = formats.map(|format| format!("--report {format}={}", reports.join(format).display())).join(" ");
     let options = format!("--nodes 1 --duration 500ms --op-timeout 20s --model-option initial=5 {files}");
     // The node's counter starts at 0.
-    let report = finish(node(&out, "g-counter", "memory", &options).env_remove("GITHUB_STEP_SUMMARY"), 1);
+    let report = finish(&mut node(&out, "g-counter", "memory", &options), 1);
     let coverage = &report["run"]["coverage"];
     for format in formats {
-        let text = fs::read_to_string(reports.join(format)).unwrap();
+        let text = reports.read(format);
         let expected = match format {
             "ndjson" => coverage.to_string(),
             _ => format!("{} successful operations at 1 of 1 server", coverage["ok"]),
@@ -331,50 +309,36 @@ fn every_report_says_what_was_covered_and_the_folder_knows_the_options_of_the_mo
         assert_eq!(text.matches(&expected).count(), if format == "github" { 2 } else { 1 }, "{format}: {text}");
     }
     assert_eq!(verdicts(&read_again("check", &out.join("history.jsonl"), 1)), verdicts(&report));
-    let mut replaced = Command::new(env!("CARGO_BIN_EXE_causet"));
-    let replaced = replaced.args(["check", "--model-option", "initial=0"]).arg(out.join("history.jsonl")).output();
-    assert!(String::from_utf8(replaced.unwrap().stdout).unwrap().contains("✓ holds"));
+    causet("check --model-option initial=0").arg(out.join("history.jsonl")).ran().prints("✓ holds");
 }
 
 #[test]
 fn a_fault_command_that_fails_ends_the_run() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("command");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let mut command =
-        causet("run", &out, "--bin python3 --workload lin-kv --nodes 1 --duration 100s --fault-interval 100ms");
-    command.args([
-        "--fault-command",
-        "echo \"$CAUSET_FAULT_ROUND$CAUSET_PASSWORD\"; test $CAUSET_FAULT_ROUND -lt 3",
-        "--",
-        "testdata/nodes/node.py",
-        "lin-kv",
-        "memory",
-    ]);
+        trial("run", &out, "--bin python3 --workload lin-kv --nodes 1 --duration 100s --fault-interval 100ms");
+    let fault = "echo \"$CAUSET_FAULT_ROUND$CAUSET_PASSWORD\"; test $CAUSET_FAULT_ROUND -lt 3";
+    command.args(["--fault-command", fault, "--", "testdata/nodes/node.py", "lin-kv", "memory"]);
     let report = finish(command.env("CAUSET_PASSWORD", "secret"), 2);
     assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 3);
     assert!(report["errors"][0]["message"].as_str().unwrap().starts_with("--fault-command: exit status: 1"));
     assert_eq!(verdicts(&report), ["linearizable unknown"]);
-    assert_eq!(fs::read_to_string(out.join("nodes/fault-command.log")).unwrap(), "1\n2\n3\n");
+    assert_eq!(out.read("nodes/fault-command.log"), "1\n2\n3\n");
     let again = read_again("check", &out, 3);
     assert!(again["cause"]["detail"].as_str().unwrap().starts_with("the run failed: --fault-command"), "{again}");
 }
 
 #[test]
 fn no_process_outlives_a_run() {
-    if crate::lacks(&["ps"]) {
-        return;
-    }
+    skip_without!(&["ps"]);
     // The state of a process; `Z` if it has ended, whether or not its parent has taken note.
-    let state = |id: &str| {
-        let listed = Command::new("ps").args(["-o", "stat=", "-p", id]).output().unwrap();
-        String::from_utf8_lossy(&listed.stdout).trim().chars().next().unwrap_or('Z')
-    };
+    let state =
+        |id: &str| Command::new("ps").args(["-o", "stat=", "-p", id]).ran().stdout.trim().chars().next().unwrap_or('Z');
     // Under `nohup`, runs ignore SIGHUP too.
     let ignores_hangups = Command::new("sh").args(["-c", "kill -s HUP $$"]).status().unwrap().success();
     for name in ["INT", "TERM", "HUP", "KILL"].into_iter().filter(|name| *name != "HUP" || !ignores_hangups) {
-        let out = folder(&format!("signal-{name}"));
+        let out = Desk::new();
         let script = format!("sleep 600 & echo $$ $! >\"$CAUSET_DATA/ids\"; {INIT}; wait");
         let options = "--duration 10m --faults pause --fault-interval 300ms --op-timeout 50ms";
         let run = shell(&out, &script, options).spawn().unwrap();
@@ -384,7 +348,8 @@ fn no_process_outlives_a_run() {
         let output = run.wait_with_output().unwrap();
         until("the node and its child have ended", || ids().split_whitespace().all(|id| state(id) == 'Z'));
         if name == "INT" || (name != "KILL" && cfg!(any(feature = "collect", feature = "probe", feature = "serve"))) {
-            assert_eq!(report(&output, if name == "INT" { 130 } else { 3 })["cause"]["kind"], "cancelled");
+            let report = Ran::from(output).exits(if name == "INT" { 130 } else { 3 }).json();
+            assert_eq!(report["cause"]["kind"], "cancelled");
             assert_eq!(read_again("check", &out, 3)["cause"]["kind"], "cancelled");
             assert!(!json_lines(&out.join("history.jsonl")).is_empty());
         }

@@ -1,6 +1,9 @@
 //! `power-loss`, the other shapes of network faults, and the evidence that a fault took effect.
 
-use super::{causet, finish, folder, signal, until, verdicts};
+use super::{finish, signal, trial, verdicts};
+#[cfg(feature = "serve")]
+use crate::kit::causet;
+use crate::kit::{Desk, skip_without, until};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::path::Path;
@@ -9,13 +12,13 @@ use std::process::Command;
 const POWER_LOSS: &str = "--nodes 1 --faults power-loss --duration 2s --op-timeout 1s --settle 30s";
 
 fn durable(out: &Path, way: &str, options: &str) -> Command {
-    let mut command = causet("run", out, &format!("--bin python3 --workload lin-kv --seed 1 {options}"));
+    let mut command = trial("run", out, &format!("--bin python3 --workload lin-kv --seed 1 {options}"));
     command.args(["--", "testdata/nodes/durable.py", way]);
     command
 }
 
 /// Whether this machine can mount FUSE. If not, the run must be refused for the right reason.
-pub(super) fn has_fuse(name: &str) -> bool {
+pub(super) fn has_fuse() -> bool {
     if crate::lacks(&["python3"]) || cfg!(target_os = "linux") && crate::lacks(&["unshare", "mount"]) {
         return false;
     }
@@ -30,7 +33,7 @@ pub(super) fn has_fuse(name: &str) -> bool {
         () if !can_mount() => "needs a mount in a user namespace",
         () => return true,
     };
-    let refused = finish(&mut durable(&folder(name), "fsync", POWER_LOSS), 2);
+    let refused = finish(&mut durable(&Desk::new(), "fsync", POWER_LOSS), 2);
     assert!(refused["errors"].to_string().contains(missing), "{refused}");
     crate::public_data::skipped(&format!("power-loss: {missing}"));
     false
@@ -43,13 +46,13 @@ fn effects(report: &Value) -> Vec<(&str, bool)> {
 
 #[test]
 fn a_power_loss_keeps_what_was_synced_in_any_way_and_nothing_else() {
-    if !has_fuse("power-ways") {
+    if !has_fuse() {
         return;
     }
     std::thread::scope(|scope| {
         for way in ["fsync", "dsync", "msync", "rename"].into_iter().step_by(crate::sized(3, 1)) {
             scope.spawn(move || {
-                let out = folder(&format!("power-{way}"));
+                let out = Desk::new();
                 let held = finish(&mut durable(&out, way, POWER_LOSS), 0);
                 assert_eq!(effects(&held), [("power-loss", true)]);
                 let remarks = held["remarks"].to_string();
@@ -67,27 +70,25 @@ fn a_power_loss_keeps_what_was_synced_in_any_way_and_nothing_else() {
 
 #[test]
 fn a_crash_keeps_what_was_not_synced_and_a_disk_that_nobody_wrote_tests_nothing() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("power-crash");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let crashed = finish(&mut durable(&out, "forgetful-msync", &POWER_LOSS.replace("power-loss", "crash")), 0);
     assert_eq!(effects(&crashed), [("crash", true)]);
-    if has_fuse("power-unwritten") {
+    if has_fuse() {
         let options = "--bin python3 --workload lin-kv --nodes 1 --faults power-loss --duration 2s --settle 2s";
-        let run = finish(causet("run", &out, options).args(["--", "testdata/nodes/node.py", "lin-kv", "lin-kv"]), 3);
+        let run = finish(trial("run", &out, options).args(["--", "testdata/nodes/node.py", "lin-kv", "lin-kv"]), 3);
         assert_eq!(effects(&run), [("power-loss", false)]);
     }
 }
 
 #[test]
 fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
-    if !has_fuse("power-killed") {
+    if !has_fuse() {
         return;
     }
-    let out = folder("power-killed");
+    let out = Desk::new();
     let script = r#"grep -c ' - fuse causet ' /proc/self/mountinfo >&2; echo $$ >&2; exec python3 "$0" fsync"#;
-    let mut command = causet("run", &out, "--bin sh --workload lin-kv --nodes 1 --faults power-loss --duration 10m");
+    let mut command = trial("run", &out, "--bin sh --workload lin-kv --nodes 1 --faults power-loss --duration 10m");
     let mut run = command.args(["--", "-c", script, "testdata/nodes/durable.py"]).spawn().unwrap();
     let log = || fs::read_to_string(out.join("nodes/n1.log")).unwrap_or_default();
     until("the node has restarted", || log().lines().count() >= 4);
@@ -104,13 +105,12 @@ fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
 #[test]
 #[cfg(feature = "serve")]
 fn a_vote_before_its_sync_is_a_violation_although_no_client_sees_it() {
-    if has_fuse("power-served") {
+    if has_fuse() {
         let options = "raft --faults power-loss --duration 2s --rate 50 --settle 30s --op-timeout 2s";
-        let out = folder("power-served");
-        assert_eq!(effects(&finish(&mut causet("run", &out, options), 0)), [("power-loss", true)]);
-        let run = finish(causet("run", &out, options).args(["--mutant", "vote-before-fsync"]), 1);
-        let mut check = Command::new(env!("CARGO_BIN_EXE_causet"));
-        for report in [run, finish(check.args(["check", "--report", "json"]).arg(&out), 1)] {
+        let out = Desk::new();
+        assert_eq!(effects(&finish(&mut trial("run", &out, options), 0)), [("power-loss", true)]);
+        let run = finish(trial("run", &out, options).args(["--mutant", "vote-before-fsync"]), 1);
+        for report in [run, finish(causet("check --report json").arg(&out), 1)] {
             assert_eq!(verdicts(&report).iter().filter(|of| *of == "synced-before-ack violated").count(), 1);
             assert!(report["results"].to_string().contains(" sent `voted` to n"), "{report}");
         }
@@ -120,8 +120,8 @@ fn a_vote_before_its_sync_is_a_violation_although_no_client_sees_it() {
 #[test]
 #[cfg(feature = "serve")]
 fn a_power_loss_counts_although_most_proposals_store_nothing() {
-    if has_fuse("power-proposals") {
-        let run = finish(&mut causet("run", &folder("power-proposals"), &format!("paxos --clients 2 {POWER_LOSS}")), 0);
+    if has_fuse() {
+        let run = finish(&mut trial("run", &Desk::new(), &format!("paxos --clients 2 {POWER_LOSS}")), 0);
         assert_eq!(effects(&run), [("power-loss", true)]);
     }
 }
@@ -141,15 +141,15 @@ fn replay_losses(arguments: &[&str], has_seeds: bool, code: i32) -> Value {
         );
     }
 
-    let out = folder(&format!("power-seeded-{}", arguments[0]));
-    fs::write(out.join("replay.toml"), schedule).unwrap();
-    finish(causet("run", &out, "--replay").arg(out.join("replay.toml")), code)
+    let out = Desk::new();
+    out.write("replay.toml", schedule);
+    finish(trial("run", &out, "--replay").arg(out.join("replay.toml")), code)
 }
 
 /// `tests/clusters/power.py` has all five mistakes; the others show only if the power fails during a write.
 #[test]
 fn a_seeded_power_loss_takes_what_another_sync_would_save_and_a_released_schedule_does_not() {
-    if !has_fuse("power-seeded") {
+    if !has_fuse() {
         return;
     }
     std::thread::scope(|scope| {
@@ -170,20 +170,20 @@ fn a_seeded_power_loss_takes_what_another_sync_would_save_and_a_released_schedul
 /// The sync of any other write would save it too.
 #[test]
 fn a_power_loss_takes_the_one_kind_of_write_that_is_not_synced() {
-    for function in ["cas", "write"].into_iter().filter(|_| has_fuse("power-kinds")) {
-        let mut command = durable(&folder("power-kinds"), "fsync", POWER_LOSS);
+    for function in ["cas", "write"].into_iter().filter(|_| has_fuse()) {
+        let out = Desk::new();
+        let mut command = durable(&out, "fsync", POWER_LOSS);
         assert_eq!(verdicts(&finish(command.arg(function), 1)), ["linearizable violated"], "{function}");
     }
 }
 
 #[test]
 fn each_fault_of_the_network_is_seen_to_hit_messages() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
+    skip_without!(&["python3"]);
     let options = "--bin python3 --workload broadcast --topology total --faults one-way,bridge,drop,delay,pause \
                    --duration 2s --settle 2s --rate 50 --op-timeout 20s";
-    let mut command = causet("run", &folder("shapes"), options);
+    let out = Desk::new();
+    let mut command = trial("run", &out, options);
     let report = finish(command.args(["--", "testdata/nodes/node.py", "broadcast", "gossip"]), 0);
     assert_eq!(effects(&report), ["pause", "delay", "one-way", "bridge", "drop"].map(|kind| (kind, true)));
 }
@@ -195,7 +195,7 @@ fn a_fault_that_a_cluster_can_not_have_is_refused() {
         ("--faults bridge --nodes 2", "needs at least three nodes"),
         ("--faults bit-rot", "needs a cluster file"),
     ] {
-        let refused = finish(&mut durable(&folder("refused-fault"), "fsync", options), 2);
+        let refused = finish(&mut durable(&Desk::new(), "fsync", options), 2);
         assert!(refused["errors"].to_string().contains(expected), "{refused}");
     }
 }

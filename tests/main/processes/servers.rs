@@ -1,7 +1,7 @@
 //! Starts real databases on loopback, each with a folder of its own. A test whose server is not installed says so and
 //! passes, unless `CAUSET_SERVERS` names that server.
 
-use super::{folder, until};
+use crate::kit::{Desk, until};
 use causet::harness::ChildProcess;
 use std::fs::{self, File};
 use std::io::Write;
@@ -61,15 +61,7 @@ fn start(command: &mut Command, port: u16, log: &Path) -> Server {
 pub(crate) struct Postgres {
     pub server: Server,
     programs: PathBuf,
-    folder: RemovedFolder,
-}
-
-struct RemovedFolder(PathBuf);
-
-impl Drop for RemovedFolder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
+    home: Desk,
 }
 
 impl Postgres {
@@ -78,12 +70,10 @@ impl Postgres {
         let programs = program("postgres", "initdb")?.parent()?.to_owned();
         let port = free_port();
         // Another user may not be allowed into the target folder.
-        let home = std::env::temp_dir().join(format!("causet-postgres-{}-{port}", std::process::id()));
-        fs::create_dir(&home).unwrap();
-        let removed = RemovedFolder(home.clone());
+        let home = Desk::below(&std::env::temp_dir());
         let user = (output(Command::new("id").arg("-u")).unwrap() == "0").then_some(NOBODY);
         for name in ["server.pem", "server.key"] {
-            fs::copy(certificate(name), home.join(name)).unwrap();
+            home.copy(certificate(name), name);
             fs::set_permissions(home.join(name), fs::Permissions::from_mode(0o600)).unwrap();
             std::os::unix::fs::chown(home.join(name), user, user).unwrap();
         }
@@ -97,18 +87,14 @@ impl Postgres {
             command
         };
         output(&mut command("initdb", "-D data -U admin --no-sync")).expect("initdb works");
-        fs::write(
-            home.join("data/pg_hba.conf"),
-            "host all admin 127.0.0.1/32 trust\nhost all app 127.0.0.1/32 scram-sha-256\n",
-        )
-        .unwrap();
+        home.write("data/pg_hba.conf", "host all admin 127.0.0.1/32 trust\nhost all app 127.0.0.1/32 scram-sha-256\n");
         let sockets = home.display();
         let options = format!(
             "-D data -p {port} -h 127.0.0.1 -F --unix_socket_directories={sockets} --shared_buffers=16MB \
              --dynamic_shared_memory_type=mmap --ssl=on --ssl_cert_file=../server.pem --ssl_key_file=../server.key"
         );
         let server = start(&mut command("postgres", &options), port, &home.join("log"));
-        let postgres = Self { server, programs, folder: removed };
+        let postgres = Self { server, programs, home };
         until("PostgreSQL answers", || postgres.query("SELECT 1").is_some());
         postgres.query(&format!("CREATE USER app PASSWORD '{PASSWORD}'; GRANT ALL ON SCHEMA public TO app")).unwrap();
         Some(postgres)
@@ -116,7 +102,7 @@ impl Postgres {
 
     /// The folder with the server's socket.
     pub(super) fn home(&self) -> &Path {
-        &self.folder.0
+        &self.home
     }
 
     pub(super) fn program(&self, name: &str) -> PathBuf {
@@ -164,30 +150,30 @@ impl Drop for Postgres {
 pub(crate) struct Redis {
     pub server: Server,
     pub tls_port: u16,
+    _home: Desk,
 }
 
 impl Redis {
-    pub(super) fn start(name: &str, primary: Option<&Self>) -> Option<Self> {
+    pub(super) fn start(primary: Option<&Self>) -> Option<Self> {
         let replica = primary.map(|primary| format!("--replicaof 127.0.0.1 {}", primary.server.port));
-        let redis = Self::with(name, &replica.unwrap_or_default())?;
+        let redis = Self::with(&replica.unwrap_or_default())?;
         let ready = if primary.is_some() { "master_link_status:up" } else { "role:master" };
         until("Redis is ready", || redis.ask("info replication").is_some_and(|info| info.contains(ready)));
         Some(redis)
     }
 
     /// A server with further options, which replace the usual ones.
-    pub(crate) fn with(name: &str, further: &str) -> Option<Self> {
+    pub(crate) fn with(further: &str) -> Option<Self> {
         let mut command = Command::new(program("redis", "redis-server")?);
-        let (home, port, tls_port) = (folder(name), free_port(), free_port());
+        let (home, port, tls_port) = (Desk::new(), free_port(), free_port());
         // A Sentinel needs a file to write its state to.
-        fs::write(home.join("redis.conf"), "").unwrap();
-        command.arg(home.join("redis.conf"));
+        command.arg(home.write("redis.conf", ""));
         let options = format!("--bind 127.0.0.1 --port {port} --tls-port {tls_port} --repl-diskless-sync-delay 0");
         command.current_dir(&home).args(options.split(' ')).args(["--save", ""]);
         command.args(["--tls-cert-file", &certificate("server.pem"), "--tls-key-file", &certificate("server.key")]);
         command.args(["--tls-ca-cert-file", &certificate("issuer.pem")]);
         command.args(further.split_whitespace());
-        let redis = Self { server: start(&mut command, port, &home.join("log")), tls_port };
+        let redis = Self { server: start(&mut command, port, &home.join("log")), tls_port, _home: home };
         until("Redis answers", || redis.ask("ping").is_some());
         Some(redis)
     }
@@ -208,7 +194,7 @@ impl Redis {
 pub(crate) struct Mysql {
     pub server: Server,
     socket: PathBuf,
-    _folder: RemovedFolder,
+    _home: Desk,
 }
 
 impl Mysql {
@@ -216,7 +202,7 @@ impl Mysql {
     pub(crate) fn start() -> Option<Self> {
         let mysqld = program("mysql", "mysqld")?;
         let port = free_port();
-        let home = folder(&format!("mysql-{port}"));
+        let home = Desk::new();
         let socket = std::env::temp_dir().join(format!("causet-mysql-{port}"));
         let user = output(Command::new("id").arg("-un")).unwrap();
         let common = [
@@ -247,7 +233,7 @@ impl Mysql {
             format!("--ssl-cert={}", certificate("server.pem")),
             format!("--ssl-key={}", certificate("server.key")),
         ]);
-        let mysql = Self { server: start(&mut command, port, &home.join("log")), socket, _folder: RemovedFolder(home) };
+        let mysql = Self { server: start(&mut command, port, &home.join("log")), socket, _home: home };
         until("MySQL answers", || mysql.query("SELECT 1").is_some());
         let user = "app@'127.0.0.1'";
         mysql
@@ -268,9 +254,8 @@ impl Mysql {
 }
 
 /// Three members of etcd, which clients reach with TLS.
-pub(super) fn etcd() -> Option<Vec<Server>> {
+pub(super) fn etcd(home: &Path) -> Option<Vec<Server>> {
     let etcd = program("etcd", "etcd")?;
-    let home = folder("etcd");
     let peers: Vec<String> = (0..3).map(|_| format!("http://127.0.0.1:{}", free_port())).collect();
     let cluster: Vec<String> = peers.iter().enumerate().map(|(at, peer)| format!("e{at}={peer}")).collect();
     let member = |(at, peer): (usize, &String)| {
@@ -282,7 +267,7 @@ pub(super) fn etcd() -> Option<Vec<Server>> {
             cluster.join(",")
         );
         let mut command = Command::new(&etcd);
-        command.current_dir(&home).args(options.split(' '));
+        command.current_dir(home).args(options.split(' '));
         command.args(["--cert-file", &certificate("server.pem"), "--key-file", &certificate("server.key")]);
         start(&mut command, port, &home.join(format!("e{at}.log")))
     };

@@ -1,6 +1,7 @@
 //! `causet run --shrink` and `--replay`.
 
-use super::{causet, finish, folder, verdicts};
+use super::{finish, trial, verdicts};
+use crate::kit::{Desk, Launch, causet, skip_without};
 use serde_json::json;
 use std::fs;
 use std::path::Path;
@@ -21,17 +22,15 @@ operation = [
 "#;
 
 fn replay(out: &Path, file: &Path) -> Command {
-    let mut command = causet("run", out, "--replay");
+    let mut command = trial("run", out, "--replay");
     command.arg(file);
     command
 }
 
 #[test]
 fn a_replay_keeps_the_order_of_its_steps_and_passes_with_a_corrected_node() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("replay");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let file = out.join("lost.toml");
     fs::write(&file, [HEAD, LOST_WRITE].concat()).unwrap();
     let violated = finish(&mut replay(&out, &file), 1);
@@ -44,10 +43,8 @@ fn a_replay_keeps_the_order_of_its_steps_and_passes_with_a_corrected_node() {
 
 #[test]
 fn shrinking_leaves_the_fault_and_the_operations_that_are_needed() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let out = folder("shrink");
+    skip_without!(&["python3"]);
+    let out = Desk::new();
     let file = out.join("padded.toml");
     let padded = r#"
 fault = [
@@ -70,14 +67,14 @@ operation = [
         (&json!(5), &json!(5), &json!(true))
     );
     // The folder is still an input.
-    let checked = finish(Command::new(env!("CARGO_BIN_EXE_causet")).args(["check", "--report", "json"]).arg(&out), 1);
+    let checked = finish(causet("check --report json").arg(&out), 1);
     assert_eq!(checked["errors"], json!([]));
     assert_eq!(finish(&mut replay(&out, &out.join("schedule.toml")), 1)["run"]["ok"], 2);
 }
 
 #[test]
 fn a_schedule_that_can_not_be_followed_is_refused_with_the_entry() {
-    let out = folder("bad-schedule");
+    let out = Desk::new();
     let file = out.join("bad.toml");
     for (old, new, expected) in [
         ("[\"n1\"]", "[\"n2\"]", "fault 1: there is no node `n2`"),
@@ -91,8 +88,6 @@ fn a_schedule_that_can_not_be_followed_is_refused_with_the_entry() {
         ("start-ns", "begin-ns", "line 6"),
     ] {
         fs::write(&file, [HEAD, LOST_WRITE].concat().replace(old, new)).unwrap();
-        let output = replay(&out, &file).output().unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.code() == Some(2) && said.contains(expected), "{new}: {said}");
+        replay(&out, &file).ran().exits(2).warns(expected);
     }
 }

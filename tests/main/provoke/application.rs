@@ -1,6 +1,7 @@
 //! A web server with a pool of connections, whose handler is a function of the test.
 
 use super::{Database, Dialect};
+use crate::kit::Desk;
 use causet::probe::DatabaseUrl;
 use causet::probe::connection::{SqlConnection, SqlFailure};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -100,6 +101,8 @@ pub(crate) enum Reply {
 
 pub(crate) struct Application {
     pub port: u16,
+    /// The working directory of the runs against it.
+    pub home: Desk,
     seen: Arc<Mutex<Vec<Incoming>>>,
 }
 
@@ -127,7 +130,7 @@ impl Application {
         handler: impl Fn(&mut Sql, &Incoming, &mut TcpStream) -> Result<Reply, SqlFailure> + Send + Sync + 'static,
     ) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let application = Self { port: listener.local_addr().unwrap().port(), seen: Arc::default() };
+        let application = Self { port: listener.local_addr().unwrap().port(), home: Desk::new(), seen: Arc::default() };
         let server = Arc::new(Server {
             url: database.url.clone(),
             dialect: database.dialect,

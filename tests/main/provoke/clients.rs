@@ -85,7 +85,7 @@ impl Site {
     }
 
     fn file(&self, name: &str) -> std::path::PathBuf {
-        super::folder(&self.application.port.to_string()).join(name)
+        self.application.home.join(name)
     }
 }
 

@@ -10,13 +10,13 @@ mod twins;
 mod undo;
 mod verified;
 
+use crate::kit::Launch;
 use crate::processes::servers::{Mysql, Postgres};
 use application::{Application, Sql};
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStderr, Command, Stdio};
+use std::process::{Child, ChildStderr, Command};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Dialect {
@@ -68,21 +68,15 @@ impl Database {
     /// `causet provoke` for an application of this database, in a folder without a configuration.
     fn provoke(&self, application: &Application) -> Command {
         let mut command = causet(&["--app", &application.url(), "--database", &self.url, "--scratch", self.name]);
-        command.arg("--wait-for-jobs=1100ms").current_dir(folder(&application.port.to_string()));
+        command.arg("--wait-for-jobs=1100ms").current_dir(&application.home);
         command
     }
 }
 
 fn causet(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_causet"));
-    command.arg("provoke").args(arguments).env("NO_COLOR", "1").current_dir(folder("elsewhere"));
+    let mut command = crate::kit::causet("provoke");
+    command.args(arguments);
     command
-}
-
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("provoke-{}-{name}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
-    folder
 }
 
 /// A run that records, and waits for Enter.
@@ -102,7 +96,7 @@ pub(crate) struct Ending {
 
 impl Recorder {
     pub(crate) fn start(command: &mut Command) -> Self {
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = command.piped();
         let mut notes = BufReader::new(child.stderr.take().unwrap());
 
         let mut said = String::new();
@@ -144,9 +138,8 @@ impl Recorder {
 
 impl Ending {
     fn of(command: &mut Command) -> Self {
-        let output = command.stdin(Stdio::null()).output().unwrap();
-        let text = |bytes| String::from_utf8(bytes).unwrap();
-        Self { code: output.status.code(), out: text(output.stdout), notes: text(output.stderr) }
+        let ran = command.ran();
+        Self { code: Some(ran.code), out: ran.stdout, notes: ran.stderr }
     }
 
     #[track_caller]

@@ -2,7 +2,7 @@
 
 use super::application::{Application, Reply, Workers};
 use super::{Database, Recorder};
-use crate::processes::until;
+use crate::kit::until;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};

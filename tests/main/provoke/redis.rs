@@ -13,9 +13,9 @@ fn keys(redis: &Redis) -> Vec<Option<String>> {
     questions.chain(["dbsize".to_owned()]).map(|question| redis.ask(&format!("--no-raw -n 1 {question}"))).collect()
 }
 
-fn a_race_behind_a_session_is_found(name: &str, options: &str) {
+fn a_race_behind_a_session_is_found(options: &str) {
     let Some(database) = Database::postgres() else { return };
-    let Some(redis) = Redis::with(name, options).map(Arc::new) else { return };
+    let Some(redis) = Redis::with(options).map(Arc::new) else { return };
     database.connect().run("CREATE TABLE account (id int PRIMARY KEY, n int); INSERT INTO account VALUES (1, 0)");
     for command in
         ["hset hash a 1", "expire hash 9000", "rpush list a b", "xadd stream 1-1 a b", "set untouched 1 ex 9000"]
@@ -58,18 +58,18 @@ fn a_race_behind_a_session_is_found(name: &str, options: &str) {
 
 #[test]
 fn keys_are_rewound() {
-    a_race_behind_a_session_is_found("provoke-rewound", "");
+    a_race_behind_a_session_is_found("");
 }
 
 #[test]
 fn keys_are_rewound_on_a_server_that_announces_no_changes() {
-    a_race_behind_a_session_is_found("provoke-untracked", "--rename-command HELLO OTHER");
+    a_race_behind_a_session_is_found("--rename-command HELLO OTHER");
 }
 
 #[test]
 fn what_could_not_be_rewound_is_refused() {
     let Some(database) = Database::postgres() else { return };
-    let Some(redis) = Redis::with("provoke-refused", "") else { return };
+    let Some(redis) = Redis::with("") else { return };
     let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
     let first_state = database.connect().dump();
     let refused = |url: &str, text| Ending::of(database.provoke(&application).args(["--redis", url])).expect(2, text);
@@ -90,7 +90,7 @@ fn what_could_not_be_rewound_is_refused() {
 #[test]
 fn the_last_restore_goes_on_after_a_refusal() {
     let Some(database) = Database::postgres() else { return };
-    let Some(redis) = Redis::with("provoke-full", "--maxmemory 8mb") else { return };
+    let Some(redis) = Redis::with("--maxmemory 8mb") else { return };
     let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
     redis.ask("mset session ann other bob").unwrap();
 

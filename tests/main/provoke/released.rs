@@ -2,9 +2,10 @@
 
 use super::application::{Application, Incoming, Reply, Sql, Workers};
 use super::{Database, Ending, Recorder, causet};
+use crate::kit::Desk;
 use crate::processes::servers::program;
 use crate::released::{RELEASE_0_1_4, RELEASE_0_1_5, assert_report_is_kept, stored_by};
-use crate::released_verdicts::{assert_kept, listed_facts, under_test};
+use crate::released_verdicts::{assert_kept, listed_facts};
 use causet::probe::connection::SqlFailure;
 use std::fs;
 use std::path::Path;
@@ -52,8 +53,7 @@ impl Studio {
     }
 
     fn provoke(&self, folder: &Path, options: &[&str], requests: &[&str]) -> Ending {
-        let mut command = under_test();
-        command.args(["provoke", "--app", &self.application.url(), "--database", &self.database_url]);
+        let mut command = causet(&["--app", &self.application.url(), "--database", &self.database_url]);
         command.args(["--scratch", "postgres", "--json"]).args(options).current_dir(folder);
 
         let recorder = Recorder::start(&mut command);
@@ -68,7 +68,7 @@ impl Studio {
 fn a_killed_run_is_undone_and_accepted_races_stay_accepted() {
     let Some(database) = Database::postgres() else { return };
     let Some(psql) = program("postgres", "psql") else { return };
-    let folder = &stored_by(&[RELEASE_0_1_4], "provoke");
+    let folder = &stored_by(&[RELEASE_0_1_4]);
     let restore = ["-X", "-v", "ON_ERROR_STOP=1", "-f", "provoke/killed.sql", &database.url];
     Ending::of(Command::new(psql).args(restore).current_dir(folder)).expect(0, "CREATE EVENT TRIGGER");
 
@@ -120,7 +120,7 @@ fn routes_keep_their_released_verdicts() {
     let commands = [BOOK, BOOK_WITH_LOCK, JOIN, LEAVE].map(|request| format!("provoke {request}"));
     assert_kept("provoke.txt", commands, 1, |command| {
         let request = command.strip_prefix("provoke ").unwrap();
-        let ending = studio.lock().unwrap().provoke(&super::folder("released"), &["--no-config"], &[request]);
+        let ending = studio.lock().unwrap().provoke(&Desk::new(), &["--no-config"], &[request]);
         listed_facts(ending.code, &ending.pairs(), "outcome")
     });
 }

@@ -2,7 +2,7 @@
 
 use super::application::{Application, Reply, Workers};
 use super::{Database, Dialect, Ending, Recorder, causet, twins};
-use crate::processes::until;
+use crate::kit::until;
 use crate::signal;
 use causet::probe::DatabaseUrl;
 use std::io::Write;

@@ -424,7 +424,7 @@ fn a_named_pair_is_tried_with_each_partner_of_its_route() {
 fn a_race_is_in_each_report_and_can_be_accepted() {
     let Some(database) = Database::postgres() else { return };
     let application = start(&database, Workers::Many, &["document_racy", "join_crash"]);
-    let folder = super::folder(&application.port.to_string());
+    let folder = &application.home;
     let run = |options: &[&str]| {
         let recorder = Recorder::start(database.provoke(&application).args(options));
         recorder.send("POST /document_racy/1/Zk3xQ9aT7mW2pL8vB4nR?key=not-for-reports", "not-for-reports");
@@ -442,7 +442,7 @@ fn a_race_is_in_each_report_and_can_be_accepted() {
     );
     assert!(text.contains("masked document_racy_item.text: random values"), "{text}");
 
-    for report in formats.iter().map(|format| std::fs::read_to_string(folder.join(format)).unwrap()).chain([text]) {
+    for report in formats.iter().map(|format| folder.read(format)).chain([text]) {
         let report = report.replace("<wbr>", "").replace('\\', "");
         assert!(report.contains("POST /document_racy/1/{token}") && report.contains("document_racy_item"), "{report}");
         assert!(["not-for-reports", "Zk3xQ9", "edits"].iter().all(|private| !report.contains(private)), "{report}");
@@ -454,7 +454,7 @@ fn a_race_is_in_each_report_and_can_be_accepted() {
     run(&["--nearby=0", "--fail-on=medium"]).expect(1, "baseline: known problem");
 
     let suppression = "[[suppress]]\nrule = 'error'\noperation = 'POST /join_crash/*'\nreason = 'the client retries'\n";
-    std::fs::write(folder.join("causet.toml"), suppression).unwrap();
+    folder.write("causet.toml", suppression);
     run(&["--nearby=0", "--fail-on=medium"]).expect(0, "2 accepted");
 }
 

@@ -2,6 +2,7 @@
 
 use super::application::{Application, Reply, Sql, Workers};
 use super::{Database, Dialect, Recorder};
+use crate::kit::{Draws, Random};
 use crate::processes::servers::program;
 use causet::probe::DatabaseUrl;
 use std::collections::BTreeMap;
@@ -127,25 +128,21 @@ pub(super) fn own_dump(database: &Database) -> Vec<String> {
 
 #[derive(Clone)]
 struct RandomWrites {
-    state: u64,
+    random: Random,
     dialect: Dialect,
     /// The columns of the tables `random_0` and so on, after `n`.
     random_tables: Vec<Vec<ColumnType>>,
 }
 
 impl RandomWrites {
-    fn below(&mut self, bound: usize) -> usize {
-        self.state = self.state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.state >> 33) as usize % bound
-    }
-
     fn create_random_tables(&mut self, sql: &mut Sql) {
         let types = if self.dialect == Dialect::Postgres { POSTGRES_TYPES } else { MYSQL_TYPES };
         for table in 0..3 {
-            let columns: Vec<ColumnType> = (0..=self.below(9)).map(|_| types[self.below(types.len())]).collect();
+            let columns: Vec<ColumnType> =
+                (0..=self.random.index(9)).map(|_| types[self.random.index(types.len())]).collect();
             let declared: Vec<String> =
                 columns.iter().enumerate().map(|(at, column)| format!("c{at} {}", column[0])).collect();
-            let key = ["", "PRIMARY KEY", "UNIQUE"][self.below(3)];
+            let key = ["", "PRIMARY KEY", "UNIQUE"][self.random.index(3)];
             sql.run(&format!("DROP TABLE IF EXISTS random_{table}"));
             sql.run(&format!("CREATE TABLE random_{table} (n int {key}, {})", declared.join(", ")));
 
@@ -155,7 +152,7 @@ impl RandomWrites {
     }
 
     fn value(&mut self, column: ColumnType) -> &'static str {
-        match self.below(column.len()) {
+        match self.random.index(column.len()) {
             0 => "NULL",
             at => column[at],
         }
@@ -168,9 +165,9 @@ impl RandomWrites {
     }
 
     fn next_in_random_table(&mut self) -> String {
-        let (table, n) = (self.below(self.random_tables.len()), self.below(10));
-        let at = self.below(self.random_tables[table].len());
-        match self.below(20) {
+        let (table, n) = (self.random.index(self.random_tables.len()), self.random.index(10));
+        let at = self.random.index(self.random_tables[table].len());
+        match self.random.index(20) {
             0..8 => self.random_insert(table, n),
             8..15 => {
                 format!("UPDATE random_{table} SET c{at} = {} WHERE n < {n}", self.value(self.random_tables[table][at]))
@@ -184,11 +181,11 @@ impl RandomWrites {
     fn next(&mut self) -> String {
         let is_postgres = self.dialect == Dialect::Postgres;
         let tables = if is_postgres { POSTGRES_TABLES } else { MYSQL_TABLES };
-        let table = tables[self.below(tables.len())];
-        let (n, text) = (self.below(10), TEXTS[self.below(TEXTS.len())]);
+        let table = tables[self.random.index(tables.len())];
+        let (n, text) = (self.random.index(10), TEXTS[self.random.index(TEXTS.len())]);
 
-        match self.below(20) {
-            0..6 => format!("INSERT INTO {table} (n, text) VALUES ({n}, {text}), ({}, {text})", self.below(10)),
+        match self.random.index(20) {
+            0..6 => format!("INSERT INTO {table} (n, text) VALUES ({n}, {text}), ({}, {text})", self.random.index(10)),
             6..9 => format!("INSERT INTO child (n, text, parent) SELECT {n}, {text}, id FROM parent"),
             9 => format!(
                 "UPDATE child SET sibling = (SELECT id FROM (SELECT min(id) AS id FROM child) AS first) WHERE n > {n}"
@@ -299,7 +296,7 @@ fn large_values_are_restored(database: &Database) {
 fn seed_is_undone(database: &Database, seed: u64) {
     println!("seed {seed}");
     let mut fixtures = database.connect();
-    let mut writes = RandomWrites { state: seed, dialect: database.dialect, random_tables: Vec::new() };
+    let mut writes = RandomWrites { random: Random::new(seed), dialect: database.dialect, random_tables: Vec::new() };
     writes.create_random_tables(&mut fixtures);
     writes.apply(&mut fixtures, 30);
 
@@ -308,7 +305,7 @@ fn seed_is_undone(database: &Database, seed: u64) {
         database,
         20,
         |request| writes.apply(&mut fixtures, request as usize % 4),
-        move |sql, request| RandomWrites { state: seed * 1000 + request, ..schema.clone() }.apply(sql, 4),
+        move |sql, request| RandomWrites { random: Random::new(seed * 1000 + request), ..schema.clone() }.apply(sql, 4),
     );
 
     // A sequence that a fixture has restarted must not hand out the id of a restored row.

@@ -3,8 +3,8 @@
 use super::application::{Application, Reply, Workers, spawn};
 use super::undo::{dump_text, own_dump};
 use super::{Database, Dialect, Ending, Recorder, causet};
+use crate::kit::{Desk, until};
 use crate::processes::servers::program;
-use crate::processes::until;
 use crate::signal;
 use std::process::Command;
 use std::sync::Arc;
@@ -74,11 +74,11 @@ fn the_log_of_other_tables_changes_nothing(database: &Database) {
     recorder.finish();
 
     if database.dialect == Dialect::Postgres {
-        let file = super::folder("reloaded").join("dump.sql");
+        let file = Desk::vacant("dump.sql");
         std::fs::write(&file, dump_text(database)).unwrap();
         run_all(database, &["DROP SCHEMA causet_provoke CASCADE", "DROP TABLE a, b"]);
         let mut psql = Command::new(program("postgres", "psql").unwrap());
-        Ending::of(psql.args(["-X", "-v", "ON_ERROR_STOP=1", "-f"]).arg(file).arg(&database.url)).expect(0, "");
+        Ending::of(psql.args(["-X", "-v", "ON_ERROR_STOP=1", "-f"]).arg(&file).arg(&database.url)).expect(0, "");
     } else {
         run_all(database, &["DROP DATABASE test", "CREATE DATABASE test"]);
         run_all(database, &[&TWO_TABLES[..], &["CREATE TABLE newer AS SELECT 7 AS n"]].concat());
@@ -236,7 +236,7 @@ fn the_last_restore_waits_for_jobs() {
     });
 
     let arguments = ["--app", &application.url(), "--database", &database.url, "--scratch", database.name];
-    let recorder = Recorder::start(&mut causet(&arguments));
+    let recorder = Recorder::start(causet(&arguments).current_dir(&application.home));
     recorder.send("POST /order", "");
     recorder.finish();
     until("the jobs have ended", || jobs.strong_count() == 1);

@@ -2,83 +2,64 @@
 
 use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
-/// An empty folder to run commands in.
-struct Project(PathBuf);
-
-impl Project {
-    fn new(name: &str) -> Self {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("races-{name}"));
-        _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).unwrap();
-        for (name, recording) in [
-            ("observed", "races/tutorial/racy.otlp.zst"),
-            ("fixed", "races/tutorial/fixed.otlp.zst"),
-            ("possible", "races/oscar/more-profile.otlp.zst"),
-            ("serial", "races/oscar/serial.otlp.zst"),
-            ("redacted", "races/shop/python-stale-cache-fixed.otlp.zst"),
-            ("unrelated", "gate/bad.jsonl"),
-        ] {
-            fs::copy(Path::new("testdata").join(recording), folder.join(name)).unwrap();
-        }
-        Self(folder)
+/// A directory with recordings.
+fn project() -> Desk {
+    let folder = Desk::new();
+    for (name, recording) in [
+        ("observed", "races/tutorial/racy.otlp.zst"),
+        ("fixed", "races/tutorial/fixed.otlp.zst"),
+        ("possible", "races/oscar/more-profile.otlp.zst"),
+        ("serial", "races/oscar/serial.otlp.zst"),
+        ("redacted", "races/shop/python-stale-cache-fixed.otlp.zst"),
+        ("unrelated", "gate/bad.jsonl"),
+    ] {
+        folder.copy(Path::new("testdata").join(recording), name);
     }
-
-    fn configure(&self, text: &str) {
-        fs::write(self.0.join("causet.toml"), text).unwrap();
-    }
-
-    #[track_caller]
-    fn run(&self, line: &str, code: i32) -> String {
-        let output =
-            Command::new(env!("CARGO_BIN_EXE_causet")).args(line.split(' ')).current_dir(&self.0).output().unwrap();
-        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert_eq!(output.status.code(), Some(code), "{line}: {text}");
-        text
-    }
+    folder
 }
 
 #[test]
 fn certainty_decides_the_exit_code() {
-    let project = Project::new("codes");
-    assert!(project.run("races observed", 1).contains("lost update on accounts.balance"));
-    assert!(project.run("races possible", 3).contains("causet explain recording-races"));
-    assert!(project.run("races redacted", 3).contains("without the key"));
-    assert!(project.run("races fixed", 0).contains("examined"));
-    assert!(project.run("races serial --predict --limit 0", 0).contains("predicted lost update on basket_line"));
-    assert!(project.run("races serial --predict --schema unrelated", 2).contains("unrelated"));
-    project.run("races unrelated", 4);
-    project.run("races observed --report svg", 2);
-    assert!(project.run("explain lost-update", 0).contains("`lost-update`"));
+    let project = project();
+    project.run("races observed").exits(1).says("lost update on accounts.balance");
+    project.run("races possible").exits(3).says("causet explain recording-races");
+    project.run("races redacted").exits(3).says("without the key");
+    project.run("races fixed").exits(0).says("examined");
+    project.run("races serial --predict --limit 0").exits(0).says("predicted lost update on basket_line");
+    project.run("races serial --predict --schema unrelated").exits(2).says("unrelated");
+    project.run("races unrelated").exits(4);
+    project.run("races observed --report svg").exits(2);
+    project.run("explain lost-update").exits(0).says("`lost-update`");
 
-    project.configure("[races]\n");
-    project.run("gate observed", 1);
-    project.run("gate possible", 3);
-    project.run("gate fixed", 0);
-    assert!(project.run("gate unrelated", 0).contains("no two requests"));
-    assert!(project.run("analyze observed", 0).contains("causet races observed"));
-    assert!(!project.run("analyze unrelated", 0).contains("causet races"));
+    project.write("causet.toml", "[races]\n");
+    project.run("gate observed").exits(1);
+    project.run("gate possible").exits(3);
+    project.run("gate fixed").exits(0);
+    project.run("gate unrelated").exits(0).says("no two requests");
+    project.run("analyze observed").exits(0).says("causet races observed");
+    project.run("analyze unrelated").exits(0).omits("causet races");
 }
 
 #[test]
 fn an_accepted_race_does_not_count_and_outlives_runs_without_it() {
-    let project = Project::new("baseline");
-    project.configure("[races]\n");
-    project.run("baseline write possible", 0);
-    project.run("gate observed", 1);
-    project.run("baseline update --accept-new observed", 0);
+    let project = project();
+    project.write("causet.toml", "[races]\n");
+    project.run("baseline write possible").exits(0);
+    project.run("gate observed").exits(1);
+    project.run("baseline update --accept-new observed").exits(0);
     for line in ["races possible", "gate possible", "races observed", "gate observed", "gate fixed"] {
-        assert!(!project.run(line, 0).contains("no longer occurs"));
+        project.run(line).exits(0).omits("no longer occurs");
     }
 
-    project.run("baseline prune fixed", 0);
-    project.run("races observed", 1);
+    project.run("baseline prune fixed").exits(0);
+    project.run("races observed").exits(1);
     for (filter, code) in [("object = 'acc*'", 0), ("object = 'other'", 1), ("operation = 'GET /other'", 1)] {
-        project.configure(&format!("[races]\n[[suppress]]\nrule = 'lost-update'\nreason = 'known'\n{filter}\n"));
-        project.run("races observed", code);
-        project.run("gate observed", code);
+        project
+            .write("causet.toml", format!("[races]\n[[suppress]]\nrule = 'lost-update'\nreason = 'known'\n{filter}\n"));
+        project.run("races observed").exits(code);
+        project.run("gate observed").exits(code);
     }
 }
 
@@ -112,52 +93,52 @@ fn an_accepted_race_hides_no_other() {
     desk.write("causet.toml", "[races]");
     desk.run("baseline write spans.jsonl").assert_exit(&[0], "baseline");
     desk.record(&lost_updates(&[("buy", "accounts"), ("sell", "stock")]));
-    assert!(desk.run("races spans.jsonl --limit 1").text.contains("lost update on stock.n: sell with itself"));
+    desk.run("races spans.jsonl --limit 1").says("lost update on stock.n: sell with itself");
 }
 
 #[test]
 fn each_report_has_the_race_and_its_values_only_on_request() {
-    let project = Project::new("reports");
+    let project = project();
     for format in ["text", "json", "ndjson", "junit", "sarif", "html", "markdown"] {
-        let report = project.run(&format!("races possible --report {format}"), 3);
+        let report = project.run(&format!("races possible --report {format}")).exits(3).text;
         assert!(report.contains("auth_user") && report.contains("FOR UPDATE"), "{format}");
         assert!(!report.contains("pbkdf2") && !report.contains("@example.com"), "{format}");
         assert!(
-            project.run(&format!("races possible --report {format} --show-values"), 3).contains("pbkdf2"),
+            project.run(&format!("races possible --report {format} --show-values")).exits(3).text.contains("pbkdf2"),
             "{format}"
         );
     }
 
-    let schema = serde_json::from_str(&project.run("generate schema", 0)).unwrap();
-    let report = serde_json::from_str(&project.run("races observed --report json", 1)).unwrap();
+    let schema = serde_json::from_str(&project.run("generate schema").exits(0).text).unwrap();
+    let report = serde_json::from_str(&project.run("races observed --report json").exits(1).text).unwrap();
     assert!(jsonschema::is_valid(&schema, &report));
 }
 
 #[test]
 fn a_report_begins_with_the_level_if_that_decides_it() {
-    let project = Project::new("level");
+    let project = project();
     for file in [
         "released/c46daca/stored/races/mysql.jsonl",
         "races/stacks/mysql2-server-read-committed-correct.otlp.zst",
         "races/stacks/mysql2-snapshot-racy.otlp.zst",
     ] {
-        fs::copy(Path::new("testdata").join(file), project.0.join("locked")).unwrap();
-        project.configure("[races]\n");
+        project.copy(Path::new("testdata").join(file), "locked");
+        project.write("causet.toml", "[races]\n");
         for command in ["races locked", "gate locked"] {
-            let said = project.run(command, 3);
+            let said = project.run(command).exits(3).text;
             assert!(said.starts_with("set `isolation = \"read-committed\"`"), "{file}: {said}");
             assert!(said.contains("to prevent it: READ COMMITTED, or move the existing lock"), "{file}: {said}");
         }
 
-        project.configure("[races]\nisolation = 'read-committed'\n");
-        project.run("races locked", 0);
+        project.write("causet.toml", "[races]\nisolation = 'read-committed'\n");
+        project.run("races locked").exits(0);
 
-        project.configure("[races]\nisolation = 'repeatable-read'\n");
-        let said = project.run("races locked", 1);
+        project.write("causet.toml", "[races]\nisolation = 'repeatable-read'\n");
+        let said = project.run("races locked").exits(1).text;
         assert!(!said.contains("set `isolation") && said.contains("move the existing lock"), "{file}: {said}");
     }
 
     // Without a lock, the requests race at any level.
-    fs::copy("testdata/races/stacks/pymysql-balance-racy.otlp.zst", project.0.join("unlocked")).unwrap();
-    assert!(!project.run("races unlocked --no-config", 3).contains("set `isolation"));
+    project.copy("testdata/races/stacks/pymysql-balance-racy.otlp.zst", "unlocked");
+    project.run("races unlocked --no-config").exits(3).omits("set `isolation");
 }

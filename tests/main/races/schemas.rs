@@ -1,6 +1,7 @@
 //! The unique keys of dumps and migrations.
 
 use super::{Span, store};
+use crate::kit::Desk;
 use causet::pipeline::{Context, Inputs, RaceOptions, races};
 use causet_traces::statements::{DatabaseSchema, Statements};
 use std::fs;
@@ -88,11 +89,10 @@ fn a_damaged_statement_is_named_and_costs_no_other_key() {
 
 #[test]
 fn a_folder_is_applied_in_the_order_of_its_versions() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("migrations");
-    let _ = fs::remove_dir_all(&folder);
+    let folder = Desk::new();
     fs::create_dir_all(folder.join("10_drop")).unwrap();
     let mut options = RaceOptions::default();
-    (options.predict, options.schema) = (true, Some(folder.clone()));
+    (options.predict, options.schema) = (true, Some(folder.to_path_buf()));
 
     for (file, script, predictions) in [
         ("models.sql", "class Member(Model): pass", None),
@@ -100,7 +100,7 @@ fn a_folder_is_applied_in_the_order_of_its_versions() {
         ("10_drop/down.sql", "DROP INDEX i", Some(0)),
         ("10_drop/up.sql", "DROP INDEX i", Some(1)),
     ] {
-        fs::write(folder.join(file), script).unwrap();
+        folder.write(file, script);
         let report = races(&Inputs::new(["testdata/field/transactions/insert.jsonl"]), &options, &Context::default());
         assert_eq!(report.races.map(|races| races.len()), predictions, "{file}");
     }

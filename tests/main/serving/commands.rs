@@ -1,13 +1,15 @@
 //! Commands, bad requests and the secret.
 
 use super::*;
+use crate::kit::{Desk, causet};
 
 const NIL: &str = "$-1";
 
 #[test]
 fn any_server_of_a_key_value_system_takes_any_command() {
     for system in ["raft", "multi-paxos", "zab", "chain", "cache"] {
-        let servers = cluster(system, &folder(system), &[]);
+        let data = Desk::new();
+        let servers = cluster(system, &data, &[]);
         let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
         let invalid = format!("-ERR {system} takes no `put` with this key and input; see `causet explain {system}`");
         let talk = [
@@ -53,7 +55,8 @@ fn any_server_of_a_key_value_system_takes_any_command() {
 
 #[test]
 fn pipelined_commands_take_effect_in_their_order() {
-    let server = Server::start(&mut serve("raft", &folder("pipeline"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
     let mut client = server.connect().ready();
     client.0.get_mut().write_all("APPEND k x\r\n".repeat(50).as_bytes()).unwrap();
     for length in 1..=50 {
@@ -63,7 +66,8 @@ fn pipelined_commands_take_effect_in_their_order() {
 
 #[test]
 fn increments_at_all_servers_are_atomic_or_refused() {
-    let servers = cluster("raft", &folder("increments"), &[]);
+    let data = Desk::new();
+    let servers = cluster("raft", &data, &[]);
     let count = |server: &Server| {
         let mut client = server.connect().ready();
         move || (0..20).map(|_| client.say("INCR n")).collect::<Vec<_>>()
@@ -75,7 +79,8 @@ fn increments_at_all_servers_are_atomic_or_refused() {
     replies.sort_by_key(|reply| (reply.len(), reply.clone()));
     assert_eq!(replies, (1..=60).map(|number| format!(":{number}")).collect::<Vec<_>>());
     for system in ["kv", "filestore"] {
-        let server = Server::start(&mut serve(system, &folder(&format!("increments-{system}")), &[]));
+        let data = Desk::new();
+        let server = Server::start(&mut serve(system, &data, &[]));
         assert!(server.connect().say("INCR n").ends_with("can't increment atomically"));
     }
 }
@@ -83,7 +88,8 @@ fn increments_at_all_servers_are_atomic_or_refused() {
 /// The replies are those of Redis 7.0.
 #[test]
 fn inline_commands_have_quotes() {
-    let server = Server::start(&mut serve("raft", &folder("inline"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
     let unbalanced = "-ERR Protocol error: unbalanced quotes in request";
     for (word, expected) in [
         (r#""a b""#, "a b"),
@@ -105,7 +111,8 @@ fn inline_commands_have_quotes() {
 /// Each direction has more bytes than the buffers of the sockets hold.
 #[test]
 fn a_client_may_send_a_whole_pipeline_before_it_reads() {
-    let server = Server::start(&mut serve("raft", &folder("long-pipeline"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
     let mut client = server.connect();
     client.0.get_ref().set_write_timeout(Some(Duration::from_secs(60))).unwrap();
     (0..=255).for_each(|byte| client.send(&[b"ECHO", &vec![byte; 200_000]]));
@@ -114,7 +121,8 @@ fn a_client_may_send_a_whole_pipeline_before_it_reads() {
 
 #[test]
 fn a_client_that_does_not_read_gets_an_error_and_the_others_go_on() {
-    let server = Server::start(&mut serve("raft", &folder("unread"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
     let (mut greedy, mut other, value) = (server.connect(), server.connect().ready(), vec![b'x'; 1 << 20]);
     assert_eq!(other.ask(&[b"SET", b"k", &value]), b"+OK");
     assert!(other.say(&format!("MGET{}", " k".repeat(17))).ends_with("ask for fewer keys"));
@@ -129,7 +137,8 @@ fn a_client_that_does_not_read_gets_an_error_and_the_others_go_on() {
 
 #[test]
 fn no_command_of_a_refused_transaction_takes_effect() {
-    let server = Server::start(&mut serve("raft", &folder("multi"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
     let mut client = server.connect().ready();
     for (end, reply) in [("EXEC", "-EXECABORT"), ("DISCARD", "+OK")] {
         assert!(["MULTI", "SET k v"].iter().all(|command| client.say(command).starts_with("-ERR there are no trans")));
@@ -153,7 +162,7 @@ fn a_new_client_is_not_taken_for_an_old_one() {
             r#"[["r","k",[1,2,3,4,5,6]]]"#,
         ),
     ] {
-        let data = folder(&format!("ids-{system}"));
+        let data = Desk::new();
         for numbers in [1..=3, 4..=6] {
             let server = Server::start(&mut serve(system, &data, &[]));
             for number in numbers {
@@ -169,7 +178,8 @@ fn a_new_client_is_not_taken_for_an_old_one() {
 /// Without a majority, the write would go on for four seconds and then get a reply.
 #[test]
 fn the_command_of_a_client_that_has_gone_is_given_up() {
-    let mut servers = cluster("raft", &folder("gone"), &[]);
+    let data = Desk::new();
+    let mut servers = cluster("raft", &data, &[]);
     servers.truncate(1);
     let mut client = servers[0].connect();
     client.send(&[b"SET", b"k", b"v"]);
@@ -180,7 +190,8 @@ fn the_command_of_a_client_that_has_gone_is_given_up() {
 
 #[test]
 fn a_bad_request_ends_only_its_connection() {
-    let server = Server::start(&mut serve("raft", &folder("bad"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
     let endless = "x".repeat(70_000);
     for (request, why) in [
         ("*1\r\n$99999999999\r\n", "more than 2113536 bytes"),
@@ -203,16 +214,16 @@ fn a_bad_request_ends_only_its_connection() {
 
 #[test]
 fn clients_and_servers_need_the_secret() {
-    let data = folder("secret");
+    let data = Desk::new();
     // The port is taken, so nothing listens beyond loopback even if the server tries.
     let taken = TcpListener::bind("127.0.0.1:0").unwrap();
     let everywhere = format!("0.0.0.0:{}", taken.local_addr().unwrap().port());
-    let said = refusal(causet().args(["serve", "raft", "--listen", &everywhere, "--data"]).arg(data.join("open")));
+    let said = refusal(causet(&["serve", "raft", "--listen", &everywhere, "--data"]).arg(data.join("open")));
     assert!(said.contains("a shared secret is needed"), "{said}");
     for (id, secret) in
         [("n1", "the secret of the cluster\n"), ("n2", "the secret of the cluster"), ("n3", "the secret of another")]
     {
-        std::fs::write(data.join(format!("{id}.secret")), secret).unwrap();
+        data.write(format!("{id}.secret"), secret);
     }
     let mut servers = cluster("raft", &data, &["-q", "--secret-file", data.join("{}.secret").to_str().unwrap()]);
     let mut client = servers[0].connect();
@@ -228,7 +239,8 @@ fn clients_and_servers_need_the_secret() {
 #[test]
 fn a_transfer_fails_for_certain_while_a_participant_is_down() {
     for system in ["two-phase", "three-phase"] {
-        let mut servers = cluster(system, &folder(&format!("down-{system}")), &[]);
+        let data = Desk::new();
+        let mut servers = cluster(system, &data, &[]);
         drop(servers.pop());
         let reply = servers[0].connect().say(r#"CALL transfer null {"from":"a1","to":"a3","amount":5}"#);
         assert!(reply.starts_with("-FAILED"), "{system}: {reply}");

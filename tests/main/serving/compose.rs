@@ -1,6 +1,7 @@
 //! The commands of `integrations/compose.raft.yaml`, as processes on loopback. No container is run.
 
-use super::{Server, causet, folder};
+use super::Server;
+use crate::kit::{Desk, binary, isolated};
 use std::io::{BufRead, BufReader};
 use std::net::TcpListener;
 use std::path::Path;
@@ -18,7 +19,7 @@ fn command(service: &str, home: &Path, addresses: &[(&str, &str)]) -> Command {
     let (_, settings) = compose.split_once(&format!("\n  {service}:\n")).unwrap();
     let (_, list) = settings.split_once("command:\n").unwrap();
 
-    let mut command = causet();
+    let mut command = isolated(binary());
     command.current_dir(home);
     for word in list.lines().map_while(|line| line.trim().strip_prefix("- ")) {
         let word = word.replace("/data", service).replace("/run/secrets/", "");
@@ -50,8 +51,8 @@ fn servers(home: &Path, collector: &str) -> Result<Vec<Server>, String> {
 
 #[test]
 fn the_collector_gets_a_linearizable_history_from_three_servers() {
-    let home = folder("compose");
-    std::fs::write(home.join("token"), TOKEN).unwrap();
+    let home = Desk::new();
+    home.write("token", TOKEN);
 
     let mut collect = command("collector", &home, &[]);
     collect.args(["grpc", "http", "page"].map(|service| format!("--listen={service}=127.0.0.1:0")));
@@ -71,6 +72,5 @@ fn the_collector_gets_a_linearizable_history_from_three_servers() {
         process.terminate();
     }
 
-    let output = causet().arg("check").arg(home.join("collector")).output().unwrap();
-    assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stdout));
+    home.run("check collector").exits(0);
 }

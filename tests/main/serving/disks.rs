@@ -1,10 +1,11 @@
 //! Kills, torn writes, damage and full disks.
 
 use super::*;
+use crate::kit::Desk;
 
 #[test]
 fn what_was_acknowledged_survives_the_kill_of_all_servers() {
-    let data = folder("kill");
+    let data = Desk::new();
     for round in 0..3 {
         let servers = cluster("raft", &data, &["--option", "snapshot-after=7"]);
         let mut client = servers[round].connect().ready();
@@ -15,7 +16,7 @@ fn what_was_acknowledged_survives_the_kill_of_all_servers() {
 
 #[test]
 fn a_torn_tail_is_cut_off_and_lost_data_is_noticed() {
-    let data = folder("torn");
+    let data = Desk::new();
     let (log, start) = (data.join("log"), || serve("raft", &data, &[]));
     let server = Server::start(&mut start());
     assert_eq!(server.connect().ready().say("SET key precious"), "+OK");
@@ -39,7 +40,7 @@ fn a_torn_tail_is_cut_off_and_lost_data_is_noticed() {
 /// A limit on the size of files makes writes fail as a full disk does.
 #[test]
 fn a_full_disk_halts_the_server_and_loses_nothing() {
-    let (data, value) = (folder("full"), "v".repeat(50_000));
+    let (data, value) = (Desk::new(), "v".repeat(50_000));
     let (plain, mut limited) = (serve("raft", &data, &[]), Command::new("sh"));
     limited
         .args(["-c", "trap '' XFSZ; ulimit -f 2048; exec \"$@\"", "sh"])
@@ -51,7 +52,7 @@ fn a_full_disk_halts_the_server_and_loses_nothing() {
     let (code, said) = server.ended();
     assert!(code == Some(2) && said.contains("n1 halts: can't write to") && acknowledged > 10, "{acknowledged} {said}");
     // As if the disk had filled up while the log was copied.
-    std::fs::write(data.join("log.new"), format!("causet-wal{value}")).unwrap();
+    data.write("log.new", format!("causet-wal{value}"));
     let server = Server::start(&mut serve("raft", &data, &[]));
     assert!(!data.join("log.new").exists());
     let mut client = server.connect().ready();
@@ -61,7 +62,7 @@ fn a_full_disk_halts_the_server_and_loses_nothing() {
 #[test]
 fn the_log_stays_small_while_the_same_key_is_written() {
     for system in ["raft", "multi-paxos", "zab", "chain"].into_iter().step_by(crate::stride()) {
-        let (data, value) = (folder(&format!("flat-{system}")), "v".repeat(500_000));
+        let (data, value) = (Desk::new(), "v".repeat(500_000));
         let server = Server::start(&mut serve(system, &data, &[]));
         let mut client = server.connect().ready();
         (0..40).for_each(|round| assert_eq!(client.say(&format!("SET k {value}{round}")), "+OK"));

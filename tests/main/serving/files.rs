@@ -1,13 +1,14 @@
 //! Real files in the file store and in MapReduce.
 
 use super::*;
+use crate::kit::{Desk, Random};
 use std::collections::BTreeMap;
 use std::fs;
 
 #[test]
 fn a_binary_file_comes_back_although_one_disk_has_damaged_it() {
-    let data = folder("filestore");
-    let mut random = causet::node::Random::new(1);
+    let data = Desk::new();
+    let mut random = Random::new(1);
     let file: Vec<u8> = (0..700_000).map(|_| random.next() as u8).collect();
     let servers = cluster("filestore", &data, &[]);
     let mut client = servers[0].connect().ready();
@@ -25,7 +26,8 @@ fn a_binary_file_comes_back_although_one_disk_has_damaged_it() {
 
 #[test]
 fn a_file_of_many_chunks_is_read_although_a_server_is_down() {
-    let mut servers = cluster("filestore", &folder("chunks"), &["--option", "chunk=8"]);
+    let data = Desk::new();
+    let mut servers = cluster("filestore", &data, &["--option", "chunk=8"]);
     let (mut client, file) = (servers[0].connect().ready(), "0123456789".repeat(40));
     assert_eq!(client.say(&format!("SET file {file}")), "+OK");
     servers.pop();
@@ -42,12 +44,12 @@ fn output(shared: &Path, parts: &str) -> BTreeMap<String, String> {
 
 #[test]
 fn jobs_on_files_run_the_commands_of_the_servers() {
-    let (data, shared) = (folder("mapreduce"), folder("mapreduce-files"));
-    fs::create_dir(shared.join("in")).unwrap();
+    let shared = Desk::vacant("files");
+    let data = shared.with_file_name("mapreduce");
     // A line lies across the border between two map tasks, and the last one has no end.
-    fs::write(shared.join("in/large"), format!("a {}\n", "-".repeat(9_997)).repeat(900) + "b").unwrap();
-    fs::write(shared.join("in/small"), "b\na\nc\n").unwrap();
-    fs::write(shared.join("poison"), "x\n").unwrap();
+    shared.write("in/large", format!("a {}\n", "-".repeat(9_997)).repeat(900) + "b");
+    shared.write("in/small", "b\na\nc\n");
+    shared.write("poison", "x\n");
     let map = r#"awk '$1 == "x" { print "poisoned" > "/dev/stderr"; exit 3 } { print $1 "\t" length($0) }'"#;
     let reduce = r#"awk '{ sum[$1] += $2 } END { for (key in sum) print key "\t" sum[key] }'"#;
     let servers = cluster("mapreduce", &data, &["--files", shared.to_str().unwrap(), "--map", map, "--reduce", reduce]);
@@ -69,8 +71,8 @@ fn jobs_on_files_run_the_commands_of_the_servers() {
 
 #[test]
 fn without_commands_words_are_counted() {
-    let shared = folder("words");
-    fs::write(shared.join("text"), "To be, or not\nto BE").unwrap();
+    let shared = Desk::new();
+    shared.write("text", "To be, or not\nto BE");
     let server = Server::start(&mut serve("mapreduce", &shared.join("data"), &["--files", shared.to_str().unwrap()]));
     let counts = output(&shared, &server.connect().say("MAPREDUCE text counts"));
     assert_eq!(format!("{counts:?}"), r#"{"be": "2", "not": "1", "or": "1", "to": "2"}"#);

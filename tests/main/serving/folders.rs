@@ -2,6 +2,7 @@
 
 use super::team::{Team, copy_folder};
 use super::*;
+use crate::kit::{Desk, until};
 use std::fs;
 
 #[track_caller]
@@ -12,11 +13,11 @@ fn assert_refused(command: &mut Command, why: &str) {
 
 #[test]
 fn the_folder_of_another_cluster_is_refused() {
-    let mut other = Team::with_value("raft", "other-cluster", "theirs");
+    let mut other = Team::with_value("raft", "theirs");
     // With the longer log, it would win an election.
     (0..20).for_each(|_| assert_eq!(other.client(3).say("SET key theirs"), "+OK"));
     (1..=3).for_each(|server| other.kill(server));
-    let mut team = Team::with_value("raft", "own-cluster", "ours");
+    let mut team = Team::with_value("raft", "ours");
     (1..=3).for_each(|server| team.kill(server));
     copy_folder(&other.folder(3), &team.folder(3));
     // One stranger stops neither itself nor the other.
@@ -30,7 +31,7 @@ fn the_folder_of_another_cluster_is_refused() {
 
 #[test]
 fn an_old_copy_of_a_folder_is_refused() {
-    let mut team = Team::with_value("raft", "old-copy", "old");
+    let mut team = Team::with_value("raft", "old");
     team.kill(3);
     copy_folder(&team.folder(3), &team.data.join("backup"));
     team.start(3, &[]);
@@ -43,7 +44,7 @@ fn an_old_copy_of_a_folder_is_refused() {
 
 #[test]
 fn hearsay_of_an_old_copy_does_not_make_it_the_right_folder() {
-    let mut team = Team::with_value("raft", "hearsay", "old");
+    let mut team = Team::with_value("raft", "old");
     [2, 3].into_iter().for_each(|server| team.kill(server));
     copy_folder(&team.folder(3), &team.data.join("backup"));
     team.start(3, &[]);
@@ -62,7 +63,7 @@ fn hearsay_of_an_old_copy_does_not_make_it_the_right_folder() {
 
 #[test]
 fn a_layout_that_an_upgrade_has_assumed_can_be_corrected() {
-    let mut team = Team::new("kv", "assumed-layout");
+    let mut team = Team::new("kv");
     let archive = fs::File::open("testdata/released/94338fa/stored/serve.tar.gz").unwrap();
     tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
     team.data = team.data.join("serve/kv");
@@ -76,7 +77,7 @@ fn a_layout_that_an_upgrade_has_assumed_can_be_corrected() {
 #[test]
 fn options_that_decide_where_data_is_can_not_change() {
     for (system, first, second) in [("kv", "replicas=2", "replicas=1"), ("spanner", "shards=2", "shards=3")] {
-        let data = folder(&format!("layout-{system}"));
+        let data = Desk::new();
         Server::start(&mut serve(system, &data, &["--option", first])).terminate();
         assert_refused(
             &mut serve(system, &data, &["--option", second, "--correct-layout"]),
@@ -88,7 +89,7 @@ fn options_that_decide_where_data_is_can_not_change() {
 
 #[test]
 fn a_log_that_lost_its_end_is_refused() {
-    let data = folder("short");
+    let data = Desk::new();
     let server = Server::start(&mut serve("raft", &data, &[]));
     let mut client = server.connect().ready();
     (0..20).for_each(|key| assert_eq!(client.say(&format!("SET {key} value-{key}")), "+OK"));
@@ -96,7 +97,7 @@ fn a_log_that_lost_its_end_is_refused() {
     let log = fs::read(data.join("log")).unwrap();
     let half = log.windows(8).position(|bytes| bytes == b"value-10").unwrap();
     for damaged in [log[..half].to_vec(), [&log[..half], &vec![0; log.len() - half]].concat()] {
-        fs::write(data.join("log"), &damaged).unwrap();
+        data.write("log", &damaged);
         assert_refused(&mut serve("raft", &data, &[]), "data that was durable is lost");
         assert!(fs::read(data.join("log")).unwrap() == damaged);
     }
@@ -111,13 +112,12 @@ fn a_log_that_lost_its_end_is_refused() {
 #[test]
 fn files_of_others_and_chunks_without_their_log_stay() {
     for name in ["blobs/2024", "log.new", "log.end", "log"] {
-        let data = folder("foreign");
-        fs::create_dir_all(data.join(name).parent().unwrap()).unwrap();
+        let data = Desk::new();
         ["lock", name].iter().for_each(|name| fs::write(data.join(name), "notes").unwrap());
         refusal(&mut serve("filestore", &data, &[]));
         assert!(["lock", name].iter().all(|name| fs::read(data.join(name)).unwrap() == b"notes"), "{name}");
     }
-    let data = folder("no-log");
+    let data = Desk::new();
     let server = Server::start(&mut serve("filestore", &data, &[]));
     assert_eq!(server.connect().ready().say(&format!("SET file {}", "x".repeat(20_000))), "+OK");
     drop(server);
@@ -130,7 +130,7 @@ fn files_of_others_and_chunks_without_their_log_stay() {
 #[test]
 fn lost_servers_are_refused_until_they_are_rebuilt() {
     for system in ["raft", "cache", "spanner", "zab", "multi-paxos", "chain"].into_iter().step_by(crate::stride()) {
-        let mut team = Team::new(system, &format!("rebuild-{system}"));
+        let mut team = Team::new(system);
         // On a busy machine, a chain would shrink to the one server that is lost next.
         let options: &[&str] = if system == "chain" { &["--option=silence=10s"] } else { &[] };
         (1..=3).for_each(|server| team.start(server, options));
@@ -164,7 +164,7 @@ fn lost_servers_are_refused_until_they_are_rebuilt() {
 
 #[test]
 fn all_servers_of_kv_are_rebuilt_in_turn() {
-    let mut team = Team::with_value("kv", "rebuild-kv", "value");
+    let mut team = Team::with_value("kv", "value");
     for server in 1..=3 {
         team.kill(server);
         fs::remove_dir_all(team.folder(server)).unwrap();
@@ -172,26 +172,22 @@ fn all_servers_of_kv_are_rebuilt_in_turn() {
         team.await_line(server, "rebuilt keys=1");
         assert_eq!(team.client(server).say("GET key"), "value");
     }
-    assert_refused(&mut Team::new("kv", "one-copy").command(1, &["--rebuild", "--option=writes=1"]), "on no other");
+    assert_refused(&mut Team::new("kv").command(1, &["--rebuild", "--option=writes=1"]), "on no other");
 }
 
 #[test]
 fn a_rebuilt_server_of_the_file_store_gets_its_chunks_again() {
-    let mut team = Team::with_value("filestore", "rebuild-filestore", &"x".repeat(20_000));
+    let mut team = Team::with_value("filestore", &"x".repeat(20_000));
     team.kill(2);
     fs::remove_dir_all(team.folder(2)).unwrap();
     team.start(2, &["--rebuild"]);
-    let has_chunk = || fs::read_dir(team.folder(2).join("blobs")).unwrap().count() == 1;
-    assert!((0..3000).any(|_| {
-        std::thread::sleep(Duration::from_millis(20));
-        has_chunk()
-    }));
+    until("the chunk is back", || fs::read_dir(team.folder(2).join("blobs")).unwrap().count() == 1);
     assert_eq!(team.client(2).say("STRLEN key"), ":20000");
 }
 
 #[test]
 fn paxos_keeps_its_choices_when_all_servers_are_rebuilt_in_turn() {
-    let mut team = Team::new("paxos", "rebuild-paxos");
+    let mut team = Team::new("paxos");
     (1..=3).for_each(|server| team.start(server, &[]));
     for server in 1..=3 {
         assert_eq!(team.connect(server).say(&format!("CALL propose {server} {server}")), server.to_string());
@@ -209,7 +205,7 @@ fn paxos_keeps_its_choices_when_all_servers_are_rebuilt_in_turn() {
 
 #[test]
 fn the_coordinator_of_mapreduce_is_replaced() {
-    let mut team = Team::new("mapreduce", "rebuild-mapreduce");
+    let mut team = Team::new("mapreduce");
     (1..=3).for_each(|server| team.start(server, &[]));
     assert_eq!(team.connect(2).say(r#"CALL count null "a,b,a""#), r#"{"a":2,"b":1}"#);
     team.kill(1);
@@ -221,7 +217,7 @@ fn the_coordinator_of_mapreduce_is_replaced() {
 #[test]
 fn data_that_no_other_server_has_returns_only_from_a_backup_of_all() {
     for system in ["two-phase", "three-phase"] {
-        let mut team = Team::new(system, &format!("backup-{system}"));
+        let mut team = Team::new(system);
         let backups = [1, 2, 3].map(|server| (team.folder(server), team.data.join(format!("backup-{server}"))));
         let transfer = r#"CALL transfer null {"from":"a1","to":"a2","amount":5}"#;
         (1..=3).for_each(|server| team.start(server, &[]));
@@ -247,7 +243,7 @@ fn data_that_no_other_server_has_returns_only_from_a_backup_of_all() {
 fn the_folders_of_release_94338fa_open_whole() {
     let large: String = (1..=4000).map(|number| format!("{number}\n")).collect();
     for system in ["raft", "kv", "filestore"] {
-        let mut team = Team::new(system, &format!("released-{system}"));
+        let mut team = Team::new(system);
         let archive = fs::File::open("testdata/released/94338fa/stored/serve.tar.gz").unwrap();
         tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
         team.data = team.data.join("serve").join(system);
@@ -274,7 +270,7 @@ fn the_folders_of_release_94338fa_open_whole() {
 #[test]
 fn the_folders_of_release_c1bfe2f_open_whole() {
     for system in ["raft", "kv", "filestore"] {
-        let mut team = Team::new(system, &format!("identified-{system}"));
+        let mut team = Team::new(system);
         let archive = fs::File::open("testdata/released/c1bfe2f/stored/serve.tar.gz").unwrap();
         tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
         team.data = team.data.join("serve").join(system);
@@ -290,7 +286,7 @@ fn the_folders_of_release_c1bfe2f_open_whole() {
 #[test]
 fn the_folders_of_release_7dbe6df_open_whole() {
     for system in ["raft", "cache"] {
-        let mut team = Team::new(system, &format!("multi-key-{system}"));
+        let mut team = Team::new(system);
         let archive = fs::File::open("testdata/released/7dbe6df/stored/serve.tar.gz").unwrap();
         tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
         team.data = team.data.join("serve").join(system);

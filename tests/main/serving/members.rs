@@ -2,10 +2,11 @@
 
 use super::team::Team;
 use super::*;
+use crate::kit::Desk;
 
 #[test]
 fn a_cluster_grows_by_a_server_that_was_not_foreseen_and_loses_its_first_ones() {
-    let (mut team, grown) = (Team::with_value("raft", "members", "a"), ["--initial-members", "3"]);
+    let (mut team, grown) = (Team::with_value("raft", "a"), ["--initial-members", "3"]);
     assert!(team.client(1).say("MEMBERS n1 n4").starts_with("-ERR expected servers of --cluster, n1 to n3"));
     // The ids of clients will move from n2, whose numbers this restart puts ahead of the others'.
     team.kill(2);
@@ -31,8 +32,7 @@ fn a_cluster_grows_by_a_server_that_was_not_foreseen_and_loses_its_first_ones() 
 
 #[test]
 fn a_change_waits_for_servers_that_are_down() {
-    let (mut team, arguments) =
-        (Team::new("raft", "members-down"), ["--initial-members", "1", "--option=membership=single"]);
+    let (mut team, arguments) = (Team::new("raft"), ["--initial-members", "1", "--option=membership=single"]);
     team.start(1, &arguments);
     assert!(team.client(1).say("MEMBERS n1 n2").starts_with("-UNKNOWN"));
     assert_eq!(team.client(1).say("SET key value"), "+OK");
@@ -44,7 +44,7 @@ fn a_change_waits_for_servers_that_are_down() {
 
 #[test]
 fn a_rebuild_does_not_wait_for_a_removed_server() {
-    let (mut team, arguments) = (Team::new("raft", "members-rebuild"), ["--initial-members", "3"]);
+    let (mut team, arguments) = (Team::new("raft"), ["--initial-members", "3"]);
     team.listed = 4;
     (1..=4).for_each(|server| team.start(server, &arguments));
     assert_eq!(team.client(2).say("APPEND key a"), ":1");
@@ -61,6 +61,7 @@ fn a_rebuild_does_not_wait_for_a_removed_server() {
 
 #[test]
 fn other_systems_keep_their_servers() {
-    let server = Server::start(&mut serve("zab", &folder("members-zab"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("zab", &data, &[]));
     assert!(server.connect().say("MEMBERS n1").starts_with("-ERR the servers of zab can't be changed"));
 }

@@ -1,6 +1,7 @@
 //! The state of a server in `INFO` and for Prometheus.
 
-use super::{Server, cluster, folder, refusal, serve};
+use super::{Server, cluster, refusal, serve};
+use crate::kit::Desk;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 
@@ -24,7 +25,7 @@ fn get(address: &str, path: &str, headers: &str) -> String {
 #[test]
 fn info_and_metrics_follow_the_log() {
     for system in ["raft", "cache", "multi-paxos", "zab"] {
-        let path = folder(&format!("metrics-{system}"));
+        let path = Desk::new();
         let mut server = Server::start(&mut serve(system, &path, &["--metrics", "127.0.0.1:0"]));
         let address = metrics_address(&mut server);
         let mut client = server.connect().ready();
@@ -54,7 +55,8 @@ fn info_and_metrics_follow_the_log() {
 
 #[test]
 fn a_cluster_reports_one_leader() {
-    let servers = cluster("raft", &folder("metrics-roles"), &[]);
+    let data = Desk::new();
+    let servers = cluster("raft", &data, &[]);
     assert!((0..100).any(|_| {
         let mut roles = [0, 1, 2].map(|at| field(&servers[at].connect().ready().say("INFO"), "role").to_owned());
         roles.sort();
@@ -64,7 +66,7 @@ fn a_cluster_reports_one_leader() {
 
 #[test]
 fn metrics_need_the_secret() {
-    let path = folder("metrics-secret");
+    let path = Desk::new();
     assert!(refusal(&mut serve("kv", &path.join("data"), &["--metrics", "9100"])).contains("expected HOST:PORT"));
 
     let secret = path.join("secret");

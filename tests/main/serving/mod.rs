@@ -19,36 +19,23 @@ mod spans;
 mod team;
 mod wipes;
 
+use crate::kit::{Launch, causet};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-/// An empty folder.
-fn folder(name: &str) -> PathBuf {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("serving").join(name);
-    let _ = std::fs::remove_dir_all(&path);
-    std::fs::create_dir_all(&path).unwrap();
-    path
-}
-
-fn causet() -> Command {
-    Command::new(env!("CARGO_BIN_EXE_causet"))
-}
-
 /// The command for a server with its data in a folder.
 fn serve(system: &str, data: &Path, arguments: &[&str]) -> Command {
-    let mut command = causet();
-    command.args(["serve", system, "--listen", "127.0.0.1:0", "--timeout", "5m", "--data"]).arg(data).args(arguments);
+    let mut command = causet(&["serve", system, "--listen", "127.0.0.1:0", "--timeout", "5m", "--data"]);
+    command.arg(data).args(arguments);
     command
 }
 
 /// What a server says that refuses to start.
 fn refusal(command: &mut Command) -> String {
-    let output = command.output().unwrap();
-    assert_eq!(output.status.code(), Some(2));
-    String::from_utf8(output.stderr).unwrap()
+    command.ran().exits(2).stderr
 }
 
 /// A running server. Dropping it kills it.

@@ -1,6 +1,7 @@
 //! `MSET` and `MGET` are atomic, and change nothing for operations on one key.
 
-use super::{Server, causet, cluster, folder, serve};
+use super::{Server, cluster, serve};
+use crate::kit::Desk;
 use causet::lab::{self, Experiment, JudgedBy, files};
 use causet::node::System;
 use causet::outcome::Answer;
@@ -65,7 +66,8 @@ fn the_library_lists_the_released_raft() {
 #[test]
 fn no_reader_sees_a_part_of_a_write() {
     for system in SYSTEMS {
-        let servers = cluster(system, &folder(&format!("atomic-{system}")), &[]);
+        let data = Desk::new();
+        let servers = cluster(system, &data, &[]);
         let [mut writer, mut reader] = [0, 1].map(|at| servers[at].connect().ready());
         std::thread::scope(|scope| {
             let writing = scope.spawn(move || {
@@ -86,7 +88,7 @@ fn no_reader_sees_a_part_of_a_write() {
 #[test]
 fn commands_have_limits_survive_a_restart_and_leave_a_history() {
     for system in SYSTEMS {
-        let path = folder(&format!("mset-{system}"));
+        let path = Desk::new();
         let spans = path.join("spans.jsonl");
         let server = Server::start(&mut serve(system, &path.join("data"), &["--traces", spans.to_str().unwrap()]));
         let mut client = server.connect().ready();
@@ -101,12 +103,12 @@ fn commands_have_limits_survive_a_restart_and_leave_a_history() {
         assert!(client.say(&format!("MGET{}", " long".repeat(900))).ends_with("ask for fewer keys"));
         server.terminate();
 
-        let check = causet().arg("check").arg(&spans).output().unwrap();
-        assert_eq!(check.status.code(), Some(0), "{check:?}");
+        path.run("check spans.jsonl").exits(0);
         let server = Server::start(&mut serve(system, &path.join("data"), &[]));
         assert_eq!(server.connect().ready().say("MGET a b"), "3 2");
     }
 
-    let server = Server::start(&mut serve("zab", &folder("mset-zab"), &[]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("zab", &data, &[]));
     assert_eq!(server.connect().say("MSET a 1"), "-ERR zab can't write several keys atomically: use SET");
 }

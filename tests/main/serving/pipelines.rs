@@ -1,7 +1,7 @@
 //! Clients of the cache that send many commands before they read a reply.
 
-use super::{Client, Server, cluster, folder, serve};
-use causet::node::Random;
+use super::{Client, Server, cluster, serve};
+use crate::kit::{Desk, Random};
 use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
@@ -30,7 +30,7 @@ fn random_command(random: &mut Random) -> String {
 /// Raft performs each command by itself.
 #[test]
 fn the_replies_are_those_of_single_commands() {
-    let data = folder("pipelines-replies");
+    let data = Desk::new();
     let secret = data.join("secret");
     std::fs::write(&secret, "sixteen-bytes-or-more").unwrap();
 
@@ -54,7 +54,7 @@ fn the_replies_are_those_of_single_commands() {
 #[test]
 fn reads_are_joined_unless_the_spans_are_a_history() {
     for (sample, is_joined) in [("0.999999", true), ("1", false)] {
-        let data = folder("pipelines-spans");
+        let data = Desk::new();
         let spans = data.join("spans.jsonl");
         let server = Server::start(serve("cache", &data.join("n1"), &["--sample", sample, "--traces"]).arg(&spans));
 
@@ -140,7 +140,8 @@ impl Count {
 
 #[test]
 fn reads_are_linearizable_and_in_order_while_servers_pause_and_die() {
-    let mut servers = cluster("cache", &folder("pipelines-faults"), &["--option", "capacity=3"]);
+    let data = Desk::new();
+    let mut servers = cluster("cache", &data, &["--option", "capacity=3"]);
     let mut client = servers[0].connect().ready();
     for key in 0..KEYS {
         assert!((0..20).any(|_| client.say(&format!("SETNX k{key} {key}")).starts_with(':')));

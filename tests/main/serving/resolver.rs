@@ -1,6 +1,7 @@
 //! `kv` with a resolver of the user's own, as a real server and in the simulator.
 
-use super::{Client, Server, folder, serve};
+use super::{Client, Server, serve};
+use crate::kit::Desk;
 use causet::algorithms::{ResolvingKv, common::Datum};
 use causet::lab::{self, Experiment};
 use causet::node::Response;
@@ -39,12 +40,12 @@ fn converse(address: SocketAddr) {
 
 #[test]
 fn the_resolver_gets_exactly_the_concurrent_values() {
-    let path = folder("resolver");
+    let path = Desk::new();
     let plain = Server::start(&mut serve("kv", &path, &[]));
     assert_eq!(plain.connect().ready().say("SET k old"), "+OK");
     plain.terminate();
 
-    let mut options = ServeOptions::new(0, vec!["127.0.0.1:0".to_owned()], path);
+    let mut options = ServeOptions::new(0, vec!["127.0.0.1:0".to_owned()], path.to_path_buf());
     options.listen = "127.0.0.1:0".to_owned();
     let (ready, address) = mpsc::channel();
     std::thread::scope(|scope| {

@@ -1,8 +1,9 @@
 //! Snapshots of a state that is large enough to be written in the background.
 
-use super::{Server, folder, serve};
+use super::{Server, serve};
+use crate::kit::{Desk, Random};
 use causet::algorithms::common::{Datum, Kv, StateMachine, Write};
-use causet::node::{Random, codec};
+use causet::node::codec;
 use std::collections::BTreeMap;
 
 #[test]
@@ -37,7 +38,7 @@ fn no_acknowledged_write_is_lost_and_the_log_shrinks() {
     const LARGE_KEYS: u64 = 25;
 
     for system in ["raft", "cache"] {
-        let path = folder(&format!("background-{system}"));
+        let path = Desk::new();
         let start = || Server::start(&mut serve(system, &path, &["--option", "snapshot-after=7"]));
         let mut random = Random::new(2);
         let mut written = 0;

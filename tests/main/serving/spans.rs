@@ -1,12 +1,12 @@
 //! The spans of servers, as the other verbs read them.
 
 use super::*;
+use crate::kit::{Desk, Launch, causet};
 use serde_json::Value;
 
 /// Runs some operations on a traced cluster, and returns its files.
-fn traced(name: &str, arguments: &[&str]) -> Vec<PathBuf> {
-    let data = folder(name);
-    let servers = cluster("raft", &data, &[&["--traces", data.join("{}.jsonl").to_str().unwrap()], arguments].concat());
+fn traced(data: &Desk, arguments: &[&str]) -> Vec<PathBuf> {
+    let servers = cluster("raft", data, &[&["--traces", data.path("{}.jsonl").as_str()], arguments].concat());
     let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
     for round in 0..50 {
         assert_eq!(clients[round % 3].say(&format!("SET k {round}")), "+OK");
@@ -33,11 +33,10 @@ fn spans(files: &[PathBuf]) -> Vec<Value> {
 
 #[test]
 fn a_complete_recording_is_a_history_with_an_exact_order() {
-    let files = traced("complete", &[]);
-    let all = files[0].with_file_name("all.jsonl");
-    std::fs::write(&all, files.iter().flat_map(|file| std::fs::read(file).unwrap()).collect::<Vec<u8>>()).unwrap();
-    let output = causet().args(["check", "--property", "linearizable"]).arg(all).output().unwrap();
-    assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stdout));
+    let data = Desk::new();
+    let files = traced(&data, &[]);
+    data.write("all.jsonl", files.iter().map(|file| data.read(file)).collect::<String>());
+    data.run("check --property linearizable all.jsonl").exits(0);
     let spans = spans(&files);
     let events = || spans.iter().filter_map(|span| span["events"].as_array()).flatten();
     let attribute = |event: &Value, key: &str| {
@@ -63,8 +62,7 @@ fn a_complete_recording_is_a_history_with_an_exact_order() {
             .all(|event| attribute(event, "message") != "heartbeat" || attribute(event, "causet.values").is_empty())
     );
     // The order that is rebuilt from sends and receives gives the clocks that the servers have kept.
-    let rebuilt = causet().args(["convert", "--to", "causal-jsonl"]).args(&files).output().unwrap();
-    let rebuilt = String::from_utf8(rebuilt.stdout).unwrap();
+    let rebuilt = causet("convert --to causal-jsonl").args(&files).ran().stdout;
     assert!(recorded.len() > 1000 && rebuilt.lines().count() == recorded.len());
     for event in rebuilt.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
         assert_eq!(event["vector"], recorded[&event["event"].to_string()]);
@@ -73,7 +71,7 @@ fn a_complete_recording_is_a_history_with_an_exact_order() {
 
 #[test]
 fn a_sample_has_few_but_whole_traces_and_follows_the_caller() {
-    let spans = spans(&traced("sampled", &["--sample", "0.2"]));
+    let spans = spans(&traced(&Desk::new(), &["--sample", "0.2"]));
     let roots = spans.iter().filter(|span| span["name"] == "put").count();
     assert!((1..30).contains(&roots), "{roots}");
     let ids: std::collections::BTreeSet<&str> = spans.iter().filter_map(|span| span["spanId"].as_str()).collect();
@@ -88,10 +86,10 @@ fn a_sample_has_few_but_whole_traces_and_follows_the_caller() {
 #[cfg(feature = "collect")]
 #[test]
 fn a_collector_checks_what_a_server_sends() {
-    let data = folder("otlp");
-    std::fs::write(data.join("token"), "sesame").unwrap();
-    let mut command = causet();
-    command.args(["collect", "--check", "linearizable", "--timeout", "5m", "--token-file"]).arg(data.join("token"));
+    let data = Desk::new();
+    data.write("token", "sesame");
+    let mut command = causet("collect --check linearizable --timeout 5m --token-file");
+    command.arg(data.join("token"));
     command.args(["grpc", "http", "page"].map(|service| format!("--listen={service}=127.0.0.1:0")));
     let mut child =
         command.arg("--store").arg(data.join("store")).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
@@ -104,8 +102,7 @@ fn a_collector_checks_what_a_server_sends() {
     assert_eq!((client.say("SET k v"), client.say("GET k")), ("+OK".to_owned(), "v".to_owned()));
     server.terminate();
     collector.terminate();
-    let history = causet().args(["convert", "--to", "jsonl"]).arg(data.join("store")).output().unwrap();
-    assert!(String::from_utf8(history.stdout).unwrap().contains(r#""output":"v""#));
+    data.run("convert --to jsonl store").prints(r#""output":"v""#);
 }
 
 /// Accepts an export request, and returns its body. Without a status, it closes the connection instead of responding.
@@ -126,7 +123,8 @@ fn receive(listener: &TcpListener, status: Option<u16>) -> Vec<u8> {
 fn an_export_is_retried_until_it_is_accepted_or_rejected() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
-    let server = Server::start(&mut serve("raft", &folder("retries"), &["--otlp", &url]));
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &["--otlp", &url]));
     let mut client = server.connect().ready();
 
     let mut earlier = Vec::new();

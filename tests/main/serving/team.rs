@@ -1,31 +1,33 @@
 //! A cluster whose servers stop and start one by one, at the same addresses.
 
 use super::*;
+use crate::kit::Desk;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 pub(super) struct Team {
     system: &'static str,
-    pub(super) data: PathBuf,
     addresses: Vec<String>,
     /// How many servers `--cluster` lists.
     pub(super) listed: usize,
     servers: Vec<Option<Server>>,
+    /// Last, so that the servers end before their files are removed.
+    pub(super) data: Desk,
 }
 
 impl Team {
     /// Three servers, none of which runs yet. Servers are numbered from 1.
-    pub(super) fn new(system: &'static str, name: &str) -> Self {
+    pub(super) fn new(system: &'static str) -> Self {
         // On Linux, a loopback address of its own keeps other tests from taking the port of a stopped server.
         static TEAMS: AtomicU8 = AtomicU8::new(1);
         let host = if cfg!(target_os = "linux") { TEAMS.fetch_add(1, Ordering::Relaxed) } else { 0 };
         let free = [(); 4].map(|()| TcpListener::bind(format!("127.0.{host}.1:0")).unwrap());
         let addresses = free.iter().map(|listener| listener.local_addr().unwrap().to_string()).collect();
-        Self { system, data: folder(name), addresses, listed: 3, servers: (0..4).map(|_| None).collect() }
+        Self { system, data: Desk::new(), addresses, listed: 3, servers: (0..4).map(|_| None).collect() }
     }
 
     /// Three running servers that know each other, and have `key` = `value`.
-    pub(super) fn with_value(system: &'static str, name: &str, value: &str) -> Self {
-        let mut team = Self::new(system, name);
+    pub(super) fn with_value(system: &'static str, value: &str) -> Self {
+        let mut team = Self::new(system);
         (1..=3).for_each(|server| team.start(server, &[]));
         assert_eq!(team.client(1).say(&format!("SET key {value}")), "+OK");
         (1..=3).for_each(|server| assert_eq!(team.client(server).say("GET key"), value));

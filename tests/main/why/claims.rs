@@ -1,13 +1,12 @@
 //! Steps say no more than their records prove, also if these are incomplete or their processes hard to tell apart.
 
-use super::{folder, texts, violated};
+use super::{texts, violated};
+use crate::kit::{Desk, span_of};
 use causet::outcome::{Answer, Confidence, Mechanism, Why, WhyBasis};
 use causet::pipeline::{CheckRequest, Context, Done, Inputs, Progress};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use serde_json::{Value, json};
-use std::fs;
-use std::path::PathBuf;
 use std::sync::Arc;
 
 const MILLISECOND: u64 = 1_000_000;
@@ -42,7 +41,7 @@ pub(super) fn node(name: &str) -> Value {
     json!({"service.name": if name == "c" { "client" } else { "store" }, "service.instance.id": name})
 }
 
-fn write_run(name: &str, spans: &[Value]) -> PathBuf {
+fn write_run(spans: &[Value]) -> Desk {
     let line = |(id, (function, value, call)): (u64, (&str, u64, u64))| {
         let (call, ret, span) = (call * MILLISECOND, (call + 10) * MILLISECOND, format!("{id:016x}"));
         format!(
@@ -50,15 +49,14 @@ fn write_run(name: &str, spans: &[Value]) -> PathBuf {
             json!({"process": 0, "f": function, "value": value, "call": call, "return": ret, "span_id": span})
         )
     };
-    let folder = folder(name);
-    fs::write(folder.join("history.jsonl"), (1..).zip(STALE_READ).map(line).collect::<String>()).unwrap();
-    fs::write(folder.join("traces.otlp.jsonl"), spans.iter().map(|span| format!("{span}\n")).collect::<String>())
-        .unwrap();
+    let folder = Desk::new();
+    folder.write("history.jsonl", (1..).zip(STALE_READ).map(line).collect::<String>());
+    folder.write("traces.otlp.jsonl", spans.iter().map(|span| format!("{span}\n")).collect::<String>());
     folder
 }
 
-fn explained(name: &str, spans: &[Value]) -> Why {
-    violated(&write_run(name, spans), "why history.jsonl").why.remove(0)
+fn explained(spans: &[Value]) -> Why {
+    violated(&write_run(spans), "why history.jsonl").why.remove(0)
 }
 
 /// Ordinary spans, in which these processes serve the three operations.
@@ -76,7 +74,7 @@ fn served_by(processes: [Value; 3]) -> Vec<Value> {
 fn processes_at_the_same_time_are_nodes_of_their_own() {
     for (key, home) in [("service.instance.id", "n"), ("host.name", "h"), ("unrelated", "store")] {
         let process = |pid: u64| json!({"service.name": "store", key: home, "process.pid": pid});
-        let why = explained("concurrent", &served_by([7, 8, 7].map(process)));
+        let why = explained(&served_by([7, 8, 7].map(process)));
         let step = |at: usize| {
             let step = &why.steps[at];
             (step.node.clone().unwrap(), step.time_ns.unwrap() as u64 / MILLISECOND, step.trace_id.clone().unwrap())
@@ -91,7 +89,7 @@ fn processes_at_the_same_time_are_nodes_of_their_own() {
 fn a_process_that_follows_another_is_a_restart() {
     for (key, home) in [("service.instance.id", "n"), ("host.name", "h"), ("unrelated", "store")] {
         let process = |pid: u64| json!({"service.name": "store", key: home, "process.pid": pid});
-        let why = explained("restart", &served_by([7, 7, 8].map(process)));
+        let why = explained(&served_by([7, 7, 8].map(process)));
         assert_eq!((why.mechanism, why.node.as_deref()), (Mechanism::LostInRestart, Some(home)), "{}", texts(&why));
         let step = format!("{home} went on as a new process, 62.0 ms after the last record of the old one");
         assert!(texts(&why).contains(&step), "{}", texts(&why));
@@ -100,13 +98,13 @@ fn a_process_that_follows_another_is_a_restart() {
 
 #[test]
 fn ordinary_spans_prove_no_absence() {
-    let why = explained("ordinary", &served_by(["n2", "n2", "n1"].map(node)));
+    let why = explained(&served_by(["n2", "n2", "n1"].map(node)));
     let step = "n1 handled `read → 1` of process 0; as far as the traces show, no other server confirmed it";
     assert!(texts(&why).contains(step) && why.confidence < Confidence::High, "{}", texts(&why));
 }
 
 fn failed(mut span: Value) -> Value {
-    span["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["status"] = json!({"code": 2});
+    span_of(&mut span, 0)["status"] = json!({"code": 2});
     span
 }
 
@@ -115,7 +113,7 @@ fn a_retry_within_one_span_is_no_late_message() {
     let mut spans = served_by(["n1", "n1", "n3"].map(node));
     spans[3] = span(&node("n1"), [2, 12, 2], 2, [38, 39], &[]);
     spans.push(failed(span(&node("n2"), [2, 22, 2], 2, [30, 31], &[])));
-    let why = explained("retry", &spans);
+    let why = explained(&spans);
     assert!(texts(&why).contains("n1 handled `write 2`") && !texts(&why).contains("late"), "{}", texts(&why));
     assert_eq!(why.fault, None);
 }
@@ -123,12 +121,12 @@ fn a_retry_within_one_span_is_no_late_message() {
 #[test]
 fn a_failed_call_between_servers_does_not_rule_out_a_fault() {
     let mut spans = served_by(["n1", "n1", "n3"].map(node));
-    assert!(explained("no-call", &spans).undisturbed);
+    assert!(explained(&spans).undisturbed);
     spans.push(failed(span(&node("n1"), [2, 22, 12], 3, [32, 38], &[])));
-    let why = explained("failed-call", &spans);
+    let why = explained(&spans);
     assert_eq!((why.undisturbed, why.fault), (false, None));
     *spans.last_mut().unwrap() = span(&node("n1"), [2, 22, 12], 3, [32, 38], &[]);
-    let why = explained("unanswered-call", &spans);
+    let why = explained(&spans);
     assert_eq!((why.undisturbed, why.fault), (false, None));
 }
 
@@ -137,10 +135,9 @@ fn values_that_cannot_be_read_give_one_warning() {
     let warnings = |value: &Value| {
         let mut spans = served_by(["n1", "n1", "n3"].map(node));
         for span in &mut spans {
-            span["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["attributes"] =
-                json!([{"key": "causet.values", "value": value}]);
+            span_of(span, 0)["attributes"] = json!([{"key": "causet.values", "value": value}]);
         }
-        let remarks = violated(&write_run("unreadable", &spans), "why history.jsonl").remarks;
+        let remarks = violated(&write_run(&spans), "why history.jsonl").remarks;
         remarks.into_iter().map(|remark| remark.text).filter(|text| text.contains("causet.values")).collect::<Vec<_>>()
     };
     let text = |text: &str| json!({"stringValue": text});
@@ -158,11 +155,10 @@ fn values_that_cannot_be_read_give_one_warning() {
 fn a_server_that_recorded_nothing_has_no_times_of_its_own() {
     let call = |(id, (.., call)): (u64, (&str, u64, u64))| {
         let mut span = span(&node("c"), [id, id, 0], 3, [call, call + 10], &[]);
-        span["resourceSpans"][0]["scopeSpans"][0]["spans"][0]["attributes"] =
-            attributes(&json!({"server.address": "db"})).into();
+        span_of(&mut span, 0)["attributes"] = attributes(&json!({"server.address": "db"})).into();
         span
     };
-    let why = explained("opaque", &(1..).zip(STALE_READ).map(call).collect::<Vec<_>>());
+    let why = explained(&(1..).zip(STALE_READ).map(call).collect::<Vec<_>>());
     let times: Vec<u64> = why.steps.iter().map(|step| step.time_ns.unwrap() as u64 / MILLISECOND).collect();
     assert_eq!(times, [40, 110, 110], "{}", texts(&why));
 }
@@ -209,7 +205,7 @@ fn with_events(asks: bool) -> Vec<Value> {
 fn only_complete_events_prove_that_nobody_confirmed() {
     let told = |asks: bool, lost: usize| {
         let spans = with_events(asks);
-        let why = explained("events", &spans[..spans.len() - lost]);
+        let why = explained(&spans[..spans.len() - lost]);
         let step = why.steps.iter().find_map(|step| step.text.strip_prefix("n1 answered `read → 1` of process 0; "));
         step.unwrap_or_else(|| panic!("{}", texts(&why))).to_owned()
     };
@@ -232,7 +228,7 @@ fn a_client_inside_a_server_is_followed_to_the_server_that_answered() {
         spans.push(span(&node("n1"), [id, 10 + id, id], 2, [call + 1, call + 9], &[asked, answered].concat()));
         spans.push(span(&node(server), [id, 20 + id, 10 + id], 2, [call + 1, call + 1], &served));
     }
-    let why = explained("guest", &spans);
+    let why = explained(&spans);
     let nodes: Vec<_> = why.steps.iter().filter_map(|step| step.node.as_deref()).collect();
     assert_eq!((why.basis, nodes), (WhyBasis::ExactEvents, vec!["n3", "n2", "n1's client"]), "{}", texts(&why));
     assert!(
@@ -254,7 +250,8 @@ impl Progress for StopsExplaining {
 
 #[test]
 fn an_explanation_that_is_stopped_is_left_out_and_the_verdict_stays() {
-    let history = write_run("stopped", &with_events(true)).join("history.jsonl").display().to_string();
+    let folder = write_run(&with_events(true));
+    let history = folder.path("history.jsonl");
     let context = Context::default();
     let context = context.clone().with_progress(Arc::new(StopsExplaining(context.stop().clone())));
     let report = CheckRequest::default().check_each(&Inputs::new([history]), &context, |_| {});

@@ -21,7 +21,7 @@ fn a_node_that_empties_an_inbox_loses_no_update() {
         run.store("n1", ["cas", "cas_ok"], &[("from", value), ("to", 0)], &[]);
     }
     run.perform(1, "read", ["nil", "[5 6]"], |_| {});
-    let why = run.why("inbox", "g-set --property durable");
+    let why = run.why("g-set --property durable");
     assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n1")), "{}", texts(&why));
 }
 
@@ -31,7 +31,7 @@ fn a_refusal_does_not_explain_a_sum_that_is_too_high() {
     run.perform(0, "add", ["3"; 2], |run| run.store("n0", ["cas", "error"], &[("from", 9), ("to", 12)], &[]));
     run.save("n0", 6);
     run.perform(1, "read", ["nil", "6"], |run| run.load("n1", 6));
-    assert_eq!(verdict(&run.why("too-high", "counter --property durable")), (Mechanism::Unknown, None));
+    assert_eq!(verdict(&run.why("counter --property durable")), (Mechanism::Unknown, None));
 }
 
 /// n0 acknowledges 23 and tells nobody but a compare-and-set that fails.
@@ -45,7 +45,7 @@ fn a_service_has_only_what_it_stored() {
     run.store("n0", ["cas", "error"], &[("from", 23), ("to", 24)], &[("code", 22)]);
     run.log("info", 0, "cas", "[23 24]");
     run.perform(1, "read", ["nil", "21"], |run| run.load("n1", 21));
-    let why = run.why("unstored", "cas-register");
+    let why = run.why("cas-register");
     assert_eq!(verdict(&why), (Mechanism::EarlyAck, Some("n0")), "{}", texts(&why));
     assert_eq!(why.holders.iter().map(|holder| &*holder.node).collect::<Vec<_>>(), ["n0"]);
 }
@@ -59,7 +59,7 @@ fn of_two_nodes_with_the_same_id_the_one_that_was_refused_is_named() {
             run.store(&node, ["cas", reply], &[("from", 0), ("to", 1)], &[]);
         });
     }
-    let why = run.why("refused-id", "unique-ids");
+    let why = run.why("unique-ids");
     assert_eq!(verdict(&why), (Mechanism::EarlyAck, Some("n0")), "{}", texts(&why));
 }
 
@@ -71,7 +71,7 @@ fn values_that_are_encoded_are_not_said_to_be_undelivered() {
         add(&mut run, 0, value, |run| run.post(["n0", "n1", "spread"], &[("code", value + 1000)], 2));
     }
     run.perform(1, "read", ["nil", "[5 6]"], |_| {});
-    assert_eq!(verdict(&run.why("encoded", "g-set --property durable")), (Mechanism::Unknown, None));
+    assert_eq!(verdict(&run.why("g-set --property durable")), (Mechanism::Unknown, None));
 }
 
 /// In the line n0, n1, n2, n3, both messages of n2 with the value are lost.
@@ -83,7 +83,7 @@ fn of_two_losses_the_one_on_the_way_to_the_result_is_told() {
         ["n1", "n3"].into_iter().for_each(|to| run.post(["n2", to, "spread"], &[("element", 7)], 1));
     });
     run.perform(0, "read", ["nil", "[]"], |_| {});
-    let why = run.why("line", "g-set --property durable");
+    let why = run.why("g-set --property durable");
     assert!(why.summary.contains("the value 7 to n1, from n2"), "{}", why.summary);
 }
 
@@ -95,7 +95,7 @@ fn the_value_of_a_transaction_is_its_last_one() {
     let request = run.request(["c0", "n0", "txn"], &[("first", 7), ("second", 8)]);
     run.answer(0, "txn", request, steps);
     run.perform(1, "txn", ["[[:r 0 nil]]"; 2], |_| {});
-    let why = run.why("overwritten", "multi-register --property strict-serializable");
+    let why = run.why("multi-register --property strict-serializable");
     assert_eq!(why.value.as_deref(), Some("8"), "{}", texts(&why));
 }
 
@@ -109,7 +109,7 @@ fn a_pause_that_made_no_message_late_is_not_ruled_out() {
         run.nemesis(is_paused.then_some("resume"));
         run.time += 1000;
         run.perform(1, "read", ["nil", "8"], |_| {});
-        let why = run.why("paused", "counter --property durable");
+        let why = run.why("counter --property durable");
         assert_eq!((why.mechanism, why.undisturbed), (Mechanism::AppliedTwice, !is_paused), "{}", texts(&why));
     }
 }

@@ -1,9 +1,9 @@
 //! Maelstrom's journal: its Fressian, and a run that it explains.
 
-use super::{folder, texts, violated};
+use super::{texts, violated};
 use crate::inputs::archives::{tarball, zip};
+use crate::kit::{Desk, Random};
 use causet::formats::journal;
-use causet::node::Random;
 use causet::outcome::{Mechanism, WhyBasis};
 use causet_checkers::history::Value;
 use std::fs;
@@ -139,7 +139,7 @@ fn any_journal_is_read_back_and_any_part_of_it_says_where_it_ends() {
 
 /// Three nodes replicate each write to the others before they acknowledge it, and read locally. The second write does not
 /// reach n2, which then answers a read.
-fn write_run(folder: &std::path::Path) {
+fn write_run(folder: &Desk) {
     const MILLISECOND: i64 = 1_000_000;
     let (mut stripes, mut history) = ([Writer::default(), Writer::default()], String::new());
     let (mut order, mut time) = (0, 0);
@@ -170,16 +170,15 @@ fn write_run(folder: &std::path::Path) {
         message(&mut time, [&node, &client, &format!("{function}_ok")], &[("in_reply_to", number)], false);
         history += &line("ok", time, &value.to_string());
     }
-    fs::create_dir(folder.join("net-journal")).unwrap();
-    fs::write(folder.join("history.edn"), history).unwrap();
+    folder.write("history.edn", history);
     for (number, stripe) in stripes.iter().enumerate() {
-        fs::write(folder.join(format!("net-journal/{number}.fressian")), &stripe.bytes).unwrap();
+        folder.write(format!("net-journal/{number}.fressian"), &stripe.bytes);
     }
 }
 
 #[test]
 fn a_maelstrom_run_is_explained_by_its_journal() {
-    let folder = folder("lin-kv");
+    let folder = Desk::vacant("lin-kv");
     write_run(&folder);
     let why = &violated(&folder, "check .").why[0];
     assert_eq!(
@@ -208,7 +207,7 @@ fn a_maelstrom_run_is_explained_by_its_journal() {
 
 #[test]
 fn a_journal_in_an_archive_explains_the_history_beside_it() {
-    let folder = folder("archived");
+    let folder = Desk::new();
     write_run(&folder);
     let unpacked = violated(&folder, "why .").why.remove(0);
     let read = |name: &str| fs::read(folder.join(name)).unwrap();
@@ -225,11 +224,11 @@ fn a_journal_in_an_archive_explains_the_history_beside_it() {
     for (name, bytes) in
         [("a.tgz", &packed), ("a.zip", &zipped), ("nested.zip", &zip(&[("a.tgz", &packed), ("README.md", b"#")]))]
     {
-        fs::write(folder.join(name), bytes).unwrap();
+        folder.write(name, bytes);
         let why = violated(&folder, &format!("check {name}")).why.remove(0);
         assert_eq!((why.basis, &why.steps), (WhyBasis::Messages, &unpacked.steps), "{name}");
     }
-    fs::write(folder.join("cut.zip"), zip(&files(&second[..second.len() - 3]))).unwrap();
+    folder.write("cut.zip", zip(&files(&second[..second.len() - 3])));
     let report = violated(&folder, "why cut.zip");
     let position = "cut.zip/store/1/net-journal/1.fressian: byte ";
     assert!(report.remarks.iter().any(|remark| remark.text.contains(position)), "{:?}", report.remarks);

@@ -1,7 +1,8 @@
 //! The step at which a run went wrong, from invariants and from traces.
 
 use super::simulated::diagnosed;
-use super::{assert_well_formed, folder, output, texts, violated};
+use super::{assert_well_formed, texts, violated};
+use crate::kit::Desk;
 use causet::lab::breaches;
 use causet::outcome::{Confidence, Mechanism};
 use causet::pipeline::explain_sealed;
@@ -35,14 +36,14 @@ fn a_breach_names_its_handler_and_the_earlier_step() {
 
 #[test]
 fn a_wrong_result_gets_its_own_breach_in_each_verb() {
-    let folder = folder("missteps");
+    let folder = Desk::new();
     let report = violated(&folder, &format!("{RAFT} --mutant local-read --out run"));
     let [of_result, of_invariant] =
         [&report.why[0], &report.why_invariants[0]].map(|why| why.misstep.as_ref().unwrap());
     // An earlier stale read violated the invariant too, but not the history.
     assert!(of_invariant.step.time_ns < of_result.step.time_ns);
     assert_eq!(violated(&folder, "why run").why[0].misstep.as_ref(), Some(of_result));
-    assert!(output(&folder, "why run --report html").1.contains("<b>Against:</b>"));
+    folder.run("why run --report html").prints("<b>Against:</b>");
 
     fs::remove_file(folder.join("run/run.toml")).unwrap();
     fs::remove_file(folder.join("run/truth.json")).unwrap();
@@ -50,19 +51,17 @@ fn a_wrong_result_gets_its_own_breach_in_each_verb() {
     assert_eq!((&inferred.invariant, &inferred.step.span_id), (&None, &of_result.step.span_id));
     assert_eq!(inferred.against.unwrap().text, "answered `put 4`");
 
-    let (code, text) = output(&folder, &format!("{RAFT} --out correct"));
-    assert!(code == Some(0) && !text.contains("why:"), "{text}");
+    folder.run(&format!("{RAFT} --out correct")).exits(0).omits("why:");
 }
 
 #[test]
 fn an_invariant_is_explained_although_the_history_holds() {
-    let folder = folder("only-invariant");
+    let folder = Desk::new();
     let report = violated(
         &folder,
         "simulate raft --mutant ack-before-fsync --faults none --ops 20 --duration 1s --seed 1 --out run",
     );
-    let (code, text) = output(&folder, "why run");
-    assert!(code == Some(0) && text.contains(&report.why_invariants[0].summary) && text.contains("step: at"), "{text}");
+    folder.run("why run").exits(0).prints(&report.why_invariants[0].summary).prints("step: at");
 }
 
 #[test]

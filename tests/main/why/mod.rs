@@ -12,33 +12,14 @@ mod truth;
 mod values;
 
 use crate::inputs::archives::zip;
+use crate::kit::{Desk, run_in, skip_without};
 use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
-/// An empty folder for a test.
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("why").join(name);
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).unwrap();
-    folder
-}
-
-fn output(folder: &Path, arguments: &str) -> (Option<i32>, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_causet"))
-        .args(arguments.split_whitespace())
-        .current_dir(folder)
-        .output()
-        .unwrap();
-    (output.status.code(), String::from_utf8(output.stdout).unwrap())
-}
+use std::path::Path;
 
 /// The report of a command that finds a violation.
 fn violated(folder: &Path, arguments: &str) -> FullReport {
-    let (code, text) = output(folder, &arguments.replacen(' ', " --report json ", 1));
-    assert_eq!(code, Some(1), "{arguments}: {text}");
-    let report: FullReport = serde_json::from_str(&text).unwrap();
+    let report: FullReport = run_in(folder, &arguments.replacen(' ', " --report json ", 1)).exits(1).parse();
     report.why.iter().for_each(assert_well_formed);
     report
 }
@@ -67,14 +48,14 @@ fn assert_well_formed(why: &Why) {
 
 #[test]
 fn a_read_of_a_failed_write_has_not_missed_a_concurrent_one() {
-    let folder = folder("failed-and-concurrent");
+    let folder = Desk::new();
     let history = [
         r#"{"process":0,"f":"read","output":null,"call":0,"return":1}"#,
         r#"{"process":0,"f":"write","input":4,"call":2,"return":3,"status":"fail"}"#,
         r#"{"process":1,"f":"read","output":4,"call":10,"return":20}"#,
         r#"{"process":2,"f":"write","input":5,"call":19,"return":30}"#,
     ];
-    fs::write(folder.join("h.jsonl"), history.join("\n")).unwrap();
+    folder.write("h.jsonl", history.join("\n"));
     let why = violated(&folder, "why h.jsonl").why.remove(0);
     assert_eq!(why.mechanism, Mechanism::UncommittedRead, "{}", texts(&why));
     assert!(texts(&why).contains("if `write 4` had taken effect although it failed"), "{}", texts(&why));
@@ -103,8 +84,8 @@ const JEPSEN: &str = r#"{:time 100, :type :invoke, :process 0, :f :write, :value
 
 #[test]
 fn a_jepsen_history_shows_its_nemesis_and_its_nodes() {
-    let folder = folder("jepsen");
-    fs::write(folder.join("history.edn"), JEPSEN).unwrap();
+    let folder = Desk::new();
+    folder.write("history.edn", JEPSEN);
     assert_eq!(violated(&folder, "check history.edn").why, []);
     let why = &violated(&folder, "why history.edn").why[0];
     assert_eq!((why.mechanism, &why.node, why.basis), (Mechanism::Unknown, &None, WhyBasis::History));
@@ -115,24 +96,24 @@ fn a_jepsen_history_shows_its_nemesis_and_its_nodes() {
     assert_eq!(nodes, [None, Some("n1"), Some("n2"), Some("4")], "{}", texts(why));
     assert!(texts(why).contains("`read → 1` is out of date: `write 2` had returned 900 ms before"), "{}", texts(why));
     assert!(texts(why).contains("by Jepsen's rule") && why.answered_by.is_none());
-    fs::write(folder.join("run.zip"), zip(&[("1/history.edn", JEPSEN.as_bytes()), ("1/results.edn", b"{}")])).unwrap();
+    folder.write("run.zip", zip(&[("1/history.edn", JEPSEN.as_bytes()), ("1/results.edn", b"{}")]));
     assert_eq!(violated(&folder, "why run.zip").why[0].steps, why.steps);
 
-    fs::write(folder.join("history.edn"), JEPSEN.replace(":process 4,", ":process 4, :node \"db7\",")).unwrap();
+    folder.write("history.edn", JEPSEN.replace(":process 4,", ":process 4, :node \"db7\","));
     let told = texts(&violated(&folder, "why history.edn").why[0]);
     assert!(told.contains("db7 answered `read → 1`") && !told.contains("Jepsen's rule"), "{told}");
 }
 
 #[test]
 fn a_history_alone_shows_a_write_that_happened_twice_or_although_it_failed() {
-    let folder = folder("values");
+    let folder = Desk::new();
     let explained = |status: &str, read: &str| {
         let write =
             format!(r#"{{"process":"a","f":"append","key":"k","input":"x","call":1,"return":2,"status":"{status}"}}"#);
         let read =
             format!(r#"{{"process":"b","f":"get","key":"k","output":"{read}","call":3,"return":4,"status":"ok"}}"#);
         let first = r#"{"process":"b","f":"put","key":"k","input":"","call":0,"return":0,"status":"ok"}"#;
-        fs::write(folder.join("h.jsonl"), format!("{first}\n{write}\n{read}\n")).unwrap();
+        folder.write("h.jsonl", format!("{first}\n{write}\n{read}\n"));
         let why = violated(&folder, "why h.jsonl --model kv").why.remove(0);
         (why.mechanism, why.node, why.fault, why.undisturbed)
     };
@@ -143,31 +124,29 @@ fn a_history_alone_shows_a_write_that_happened_twice_or_although_it_failed() {
 
 #[test]
 fn a_node_that_rightly_refuses_gave_no_wrong_result() {
-    let folder = folder("refusals");
+    let folder = Desk::new();
     let calls = [(":write", "1", ":ok"), (":cas", "[2 3]", ":fail"), (":cas", "[4 5]", ":fail")];
     let events = calls.map(|(function, value, outcome)| {
         [":invoke", outcome]
             .map(|kind| format!("{{:process 0 :type {kind} :f {function} :value {value} :node \"n1\"}}\n"))
     });
-    fs::write(folder.join("history.edn"), events.as_flattened().concat()).unwrap();
+    folder.write("history.edn", events.as_flattened().concat());
 
     for property in ["available", "totally-available"] {
         let arguments = format!("why history.edn --model cas-register --property {property}");
         assert!(violated(&folder, &arguments).why.is_empty(), "{property}");
-        let (_, text) = output(&folder, &arguments);
-        assert!(text.contains("0 of 2 calls of `cas` succeeded") && text.contains("no mechanism is named"), "{text}");
+        folder.run(&arguments).prints("0 of 2 calls of `cas` succeeded").prints("no mechanism is named");
     }
 }
 
 #[test]
 fn an_innocent_write_is_not_blamed() {
-    let folder = folder("innocent");
+    let folder = Desk::new();
     let explained = |model: &str, operations: &[(&str, &str)]| {
         let line = |(at, (f, value)): (usize, &(&str, &str))| {
             format!(r#"{{"process":0,"f":"{f}","value":{value},"call":{},"return":{}}}"#, 2 * at, 2 * at + 1)
         };
-        fs::write(folder.join("h.jsonl"), operations.iter().enumerate().map(line).collect::<Vec<_>>().join("\n"))
-            .unwrap();
+        folder.write("h.jsonl", operations.iter().enumerate().map(line).collect::<Vec<_>>().join("\n"));
         texts(&violated(&folder, &format!("why h.jsonl --model {model}")).why[0])
     };
     for [old, new] in [["[0,0]", "[1,2]"], [r#"{"v":1}"#, r#"{"v":2}"#]] {
@@ -197,11 +176,9 @@ fn the_method_knows_no_system_and_no_bug() {
 
 #[test]
 fn a_run_of_real_processes_is_explained() {
-    if crate::lacks(&["python3"]) {
-        return;
-    }
-    let folder = folder("processes");
-    fs::copy("testdata/nodes/node.py", folder.join("node.py")).unwrap();
+    skip_without!(&["python3"]);
+    let folder = Desk::new();
+    folder.copy("testdata/nodes/node.py", "node.py");
     // Each node keeps its values to itself.
     let report = violated(
         &folder,

@@ -1,14 +1,15 @@
 //! An explanation does not depend on the spans inside a process, nor on the end of a call that has the status.
 
 use super::simulated::diagnosed;
-use super::{folder, texts, violated};
+use super::{texts, violated};
 use crate::blame::rewrites::Rewrite;
+use crate::kit::{Desk, attribute};
 use causet::lab::diagnosis::sealed_traces;
 use causet::outcome::{Why, WhyBasis};
 use causet::pipeline::{Context, Inputs, explain_sealed, read};
 use causet::store::SpanStore;
 use serde_json::{Value, json};
-use std::fs::{self, File};
+use std::fs;
 use std::path::Path;
 
 fn spans_in(path: &Path) -> SpanStore {
@@ -16,10 +17,9 @@ fn spans_in(path: &Path) -> SpanStore {
 }
 
 /// The explanation from rewritten traces, and from the history in the folder.
-fn explained(folder: &Path, spans: &SpanStore, rewrite: Rewrite, seed: u64) -> Why {
+fn explained(folder: &Desk, spans: &SpanStore, rewrite: Rewrite, seed: u64) -> Why {
     let [rewritten, _] = rewrite.apply([spans, spans], seed);
-    let mut file = File::create(folder.join("rewritten.jsonl")).unwrap();
-    causet::formats::by_id("otlp-json").unwrap().write_spans(&rewritten, &mut file).unwrap();
+    folder.save("rewritten.jsonl", "otlp-json", &rewritten);
     let why = violated(folder, "why history.jsonl rewritten.jsonl").why.remove(0);
     assert_eq!(why.basis, WhyBasis::Spans);
     why
@@ -28,7 +28,7 @@ fn explained(folder: &Path, spans: &SpanStore, rewrite: Rewrite, seed: u64) -> W
 #[test]
 fn inner_spans_do_not_change_the_explanation_of_a_simulated_run() {
     for (system, bug, seed) in [("raft", "follower-read", 1), ("multi-paxos", "ack-before-chosen", 1)] {
-        let folder = folder(&format!("rewritten-{system}"));
+        let folder = Desk::new();
         explain_sealed(&diagnosed(system, bug, seed), Some(&folder)).unwrap();
         let spans = sealed_traces(&spans_in(&folder.join("traces.otlp.jsonl")), false);
         fs::remove_file(folder.join("traces.otlp.jsonl")).unwrap();
@@ -39,7 +39,7 @@ fn inner_spans_do_not_change_the_explanation_of_a_simulated_run() {
 
 /// A client writes twice at n1, which copies the value to n2 and to a cache. The second copy fails, and n2 answers a read after n3
 /// has refused it. All servers are on one host.
-fn stale_read(folder: &Path) -> SpanStore {
+fn stale_read(folder: &Desk) -> SpanStore {
     let (mut resources, mut history) = (Vec::new(), String::new());
     for (trace, function, value) in [(1, "write", 1), (2, "write", 2), (3, "read", 1)] {
         let ns = |ms: u64| 1_700_000_000_000_000_000 + (trace * 1000 + ms) * 1_000_000;
@@ -49,8 +49,7 @@ fn stale_read(folder: &Path) -> SpanStore {
                         port: u16,
                         [start, end]: [u64; 2],
                         fails: bool| {
-            let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
-            let address = [text("server.address", "127.0.0.1"), text("server.port", &port.to_string())];
+            let address = [attribute("server.address", "127.0.0.1"), attribute("server.port", port.to_string())];
             let id_of = |id: u64| if id == 0 { String::new() } else { format!("{:016x}", trace * 100 + id) };
             let span = json!({
                 "traceId": format!("{trace:032x}"), "spanId": id_of(id), "parentSpanId": id_of(parent), "name": function, "kind": kind,
@@ -58,7 +57,8 @@ fn stale_read(folder: &Path) -> SpanStore {
                 "attributes": if port > 0 { &address[..] } else { &[] }, "status": {"code": 2 * u8::from(fails)},
             });
             let service = if node == "c" { "client" } else { "store" };
-            let resource = json!({"attributes": [text("service.name", service), text("service.instance.id", node)]});
+            let resource =
+                json!({"attributes": [attribute("service.name", service), attribute("service.instance.id", node)]});
             resources.push(json!({"resource": resource, "scopeSpans": [{"spans": [span]}]}));
         };
         span([1, 0], "c", 1, 0, [0, 300], false);
@@ -80,14 +80,14 @@ fn stale_read(folder: &Path) -> SpanStore {
         let operation = json!({"process": 0, "f": function, "value": value, "call": ns(0), "return": ns(300)});
         history += &format!("{operation}\n");
     }
-    fs::write(folder.join("history.jsonl"), history).unwrap();
-    fs::write(folder.join("traces.json"), json!({"resourceSpans": Value::from(resources)}).to_string()).unwrap();
+    folder.write("history.jsonl", history);
+    folder.write("traces.json", json!({"resourceSpans": Value::from(resources)}).to_string());
     spans_in(&folder.join("traces.json"))
 }
 
 #[test]
 fn the_calls_alone_decide_the_explanation_of_ordinary_traces() {
-    let folder = folder("rewritten-ordinary");
+    let folder = Desk::new();
     let spans = stale_read(&folder);
     let plain = explained(&folder, &spans, Rewrite::Nothing, 0);
     assert_eq!(

@@ -1,9 +1,9 @@
 //! Runs that are written message by message.
 
 use super::journals::Writer;
-use super::{folder, violated};
+use super::violated;
+use crate::kit::Desk;
 use causet::outcome::{Mechanism, Why};
-use std::fs;
 
 pub(super) const MILLISECOND: i64 = 1_000_000;
 
@@ -98,13 +98,12 @@ impl Run {
         self.answer(process, function, request, output);
     }
 
-    pub(super) fn why(mut self, name: &str, model: &str) -> Why {
+    pub(super) fn why(mut self, model: &str) -> Why {
         self.time += 500;
         self.post(["c9", "n0", "end"], &[], 2);
-        let folder = folder(name);
-        fs::create_dir(folder.join("net-journal")).unwrap();
-        fs::write(folder.join("history.edn"), self.history).unwrap();
-        fs::write(folder.join("net-journal/0.fressian"), self.journal.bytes).unwrap();
+        let folder = Desk::new();
+        folder.write("history.edn", self.history);
+        folder.write("net-journal/0.fressian", self.journal.bytes);
         violated(&folder, &format!("why history.edn --model {model}")).why.remove(0)
     }
 }

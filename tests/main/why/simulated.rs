@@ -1,6 +1,7 @@
 //! Explanations of simulated runs, through each verb and from each kind of trace.
 
-use super::{assert_well_formed, folder, output, texts, violated};
+use super::{assert_well_formed, texts, violated};
+use crate::kit::Desk;
 use causet::lab::diagnosis::DiagnosedRun;
 use causet::lab::{Experiment, files};
 use causet::outcome::{Confidence, Mechanism, Why, WhyBasis};
@@ -12,7 +13,7 @@ const STALE_READ: &str =
 
 #[test]
 fn all_verbs_give_the_same_explanation() {
-    let folder = folder("verbs");
+    let folder = Desk::new();
     let simulated = violated(&folder, &format!("{STALE_READ} --seed 13 --out run")).why.remove(0);
     assert_eq!((simulated.mechanism, simulated.node.as_deref()), (Mechanism::UnconfirmedRead, Some("n3")));
     // The partition of n3 begins at 0.596 s.
@@ -33,9 +34,9 @@ fn all_verbs_give_the_same_explanation() {
     let simulated = violated(&folder, "why run").why.remove(0);
     is_the_partition(&simulated);
     assert!(texts(&simulated).contains("suggests one or more faults"), "{}", texts(&simulated));
-    fs::copy(folder.join("run/history.jsonl"), folder.join("operations.jsonl")).unwrap();
+    folder.copy(folder.join("run/history.jsonl"), "operations.jsonl");
     let config = "[traces]\ninputs = [\"run/traces.otlp.jsonl\"]\n[[check]]\nname = \"kv\"\ninputs = [\"operations.jsonl\"]\nmodel = \"kv\"\n";
-    fs::write(folder.join("causet.toml"), config).unwrap();
+    folder.write("causet.toml", config);
     let commands = [
         "why run",
         "check run/history.jsonl",
@@ -49,10 +50,10 @@ fn all_verbs_give_the_same_explanation() {
         assert_eq!((&report.why[0].steps, &report.why[0].fault), (&simulated.steps, &simulated.fault), "{command}");
     }
     assert_eq!(texts(&violated(&folder, "why run/traces.otlp.jsonl").why[0]), texts(&simulated));
-    assert!(output(&folder, "why run").1.contains("why: unconfirmed-read: n3 answered"));
+    folder.run("why run").prints("why: unconfirmed-read: n3 answered");
 
     // The traces of another run explain nothing.
-    output(&folder, &format!("{STALE_READ} --seed 14 --out other"));
+    folder.run(&format!("{STALE_READ} --seed 14 --out other"));
     assert_eq!(
         violated(&folder, "check operations.jsonl other/traces.otlp.jsonl")
             .why
@@ -131,7 +132,7 @@ fn steps_are_where_and_when_they_say() {
 
 #[test]
 fn no_fault_is_named_in_a_run_without_any() {
-    let folder = folder("quiet");
+    let folder = Desk::new();
     let why = violated(
         &folder,
         "simulate raft --mutant follower-read --faults none --ops 100 --keys 1 --duration 1s --out run",
@@ -143,12 +144,11 @@ fn no_fault_is_named_in_a_run_without_any() {
 
 #[test]
 fn the_evaluation_keeps_its_truth_and_exports_no_leak() {
-    let folder = folder("eval");
+    let folder = Desk::new();
     let command = "eval why raft/follower-read@1 --truth truth --out out";
-    let (code, table) = output(&folder, command);
-    assert!(code == Some(0) && table.contains("| mechanism | 1 | 100 % | 100 % | the commonest 100 % |"), "{table}");
-    assert!(table.contains("| node | 1 | 100 % | 100 % |") && table.contains("model-labelled"), "{table}");
-    let traces = fs::read_to_string(folder.join("out/raft-follower-read-1/traces.otlp.jsonl")).unwrap();
+    let table = folder.run(command).exits(0).prints("| mechanism | 1 | 100 % | 100 % | the commonest 100 % |");
+    table.prints("| node | 1 | 100 % | 100 % |").prints("model-labelled");
+    let traces = folder.read("out/raft-follower-read-1/traces.otlp.jsonl");
     for leak in ["seed:", "causet.recovered", "causet.clock", "\"elected\"", "\"term\""] {
         assert!(!traces.contains(leak), "{leak}");
     }
@@ -159,5 +159,5 @@ fn the_evaluation_keeps_its_truth_and_exports_no_leak() {
     assert_eq!(violated(&folder, "why out/raft-follower-read-1").why[0].mechanism, Mechanism::UnconfirmedRead);
     let path = folder.join("truth/raft-follower-read-1.json");
     fs::write(&path, fs::read_to_string(&path).unwrap().replace("\"node\":\"n", "\"node\":\"m")).unwrap();
-    assert!(output(&folder, command).1.contains("| node | 1 | 0 % | 0 % |"));
+    folder.run(command).prints("| node | 1 | 0 % | 0 % |");
 }

@@ -2,14 +2,14 @@
 
 use super::claims::{attributes, node, span};
 use super::scripted::{MILLISECOND, Run, verdict};
-use super::{folder, output, texts, violated};
+use super::{texts, violated};
+use crate::kit::Desk;
 use causet::outcome::{Confidence, FullReport, Mechanism, Why};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::PathBuf;
 
 /// n0 adds 3 and n1 adds 4 to a counter in a service, and then n0 reads the sum.
-fn counter(name: &str, work: fn(&mut Run), sum: i64) -> Why {
+fn counter(work: fn(&mut Run), sum: i64) -> Why {
     let mut run = Run::default();
     let (first, second) = (run.call(0, "add", &[("delta", 3)]), run.call(1, "add", &[("delta", 4)]));
     work(&mut run);
@@ -18,7 +18,7 @@ fn counter(name: &str, work: fn(&mut Run), sum: i64) -> Why {
     let read = run.call(0, "read", &[]);
     run.load("n0", sum);
     run.answer(0, "read", read, &sum.to_string());
-    run.why(name, "counter --property durable")
+    run.why("counter --property durable")
 }
 
 #[test]
@@ -29,7 +29,7 @@ fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
         run.save("n0", 3);
         run.save("n1", 4);
     };
-    let why = counter("interleaved", interleaved, 4);
+    let why = counter(interleaved, 4);
     assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
     let steps = "n1 read 0 from key 0 of seq-kv\nn0 wrote 3 to key 0 of seq-kv\nn1 wrote 4 to key 0 of seq-kv\n";
     assert!(texts(&why).starts_with(steps), "{}", texts(&why));
@@ -40,7 +40,7 @@ fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
         run.load("n1", 3);
         run.save("n1", 7);
     };
-    let why = counter("stale", in_turn, 3);
+    let why = counter(in_turn, 3);
     assert_eq!(why.summary, "n0 relied on an answer about key 0 of seq-kv that was older than the last write");
     assert_eq!(verdict(&why), (Mechanism::UnconfirmedRead, Some("n0")), "{}", texts(&why));
 
@@ -48,7 +48,7 @@ fn a_wrong_sum_is_the_mistake_of_a_node_and_never_of_the_service() {
         run.store("n0", ["cas", "cas_ok"], &[("from", 0), ("to", 3)], &[]);
         run.store("n1", ["cas", "error"], &[("from", 0), ("to", 4)], &[("code", 22)]);
     };
-    let why = counter("refused", refused, 3);
+    let why = counter(refused, 3);
     assert_eq!(verdict(&why), (Mechanism::EarlyAck, Some("n1")), "{}", texts(&why));
 }
 
@@ -59,13 +59,13 @@ fn a_refusal_from_an_earlier_state_is_an_unconfirmed_read() {
     run.perform(1, "read", ["nil", "0"], |run| {
         run.store("n1", ["cas", "error"], &[("from", 3), ("to", 3)], &[("code", 20)]);
     });
-    let why = run.why("refusal", "counter --property durable");
+    let why = run.why("counter --property durable");
     assert_eq!(verdict(&why), (Mechanism::UnconfirmedRead, Some("n1")), "{}", texts(&why));
     assert!(texts(&why).contains("was refused, although the key had the expected value"), "{}", texts(&why));
 }
 
 /// n0 takes the additions 3 and 4, and sends the second one to n1 so often, with so many events each.
-fn passed_on(name: &str, [sends, events]: [usize; 2], sum: &str) -> Why {
+fn passed_on([sends, events]: [usize; 2], sum: &str) -> Why {
     let mut run = Run::default();
     run.perform(0, "add", ["3", "3"], |run| run.post(["n0", "n1", "more"], &[("amount", 3), ("round", 1)], 2));
     run.perform(0, "add", ["4", "4"], |run| {
@@ -73,16 +73,16 @@ fn passed_on(name: &str, [sends, events]: [usize; 2], sum: &str) -> Why {
     });
     run.perform(1, "add", ["10", "10"], |_| {});
     run.perform(1, "read", ["nil", sum], |_| {});
-    run.why(name, "counter --property durable")
+    run.why("counter --property durable")
 }
 
 #[test]
 fn messages_are_counted_only_if_they_add_up_to_the_result() {
-    assert_eq!(verdict(&passed_on("short", [1, 1], "13")), (Mechanism::NeverDelivered, Some("n0")));
-    let why = passed_on("surplus", [2, 2], "21");
+    assert_eq!(verdict(&passed_on([1, 1], "13")), (Mechanism::NeverDelivered, Some("n0")));
+    let why = passed_on([2, 2], "21");
     assert_eq!(verdict(&why), (Mechanism::AppliedTwice, Some("n1")));
     assert!(why.summary.ends_with("`more` that it got: 3, for 2 additions at other servers"), "{}", why.summary);
-    assert_eq!(verdict(&passed_on("other-sum", [1, 2], "12")), (Mechanism::Unknown, None));
+    assert_eq!(verdict(&passed_on([1, 2], "12")), (Mechanism::Unknown, None));
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn the_first_and_the_last_loss_of_a_sum_are_told() {
         run.perform(0, "add", [&text, &text], |run| run.post(["n0", "n1", "more"], &[("amount", amount)], events));
     }
     run.perform(1, "read", ["nil", "4"], |_| {});
-    let told = texts(&run.why("losses", "counter --property durable"));
+    let told = texts(&run.why("counter --property durable"));
     assert!(told.contains("the first of 2 such losses") && told.contains("the last of 2 such losses"), "{told}");
     assert!(told.contains("`read → 4` is not 12, the sum of the additions before it"), "{told}");
 }
@@ -101,7 +101,7 @@ fn the_first_and_the_last_loss_of_a_sum_are_told() {
 /// Three calls get the same id from n0, and the first one returns last, so it is not in the counterexample.
 #[test]
 fn overlapping_calls_with_the_same_id_are_both_told() {
-    let explained = |name: &str, work: fn(&mut Run)| {
+    let explained = |work: fn(&mut Run)| {
         let mut run = Run::default();
         let call = |process: u8| {
             run.time += 5;
@@ -116,13 +116,13 @@ fn overlapping_calls_with_the_same_id_are_both_told() {
             run.post(["n0", &format!("c{process}"), "generate_ok"], &[("in_reply_to", request)], 2);
             run.log("ok", process, "generate", "1");
         }
-        let why = run.why(name, "unique-ids");
+        let why = run.why("unique-ids");
         assert_eq!(texts(&why).matches("n0 answered `generate → 1`").count(), 2, "{}", texts(&why));
         assert!(texts(&why).contains("was given 1, and so was"), "{}", texts(&why));
         why
     };
-    assert_eq!(explained("same-id", |_| {}).summary, "n0 handed out 1 twice");
-    let why = explained("same-id-stored", |run| {
+    assert_eq!(explained(|_| {}).summary, "n0 handed out 1 twice");
+    let why = explained(|run| {
         (0..3).for_each(|_| run.load("n0", 0));
         (0..3).for_each(|_| run.save("n0", 1));
     });
@@ -145,7 +145,7 @@ fn a_read_belongs_to_the_compare_and_set_and_not_to_a_plain_write() {
         run.save("n0", 9);
     });
     run.perform(1, "read", ["nil", "9"], |run| run.load("n1", 9));
-    let why = run.why("late-swap", "cas-register");
+    let why = run.why("cas-register");
     assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n0")), "{}", texts(&why));
     assert!(texts(&why).contains("n0 read 8 from") && texts(&why).contains("n0 wrote 9 to"), "{}", texts(&why));
 }
@@ -153,7 +153,7 @@ fn a_read_belongs_to_the_compare_and_set_and_not_to_a_plain_write() {
 /// n0 takes 7, and sends n1 a state without it.
 #[test]
 fn a_value_that_its_own_server_dropped_was_not_lost_on_the_way() {
-    let explained = |name: &str, own: &str| {
+    let explained = |own: &str| {
         let mut run = Run::default();
         for value in [5, 6, 7] {
             let write = run.call(0, "add", &[("element", value)]);
@@ -163,17 +163,17 @@ fn a_value_that_its_own_server_dropped_was_not_lost_on_the_way() {
         run.perform(0, "read", ["nil", own], |_| {});
         run.perform(0, "read", ["nil", "[5 6 7]"], |_| {});
         run.perform(1, "read", ["nil", "[5 6]"], |_| {});
-        run.why(name, "g-set --property durable")
+        run.why("g-set --property durable")
     };
-    let why = explained("dropped", "[5 6]");
+    let why = explained("[5 6]");
     assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n0")), "{}", texts(&why));
     assert!(texts(&why).contains("n0 answered `read → [5, 6]`, without 7"), "{}", texts(&why));
-    let why = explained("kept-back", "[5 6 7]");
+    let why = explained("[5 6 7]");
     assert_eq!((verdict(&why), why.confidence), ((Mechanism::NeverDelivered, Some("n0")), Confidence::Medium));
 }
 
 /// n0 appends 6 and n1 appends 7 to the same list, and then each reads it.
-fn appended(name: &str, lists: [&str; 2]) -> Why {
+fn appended(lists: [&str; 2]) -> Why {
     let mut run = Run::default();
     for (process, value) in [(0, 6), (1, 7)] {
         let step = format!("[[:append 0 {value}]]");
@@ -184,16 +184,16 @@ fn appended(name: &str, lists: [&str; 2]) -> Why {
     for (process, list) in (0..).zip(lists) {
         run.perform(process, "txn", ["[[:r 0 nil]]", &format!("[[:r 0 {list}]]")], |_| {});
     }
-    run.why(name, "list-append --property serializable")
+    run.why("list-append --property serializable")
 }
 
 #[test]
 fn lists_that_differ_are_explained_by_their_values() {
-    let why = appended("orders", ["[6 7]", "[7 6]"]);
+    let why = appended(["[6 7]", "[7 6]"]);
     assert_eq!(verdict(&why), (Mechanism::Uncoordinated, None), "{}", texts(&why));
     assert!(texts(&why).contains("has 7 where"), "{}", texts(&why));
-    assert_eq!(appended("apart", ["[6]", "[7]"]).mechanism, Mechanism::NeverDelivered);
-    assert_eq!(verdict(&appended("made-up", ["[6 7]", "[6 7 8]"])), (Mechanism::WrongLocalState, Some("n1")));
+    assert_eq!(appended(["[6]", "[7]"]).mechanism, Mechanism::NeverDelivered);
+    assert_eq!(verdict(&appended(["[6 7]", "[6 7 8]"])), (Mechanism::WrongLocalState, Some("n1")));
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn a_refusal_counts_although_the_node_stored_another_value_meanwhile() {
     run.store("n0", ["cas", "error"], &[("from", 0), ("to", 3)], &[("code", 22)]);
     run.answer(0, "add", request, "3");
     run.perform(1, "read", ["nil", "[]"], |run| run.load("n1", 4));
-    assert_eq!(verdict(&run.why("refused-value", "g-set --property durable")), (Mechanism::EarlyAck, Some("n0")));
+    assert_eq!(verdict(&run.why("g-set --property durable")), (Mechanism::EarlyAck, Some("n0")));
 }
 
 /// The second reader also lacks 5, but the counterexample is about key 0.
@@ -215,7 +215,7 @@ fn a_transaction_is_not_explained_by_a_write_outside_of_its_counterexample() {
     run.perform(0, "txn", ["[[:r 0 nil] [:append 0 7]]"; 2], |_| {});
     run.perform(1, "txn", ["[[:append 0 19] [:r 2 nil]]"; 2], |_| {});
     run.perform(1, "txn", ["[[:r 0 nil]]", "[[:r 0 [19]]]"], |_| {});
-    let why = run.why("unrelated", "list-append --property strict-serializable");
+    let why = run.why("list-append --property strict-serializable");
     assert!(texts(&why).contains("7") && !texts(&why).contains('5'), "{}", texts(&why));
 }
 
@@ -230,14 +230,14 @@ fn a_write_that_replaced_a_pointer_is_not_said_to_lack_the_value() {
     run.save("n1", 102);
     run.answer(1, "add", second, "4");
     run.perform(0, "read", ["nil", "[4]"], |run| run.load("n0", 102));
-    let why = run.why("pointer", "g-set --property durable");
+    let why = run.why("g-set --property durable");
     assert_eq!((verdict(&why), why.confidence), ((Mechanism::LostUpdate, Some("n1")), Confidence::Medium));
     assert_eq!(why.summary, "n1 overwrote key 0 of seq-kv without having read what n0 had written");
     assert!(!texts(&why).contains("without 3"), "{}", texts(&why));
 }
 
 /// n0 takes the value 7, and the last read at n2 lacks it.
-fn broadcast(name: &str, work: fn(&mut Run)) -> Why {
+fn broadcast(work: fn(&mut Run)) -> Why {
     let mut run = Run::default();
     // The rounds are no values, since they are there before any client names them.
     (5..7).for_each(|round| run.post(["n0", "n2", "beat"], &[("round", round)], 2));
@@ -248,25 +248,25 @@ fn broadcast(name: &str, work: fn(&mut Run)) -> Why {
     run.post(["n0", "n2", "beat"], &[("round", 7)], 2);
     let read = run.call(2, "read", &[]);
     run.answer(2, "read", read, "[]");
-    run.why(name, "broadcast --property durable")
+    run.why("broadcast --property durable")
 }
 
 #[test]
 fn only_a_message_that_carries_the_value_delivers_it() {
-    let why = broadcast("lost", |run| run.post(["n1", "n2", "spread"], &[("message", 7)], 1));
+    let why = broadcast(|run| run.post(["n1", "n2", "spread"], &[("message", 7)], 1));
     assert_eq!((verdict(&why), why.confidence), ((Mechanism::NeverDelivered, Some("n1")), Confidence::High));
     let holders: Vec<&str> = why.holders.iter().map(|holder| &*holder.node).collect();
     assert_eq!((why.value.as_deref(), holders), (Some("7"), vec!["n0", "n1"]));
     let lost = why.excerpt.messages.iter().find(|message| message.to.is_none()).unwrap();
     assert_eq!(why.excerpt.events[lost.from as usize].label, "send spread with 7");
 
-    assert_eq!(verdict(&broadcast("unsent", |_| {})), (Mechanism::NeverDelivered, None));
-    let why = broadcast("ignored", |run| run.post(["n1", "n2", "spread"], &[("message", 7)], 2));
+    assert_eq!(verdict(&broadcast(|_| {})), (Mechanism::NeverDelivered, None));
+    let why = broadcast(|run| run.post(["n1", "n2", "spread"], &[("message", 7)], 2));
     assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n2")));
 }
 
 /// Ordinary spans: n1 takes `add 7` and passes a message on to n2, whose read lacks the value.
-fn with_attribute(name: &str, carried: Option<Value>) -> Why {
+fn with_attribute(carried: Option<Value>) -> Why {
     let mut spans = vec![
         span(&node("c"), [1, 1, 0], 3, [10, 20], &[]),
         span(&node("n1"), [1, 11, 1], 2, [11, 19], &[]),
@@ -285,11 +285,10 @@ fn with_attribute(name: &str, carried: Option<Value>) -> Why {
         let (call, ret, span) = (call * MILLISECOND, (call + 10) * MILLISECOND, format!("{id:016x}"));
         json!({"process": id, "f": function, "value": value, "call": call, "return": ret, "span_id": span})
     };
-    let folder = folder(name);
+    let folder = Desk::new();
     let lines = |lines: &[Value]| lines.iter().map(|line| format!("{line}\n")).collect::<String>();
-    fs::write(folder.join("history.jsonl"), lines(&[line(1, "add", json!(7), 10), line(2, "read", json!([]), 100)]))
-        .unwrap();
-    fs::write(folder.join("traces.otlp.jsonl"), lines(&spans)).unwrap();
+    folder.write("history.jsonl", lines(&[line(1, "add", json!(7), 10), line(2, "read", json!([]), 100)]));
+    folder.write("traces.otlp.jsonl", lines(&spans));
     violated(&folder, "why history.jsonl --model g-set --property durable").why.remove(0)
 }
 
@@ -298,18 +297,18 @@ fn spans_say_what_they_carry_in_any_form() {
     let texts = ["7", "k 3..9", r#"{"elements": [2, 7]}"#].map(|text| json!({"stringValue": text}));
     let others = [json!({"intValue": 7}), json!({"arrayValue": {"values": [{"intValue": 2}, {"intValue": 7}]}})];
     for value in texts.into_iter().chain(others) {
-        let why = with_attribute("carried", Some(value.clone()));
+        let why = with_attribute(Some(value.clone()));
         assert_eq!(verdict(&why), (Mechanism::WrongLocalState, Some("n2")), "{value}");
     }
-    let why = with_attribute("other", Some(json!({"stringValue": "17 8..9"})));
+    let why = with_attribute(Some(json!({"stringValue": "17 8..9"})));
     assert_eq!((verdict(&why), why.confidence), ((Mechanism::NeverDelivered, Some("n1")), Confidence::Medium));
-    assert_eq!(with_attribute("opaque", Some(json!({"stringValue": "*"}))).mechanism, Mechanism::Unknown);
-    let why = with_attribute("bare", None);
+    assert_eq!(with_attribute(Some(json!({"stringValue": "*"}))).mechanism, Mechanism::Unknown);
+    let why = with_attribute(None);
     assert!(why.mechanism == Mechanism::Unknown && why.summary.ends_with("record `causet.values`"), "{why:?}");
 }
 
-fn simulated(name: &str, options: &str) -> (PathBuf, FullReport) {
-    let folder = folder(name);
+fn simulated(options: &str) -> (Desk, FullReport) {
+    let folder = Desk::new();
     let report = violated(&folder, &format!("simulate {options} --out run"));
     (folder, report)
 }
@@ -317,11 +316,9 @@ fn simulated(name: &str, options: &str) -> (PathBuf, FullReport) {
 /// Against the history: the value is one of the counterexample, and it is lost only if no later result has it.
 #[test]
 fn an_explanation_is_about_its_counterexample_and_agrees_with_the_history() {
-    let (folder, report) = simulated(
-        "keys",
-        "raft --mutant follower-read --faults none --ops 200 --keys 3 --duration 1s --workload append",
-    );
-    let history = fs::read_to_string(folder.join("run/history.jsonl")).unwrap();
+    let (folder, report) =
+        simulated("raft --mutant follower-read --faults none --ops 200 --keys 3 --duration 1s --workload append");
+    let history = folder.read("run/history.jsonl");
     let operations: Vec<Value> = history.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let examples: Vec<_> = report.results.iter().flat_map(|result| &result.counterexamples).collect();
     for why in &report.why {
@@ -341,9 +338,8 @@ fn an_explanation_is_about_its_counterexample_and_agrees_with_the_history() {
 #[test]
 fn a_restart_is_told_in_its_place() {
     let options = "--faults partition,crash,drop --nodes 3 --clients 4 --ops 80 --keys 2 --duration 3s";
-    let told = |bug: &str| {
-        simulated("told", &format!("raft --mutant {bug} {options}")).1.why.iter().map(texts).collect::<String>()
-    };
+    let told =
+        |bug: &str| simulated(&format!("raft --mutant {bug} {options}")).1.why.iter().map(texts).collect::<String>();
     let steps = told("half-majority --seed 5");
     assert!(steps.contains("this is the last record of n1 before its restart"), "{steps}");
     let steps = told("follower-read --seed 3");
@@ -354,7 +350,7 @@ fn a_restart_is_told_in_its_place() {
 fn replays_find_the_faults_that_a_simulated_violation_needs() {
     let options =
         "raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s --seed 13";
-    let (folder, report) = simulated("replayed", options);
+    let (folder, report) = simulated(options);
     assert_eq!(report.why[0].needed_faults, None);
     let needed = violated(&folder, "why run").why.remove(0).needed_faults.unwrap();
     let needed: Vec<_> = needed.iter().map(|fault| (&*fault.kind, fault.start_ns / MILLISECOND)).collect();
@@ -369,10 +365,11 @@ fn replays_find_the_faults_that_a_simulated_violation_needs() {
 
 #[test]
 fn an_element_that_nobody_added_is_named() {
-    let folder = folder("element");
+    let folder = Desk::new();
     let write = r#"{"process":0,"f":"broadcast","input":0,"call":0,"return":1,"status":"ok"}"#;
     let read = r#"{"process":0,"f":"read","output":["0"],"call":2,"return":3,"status":"ok"}"#;
-    fs::write(folder.join("h.jsonl"), format!("{write}\n{read}\n")).unwrap();
-    let text = output(&folder, "check h.jsonl --model broadcast --property eventual").1;
-    assert!(text.contains(r#"returned the element "0", which was never written"#), "{text}");
+    folder.write("h.jsonl", format!("{write}\n{read}\n"));
+    folder
+        .run("check h.jsonl --model broadcast --property eventual")
+        .prints(r#"returned the element "0", which was never written"#);
 }

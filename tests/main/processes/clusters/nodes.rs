@@ -1,8 +1,10 @@
 //! The nodes of a cluster file: their roles, their restarts and their disks.
 
 use super::super::power::has_fuse;
-use super::super::{causet, finish, verdicts};
+use super::super::{finish, verdicts};
 use super::{PYTHON_CLIENT, Project, assert_says};
+#[cfg(feature = "collect")]
+use crate::kit::run;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,8 +15,8 @@ const ONE_WRITE: &str =
     "operation = [{ client = 'c1', at-ns = 1, return-ns = 2, f = 'write', key = '0', input = '7' }]";
 
 /// A project whose nodes run a script before their server.
-fn with_script(name: &str, script: &str, more: &str) -> Option<Project> {
-    Project::new(name, &format!("port = 700\nstart = '''{script}\n{SERVER}'''\n{more}"), PYTHON_CLIENT)
+fn with_script(script: &str, more: &str) -> Option<Project> {
+    Project::new(&format!("port = 700\nstart = '''{script}\n{SERVER}'''\n{more}"), PYTHON_CLIENT)
 }
 
 /// A write, and then these faults of n1.
@@ -33,14 +35,14 @@ fn victims<'a>(report: &'a Value, kind: &str) -> Vec<&'a str> {
 
 #[test]
 fn the_field_cases_on_servers() {
-    if Project::new("field", "", "").is_some() {
+    if Project::new("", "").is_some() {
         crate::field::run("servers");
     }
 }
 
 #[test]
 fn syncfs_makes_a_disk_durable() {
-    if Project::new("syncfs", "", "").is_some() && has_fuse("power-syncfs") {
+    if Project::new("", "").is_some() && has_fuse() {
         crate::field::run("disks");
     }
 }
@@ -53,7 +55,7 @@ fn clients_and_faults_go_to_their_roles_which_start_in_order() {
         "[role.db]\nclients = false\nstart = 'rm -f {{data}}/ready; {SERVER}'\n\
          ready = 'sleep 0.5; touch {{data}}/ready'\n[role.app]\nnodes = 2"
     );
-    let Some(project) = with_script("roles", connects, &roles) else { return };
+    let Some(project) = with_script(connects, &roles) else { return };
 
     let report = finish(&mut project.run("--faults crash:db,pause:app --duration 3s"), 0);
     assert_eq!(report["run"]["roles"], json!({"db": ["n1"], "app": ["n2", "n3"]}));
@@ -76,10 +78,9 @@ fn races_in_the_spans_of_nodes_count_where_they_have_roles() {
         ("fixed", "[role.app]", 0, r#""races":[]"#),
         ("racy", "nodes = 1", 0, "the spans show 1 race"),
     ] {
-        let Some(project) = with_script("races", "python3 export.py", nodes) else { return };
-        let mut convert = Command::new(env!("CARGO_BIN_EXE_causet"));
-        convert.args(["convert", "--to", "otlp-json", &format!("testdata/races/tutorial/{recording}.otlp.zst")]);
-        project.write("spans.jsonl", &String::from_utf8(convert.output().unwrap().stdout).unwrap());
+        let Some(project) = with_script("python3 export.py", nodes) else { return };
+        let spans = run(&format!("convert --to otlp-json testdata/races/tutorial/{recording}.otlp.zst")).stdout;
+        project.write("spans.jsonl", &spans);
         project.write("export.py", export);
         assert_says(&finish(&mut project.replay(ONE_WRITE), code), text);
     }
@@ -89,7 +90,7 @@ fn races_in_the_spans_of_nodes_count_where_they_have_roles() {
 fn a_rolling_upgrade_lets_each_node_end_and_then_runs_the_second_command() {
     let old = "(trap 'sleep 0.2; echo ended; exit' TERM; echo old; sleep 600 & wait) 2>/dev/null &";
     let more = format!("nodes = 2\nupgrade = 'echo new; {SERVER}'");
-    let Some(project) = with_script("upgrade", old, &more) else { return };
+    let Some(project) = with_script(old, &more) else { return };
 
     let report = finish(&mut project.run("--faults restart --duration 1s"), 0);
     assert_eq!(victims(&report, "restart")[..2], ["n1", "n2"]);
@@ -103,12 +104,11 @@ fn a_rolling_upgrade_lets_each_node_end_and_then_runs_the_second_command() {
 #[test]
 fn a_server_that_does_not_restart_is_a_violation_with_its_log() {
     let script = "mkdir {data}/lock || { echo the lock is taken; exit 9; }";
-    let Some(project) = with_script("recovers", script, "nodes = 1") else { return };
+    let Some(project) = with_script(script, "nodes = 1") else { return };
 
     let run = finish(&mut project.replay(&schedule(&["kind = 'crash'".to_owned()])), 1);
     assert_says(&run["run"]["around_violation"]["logs"], "the lock is taken");
-    let mut check = Command::new(env!("CARGO_BIN_EXE_causet"));
-    for report in [run, finish(check.args(["check", "--report", "json"]).arg(project.0.join("out")), 1)] {
+    for report in [run, project.0.run("check --report json out").exits(1).json()] {
         assert_eq!(verdicts(&report).iter().filter(|of| *of == "recovers violated").count(), 1);
         assert!(!verdicts(&report).iter().any(|of| of.ends_with("holds")));
         assert_says(&report["results"], "n1 ended by itself (exit status: 9)");
@@ -118,7 +118,7 @@ fn a_server_that_does_not_restart_is_a_violation_with_its_log() {
 #[test]
 fn a_restarted_node_has_new_process_ids_and_sees_its_own_interfaces() {
     let script = "echo $$ >>ids; cat /sys/class/net/eth0/address >address; ls /sys/fs/cgroup >groups";
-    let Some(project) = with_script("ids", script, "nodes = 1") else { return };
+    let Some(project) = with_script(script, "nodes = 1") else { return };
     finish(&mut project.replay(&schedule(&vec!["kind = 'crash'".to_owned(); 2])), 0);
 
     let ids: Vec<u32> = project.read("ids").lines().map(|line| line.parse().unwrap()).collect();
@@ -132,21 +132,25 @@ fn a_restarted_node_has_new_process_ids_and_sees_its_own_interfaces() {
 #[test]
 fn a_power_loss_tests_nothing_if_the_writes_go_to_another_folder() {
     let script = "while :; do echo alive >>{data}/heartbeats; sleep 0.5; done &\nexport CAUSET_DATA=.";
-    let Some(project) = with_script("elsewhere", script, "nodes = 1").filter(|_| has_fuse("power-elsewhere")) else {
+    let Some(project) = with_script(script, "nodes = 1").filter(|_| has_fuse()) else {
         return;
     };
-    let mut command = causet("run", &project.0.join("out"), "--faults power-loss --duration 3s --settle 5s");
-    assert_says(&finish(command.arg(project.0.join("store.toml")), 3), "no node that had the clients' writes");
+    assert_says(
+        &finish(&mut project.run_exactly("--faults power-loss --duration 3s --settle 5s"), 3),
+        "no node that had the clients' writes",
+    );
 }
 
 #[test]
 fn a_log_of_requests_in_the_data_folder_is_no_data() {
     let script = "export REQUEST_LOG={data}/requests CAUSET_DATA=.";
-    let Some(project) = with_script("logged", script, "nodes = 1").filter(|_| has_fuse("power-logged")) else {
+    let Some(project) = with_script(script, "nodes = 1").filter(|_| has_fuse()) else {
         return;
     };
-    let mut command = causet("run", &project.0.join("out"), "--faults power-loss --duration 3s --settle 30s");
-    assert_says(&finish(command.arg(project.0.join("store.toml")), 3), "no node read what it had written");
+    assert_says(
+        &finish(&mut project.run_exactly("--faults power-loss --duration 3s --settle 30s"), 3),
+        "no node read what it had written",
+    );
 }
 
 #[test]
@@ -155,7 +159,7 @@ fn the_sync_of_a_file_keeps_its_name_only_with_the_option() {
     for keeps_names in [false, true] {
         let start = "start = 'sync $(mktemp -p {data}); CAUSET_DATA=. python3 server.py proxy {peers}'";
         let cluster = format!("nodes = 1\nport = 700\n{start}");
-        let Some(project) = Project::new("names", &cluster, PYTHON_CLIENT).filter(|_| has_fuse("power-names")) else {
+        let Some(project) = Project::new(&cluster, PYTHON_CLIENT).filter(|_| has_fuse()) else {
             return;
         };
         let report = finish(project.replay(&schedule(&faults)).args(keeps_names.then_some("--fsync-keeps-names")), 0);
@@ -168,8 +172,8 @@ fn a_server_may_refuse_damaged_files_but_must_not_serve_from_them() {
     // Only the replicas of n1 may be damaged, and they compare their file with the original.
     let roles = "damaged-files = '*.py'\nsetup = 'cp client.py {data}; echo text >{data}/other'\n\
                  [role.db]\nclients = false\n[role.app]\nnodes = 3";
-    let careful = with_script("careful", "cmp client.py {data}/client.py || exit", roles);
-    let Some(project) = careful.filter(|_| has_fuse("power-damage")) else { return };
+    let careful = with_script("cmp client.py {data}/client.py || exit", roles);
+    let Some(project) = careful.filter(|_| has_fuse()) else { return };
     let report = finish(&mut project.run("--faults bit-rot,truncate --duration 3s"), 0);
     assert_says(&report["remarks"], "refused to run with damaged files");
     assert_eq!(BTreeSet::from_iter([victims(&report, "bit-rot"), victims(&report, "truncate")].concat()).len(), 1);
@@ -177,7 +181,7 @@ fn a_server_may_refuse_damaged_files_but_must_not_serve_from_them() {
     assert_says(&finish(&mut project.run("--faults bit-rot:db"), 2), "at least three nodes");
 
     // This one drops a log whose last line is incomplete.
-    let project = with_script("careless", "read -r line <{data}/log || rm -f {data}/log", "nodes = 1").unwrap();
+    let project = with_script("read -r line <{data}/log || rm -f {data}/log", "nodes = 1").unwrap();
     let steps = schedule(&["kind = 'truncate', seed = 1".to_owned()]) + "\nfinal-read = [{ f = 'read', key = '0' }]";
     let report = finish(&mut project.replay(&steps), 1);
     assert_eq!(verdicts(&report), ["linearizable violated"]);
