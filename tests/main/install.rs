@@ -167,11 +167,11 @@ fn without_a_release_that_fits_it_is_built_once() {
 fn a_wrong_checksum_installs_nothing() {
     skip_without!(PROGRAMS);
     let cases = [
-        ("damaged", "echo >>$(echo releases/*/*.tar.gz)", "has the checksum"),
-        ("pinned", "export CAUSET_SHA256=0123", "expected 0123"),
-        ("gone", "export CAUSET_SHA256=0123; rm -r releases", "no release to compare"),
+        ("echo >>$(echo releases/*/*.tar.gz)", "has the checksum"),
+        ("export CAUSET_SHA256=0123", "expected 0123"),
+        ("export CAUSET_SHA256=0123; rm -r releases", "no release to compare"),
     ];
-    for (name, change, message) in cases {
+    for (change, message) in cases {
         let machine = Machine::new(RELEASED);
         let ran = machine.run(&format!("{change}; {HOOK}")).exits(2).warns(message);
         assert_eq!((&*ran.stdout, machine.builds()), ("", 0), "{ran}");
