@@ -1,7 +1,7 @@
 //! Client files as whole tests, the workloads that only they have, and how hard a run of a cluster file tries.
 
 use super::clusters::{Project, assert_says};
-use super::{finish, trial, verdicts};
+use super::{finish, finish_early, trial, verdicts};
 use crate::kit::{Ran, until};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -22,10 +22,10 @@ fn project(cluster: &str, file: &str, more: &str) -> Option<Project> {
     Some(project)
 }
 
-/// A run with little time to settle, which some workloads wait for.
-fn brief(project: &Project, options: &str) -> Command {
-    let options = format!("--duration 2s --settle 4s --op-timeout 20s --clients 3 {options}");
-    project.run_exactly(&options)
+/// A short and a full run with little time to settle, which some workloads wait for.
+fn brief(project: &Project, options: &str) -> [Command; 2] {
+    ["--duration 500ms --settle 1s", "--duration 2s --settle 4s"]
+        .map(|times| project.run_exactly(&format!("{times} --op-timeout 20s --clients 3 {options}")))
 }
 
 fn history(project: &Project) -> Vec<Value> {
@@ -35,16 +35,18 @@ fn history(project: &Project) -> Vec<Value> {
 #[test]
 fn each_workload_passes_a_correct_object_and_finds_its_bug() {
     let Some(project) = project(IDLE_NODES, "objects.py", "") else { return };
-    for (mut run, property) in [
-        (project.run("--workload lock --duration 1s"), "linearizable"),
+    for ([mut short, mut full], property) in [
+        (["500ms", "1s"].map(|time| project.run(&format!("--workload lock --duration {time}"))), "linearizable"),
         (brief(&project, "--workload bank"), "constant-total"),
         (brief(&project, "--workload queue"), "durable"),
         (brief(&project, "--workload watch"), "ordered-delivery"),
     ] {
-        let report = finish(&mut run, 0);
+        let report = finish_early(&mut short, &mut full, 0, property);
         assert_eq!(verdicts(&report), [format!("{property} holds")]);
         assert_eq!(report["run"]["violated_level"], Value::Null);
-        assert_eq!(verdicts(&finish(run.env("BUG", "1"), 1)), [format!("{property} violated")]);
+
+        let report = finish_early(short.env("BUG", "1"), full.env("BUG", "1"), 1, property);
+        assert_eq!(verdicts(&report), [format!("{property} violated")]);
     }
 }
 
@@ -243,6 +245,7 @@ prepare = lambda _, op: op.function == 'read' and op.fail()"
         (unrelated, 0, "ignored the client's `model` and `properties`"),
     ] {
         let Some(project) = project(IDLE_NODES, "objects.py", more) else { return };
-        assert_says(&finish(&mut brief(&project, ""), code), expected);
+        let [mut short, mut full] = brief(&project, "");
+        finish_early(&mut short, &mut full, code, expected);
     }
 }

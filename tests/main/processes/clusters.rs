@@ -140,8 +140,14 @@ fn nothing_is_left_after_sigkill_not_even_a_paused_daemon() {
     signal("KILL", run.id());
     run.wait().unwrap();
     until("all processes are gone", || project.processes() == 0);
-    // The folder can be used again.
-    finish(&mut project.run("--duration 1s"), 0);
+
+    // The folder can be used again. A schedule has the same operations on any machine, and here they reach each node.
+    let steps = "operation = [
+        { client = 'c1', at-ns = 1, return-ns = 2, f = 'write', key = '0', input = '7' },
+        { client = 'c2', at-ns = 3, return-ns = 4, f = 'read', key = '0' },
+        { client = 'c3', at-ns = 5, return-ns = 6, f = 'read', key = '0' },
+    ]";
+    assert_eq!(finish(&mut project.replay(steps), 0)["run"]["ok"], 3);
 }
 
 #[test]

@@ -41,6 +41,19 @@ fn finish(command: &mut Command, code: i32) -> Value {
     command.ran().exits(code).json()
 }
 
+/// Ends a test with a short run if that shows its point, which is this exit code and this text in the report. A slow machine
+/// may leave the short run inconclusive, or without the expected violation; the full run then decides. No other result gets a
+/// second chance.
+#[track_caller]
+pub(crate) fn finish_early(short: &mut Command, full: &mut Command, code: i32, text: &str) -> Value {
+    let first = short.ran();
+    let has_shown_it = first.code == code && first.stdout.contains(text);
+    let was_too_short = first.code == 3 || first.code == 0 && code == 1;
+
+    let last = if was_too_short && !has_shown_it { full.ran() } else { first };
+    last.exits(code).prints(text).json()
+}
+
 /// The properties in a report, each with its verdict.
 fn verdicts(report: &Value) -> Vec<String> {
     let text = |value: &Value| value.as_str().unwrap().to_owned();

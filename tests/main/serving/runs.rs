@@ -58,7 +58,10 @@ fn the_folder_of_a_run_is_checked_level_by_level_again() {
 
 #[test]
 fn a_known_bug_is_caught() {
-    run(&Desk::new(), "raft --mutant follower-read --workload append --duration 4s --keys 1 --rate 100").exits(1);
+    let out = Desk::new();
+    let arguments = "run raft --mutant follower-read --workload append --keys 1 --rate 100 --report json --out .";
+    let [mut short, mut full] = ["1s", "4s"].map(|time| causet(&format!("{arguments} --duration {time}")));
+    crate::processes::finish_early(short.current_dir(&out), full.current_dir(&out), 1, "violated");
 }
 
 /// Only a reader can show it, in the moments between the election and the old leader's resignation: who writes there waits.

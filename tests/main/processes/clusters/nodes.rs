@@ -1,7 +1,7 @@
 //! The nodes of a cluster file: their roles, their restarts and their disks.
 
 use super::super::power::has_fuse;
-use super::super::{finish, verdicts};
+use super::super::{finish, finish_early, verdicts};
 use super::{PYTHON_CLIENT, Project, assert_says};
 #[cfg(feature = "collect")]
 use crate::kit::run;
@@ -135,10 +135,9 @@ fn a_power_loss_tests_nothing_if_the_writes_go_to_another_folder() {
     let Some(project) = with_script(script, "nodes = 1").filter(|_| has_fuse()) else {
         return;
     };
-    assert_says(
-        &finish(&mut project.run_exactly("--faults power-loss --duration 3s --settle 5s"), 3),
-        "no node that had the clients' writes",
-    );
+    let run = |times| project.run_exactly(&format!("--faults power-loss {times}"));
+    let reason = "no node that had the clients' writes";
+    finish_early(&mut run("--duration 1s --settle 2s"), &mut run("--duration 3s --settle 5s"), 3, reason);
 }
 
 #[test]
@@ -147,10 +146,9 @@ fn a_log_of_requests_in_the_data_folder_is_no_data() {
     let Some(project) = with_script(script, "nodes = 1").filter(|_| has_fuse()) else {
         return;
     };
-    assert_says(
-        &finish(&mut project.run_exactly("--faults power-loss --duration 3s --settle 30s"), 3),
-        "no node read what it had written",
-    );
+    let run = |times| project.run_exactly(&format!("--faults power-loss {times}"));
+    let reason = "no node read what it had written";
+    finish_early(&mut run("--duration 1s --settle 2s"), &mut run("--duration 3s --settle 30s"), 3, reason);
 }
 
 #[test]
