@@ -1,21 +1,16 @@
 //! Files written by the Collector: compressed message by message, and rotated in the middle of a message.
 
-use crate::kit::{Desk, Launch, Sketch, causet, run};
-use causet::formats::{self, Reading, Source, by_id};
+use crate::kit::{Desk, Launch, Sketch, causet, decoded_spans, encoded, listing, run};
+use causet::formats;
 use std::fs;
-use std::path::PathBuf;
 
 const ROTATED: &str = "testdata/collector/rotated";
 
 /// The spans in a file, as OTLP/JSON.
 fn spans(path: &str) -> String {
     let bytes = fs::read(path).unwrap();
-    let mut reading = Reading::default();
-    formats::recognise(&bytes).unwrap().read(&mut Source::memory(bytes), &mut reading).unwrap();
-    assert!(reading.skipped.is_empty(), "{:?}", reading.skipped);
-    let mut written = Vec::new();
-    by_id("otlp-json").unwrap().write_spans(&reading.spans.finish(), &mut written).unwrap();
-    String::from_utf8(written).unwrap()
+    let spans = decoded_spans(formats::recognise(&bytes).unwrap().entry.id, bytes);
+    String::from_utf8(encoded("otlp-json", &spans)).unwrap()
 }
 
 #[test]
@@ -24,8 +19,7 @@ fn each_way_of_writing_says_the_same() {
     assert_eq!(json.matches("\"spanId\"").count(), 6);
     assert_eq!(spans("testdata/collector/proto-zstd.frames"), json);
     // A folder, a glob, and the expanded glob, in either order.
-    let mut files: Vec<PathBuf> = fs::read_dir(ROTATED).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.sort();
+    let files = listing(ROTATED);
     let named: Vec<&str> = files.iter().map(|path| path.to_str().unwrap()).collect();
     let backwards: Vec<&str> = named.iter().rev().copied().collect();
     let glob = format!("{ROTATED}/traces*");

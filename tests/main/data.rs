@@ -1,9 +1,9 @@
 //! Data with known results: recorded histories, OTLP quirks, registry examples.
 
-use crate::kit::{Desk, Draws, Launch, Random, causet};
+use crate::kit::{Desk, Draws, Launch, Random, causet, decoded, encoded, files_of_type};
 use crate::{public_data, recordings};
 use causet::detect::{self, Settings, Tallies, View};
-use causet::formats::{self, Reading, Source, by_id};
+use causet::formats::{self, Reading, by_id};
 use causet::store::SpanStore;
 use causet::{
     causal::{CausalGraph, ExactOrder},
@@ -14,16 +14,10 @@ use serde_json::Value;
 use std::fs;
 use std::path::Path;
 
-fn read(format: &str, bytes: impl Into<Vec<u8>>) -> Reading {
-    let mut reading = Reading::default();
-    by_id(format).unwrap().read(&mut Source::memory(bytes), &mut reading).unwrap();
-    reading
-}
-
 /// Whether a history is linearizable; it must be recognized and read completely.
 fn verdict(path: &Path, model: &str) -> &'static str {
     let bytes = fs::read(path).unwrap();
-    let reading = read(formats::recognise(&bytes).unwrap().entry.id, bytes);
+    let reading = decoded(formats::recognise(&bytes).unwrap().entry.id, bytes);
     assert!(reading.skipped.is_empty(), "{}: {:?}", path.display(), reading.skipped.first());
     let query = Query { model: Some(model), ..Query::default() };
     check(&reading.history.finish(), &query).unwrap().verdict.id()
@@ -56,7 +50,7 @@ fn recorded_histories_get_their_recorded_verdicts() {
 
 /// Checks one expectation of a quirk.
 fn judge_quirk(quirk: &Value) -> Result<(), String> {
-    let reading = read("otlp-json", quirk["input"].as_str().unwrap());
+    let reading = decoded("otlp-json", quirk["input"].as_str().unwrap());
     let (spans, skipped) = (reading.spans.len(), reading.skipped.total());
     let fine = match quirk["expect"].as_str().unwrap() {
         "span" => spans >= 1 && skipped == 0,
@@ -73,8 +67,7 @@ fn judge_quirk(quirk: &Value) -> Result<(), String> {
     {
         return Err(format!("{spans} spans and {skipped} skipped, expected {count}"));
     }
-    let mut written = Vec::new();
-    by_id("otlp-json").unwrap().write_spans(&reading.spans.finish(), &mut written).unwrap();
+    let written = encoded("otlp-json", &reading.spans.finish());
     let written: Value = serde_json::from_slice(&written).unwrap_or_default();
     let span = &written["resourceSpans"][0]["scopeSpans"][0]["spans"][0];
     for (field, want) in quirk["want"].as_object().into_iter().flatten() {
@@ -103,7 +96,7 @@ fn every_quirk_becomes_what_it_should() {
 /// The example of a detector that is `firing` or `silent`.
 fn example(detector: &detect::Detector, kind: &str) -> Reading {
     let path = format!("crates/analyses/src/detect/examples/{}.{kind}.json", detector.entry.id);
-    read("otlp-json", fs::read(&path).expect(&path))
+    decoded("otlp-json", fs::read(&path).expect(&path))
 }
 
 #[test]
@@ -186,7 +179,7 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
 #[test]
 fn every_model_decides_its_example() {
     for model in causet_checkers::models::all() {
-        let reading = read("jsonl", model.example.history);
+        let reading = decoded("jsonl", model.example.history);
         assert!(reading.skipped.is_empty(), "{}: {:?}", model.id, reading.skipped);
         let query = Query { model: Some(model.id), ..Query::default() };
         let verdict = check(&reading.history.finish(), &query).unwrap().verdict;
@@ -197,20 +190,18 @@ fn every_model_decides_its_example() {
 #[test]
 fn every_format_that_writes_reads_back_what_it_wrote() {
     let sample = fs::read("testdata/otlp/sample.jsonl").unwrap();
-    let spans = read("otlp-json", sample).spans.finish();
+    let spans = decoded("otlp-json", sample).spans.finish();
     let json = |reading: Reading| {
-        let mut bytes = Vec::new();
-        by_id("otlp-json").unwrap().write_spans(&reading.spans.finish(), &mut bytes).unwrap();
+        let bytes = encoded("otlp-json", &reading.spans.finish());
         String::from_utf8(bytes).unwrap()
     };
-    let expected = json(read("otlp-json", fs::read("testdata/otlp/sample.jsonl").unwrap()));
+    let expected = json(decoded("otlp-json", fs::read("testdata/otlp/sample.jsonl").unwrap()));
     let writers = formats::ALL.iter().filter(|format| matches!(format.writes, formats::Writes::Spans(_)));
     for format in writers.filter(|format| format.loses.is_empty()) {
-        let mut bytes = Vec::new();
-        format.write_spans(&spans, &mut bytes).unwrap();
+        let bytes = encoded(format.entry.id, &spans);
         let id = format.entry.id;
         assert_eq!(formats::recognise(&bytes).map(|format| format.entry.id), Some(id));
-        let back = read(id, bytes);
+        let back = decoded(id, bytes);
         assert!(back.skipped.is_empty(), "{id}: {:?}", back.skipped);
         assert_eq!(back.spans.len(), spans.len(), "{id}");
         assert!(json(back) == expected || !format.loses.is_empty(), "{id}");
@@ -230,16 +221,12 @@ fn formats_that_lose_something_lose_nothing_that_they_can_hold() {
         .filter(|format| matches!(format.writes, formats::Writes::Spans(_)) && !format.loses.is_empty())
     {
         let id = format.entry.id;
-        let write = |store: &causet::store::SpanStore| {
-            let mut bytes = Vec::new();
-            format.write_spans(store, &mut bytes).unwrap();
-            bytes
-        };
+        let write = |store: &SpanStore| encoded(id, store);
         for (source, bytes) in &sources {
-            let store = read(source, bytes.clone()).spans.finish();
+            let store = decoded(source, bytes.clone()).spans.finish();
             let written = write(&store);
             assert_eq!(formats::recognise(&written).map(|format| format.entry.id), Some(id));
-            let back = read(id, written.clone());
+            let back = decoded(id, written.clone());
             assert!(back.skipped.is_empty(), "{id}: {:?}", back.skipped);
             let back = back.spans.finish();
             assert_eq!(String::from_utf8(write(&back)).unwrap(), String::from_utf8(written).unwrap(), "{id}");
@@ -268,7 +255,7 @@ fn examples_of_formats_are_recognised_and_read() {
         }
         let recognised = formats::recognise(entry.example.as_bytes()).map(|format| format.entry.id);
         assert_eq!(recognised, Some(entry.id));
-        let reading = read(entry.id, entry.example);
+        let reading = decoded(entry.id, entry.example);
         assert!(reading.skipped.is_empty(), "{}: {:?}", entry.id, reading.skipped);
         assert!(reading.spans.len() + reading.history.len() > 0, "{}", entry.id);
     }
@@ -277,11 +264,10 @@ fn examples_of_formats_are_recognised_and_read() {
 /// Compares each trace in `testdata/exact` with its expected order; `UPDATE=1 cargo test exact` writes the orders.
 #[test]
 fn exact_events_give_the_order_that_they_state() {
-    let traces = fs::read_dir("testdata/exact").unwrap().map(|entry| entry.unwrap().path());
-    let traces: Vec<_> = traces.filter(|path| path.extension().is_some_and(|extension| extension == "jsonl")).collect();
+    let traces = files_of_type("testdata/exact", "jsonl");
     assert!(!traces.is_empty());
     for path in traces {
-        let spans = read("otlp-json", fs::read(&path).unwrap()).spans.finish();
+        let spans = decoded("otlp-json", fs::read(&path).unwrap()).spans.finish();
         let order = ExactOrder::new(&spans).unwrap();
         let mut written = Vec::new();
         let formats::Writes::Order(write) = by_id("causal-jsonl").unwrap().writes else { panic!("it has an order") };

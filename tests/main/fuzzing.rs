@@ -2,7 +2,7 @@
 //!
 //! `CAUSET_FUZZ_SECONDS=900 cargo test --test main -- --include-ignored fuzzing` spends so much CPU time on all parsers together.
 
-use crate::kit::{Desk, Draws, Random};
+use crate::kit::{Desk, Draws, Random, listing};
 use cpu_time::ProcessTime;
 use rayon::prelude::*;
 use std::fs;
@@ -13,16 +13,9 @@ mod examine;
 
 /// The inputs of each parser, by its name.
 fn corpus() -> Vec<(String, Vec<Vec<u8>>)> {
-    let inputs = |folder: &Path| {
-        let mut paths: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-        paths.sort();
-        paths.iter().map(|path| fs::read(path).unwrap()).collect()
-    };
-    let folders = fs::read_dir("fuzz/corpus").unwrap().map(|entry| entry.unwrap().path());
-    let mut all: Vec<_> =
-        folders.map(|folder| (folder.file_name().unwrap().to_str().unwrap().to_owned(), inputs(&folder))).collect();
-    all.sort();
-    all
+    let inputs = |folder: &Path| listing(folder).iter().map(|path| fs::read(path).unwrap()).collect();
+    let parser = |folder: &Path| folder.file_name().unwrap().to_str().unwrap().to_owned();
+    listing("fuzz/corpus").iter().map(|folder| (parser(folder), inputs(folder))).collect()
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Isolation levels on histories with known verdicts.
 
-use crate::kit::Desk;
+use crate::kit::{Desk, files_below};
 use crate::public_data;
 use causet::formats::{self, Reading, Source};
 use causet::outcome::Answer;
@@ -9,7 +9,7 @@ use causet_checkers::history::History;
 use causet_checkers::isolation::Level;
 use causet_checkers::{Query, prepare};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 fn read(bytes: Vec<u8>) -> History {
     let mut reading = Reading::default();
@@ -32,22 +32,12 @@ fn verdicts(path: &Path, levels: &[&str]) -> Vec<&'static str> {
     verdicts
 }
 
-fn files(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() { found.extend(files(&path)) } else { found.push(path) }
-    }
-    found.sort();
-    found
-}
-
 /// AWDIT's levels include the order of sessions. Each folder below `root` names the strongest one that holds.
 fn assert_levels_by_folder(root: &Path) {
     let levels = ["strong-session-monotonic-atomic-view", "strong-session-read-atomic", "transactional-causal"];
     let folders = ["none", "read-committed", "read-atomic", "causal"];
     for (holding, folder) in folders.into_iter().enumerate() {
-        let files = files(&root.join(folder));
+        let files = files_below(root.join(folder));
         assert!(!files.is_empty());
         for file in files {
             let expected: Vec<&str> =
@@ -87,7 +77,7 @@ fn levels_in(list: &str) -> Vec<&'static str> {
 fn histories_of_elles_tests_get_its_verdicts() {
     let Some(folder) = public_data::path("isolation/elle") else { return };
     let mut compared = 0;
-    for file in files(&folder).iter().filter(|file| !file.ends_with("huge-scc.edn")) {
+    for file in files_below(&folder).iter().filter(|file| !file.ends_with("huge-scc.edn")) {
         let text = fs::read_to_string(file).unwrap();
         let field = |name: &str| text.lines().find_map(|line| line.strip_prefix(&format!(";; {name}: ")));
         let options = field("opts").unwrap_or("");

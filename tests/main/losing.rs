@@ -6,8 +6,7 @@
 //!
 //! `CAUSET_LOSSES=100000 cargo test --test main -- losing` tests as many cases; `CAUSET_LOSS=N` repeats one.
 
-use crate::kit::{Desk, Draws, Random};
-use causet::formats::{Reading, Source, by_id};
+use crate::kit::{Desk, Draws, Random, decoded, encoded};
 use causet::outcome::{Answer, Report};
 use causet::pipeline::{self, CheckOptions, Context, Inputs, Plan};
 use std::fmt::Write as _;
@@ -246,14 +245,12 @@ fn encode(random: &mut Random, bytes: &mut Vec<u8>, is_trace: bool) -> &'static 
             "UTF-16"
         }
         at @ 3..=5 if is_trace => {
-            let mut reading = Reading::default();
-            by_id("otlp-json").unwrap().read(&mut Source::memory(&bytes[..]), &mut reading).unwrap();
+            let reading = decoded("otlp-json", &bytes[..]);
             if !reading.skipped.is_empty() || reading.spans.is_empty() {
                 return "";
             }
             let format = ["otlp-proto", "parquet", "otlp-json"][at - 3];
-            bytes.clear();
-            by_id(format).unwrap().write_spans(&reading.spans.finish(), bytes).unwrap();
+            *bytes = encoded(format, &reading.spans.finish());
             format
         }
         _ => "",

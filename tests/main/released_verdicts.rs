@@ -5,7 +5,7 @@
 //! They write the missing files, also those of `collect/timed.rs` and `provoke/released.rs`, which needs PostgreSQL.
 //! The corrections up to that release are then part of them; the changelog keeps their reasons.
 
-use crate::kit::run_in;
+use crate::kit::{files_of_type, run_in};
 use causet::outcome::{Report, Severity};
 use rayon::prelude::*;
 use serde::Deserialize;
@@ -74,16 +74,8 @@ pub(crate) fn listed_facts(exit_code: Option<i32>, list: &[Value], field: &str) 
 
 /// The recordings in a folder and below it. All paths are relative to `testdata`.
 fn recordings(folder: &str) -> Vec<String> {
-    let mut files = Vec::new();
-    for entry in fs::read_dir(Path::new("testdata").join(folder)).unwrap().map(Result::unwrap) {
-        let path = format!("{folder}/{}", entry.file_name().display());
-        if entry.path().is_dir() {
-            files.extend(recordings(&path));
-        } else if entry.path().extension().is_some_and(|extension| extension == "zst") {
-            files.push(path);
-        }
-    }
-    files
+    let files = files_of_type(Path::new("testdata").join(folder), "zst");
+    files.iter().map(|file| file.strip_prefix("testdata").unwrap().to_str().unwrap().replace('\\', "/")).collect()
 }
 
 fn pinned(file: &Path) -> BTreeMap<String, Facts> {

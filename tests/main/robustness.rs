@@ -1,29 +1,21 @@
 //! Damaged, truncated, deeply nested, long and huge inputs: no panic, no hang, and no data lost without a message.
 
-use crate::kit::{Desk, Draws, Random};
+use crate::kit::{Desk, Draws, Random, decoded, encoded, listing};
 use causet::causal::{CausalGraph, ExactOrder, critical_path, disagreements, overview};
 use causet::formats::{self, Format, Reading, Source, by_id};
 use causet::store::{NewSpan, StoreBuilder};
 use std::fs;
 
 fn read(format: &Format, bytes: impl Into<Vec<u8>>) -> Reading {
-    let mut reading = Reading::default();
-    format.read(&mut Source::memory(bytes), &mut reading).unwrap();
-    reading
+    decoded(format.entry.id, bytes)
 }
 
 /// A small file in each format that has spans.
 fn samples() -> Vec<(&'static Format, Vec<u8>)> {
     let json = fs::read("testdata/otlp/sample.jsonl").unwrap();
-    let store = read(by_id("otlp-json").unwrap(), json).spans.finish();
+    let store = decoded("otlp-json", json).spans.finish();
     let writers = formats::ALL.iter().filter(|format| matches!(format.writes, formats::Writes::Spans(_)));
-    writers
-        .map(|format| {
-            let mut bytes = Vec::new();
-            format.write_spans(&store, &mut bytes).unwrap();
-            (format, bytes)
-        })
-        .collect()
+    writers.map(|format| (format, encoded(format.entry.id, &store))).collect()
 }
 
 #[test]
@@ -47,7 +39,7 @@ fn damaged_exact_events_never_panic_and_have_an_order() {
         let mut bytes = bytes.clone();
         // A different digit causes the most damage.
         bytes[at] = if bytes[at].is_ascii_digit() { b'0' + (bytes[at] + 3) % 10 } else { b'"' };
-        let store = read(by_id("otlp-json").unwrap(), bytes).spans.finish();
+        let store = decoded("otlp-json", bytes).spans.finish();
         let Some(order) = ExactOrder::new(&store) else { continue };
         assert!(order.rows(&store).count() == order.len() && order.unknown_pairs().unknown <= order.unknown_pairs().of);
         disagreements(&order, &store);
@@ -90,7 +82,7 @@ fn a_damaged_line_costs_that_line() {
         let mut lines = good.clone();
         lines[4] = damaged.clone();
         let text = lines.join("\n");
-        let reading = read(by_id("otlp-json").unwrap(), text.clone());
+        let reading = decoded("otlp-json", text.clone());
         assert_eq!(reading.spans.len(), 8, "{damaged}");
         assert!(!reading.skipped.is_empty(), "{damaged}");
         let first = &reading.skipped.first()[0].position;
@@ -142,17 +134,13 @@ fn values_as_deep_as_they_are_read_survive_every_format() {
     assert!(deepest >= 30, "{deepest}");
     let store = read(json, deep(deepest)).spans.finish();
     for format in formats::ALL.iter().filter(|format| matches!(format.writes, formats::Writes::Spans(_))) {
-        let mut bytes = Vec::new();
-        format.write_spans(&store, &mut bytes).unwrap();
+        let bytes = encoded(format.entry.id, &store);
         let back = read(format, bytes);
         assert!(back.skipped.is_empty(), "{}: {:?}", format.entry.id, back.skipped);
         if !format.loses.is_empty() {
             continue;
         }
-        let (mut out, mut expected) = (Vec::new(), Vec::new());
-        json.write_spans(&back.spans.finish(), &mut out).unwrap();
-        json.write_spans(&store, &mut expected).unwrap();
-        assert!(out == expected, "{}", format.entry.id);
+        assert!(encoded("otlp-json", &back.spans.finish()) == encoded("otlp-json", &store), "{}", format.entry.id);
     }
 }
 
@@ -161,7 +149,7 @@ fn text_that_is_not_utf_8_is_kept_and_told() {
     let mut bytes = br#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"0000000000000000000000000000000a","spanId":"000000000000000b","name":"op?"}]}]}]}"#.to_vec();
     let at = bytes.iter().position(|byte| *byte == b'?').unwrap();
     bytes[at] = 0xff;
-    let reading = read(by_id("otlp-json").unwrap(), bytes);
+    let reading = decoded("otlp-json", bytes);
     assert_eq!((reading.spans.len(), reading.skipped.total()), (1, 1));
 }
 
@@ -194,10 +182,8 @@ fn a_value_of_a_wrong_type_costs_only_itself() {
         r#","links":[[]]"#,
     ] {
         let spans = [span(""), span(wrong), span("")].join(",");
-        let reading = read(
-            by_id("otlp-json").unwrap(),
-            format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{spans}]}}]}}]}}"#),
-        );
+        let reading =
+            decoded("otlp-json", format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{spans}]}}]}}]}}"#));
         assert_eq!(reading.spans.len(), 3, "{wrong}");
         assert!(reading.skipped.total() >= 1, "{wrong}");
     }
@@ -207,7 +193,7 @@ fn a_value_of_a_wrong_type_costs_only_itself() {
 fn brackets_without_end_do_not_overflow() {
     let line = r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"0000000000000000000000000000000a","spanId":"000000000000000b"}]}]}]}"#;
     for open in ["[", "{\"resourceSpans\":["] {
-        let reading = read(by_id("otlp-json").unwrap(), format!("{line}\n{}", open.repeat(500_000)));
+        let reading = decoded("otlp-json", format!("{line}\n{}", open.repeat(500_000)));
         assert_eq!(reading.spans.len(), 1);
         assert!(!reading.skipped.is_empty());
     }
@@ -221,7 +207,7 @@ fn a_document_that_others_would_refuse_ends_where_it_ends() {
     for (behind, spans, skipped) in
         [("", 1, 0), (",", 1, 1), ("\u{0}\u{0}", 1, 0), (&*document, 2, 0), ("{\"resourceSpans\":[", 1, 1)]
     {
-        let reading = read(by_id("otlp-json").unwrap(), format!("{document}{behind}\n"));
+        let reading = decoded("otlp-json", format!("{document}{behind}\n"));
         assert_eq!(
             (reading.spans.len(), reading.skipped.total()),
             (spans, skipped),
@@ -242,7 +228,7 @@ fn documents_may_be_laid_out_anyhow() {
         (document.repeat(3), 3),
         (format!("{document}\r\n\r\n{document}\r\n"), 2),
     ] {
-        let reading = read(by_id("otlp-json").unwrap(), text.clone());
+        let reading = decoded("otlp-json", text.clone());
         assert_eq!((reading.spans.len(), reading.skipped.total()), (spans, 0), "{text}");
     }
 }
@@ -258,7 +244,7 @@ fn one_enormous_line_is_streamed() {
     text.pop();
     text.push_str("]}]}]}\n");
     text.push_str(r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"0000000000000000000000000000000a","spanId":"000000000000000c"}]}]}]}"#);
-    let reading = read(by_id("otlp-json").unwrap(), text);
+    let reading = decoded("otlp-json", text);
     assert_eq!(reading.spans.len(), count + 1);
     assert!(reading.skipped.is_empty());
 }
@@ -270,7 +256,7 @@ fn attributes_nested_five_thousand_deep_do_not_overflow() {
     let text = format!(
         r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{{"traceId":"0000000000000000000000000000000a","spanId":"000000000000000b","attributes":[{{"key":"k","value":{deep}}}]}}]}}]}}]}}"#
     );
-    let reading = read(by_id("otlp-json").unwrap(), text);
+    let reading = decoded("otlp-json", text);
     assert_eq!((reading.spans.len(), reading.skipped.total()), (1, 1));
 }
 
@@ -321,9 +307,7 @@ fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
     todo.extend(public.into_iter().filter_map(crate::public_data::path));
     while let Some(path) = todo.pop() {
         if path.is_dir() {
-            let mut inside: Vec<_> = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()).collect();
-            inside.sort();
-            todo.append(&mut inside);
+            todo.extend(listing(path));
             continue;
         }
         let bytes = fs::read(&path).unwrap();

@@ -1,7 +1,7 @@
 //! Converts random traces from OTLP to another format and back: nothing is lost except what the format declares.
 
-use crate::kit::{Draws, Random};
-use causet::formats::{self, Format, Reading, Source, Writes, by_id};
+use crate::kit::{Draws, Random, decoded_spans, encoded};
+use causet::formats::{self, Format, Writes};
 use causet::store::SpanStore;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -113,21 +113,8 @@ impl Generator {
     }
 }
 
-fn read(format: &Format, bytes: impl Into<Vec<u8>>) -> SpanStore {
-    let mut reading = Reading::default();
-    format.read(&mut Source::memory(bytes), &mut reading).unwrap();
-    assert!(reading.skipped.is_empty(), "{}: {:?}", format.entry.id, reading.skipped);
-    reading.spans.finish()
-}
-
-fn write(format: &Format, store: &SpanStore) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    format.write_spans(store, &mut bytes).unwrap();
-    bytes
-}
-
 fn json_of(store: &SpanStore) -> String {
-    String::from_utf8(write(by_id("otlp-json").unwrap(), store)).unwrap()
+    String::from_utf8(encoded("otlp-json", store)).unwrap()
 }
 
 /// The spans by id, each with its resource and scope.
@@ -282,15 +269,14 @@ fn writers() -> impl Iterator<Item = &'static Format> {
 #[test]
 #[ignore = "slow"]
 fn nothing_is_lost_but_what_the_format_says() {
-    let otlp = by_id("otlp-json").unwrap();
     for seed in 0..150 {
         let text = Generator { random: Random::new(seed) }.traces();
-        let store = read(otlp, text.clone());
+        let store = decoded_spans("otlp-json", text.clone());
         for format in writers() {
             let id = format.entry.id;
-            let written = write(format, &store);
+            let written = encoded(id, &store);
             assert_eq!(formats::recognise(&written).map(|format| format.entry.id), Some(id), "seed {seed}");
-            let back = read(format, written.clone());
+            let back = decoded_spans(id, written.clone());
             if format.loses.is_empty() {
                 assert_eq!(json_of(&back), json_of(&store), "{id}, seed {seed}");
                 continue;
@@ -310,7 +296,7 @@ fn nothing_is_lost_but_what_the_format_says() {
             }
             // Reading and writing once more changes nothing.
             assert_eq!(
-                String::from_utf8(write(format, &back)).unwrap(),
+                String::from_utf8(encoded(id, &back)).unwrap(),
                 String::from_utf8(written).unwrap(),
                 "{id}, seed {seed}"
             );

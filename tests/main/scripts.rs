@@ -2,6 +2,7 @@
 //! script with a mutant shows its bug to a client, and no violation without it. A script with a fault that its system does
 //! not tolerate ends in a violation.
 
+use crate::kit::files_of_type;
 use causet::lab::{self, Experiment, JudgedBy, Played, Script, files, play};
 use causet::node::{Mutant, System};
 use causet::outcome::Answer;
@@ -23,26 +24,11 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/systems/scripts")
 }
 
-/// The files of one kind in a folder that has a subfolder for each system.
-fn files_in(folder: &Path, kind: &str) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for system in std::fs::read_dir(folder).unwrap() {
-        for file in std::fs::read_dir(system.unwrap().path()).unwrap() {
-            let path = file.unwrap().path();
-            if path.extension().is_some_and(|extension| extension == kind) {
-                found.push(path);
-            }
-        }
-    }
-    found.sort();
-    found
-}
-
 #[test]
 fn scripts_go_as_written() {
     let update = std::env::var_os("UPDATE").is_some();
     let mut wrong = Vec::new();
-    for path in files_in(&folder(), "txt") {
+    for path in files_of_type(folder(), "txt") {
         let text = std::fs::read_to_string(&path).unwrap();
         let name = format!("{}", path.strip_prefix(env!("CARGO_MANIFEST_DIR")).unwrap().display());
         let script = match Script::read(&text, algorithms::by_id) {
@@ -99,7 +85,7 @@ fn responses(text: &str) -> Vec<&str> {
 /// Messages and wording may differ, and more invariants may be reported; what clients see and the verdict may not.
 #[test]
 fn released_scripts_play_with_the_same_result() {
-    let paths = files_in(Path::new(RELEASED), "txt");
+    let paths = files_of_type(RELEASED, "txt");
     assert_eq!(paths.len(), 83);
     for path in paths {
         let (name, text) = (path.display(), std::fs::read_to_string(&path).unwrap());
@@ -124,7 +110,7 @@ fn released_scripts_play_with_the_same_result() {
 #[test]
 #[ignore = "slow"]
 fn released_runs_show_their_bugs() {
-    let paths = files_in(Path::new(RELEASED), "toml");
+    let paths = files_of_type(RELEASED, "toml");
     assert_eq!(paths.len(), 15);
     for path in paths {
         let experiment = files::read_run_file(&std::fs::read_to_string(&path).unwrap(), algorithms::by_id).unwrap();

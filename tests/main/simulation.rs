@@ -1,7 +1,7 @@
 //! Every system in the simulator: runs are reproducible, their causal order can be rebuilt from the traces, and correct
 //! systems are never reported as violated.
 
-use crate::kit::{Desk, Random};
+use crate::kit::{Desk, Random, decoded, encoded};
 use causet::causal::{ExactOrder, Relation};
 use causet::formats::{self, json_text};
 use causet::lab::{self, Experiment, FaultChoice, JudgedBy, files};
@@ -273,9 +273,7 @@ fn the_order_of_sampled_spans_is_unknown_or_true() {
 
 /// The remaining spans when some are lost.
 fn sample(store: &SpanStore, random: &mut Random, lost: f64) -> SpanStore {
-    let format = formats::by_id("otlp-json").unwrap();
-    let mut bytes = Vec::new();
-    format.write_spans(store, &mut bytes).unwrap();
+    let bytes = encoded("otlp-json", store);
     let mut left = Vec::new();
     for line in bytes.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
         let mut line: serde_json::Value = serde_json::from_slice(line).unwrap();
@@ -287,9 +285,7 @@ fn sample(store: &SpanStore, random: &mut Random, lost: f64) -> SpanStore {
         left.extend(serde_json::to_vec(&line).unwrap());
         left.push(b'\n');
     }
-    let mut reading = formats::Reading::default();
-    format.read(&mut formats::Source::memory(left), &mut reading).unwrap();
-    reading.spans.finish()
+    decoded("otlp-json", left).spans.finish()
 }
 
 fn truth(run: &Run, a: &EventRow, b: &EventRow) -> Relation {

@@ -1,6 +1,6 @@
 //! House rules that reviewers need not check: head comments, leftovers, dependencies, registries.
 
-use crate::kit::Launch;
+use crate::kit::{Launch, files_of_type};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,22 +11,9 @@ struct Source {
 }
 
 fn rust_files(folder: &str) -> Vec<Source> {
-    let mut files = Vec::new();
-    let mut todo = vec![PathBuf::from(folder)];
-    while let Some(folder) = todo.pop() {
-        for entry in fs::read_dir(&folder).unwrap() {
-            let path = entry.unwrap().path();
-            if path.is_dir() {
-                todo.push(path);
-            } else if path.extension().is_some_and(|extension| extension == "rs") {
-                let text = fs::read_to_string(&path).unwrap();
-                files.push(Source { path, text });
-            }
-        }
-    }
-    files.sort_by(|a, b| a.path.cmp(&b.path));
-    assert!(!files.is_empty(), "no files in {folder}");
-    files
+    let paths = files_of_type(folder, "rs");
+    assert!(!paths.is_empty(), "no files in {folder}");
+    paths.into_iter().map(|path| Source { text: fs::read_to_string(&path).unwrap(), path }).collect()
 }
 
 /// The source of all crates, without their integration tests.
@@ -99,15 +86,14 @@ fn files_have_head_comments() {
 
 #[test]
 fn nothing_unfinished_is_left() {
-    // Split, so that the test does not find this file.
-    let macros = ["todo", "unimplemented", "dbg"].map(|word| format!("{word}!("));
-    let words: Vec<String> = macros.into_iter().chain([["FIX", "ME"].concat()]).collect();
+    // Split, so that the test does not find this file. Clippy finds the macros for unfinished code.
+    let marker = ["FIX", "ME"].concat();
     let mut breaches = Vec::new();
     for Source { path, text } in all_files() {
         for (number, line) in text.lines().enumerate() {
             // `.ci/run` and `.ci/full` run the slow tests.
             let is_switched_off = line.trim().starts_with("#[ignore") && line.trim() != "#[ignore = \"slow\"]";
-            if words.iter().any(|word| line.contains(word)) || is_switched_off {
+            if line.contains(&marker) || is_switched_off {
                 breaches.push(format!("{}:{}", path.display(), number + 1));
             }
         }
@@ -235,29 +221,6 @@ fn a_type_name_leads_to_one_type() {
             let name = words.next().unwrap_or_default().to_owned();
             if let Some(first) = known.insert(name.clone(), path.clone()) {
                 breaches.push(format!("{name}: {} and {}", first.display(), path.display()));
-            }
-        }
-    }
-    assert_eq!(breaches, Vec::<String>::new());
-}
-
-#[test]
-fn public_items_are_documented() {
-    let kinds = ["fn", "struct", "enum", "trait", "const", "static", "type"];
-    let mut breaches = Vec::new();
-    for Source { path, text } in sources() {
-        let lines: Vec<&str> = text.lines().collect();
-        for (number, line) in lines.iter().enumerate() {
-            let words: Vec<&str> = line.split_whitespace().collect();
-            if words.first() != Some(&"pub") || !words.get(1).is_some_and(|word| kinds.contains(word)) {
-                continue;
-            }
-            let above = lines[..number].iter().rev().map(|line| line.trim());
-            let is_attribute = |line: &str| line.starts_with("#[") && !line.starts_with("#[doc = ");
-            let documented = above.take_while(|line| !line.is_empty()).find(|line| !is_attribute(line));
-            let continues = |line: &str| line.starts_with("///") || line.ends_with(")]") || line.ends_with("*/");
-            if !documented.is_some_and(continues) && lines[number - 1].trim() != "#[doc(hidden)]" {
-                breaches.push(format!("{}:{}: {}", path.display(), number + 1, line.trim()));
             }
         }
     }

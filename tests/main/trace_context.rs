@@ -1,8 +1,9 @@
 //! W3C Trace Context, checked against the recommendation's grammar and against its test suite.
 
+use crate::kit::{decoded_spans, encoded};
 use crate::public_data;
 use causet::causal::CausalGraph;
-use causet::formats::{self, Reading, Source, Writes};
+use causet::formats::{self, Writes};
 use causet::trace_context::{Flags, KeyRules, MOST_MEMBERS, PASSED_ON, TraceParent, TraceState, read_headers};
 use serde_json::Value;
 
@@ -181,17 +182,10 @@ fn a_bad_state_in_a_trace_is_kept_and_told() {
     let spans = [span("00000000000000aa", good, good), span("00000000000000ab", bad, good)];
     let spans = [&spans[..], &[span("00000000000000ac", r#""a=1,a=2""#, bad)]].concat().join(",");
     let otlp = format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{spans}]}}]}}]}}"#);
-    let read = |format: &str, bytes: Vec<u8>| {
-        let mut reading = Reading::default();
-        formats::by_id(format).unwrap().read(&mut Source::memory(bytes), &mut reading).unwrap();
-        assert!(reading.skipped.is_empty(), "{format}: {:?}", reading.skipped);
-        reading.spans.finish()
-    };
-    let store = read("otlp-json", otlp.into_bytes());
+    let store = decoded_spans("otlp-json", otlp.into_bytes());
     for format in formats::ALL.iter().filter(|format| matches!(format.writes, Writes::Spans(_))) {
-        let mut written = Vec::new();
-        format.write_spans(&store, &mut written).unwrap();
-        let back = read(format.entry.id, written);
+        let written = encoded(format.entry.id, &store);
+        let back = decoded_spans(format.entry.id, written);
         let state = |at: usize| back.text(back.span(at).trace_state());
         assert_eq!([0, 1, 2].map(state), ["north=a7Kq,south=1", "north=1, South=2", "a=1,a=2"]);
         let link = back.span(2).links().next().unwrap().trace_state;

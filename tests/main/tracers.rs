@@ -1,6 +1,6 @@
 //! Files in the formats of other tracers and tools, with their expected content: our own, and those that they publish.
 
-use crate::kit::attribute;
+use crate::kit::{attribute, decoded, encoded};
 use crate::public_data;
 use causet::causal::{CausalGraph, ExactOrder, Relation, disagreements};
 use causet::formats::{self, Reading, Source, by_id};
@@ -9,17 +9,11 @@ use serde_json::Value;
 use std::fs;
 use std::path::Path;
 
-fn read(format: &str, bytes: impl Into<Vec<u8>>) -> Reading {
-    let mut reading = Reading::default();
-    by_id(format).unwrap().read(&mut Source::memory(bytes), &mut reading).unwrap();
-    reading
-}
-
 /// A file that is recognized and read completely.
 fn whole(path: impl AsRef<Path>, format: &str) -> SpanStore {
     let (file, bytes) = (path.as_ref().display(), fs::read(&path).unwrap());
     assert_eq!(formats::recognise(&bytes).map(|format| format.entry.id), Some(format), "{file}");
-    let reading = read(format, bytes);
+    let reading = decoded(format, bytes);
     assert!(reading.skipped.is_empty(), "{file}: {:?}", reading.skipped);
     reading.spans.finish()
 }
@@ -33,8 +27,7 @@ fn problems(store: &SpanStore) -> Vec<(&'static str, u64)> {
 }
 
 fn as_otlp(store: &SpanStore) -> Value {
-    let mut written = Vec::new();
-    by_id("otlp-json").unwrap().write_spans(store, &mut written).unwrap();
+    let written = encoded("otlp-json", store);
     serde_json::from_slice(&written).unwrap()
 }
 
@@ -248,7 +241,7 @@ fn logs_with_vector_clocks_have_the_order_of_their_clocks() {
         ("c", r#"{"c":1, "b":2, "a":1}"#),
     ];
     let text: String = log.iter().map(|(host, clock)| format!("{host} {clock}\nsomething\n")).collect();
-    let reading = read("shiviz", text);
+    let reading = decoded("shiviz", text);
     assert!(reading.skipped.is_empty(), "{:?}", reading.skipped);
     let store = reading.spans.finish();
     let order = ExactOrder::new(&store).unwrap();
@@ -266,7 +259,7 @@ fn logs_with_vector_clocks_have_the_order_of_their_clocks() {
     let mut written = Vec::new();
     let formats::Writes::Order(write) = by_id("shiviz").unwrap().writes else { panic!("it has an order") };
     write(&mut order.rows(&store), &mut written).unwrap();
-    let back = read("shiviz", written).spans.finish();
+    let back = decoded("shiviz", written).spans.finish();
     let again = ExactOrder::new(&back).unwrap();
     let clocks = |order: &ExactOrder| order.events().map(|event| order.vector(event)).collect::<Vec<_>>();
     assert_eq!(clocks(&again), clocks(&order));
@@ -289,13 +282,13 @@ fn a_log_for_shiviz_has_a_host_for_each_lane_and_the_names_of_its_events() {
     let lanes =
         [("a b", "s"), ("a_b", "=== s ==="), ("a\u{a0}b", ""), ("a.1", "s"), ("a", "s"), ("a", "s"), ("a_b~2", "s")];
     let lines = lanes.iter().zip(1..).map(|((service, name), id)| format!("{}\n", span(service, id, name)));
-    let store = read("otlp-json", lines.collect::<String>()).spans.finish();
+    let store = decoded("otlp-json", lines.collect::<String>()).spans.finish();
     let graph = CausalGraph::new(&store);
     let mut written = Vec::new();
     let order = causet::causal::SpanOrder::new(&graph, &store);
     let formats::Writes::Order(write) = by_id("shiviz").unwrap().writes else { panic!("it has an order") };
     write(&mut order.rows(), &mut written).unwrap();
-    let reading = read("shiviz", written);
+    let reading = decoded("shiviz", written);
     assert!(reading.skipped.is_empty(), "{:?}", reading.skipped);
     let back = reading.spans.finish();
     let mut hosts: Vec<_> = back.iter().map(|span| span.service_text()).collect();

@@ -1,6 +1,7 @@
 //! One trace in the form of each exporter (`testdata/exporters`).
 
 use super::{content, read};
+use crate::kit::listing;
 use causet::store::{Any, Rows, SpanStore};
 use std::fs;
 
@@ -34,7 +35,7 @@ fn essence(store: &SpanStore) -> Vec<String> {
 #[test]
 fn every_exporter_gives_the_spans_of_otlp() {
     let expected = essence(&read(fs::read("testdata/exporters/python.binpb").unwrap()).spans);
-    let files: Vec<_> = fs::read_dir("testdata/exporters").unwrap().map(|entry| entry.unwrap().path()).collect();
+    let files = listing("testdata/exporters");
     assert!(expected.len() == 3 && files.len() >= 19);
     for path in files {
         let data = read(fs::read(&path).unwrap());

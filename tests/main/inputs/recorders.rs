@@ -1,7 +1,7 @@
 //! Histories with the names, words and packaging of any recorder.
 
 use super::{STALE, content, read};
-use crate::kit::{Desk, run_in};
+use crate::kit::{Desk, listing, run_in};
 use std::fs;
 
 const RECORDERS: &str = "testdata/recorders";
@@ -190,9 +190,7 @@ fn different_values_never_become_one_without_a_word() {
 
 #[test]
 fn the_styles_of_many_clients_have_their_verdicts_and_none_is_wrong_without_its_mapping() {
-    let mut styles = Vec::from_iter(fs::read_dir("testdata/styles").unwrap().map(|entry| entry.unwrap().path()));
-    styles.sort();
-    for style in crate::sample::one_in(5, styles) {
+    for style in crate::sample::one_in(5, listing("testdata/styles")) {
         let options = fs::read_to_string(style.join("options")).unwrap();
         for (code, verdict) in [(0, "holds"), (1, "violated")] {
             let mut files =

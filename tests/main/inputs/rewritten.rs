@@ -1,7 +1,6 @@
 //! Tables of spans that a program for data frames has partitioned or edited.
 
-use crate::kit::Desk;
-use causet::formats::by_id;
+use crate::kit::{Desk, encoded};
 use causet::pipeline::{Context, Inputs, read, read_bytes};
 use causet::store::{SpanStore, StoreBuilder};
 use polars::prelude::{Column, DataFrame, ParquetReader, ParquetWriter, SerReader};
@@ -9,8 +8,7 @@ use std::io::Cursor;
 
 fn spans_and_frame() -> (SpanStore, DataFrame) {
     let spans = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &Context::default()).spans;
-    let mut bytes = Vec::new();
-    by_id("parquet").unwrap().write_spans(&spans, &mut bytes).unwrap();
+    let bytes = encoded("parquet", &spans);
     assert!(memchr::memmem::find(&bytes, b"ARROW:schema").is_none(), "it would declare `string_view`");
     (spans, ParquetReader::new(Cursor::new(bytes)).finish().unwrap())
 }

@@ -1,7 +1,7 @@
 //! The exports of vendors and profilers give the spans that they describe.
 
 use super::{content, read};
-use causet::formats::by_id;
+use crate::kit::encoded;
 use causet::pipeline::Data;
 use serde_json::{Value, json};
 
@@ -214,8 +214,7 @@ fn chrome_slices_nest_by_thread_and_by_id() {
 #[test]
 fn a_timeline_that_was_converted_has_its_ids_and_times() {
     let original = read(std::fs::read("testdata/field/sources/flag.csv").unwrap());
-    let mut timeline = Vec::new();
-    by_id("perfetto").unwrap().write_spans(&original.spans, &mut timeline).unwrap();
+    let timeline = encoded("perfetto", &original.spans);
     let facts = |data: &Data| {
         let of = |span: causet::store::StoredSpan<'_>| {
             (

@@ -8,14 +8,16 @@
 //! ```
 
 mod desk;
+mod files;
 mod launch;
 mod otlp;
 mod random;
 mod sketch;
 
 pub use desk::Desk;
+pub use files::{decoded, decoded_spans, encoded, files_below, files_of_type, listing};
 pub use launch::{Launch, Ran, Words, binary, causet, isolated, report, run, run_in, shell};
-pub use otlp::{attribute, attributes, encoded, export, otlp_line, span_of};
+pub use otlp::{attribute, attributes, export, otlp_line, span_of};
 pub use random::{Draws, Random};
 pub use sketch::{CLIENT, CONSUMER, MS, SERVER, Sketch};
 

@@ -1,6 +1,5 @@
 //! The parts of OTLP/JSON, for spans that a `Sketch` cannot describe.
 
-use causet::store::SpanStore;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -38,11 +37,4 @@ fn any_value(value: &Value) -> Value {
         Value::Array(items) => json!({"arrayValue": {"values": items.iter().map(any_value).collect::<Value>()}}),
         Value::Object(_) => value.clone(),
     }
-}
-
-/// Stored spans in a format such as `otlp-proto`.
-pub fn encoded(format: &str, spans: &SpanStore) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    causet::formats::by_id(format).unwrap().write_spans(spans, &mut bytes).unwrap();
-    bytes
 }
