@@ -103,7 +103,7 @@ pub const CODE_FILE: Spellings = &["code.file.path", "code.filepath"];
 pub const CODE_LINE: Spellings = &["code.line.number", "code.lineno"];
 
 /// The facts for which a condition that uses one spelling is told about the others.
-const RENAMED: &[Spellings] = &[
+pub(crate) const RENAMED: &[Spellings] = &[
     ENVIRONMENT,
     PEER_SERVICE,
     SERVER_ADDRESS,

@@ -361,7 +361,9 @@ pub fn keys_in(node: &Node) -> Vec<&str> {
 /// follow different versions of the conventions, and a condition on one name then misses the spans of the others.
 #[doc(hidden)]
 pub fn other_names(keys: &[&str], store: &SpanStore) -> Vec<String> {
-    let pairs = RENAMED.into_iter().flat_map(|(old, new)| [(old, new), (new, old)]);
+    let pairs = crate::semconv::RENAMED
+        .iter()
+        .flat_map(|all| all.iter().flat_map(move |key| all.iter().map(move |other| (*key, *other))));
     let mut pairs: Vec<_> = pairs.filter(|(key, other)| keys.contains(key) && !keys.contains(other)).collect();
     if !pairs.is_empty() {
         let known = attribute_keys(store);

@@ -182,7 +182,7 @@ const MEASURES: &[&str] = &["bytes", "compressed", "count", "length", "size", "t
 
 impl Exposure {
     pub(super) fn of(name: &str) -> Self {
-        if semconv::DB_STATEMENT.contains(&name) {
+        if crate::semconv::DB_STATEMENT.contains(&name) {
             return Self::Statement;
         }
         if let Some(rest) = name.strip_prefix("db.") {
