@@ -103,7 +103,7 @@ pub const CODE_FILE: Spellings = &["code.file.path", "code.filepath"];
 pub const CODE_LINE: Spellings = &["code.line.number", "code.lineno"];
 
 /// The facts for which a condition that uses one spelling is told about the others.
-pub(crate) const RENAMED: &[Spellings] = &[
+const RENAMED: &[Spellings] = &[
     ENVIRONMENT,
     PEER_SERVICE,
     SERVER_ADDRESS,
@@ -123,7 +123,9 @@ pub(crate) const RENAMED: &[Spellings] = &[
     &["db.query.text", "db.statement"],
 ];
 
-/// Whether the conventions renamed one key to the other.
-pub(crate) fn is_renamed(one: &str, other: &str) -> bool {
-    RENAMED.iter().any(|keys| keys.contains(&one) && keys.contains(&other))
+/// Each renamed key with each of its other names.
+pub(crate) fn renamings<'a>() -> impl Iterator<Item = (&'a str, &'a str)> {
+    let pairs =
+        RENAMED.iter().flat_map(|keys| keys.iter().flat_map(move |key| keys.iter().map(move |other| (*key, *other))));
+    pairs.filter(|(key, other)| key != other)
 }

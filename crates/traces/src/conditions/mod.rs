@@ -225,7 +225,9 @@ impl<'a> Names<'a> {
 #[doc(hidden)]
 pub fn is_similar(known: &str, key: &str) -> bool {
     let plain = |key: &str| key.to_lowercase().replace(['.', '_', '-'], "");
-    strsim::osa_distance(known, key) == 1 || plain(known) == plain(key) || semconv::is_renamed(known, key)
+    strsim::osa_distance(known, key) == 1
+        || plain(known) == plain(key)
+        || semconv::renamings().any(|pair| pair == (known, key))
 }
 
 /// A condition as a function of the spans of a store: see [`Condition::answer`].
@@ -361,9 +363,7 @@ pub fn keys_in(node: &Node) -> Vec<&str> {
 /// follow different versions of the conventions, and a condition on one name then misses the spans of the others.
 #[doc(hidden)]
 pub fn other_names(keys: &[&str], store: &SpanStore) -> Vec<String> {
-    let pairs = crate::semconv::RENAMED
-        .iter()
-        .flat_map(|all| all.iter().flat_map(move |key| all.iter().map(move |other| (*key, *other))));
+    let pairs = semconv::renamings();
     let mut pairs: Vec<_> = pairs.filter(|(key, other)| keys.contains(key) && !keys.contains(other)).collect();
     if !pairs.is_empty() {
         let known = attribute_keys(store);

@@ -3,6 +3,8 @@
 //! Of databases, headers, language models and our own attributes, all is private that is not known to be harmless. Other names follow OpenTelemetry's semantic
 //! conventions, or end like them: `http.request.body`, `rpc.request.payload`, `graphql.variables.id`.
 
+use crate::semconv;
+
 /// How much of an attribute a report shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Exposure {
@@ -182,7 +184,7 @@ const MEASURES: &[&str] = &["bytes", "compressed", "count", "length", "size", "t
 
 impl Exposure {
     pub(super) fn of(name: &str) -> Self {
-        if crate::semconv::DB_STATEMENT.contains(&name) {
+        if semconv::DB_STATEMENT.contains(&name) {
             return Self::Statement;
         }
         if let Some(rest) = name.strip_prefix("db.") {
