@@ -255,6 +255,30 @@ impl Anomaly {
         lacked
     }
 
+    /// Another result that is more to blame than the wrong one, which lacks `own`, and the values that it lacks.
+    ///
+    /// If two reads diverge, as `[1, 2]` and later `[1, 3]`, each lacks a value of the other. While 3 was still being appended, the
+    /// first read was free to lack it, so the value that went missing is 2.
+    fn more_lacking(
+        &self,
+        probe: &Probe<'_>,
+        writers: &Writers<'_>,
+        own: &[Written],
+    ) -> Option<(OperationId, Vec<Written>)> {
+        if own.iter().any(|written| probe.has_returned_before(written.operation, self.wrong)) {
+            return None;
+        }
+
+        self.others.iter().take(MAX_CANDIDATES).find_map(|&other| {
+            let mut lacked = self.lacked(probe, writers, other);
+            if !own.is_empty() {
+                let is_later = probe.operation(self.wrong).ret < probe.operation(other).ret;
+                lacked.retain(|written| is_later && shows(probe.history, self.wrong, written));
+            }
+            (!lacked.is_empty()).then_some((other, lacked))
+        })
+    }
+
     /// Chooses the value to follow. If the probes named no write of the counterexample, its values do.
     fn choose_value(&mut self, probe: &Probe<'_>, writers: &Writers<'_>) {
         let mut lacked = self.lacked(probe, writers, self.wrong);
@@ -265,15 +289,8 @@ impl Anomaly {
         }
         // In a cycle, the result that lacks a value need not be the last one.
         let has_steps = self.is_transactional || steps(probe.operation(self.wrong)) > 0;
-        let is_open = lacked.is_empty() && has_steps && self.missed.is_none() && self.doubled.is_none();
-        let with_lacked = |other: &OperationId| Some((*other, self.lacked(probe, writers, *other)));
-        let other = self
-            .others
-            .iter()
-            .filter(|_| is_open)
-            .take(MAX_CANDIDATES)
-            .filter_map(with_lacked)
-            .find(|of| !of.1.is_empty());
+        let is_open = has_steps && self.missed.is_none() && self.doubled.is_none();
+        let other = is_open.then(|| self.more_lacking(probe, writers, &lacked)).flatten();
         if let Some((other, values)) = other {
             self.others.iter_mut().filter(|known| **known == other).for_each(|known| *known = self.wrong);
             (self.wrong, self.is_read, lacked) = (other, probe.only_reads(other), values);

@@ -373,3 +373,26 @@ fn an_element_that_nobody_added_is_named() {
         .run("check h.jsonl --model broadcast --property eventual")
         .prints(r#"returned the element "0", which was never written"#);
 }
+
+#[test]
+fn of_two_divergent_reads_the_one_that_lacks_a_pending_append_is_not_blamed() {
+    let mut run = Run::default();
+    // The key of the service points to the current version of the database.
+    run.perform(0, "txn", ["[[:append 1 11]]"; 2], |run| run.save("n0", 100));
+    run.perform(0, "txn", ["[[:append 0 15]]"; 2], |run| run.save("n0", 101));
+    run.perform(1, "txn", ["[[:append 0 21]]"; 2], |run| {
+        run.load("n1", 101);
+        run.perform(0, "txn", ["[[:append 0 16]]"; 2], |run| {
+            run.load("n0", 101);
+            run.save("n0", 102);
+        });
+        // This is the first wrong result, but only because of key 1, which has no part in the counterexample.
+        run.perform(2, "txn", ["[[:r 1 nil] [:r 0 nil]]", "[[:r 1 []] [:r 0 [15 16]]]"], |run| run.load("n2", 102));
+        run.save("n1", 103);
+    });
+    run.perform(2, "txn", ["[[:r 0 nil]]", "[[:r 0 [15 21]]]"], |run| run.load("n2", 103));
+
+    let why = run.why("divergent", "list-append --property strict-serializable");
+    assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
+    assert!(texts(&why).contains("lacks 16"), "{}", texts(&why));
+}
