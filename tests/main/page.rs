@@ -83,6 +83,53 @@ fn the_states_on_the_page_are_those_of_a_valid_order() {
     }
 }
 
+/// Rounds of concurrent operations on two keys. Most writes are never read, so many orders are valid.
+fn history_with_many_orders(seed: u64) -> Vec<Value> {
+    let mut random = causet::node::Random::new(seed);
+    let mut values = [None; 2];
+    let mut lines = Vec::new();
+    for at in 0..40 {
+        let (key, round) = (random.below(2) as usize, at / 4);
+        let mut line = json!({"process": at % 4, "key": key, "call": round, "return": round + 1, "status": "ok"});
+        if random.below(3) == 0 {
+            line["f"] = "get".into();
+            line["output"] = json!(values[key]);
+        } else {
+            line["f"] = "put".into();
+            line["input"] = at.into();
+            values[key] = Some(at);
+        }
+        lines.push(line);
+    }
+    lines.sort_by_key(|line| line["process"].as_u64());
+    lines
+}
+
+#[test]
+fn the_order_on_the_page_is_that_of_the_witness() {
+    let folder = folder("witness");
+    let [history, witness] = ["history.jsonl", "witness.jsonl"].map(|name| folder.join(name).display().to_string());
+    for seed in 0..6 {
+        let lines = history_with_many_orders(seed);
+        std::fs::write(&history, lines.iter().map(|line| line.to_string() + "\n").collect::<String>()).unwrap();
+        let pages = [report(&["check", &history, "--witness", &witness], "html"), report(&["check", &history], "html")];
+
+        // The page has one order for each key.
+        let key = |index: i64| lines[index as usize]["key"].as_u64();
+        let index = |line: &str| serde_json::from_str::<Value>(line).unwrap()["index"].as_i64().unwrap();
+        let mut expected: Vec<i64> = std::fs::read_to_string(&witness).unwrap().lines().map(index).collect();
+        expected.sort_by_key(|&index| key(index));
+        assert_eq!(expected.len(), lines.len());
+
+        for page in pages {
+            let mut shown = operations(&data(&page)["histories"][0]);
+            shown.retain(|operation| operation.step >= 0);
+            shown.sort_by_key(|operation| (key(operation.index), operation.step));
+            assert_eq!(Vec::from_iter(shown.iter().map(|operation| operation.index)), expected, "seed {seed}");
+        }
+    }
+}
+
 #[test]
 fn no_order_is_shown_that_contradicts_the_verdict() {
     let path = Desk::vacant("history.jsonl");
