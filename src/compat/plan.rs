@@ -59,6 +59,7 @@ impl Plan {
             fail_on: self.fail_on,
             ignore: self.ignore.clone(),
             command: Default::default(),
+            writes_baseline: false,
         }
     }
 

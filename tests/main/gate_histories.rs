@@ -196,6 +196,88 @@ fn a_suppression_accepts_one_anomaly_on_any_key() {
     }
 }
 
+/// Writes a history that puts 1 and 2, and then reads these values.
+fn write_reads(folder: &Path, name: &str, results: &[i64]) {
+    let puts = [1, 2].map(|value| json!({"f": "put", "input": value}));
+    let gets = results.iter().map(|value| json!({"f": "get", "output": value}));
+    write_serial(&folder.join(name), puts.into_iter().chain(gets), &"a".into());
+}
+
+fn write_serial(path: &Path, operations: impl Iterator<Item = Value>, key: &Value) {
+    let mut text = String::new();
+    for (at, mut line) in operations.enumerate() {
+        line["process"] = "ann".into();
+        line["key"] = key.clone();
+        line["status"] = "ok".into();
+        line["call"] = (2 * at).into();
+        line["return"] = (2 * at + 1).into();
+        text += &format!("{line}\n");
+    }
+    fs::write(path, text).unwrap();
+}
+
+fn suppress_anomalies(folder: &Path, property: &str, anomalies: &[&str]) {
+    let mut config = format!("[[check]]\ninputs = 'kv.jsonl'\nproperty = '{property}'\n");
+    for anomaly in anomalies {
+        config += &format!("[[suppress]]\nreason = 'known'\nrule = '{property}'\nanomaly = '{anomaly}'\n");
+    }
+    fs::write(folder.join("causet.toml"), config).unwrap();
+}
+
+#[test]
+fn an_accepted_anomaly_hides_no_other_on_its_key() {
+    let folder = &project("hidden");
+    write_reads(folder, "often", &[1, 2, 1, 1, 2, 1]);
+    write_reads(folder, "both", &[1, 2, 1, 1, 9, 2, 1]);
+    write_reads(folder, "reversed", &[2, 9, 9, 2, 1]);
+
+    suppress_anomalies(folder, "linearizable", &["stale-read"]);
+    gate(0, folder, "often");
+    assert!(gate(1, folder, "both").contains("get returned 9 (line 7)"));
+    suppress_anomalies(folder, "linearizable", &["unwritten-read"]);
+    gate(1, folder, "both");
+    gate(1, folder, "reversed");
+    suppress_anomalies(folder, "linearizable", &["stale-read", "unwritten-read"]);
+    assert!(!gate(0, folder, "both").contains("matches nothing"));
+
+    suppress_anomalies(folder, "linearizable", &[]);
+    gate(1, folder, "often");
+    run(0, folder, "baseline write");
+    gate(0, folder, "often");
+    gate(1, folder, "both");
+    fs::remove_file(folder.join("causet-baseline.json")).unwrap();
+    run(0, folder, "baseline write");
+    gate(0, folder, "both");
+    gate(0, folder, "reversed");
+}
+
+#[test]
+fn an_accepted_anomaly_of_transactions_hides_no_other() {
+    let folder = &project("hidden-transactions");
+    let transactions =
+        [json!([["append", 1, 1], ["append", 1, 2]]), json!([["r", 1, [1]]]), json!([["append", 2, 1], ["r", 2, []]])];
+    let operations = transactions.iter().map(|steps| json!({"f": "txn", "input": steps, "output": steps}));
+    write_serial(&folder.join("both"), operations, &Value::Null);
+
+    for (code, accepted) in [(1, &["G1b"][..]), (1, &["internal"]), (0, &["G1b", "internal"])] {
+        suppress_anomalies(folder, "serializable", accepted);
+        gate(code, folder, "both");
+    }
+}
+
+#[test]
+fn a_known_violation_in_a_skipped_history_is_not_said_to_be_gone() {
+    let folder = &project("skipped");
+    run(0, folder, "init");
+    expect(1, folder, &[], &records("stale"));
+    run(0, folder, "baseline write");
+
+    for command in ["cp fresh histories/other.jsonl", "rm -r histories; ./send good"] {
+        assert!(!expect(0, folder, &[], command).contains("no longer occurs"), "{command}");
+    }
+    assert!(expect(0, folder, &[], &records("fresh")).contains("no longer occurs"));
+}
+
 #[test]
 fn every_anomaly_is_documented() {
     let pages = ["report-ids", "json-ids"]

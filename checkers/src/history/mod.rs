@@ -188,6 +188,33 @@ impl History {
         Self { steps: Arc::new(steps), ..self.clone() }
     }
 
+    /// Forgets the outcomes of some successful operations, as if they had timed out. That never adds a violation.
+    #[doc(hidden)]
+    pub fn forget_outcomes(&mut self, indices: impl IntoIterator<Item = u32>) {
+        for index in indices {
+            let operation = &mut self.all[index as usize];
+            if operation.status == Status::Ok {
+                operation.status = Status::Info;
+                operation.output = Value::Nil;
+                operation.ret = OPEN;
+                self.pending += 1;
+                if let Some((_, ret)) = self.times.get_mut(index as usize) {
+                    *ret = OPEN;
+                }
+            }
+        }
+        self.plain = false;
+        self.line_order = ties::LineOrderCache::default();
+
+        if let Some(txn) = self.functions.find("txn") {
+            let mut steps = steps::StepsBuilder::new();
+            for (index, operation) in self.all.iter().enumerate().filter(|(_, operation)| operation.function == txn) {
+                steps.add(index, operation);
+            }
+            self.steps = Arc::new(steps.finish(self.all.len(), |_| {}));
+        }
+    }
+
     /// The same operations without any order, not even that of a process.
     #[must_use]
     pub(crate) fn without_order(&self) -> Self {

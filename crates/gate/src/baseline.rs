@@ -48,6 +48,12 @@ impl KnownIssues {
         serde_json::to_string_pretty(self).expect("texts alone") + "\n"
     }
 
+    /// Whether an entry accepts only one anomaly.
+    #[doc(hidden)]
+    pub fn names_anomalies(&self) -> bool {
+        self.entries.iter().any(|entry| problem_of(entry) != entry.fingerprint)
+    }
+
     /// The problems of a report as entries of this baseline.
     #[doc(hidden)]
     pub fn entries_for(&self, report: &Report) -> Vec<Issue> {

@@ -11,7 +11,11 @@ use causet_checkers::explain::AnomalyName;
 use causet_checkers::properties;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;
+use std::collections::{BTreeMap, BTreeSet};
 use toml::Value;
+
+/// The ids of anomalies, by the fingerprint of their violation.
+type Anomalies = BTreeMap<String, BTreeSet<String>>;
 
 /// A valid suppression.
 #[derive(Clone)]
@@ -121,6 +125,12 @@ impl Suppression {
             && self.input.is_none()
     }
 
+    /// Whether it accepts only one anomaly.
+    #[doc(hidden)]
+    pub fn names_anomaly(&self) -> bool {
+        self.anomaly.is_some()
+    }
+
     /// In a search `*` matches any text, so users expect that here too.
     fn has_single_star(&self) -> bool {
         let globs = [&self.operation, &self.input].into_iter().flatten();
@@ -141,7 +151,7 @@ impl Suppression {
     }
 
     /// The fingerprints of the problems in a report that it matches.
-    fn matches(&self, report: &Report) -> Vec<String> {
+    fn matches(&self, report: &Report, anomalies: &Anomalies) -> Vec<String> {
         let findings = report.analysis.findings.iter().filter(|finding| self.covers(&finding.rule, &finding.span));
         let of_traces = self.service.is_none() && self.operation.is_none();
         let results = report.results.iter().filter(|result| {
@@ -155,9 +165,8 @@ impl Suppression {
             expectation.name == self.rule && expectation.is_excusable() && is_selected && self.input.is_none()
         });
         let findings = findings.map(|finding| finding.fingerprint.clone());
-        let anomalies = report.anomalies();
         let has_anomaly = |fingerprint: &&str| match &self.anomaly {
-            Some(accepted) => anomalies.get(fingerprint).is_some_and(|found| found.iter().all(|id| id == accepted)),
+            Some(accepted) => anomalies.get(*fingerprint).is_some_and(|found| found.contains(accepted)),
             None => true,
         };
         let results =
@@ -168,11 +177,13 @@ impl Suppression {
 
 /// Suppresses problems in a report, and warns of suppressions without effect.
 pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut Report) {
+    let anomalies = report.anomalies();
+    let mut unaccepted = anomalies.clone();
+
     for suppression in suppressions {
-        let matches = suppression.matches(report);
+        let matches = suppression.matches(report, &anomalies);
         // Some races have the names of anomalies.
-        let means_anomaly =
-            matches.is_empty() && report.anomalies().values().any(|ids| ids.contains(&suppression.rule));
+        let means_anomaly = matches.is_empty() && anomalies.values().any(|ids| ids.contains(&suppression.rule));
         let Some(gate) = &mut report.gate else { return };
         let expired = suppression.until.filter(|until| *until < today);
         // A race does not strike in every run, and the verbs for races check nothing else.
@@ -198,6 +209,13 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
             continue;
         }
         for key in matches {
+            // A violation with several anomalies needs a suppression for each.
+            if let Some((anomaly, others)) = suppression.anomaly.as_ref().zip(unaccepted.get_mut(&key)) {
+                others.remove(anomaly);
+                if !others.is_empty() {
+                    continue;
+                }
+            }
             gate.accept(Excuse { key, kind: ExcuseKind::Suppressed, reason: suppression.reason.clone() });
         }
     }

@@ -65,7 +65,7 @@ impl Common {
             plan.use_traces(&store);
         }
         self.fields.apply(&mut plan.loaded);
-        Ok(plan)
+        Ok(Plan { writes_baseline: true, ..plan })
     }
 }
 

@@ -5,7 +5,7 @@ use super::faults;
 use super::merge::{SingleClients, runs_backwards};
 use super::redact::redacted;
 use super::request::{CheckOptions, CheckRequest, Source, known_as};
-use super::results::{STRONGEST, explain, has_nothing_for, judge};
+use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge};
 use super::suggest::renamed;
 use super::unread::{deny_untested, obstacle};
 use super::why::{Checked, Surroundings};
@@ -62,6 +62,7 @@ impl CheckRequest {
                 },
                 program: self.program.as_ref(),
                 witness: self.witness.as_deref(),
+                seeks_all_anomalies: self.seeks_all_anomalies,
                 ..Source::default()
             };
             let recorded = match &data.traces[..] {
@@ -207,6 +208,7 @@ impl CheckRequest {
             },
             program: self.program.as_ref(),
             witness: self.witness.as_deref(),
+            seeks_all_anomalies: self.seeks_all_anomalies,
             model_options: &workload.options,
             start_is_known: workload.start_is_known || recorded.is_some(),
         };
@@ -292,7 +294,7 @@ impl CheckOptions {
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
         for property in self.property_ids() {
             let about = Circumstances { property, ..self.circumstances(source) };
-            let results = match unchecked(property) {
+            let mut results = match unchecked(property) {
                 Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
                 None => prepared
                     .get_or_insert_with(prepare)
@@ -300,6 +302,10 @@ impl CheckOptions {
                     .map_err(Clone::clone)
                     .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
             };
+            for result in results.iter_mut().flatten().filter(|_| source.seeks_all_anomalies) {
+                let warning = add_hidden_anomalies(result, history, (&query, &order), &about, source);
+                report.remark(source.input, RemarkKind::Warning, warning);
+            }
             match results {
                 // A model of the user's may find the result in any field.
                 Ok(results) if session.is_some() => self.add(results, report),

@@ -6,6 +6,7 @@
 pub(super) mod acknowledgments;
 pub(super) mod clocks;
 pub(super) mod faults;
+mod hidden;
 pub(super) mod histories;
 pub mod journal;
 mod losses;

@@ -71,6 +71,8 @@ pub struct CheckRequest {
     pub program: Option<ModelProgram>,
     #[doc(hidden)]
     pub witness: Option<Arc<WitnessFile>>,
+    /// Whether to look past the first violation of a key, because its anomaly may be accepted.
+    pub(crate) seeks_all_anomalies: bool,
 }
 
 #[derive(Default)]
@@ -89,6 +91,8 @@ pub struct Source<'a> {
     pub period: Period,
     /// The losses that neither the spans nor their store show.
     pub losses: &'a [Loss],
+    /// See [`CheckRequest::seeks_all_anomalies`].
+    pub seeks_all_anomalies: bool,
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
     /// The run of real processes that has recorded it.

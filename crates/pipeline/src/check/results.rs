@@ -1,6 +1,7 @@
 //! Asks the checkers about one property, and turns their outcome or their error into what a report has.
 
 use super::clocks::KnownOrder;
+use super::hidden;
 use super::own_model::ADVICE;
 use super::request::Source;
 use super::suggest::{renaming_advice, suggestion};
@@ -9,7 +10,7 @@ use causet_checkers::budget::Budget;
 use causet_checkers::history::History;
 use causet_checkers::properties::{Standing, overall};
 use causet_checkers::verdict::Verdict;
-use causet_checkers::{Outcome, Prepared, Query, QueryError, models};
+use causet_checkers::{Outcome, Prepared, Query, QueryError, models, prepare, properties};
 use causet_platform::external::ModelProgram;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured, ViolatingOperation};
 use causet_traces::causal::{place, span_ref};
@@ -73,6 +74,29 @@ pub fn judge(
         results.push(CheckResult { counts: false, ..result_of(history, outcome, &about, source, 0.0) });
     }
     Ok(results)
+}
+
+/// Adds the anomalies that the counterexamples of a result hide. Returns a warning if there may be more.
+pub(super) fn add_hidden_anomalies(
+    result: &mut CheckResult,
+    history: &History,
+    (query, order): (&Query<'_>, &KnownOrder),
+    about: &Circumstances<'_>,
+    source: &Source<'_>,
+) -> Option<String> {
+    // A custom model has only one anomaly, and availability would suffer from forgotten outcomes.
+    let model = models::find(&result.model).filter(|_| source.program.is_none())?.id;
+    let is_about_results = properties::find(about.property)?.needs_results() && about.property != STRONGEST;
+    if result.counterexamples.is_empty() || !is_about_results {
+        return None;
+    }
+
+    let budget = Budget { steps: query.budget.steps.or(Some(LEVEL_STEPS)), ..query.budget.clone() };
+    hidden::add_anomalies(result, history, query.shrink, |rest, shrink| {
+        let query = Query { model: Some(model), shrink, budget: budget.clone(), ..query.clone() };
+        let outcome = order.check(&prepare(rest, &query).ok()?, about.property).ok()?;
+        Some(result_of(history, &outcome, about, source, 0.0))
+    })
 }
 
 fn level_answer(standing: &Standing) -> LevelAnswer {

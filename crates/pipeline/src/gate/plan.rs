@@ -41,6 +41,8 @@ pub struct Plan {
     pub ignore: IgnoreRules,
     /// Empty unless the gate has run a command.
     pub command: CommandHistories,
+    /// Whether the report becomes the baseline.
+    pub writes_baseline: bool,
 }
 
 /// A parsed expectation.
@@ -78,7 +80,18 @@ impl Plan {
         }
         let fail_on = config.analyze.as_ref().and_then(|analyze| analyze.fail_on);
         let command = CommandHistories::default();
-        let plan = Self { fail_on, loaded, checks, expectations, suppressions, baseline, thresholds, ignore, command };
+        let plan = Self {
+            fail_on,
+            loaded,
+            checks,
+            expectations,
+            suppressions,
+            baseline,
+            thresholds,
+            ignore,
+            command,
+            writes_baseline: false,
+        };
         if errors.is_empty() { Ok(plan) } else { Err(errors) }
     }
 
@@ -99,9 +112,20 @@ impl Plan {
             // A program may have changed the options after they were read.
             let follows_workload =
                 check.property.is_empty() && options.properties == CheckOptions::default().properties;
-            let request = CheckRequest { follows_workload, ..options.clone().into() };
+            let request = CheckRequest {
+                follows_workload,
+                seeks_all_anomalies: self.accepts_anomalies(),
+                ..options.clone().into()
+            };
             (check, check.program(self.loaded.folder()).into_iter().fold(request, CheckRequest::with_program))
         })
+    }
+
+    /// Whether some anomalies of a key may be accepted while others are not.
+    fn accepts_anomalies(&self) -> bool {
+        self.writes_baseline
+            || self.baseline.as_ref().is_some_and(KnownIssues::names_anomalies)
+            || self.suppressions.iter().any(Suppression::names_anomaly)
     }
 
     /// Applies the suppressions and the baseline. Returns the entries of the baseline that match nothing.

@@ -4,7 +4,7 @@ use super::Run;
 use super::plan::{Plan, beside};
 use causet_formats::input::{self, IgnoreRules, InputPlace};
 use causet_gate::config::DataKind;
-use causet_report::outcome::{Coverage, Judge, OmissionEffect};
+use causet_report::outcome::{Coverage, Issue, Judge, OmissionEffect};
 use toml::Spanned;
 
 /// Whether there is any data of each kind among the inputs.
@@ -82,6 +82,14 @@ impl Run<'_> {
             coverage.note(reason, OmissionEffect::Accepted);
             let config = self.config();
             self.report.gate.get_or_insert_default().cover(&config, coverage);
+        }
+    }
+
+    /// Whether a known problem may be in data that this run has not looked at.
+    pub(super) fn may_have_skipped(&self, entry: &Issue) -> bool {
+        match entry.kind.as_str() {
+            "violation" => self.waived.contains(&DataKind::Histories) || !self.plan.command.leftovers.is_empty(),
+            _ => self.waived.contains(&DataKind::Traces),
         }
     }
 

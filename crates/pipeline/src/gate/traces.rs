@@ -166,8 +166,15 @@ impl Run<'_> {
                 }
             };
             let lost = data.traces.iter().find_map(InputAccount::lost);
-            let source = Source { input: &input, known_as: &known_as, lost, ..Source::default() };
-            let source = Source { program: request.program.as_ref(), selected: selected.as_deref(), ..source };
+            let source = Source {
+                input: &input,
+                known_as: &known_as,
+                lost,
+                program: request.program.as_ref(),
+                selected: selected.as_deref(),
+                seeks_all_anomalies: request.seeks_all_anomalies,
+                ..Source::default()
+            };
             request.options.spans(&data.spans, source, self.context, &mut self.report);
         }
     }
@@ -255,9 +262,10 @@ impl Run<'_> {
     /// Applies suppressions and the baseline. With `last`, entries that match nothing cause a warning.
     fn excuse(&mut self, last: bool) {
         let warnings = self.report.gate.as_ref().map_or(0, |gate| gate.warnings.len());
-        let stale = self.plan.excuse(&mut self.report, self.context);
+        let mut stale = self.plan.excuse(&mut self.report, self.context);
         // A problem may only be missing because something was not checked.
-        let stale = if self.report.is_conclusive() { stale } else { Vec::new() };
+        let is_conclusive = self.report.is_conclusive();
+        stale.retain(|entry| is_conclusive && !self.may_have_skipped(entry));
         let prune = self.baseline_command("prune", &[]);
 
         let Some(gate) = &mut self.report.gate else { return };

@@ -63,12 +63,12 @@ impl Violation {
 }
 
 impl Report {
-    /// The ids of the anomalies by the fingerprint of their violation. Two checks of one input may give it several.
+    /// The ids of the anomalies by the fingerprint of their violation. All anomalies of one key share it.
     #[doc(hidden)]
-    pub fn anomalies(&self) -> BTreeMap<&str, BTreeSet<String>> {
-        let mut anomalies: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<String>> {
+        let mut anomalies: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for example in self.results.iter().flat_map(|result| &result.counterexamples) {
-            anomalies.entry(&example.fingerprint).or_default().insert(example.conclusion().anomaly);
+            anomalies.entry(example.fingerprint.clone()).or_default().insert(example.conclusion().anomaly);
         }
         anomalies
     }
