@@ -163,6 +163,7 @@ fn logs_deliver_in_order() {
         (vec![r#"2 fail send [[:send "k" 4]]"#.to_owned(), all.clone(), poll(9, "[4 4]")], 1, "G1a"),
         (vec![r#"2 info send [[:send "k" 4]]"#.to_owned(), all.clone(), poll(9, "[4 4]")], 0, ""),
         (vec![all.clone(), poll(9, "[4 4]"), send(2, 4, 4)], 1, "future-read"),
+        (vec![all.clone(), poll(9, "[4 4]"), r#"2 fail send [[:send "k" 4]]"#.to_owned()], 1, "nobody had sent it yet"),
     ];
     for (at, (more, code, says)) in cases.into_iter().enumerate() {
         let operations =

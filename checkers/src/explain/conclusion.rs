@@ -114,6 +114,7 @@ impl<'a> AnomalyName<'a> {
             "lost" => Some(Self::LostWrite),
             "never-written" | "unwritten" => Some(Self::UnwrittenRead),
             "read-before-write" => Some(Self::Other("future-read")),
+            "G1a" => Some(Self::Other(kind)),
             "recovers" => Some(Self::Other("failed-recovery")),
             "synced-before-ack" => Some(Self::Other("unsynced-write")),
             _ => Self::ids_of_operations().find(|id| *id == kind).map(Self::with_id),
@@ -175,7 +176,8 @@ impl<'a> ConcludingStep<'a> {
             return Some(Self { anomaly, sentence, position, is_headline: true });
         }
         if let Some(anomaly) = AnomalyName::of_step(first.kind) {
-            return Some(Self { anomaly, sentence: first.text, position, is_headline: true });
+            let unlabeled = first.text.strip_prefix(&format!("{}: ", anomaly.title(&Value::Nil)));
+            return Some(Self { anomaly, sentence: unlabeled.unwrap_or(first.text), position, is_headline: true });
         }
 
         let (position, step) = steps.find(|(_, step)| step.kind == "refused").unwrap_or((position, first));

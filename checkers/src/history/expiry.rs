@@ -21,6 +21,11 @@ pub struct Flush {
     pub ret: i64,
 }
 
+/// The [fields](super::History::fields) of a `delete` that stands for a read of an expired key.
+pub fn expired_read() -> Value {
+    Value::map([("causet.expired".into(), true.into())])
+}
+
 /// A command that set the deadline of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lifetime {

@@ -135,6 +135,7 @@ pub(super) fn history<'a>(
     for operation in operations {
         match expiries.and_then(|expiries| expiries.explain(&operation.as_command()?)) {
             Some(Miss::AsDelete) => {
+                builder.set_fields(crate::history::expiry::expired_read());
                 LiveOperation { function: "delete".to_owned(), ..operation.clone() }.record(&mut builder, key, false);
             }
             miss => operation.record(&mut builder, key, miss == Some(Miss::Unchecked)),

@@ -144,7 +144,7 @@ impl Prepared<'_> {
     }
 
     /// The model of a key with these operations, unless it starts absent.
-    fn warm_model(&self, start: &Start, indices: &[u32]) -> Option<Box<dyn AnyModel>> {
+    pub(super) fn warm_model(&self, start: &Start, indices: &[u32]) -> Option<Box<dyn AnyModel>> {
         let value = match start {
             Start::Absent => return None,
             Start::Holding(value) => value,

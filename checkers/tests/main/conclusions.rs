@@ -4,8 +4,9 @@
 use crate::generate::{self, Random, Shape, Use};
 use crate::{oracle, sized};
 use causet_checkers::explain::{ConcludingStep, StepWords};
+use causet_checkers::history::expiry::expired_read;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
-use causet_checkers::models::{CasRegister, FifoQueue, Kv, Model, Mutex, Set, Stack};
+use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model, Mutex, Set, Stack};
 use causet_checkers::verdict::{Counterexample, Verdict};
 use causet_checkers::{Query, check};
 use std::collections::BTreeMap;
@@ -226,6 +227,99 @@ fn all_legal_results_are_listed() {
         }
     }
     assert!(listed > 50, "{listed}");
+}
+
+/// Compares the results that are listed for a function with those of a `domain` that the enumeration of all orders allows.
+fn assert_lists<M: Model>(id: &str, model: &M, uses: &[Use], function: &str, domain: &[Value]) {
+    let mut listed = 0;
+    for found in violations(id, model, uses, &[]) {
+        let read = found.example.failed_at.unwrap();
+        let is_legal = |result: &&Value| {
+            let history = rewritten(&found.history, |index, recorded| match found.op(index).ret > found.op(read).ret {
+                _ if index == read => Some(Completion::Ok((*result).clone())),
+                _ if found.before(read, index) => None,
+                true => Some(Completion::Info),
+                false => Some(recorded),
+            });
+            oracle::holds(&history, model)
+        };
+        if found.function(read) != function || found.from != read || is_legal(&&found.op(read).output) {
+            continue;
+        }
+
+        let mut legal: Vec<&Value> = domain.iter().filter(is_legal).collect();
+        legal.sort();
+        let legal = Vec::from_iter(legal.into_iter().map(Value::to_string));
+        match (legal.split_last(), found.line.split_once("could have returned ")) {
+            (Some((last, others @ [_, ..])), Some((_, list))) => {
+                assert_true(&found, list == format!("{} or {last}", others.join(", ")));
+                listed += 1;
+            }
+            (Some((_, [_, ..])), None) => {
+                let names_states = found.line.contains(", but the ") && !found.example.states.is_empty();
+                assert_true(&found, !names_states || found.line.ends_with("by the time it returned"));
+            }
+            (_, list) => assert_true(&found, list.is_none()),
+        }
+    }
+    assert!(listed > 10, "{id}: {listed}");
+}
+
+#[test]
+fn legal_results_of_removals_are_listed() {
+    let domain = [NIL, 1.into(), 2.into()];
+    let uses = |put, take| -> Vec<Use> {
+        let removals = domain.iter().map(|value| (take, NIL, value.clone()));
+        removals.chain((1..3).map(|value| (put, value.into(), NIL))).collect()
+    };
+    assert_lists("fifo-queue", &FifoQueue, &uses("enqueue", "dequeue"), "dequeue", &domain);
+    assert_lists("stack", &Stack, &uses("push", "pop"), "pop", &domain);
+}
+
+#[test]
+fn legal_sums_sets_and_texts_are_listed() {
+    let uses = |changes: &[(&'static str, Value)], read, results: &[Value]| -> Vec<Use> {
+        let changes = changes.iter().map(|(function, input)| (*function, input.clone(), NIL));
+        changes.chain(results.iter().map(|result| (read, NIL, result.clone()))).collect()
+    };
+
+    let sums = Vec::from_iter((0..25).map(Value::Int));
+    let additions = [("add", 1.into()), ("add", 3.into())];
+    assert_lists("counter", &Counter::default(), &uses(&additions, "read", &sums[..6]), "read", &sums);
+
+    let sets = [&[][..], &[1], &[2], &[1, 2]].map(|set| Value::list(set.iter().copied().map(Value::Int)));
+    let changes = [("add", 1.into()), ("add", 2.into()), ("remove", 1.into())];
+    assert_lists("set", &Set::default(), &uses(&changes, "read", &sets), "read", &sets);
+
+    let appended = (0..8).flat_map(|count| ["a", "b"].map(|stem| Value::str(&format!("{stem}{}", "a".repeat(count)))));
+    let texts = Vec::from_iter([NIL].into_iter().chain(appended));
+    let changes = [("append", "a".into()), ("put", "b".into())];
+    assert_lists("kv", &Kv::default(), &uses(&changes, "get", &texts[..5]), "get", &texts);
+}
+
+#[test]
+fn a_lost_write_is_named_even_if_only_a_read_shows_it() {
+    for found in violations("cas-register", &CasRegister::default(), &register_uses(), &["lost-write"]) {
+        let is_named = |it| found.line.contains(&causet_checkers::explain::words(&found.history, it));
+        let names_write = found.any(|it| found.written(it).is_some() && found.is_ok(it) && is_named(it));
+        assert_true(&found, found.anomaly != "lost-write" || names_write);
+    }
+}
+
+#[test]
+fn an_expired_read_is_not_called_a_delete() {
+    let mut builder = HistoryBuilder::new();
+    for (function, input, output) in [("put", 1.into(), NIL), ("delete", NIL, NIL), ("get", NIL, 1.into())] {
+        builder.set_fields(if function == "delete" { expired_read() } else { NIL });
+        builder.invoke("ann", function, "a".into(), input, None).unwrap();
+        builder.complete("ann", function, Completion::Ok(output), None).unwrap();
+    }
+
+    let line = Concluded::of(builder.finish(), &Query::default()).unwrap().line;
+    assert_eq!(
+        line,
+        r#"stale read of "a": get returned 1, but a read that found the key expired had completed earlier"#
+    );
 }
 
 #[test]

@@ -132,14 +132,15 @@ impl<'h> Logs<'h> {
     fn all_sent(&self, key: &str, log: &Log<'h>) -> Checked {
         for (message, &poll) in &log.polled {
             let sender = log.senders.get(message).copied();
-            let (kind, why) = match sender.map(|sender| self.operation(sender)) {
+            let timely = sender.filter(|&sender| self.operation(sender).call <= self.operation(poll).ret);
+            let (kind, why) = match timely.map(|sender| self.operation(sender)) {
+                None if sender.is_some() => ("future-read", "nobody had sent it yet"),
                 None => ("never-written", "it was never sent"),
                 Some(send) if send.status == Status::Fail => ("G1a", "its send failed"),
-                Some(send) if self.operation(poll).ret < send.call => ("future-read", "its send had not been called"),
                 Some(_) => continue,
             };
             let text = format!("{kind}: a poll returned message {} of key {key}, but {why}", brief(message));
-            return Err(self.ops.blame(kind, poll, text).showing(sender));
+            return Err(self.ops.blame(kind, poll, text).showing(timely));
         }
         Ok(())
     }

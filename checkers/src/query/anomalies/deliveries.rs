@@ -37,11 +37,11 @@ pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Occurrence>
     }
 }
 
-fn inserted(object: &Violated<'_>, index: u32) -> Option<Value> {
+pub(super) fn inserted(object: &Violated<'_>, index: u32) -> Option<Value> {
     object.model.moved(object.history, index).and_then(|(value, is_in)| is_in.then_some(value))
 }
 
-fn removed(object: &Violated<'_>, index: u32) -> Vec<Value> {
+pub(super) fn removed(object: &Violated<'_>, index: u32) -> Vec<Value> {
     match object.model.moved(object.history, index) {
         Some((value, false)) => vec![value],
         _ if is_drain(object, index) => object.history.operation(index).output.as_list().unwrap_or_default().to_vec(),

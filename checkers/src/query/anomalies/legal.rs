@@ -1,4 +1,4 @@
-//! The results that a read of a register could have returned.
+//! The results that a read or a removal could have returned.
 //!
 //! ```text
 //! put 2 ├──┤
@@ -7,13 +7,15 @@
 //! ```
 //!
 //! A search fails when the read returns, and by then the value is 3. But 2 was legal too. A result is legal if the history up to
-//! the read's return is linearizable with it, so each value that may have been current is tried in turn.
+//! the read's return is linearizable with it, so the model judges each of the [`candidates`] in turn.
 
-use super::{Violated, short};
-use crate::budget::Budget;
+use super::{Occurrence, Violated, candidates, short};
+use crate::budget::Shrink;
+use crate::explain::AnomalyName;
 use crate::history::{Complete, Completion, History, HistoryBuilder, Value};
-use crate::models::{Access, CasRegister, Kv, Register};
+use crate::models::{FirstObservations, Start};
 use crate::properties::linearizability::{Engine, decide_with, refused};
+use crate::query::Prepared;
 use crate::verdict::{Counterexample, Verdict};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -22,13 +24,30 @@ use std::fmt;
 const MAX_OPERATIONS: usize = 200_000;
 const MAX_STEPS: u64 = 1_000_000;
 
-/// All legal results of a read; at least two.
+/// All legal results of a read.
 pub(super) struct LegalResults {
     read: u32,
     values: BTreeSet<Value>,
 }
 
 impl LegalResults {
+    pub(super) fn are_several(&self) -> bool {
+        self.values.len() > 1
+    }
+
+    /// Lists them in the conclusion, unless that is about another operation.
+    pub(super) fn add_to(&self, occurrence: &mut Option<Occurrence>, object: &Violated<'_>) {
+        let occurrence = occurrence.get_or_insert_with(|| Occurrence {
+            anomaly: AnomalyName::NoValidOrder,
+            operation: self.read,
+            other: None,
+            sentence: object.result(self.read),
+        });
+        if occurrence.operation == self.read {
+            occurrence.sentence += &format!("; it could have returned {self}");
+        }
+    }
+
     /// Lets the argument name these, in place of the values at the read's return.
     pub(super) fn state_in(&self, example: &mut Counterexample, history: &History) {
         let step = refused(history, self.read, true, &format!("the value was {self}"));
@@ -47,124 +66,105 @@ impl fmt::Display for LegalResults {
     }
 }
 
-/// An operation as one of a [`CasRegister`].
-struct RegisterCall {
-    index: u32,
-    function: &'static str,
-    input: Value,
-    output: Value,
-    /// The value that it wrote or saw.
-    leaves: Option<Value>,
-}
+impl Prepared<'_> {
+    /// The legal results of the failed operation; `None` if they can't all be found within the limits.
+    pub(super) fn legal_results(&self, object: &Violated<'_>) -> Option<LegalResults> {
+        let is_wanted = object.property.id == "linearizable" && self.query.shrink != Shrink::Off;
+        if !is_wanted || self.history.has_slack() || self.history.joins_keys() {
+            return None;
+        }
+        let read = object.example.failed_at.filter(|&read| object.is_ok(read))?;
+        let others: Vec<u32> = object.not_after(read).take(MAX_OPERATIONS).collect();
+        let starts = self.possible_starts(object, &others)?;
 
-/// `None` if there are fewer than two, or if they can't all be found within the limits.
-pub(super) fn results(object: &Violated<'_>, read: u32, budget: &Budget) -> Option<LegalResults> {
-    let model = object.model.as_any();
-    let is_register = model.is::<Kv>() || model.is::<Register>() || model.is::<CasRegister>();
-    if !is_register || object.history.has_slack() || register_call(object, read)?.function != "read" {
-        return None;
-    }
-    let prefix = object.indices.iter().filter(|&&index| !object.precedes(read, index));
-    let prefix: Vec<_> =
-        prefix.take(MAX_OPERATIONS).map(|&index| register_call(object, index)).collect::<Option<_>>()?;
+        let candidates = candidates::of(object, self.entry.family, read, &starts)?;
+        let trials = starts.len() * candidates.len();
+        if candidates.len() < 2 {
+            return Some(LegalResults { read, values: candidates });
+        }
+        if trials * others.len() > MAX_OPERATIONS {
+            return None;
+        }
 
-    let starts = starts(object, &prefix, read);
-    let candidates = candidates(object, &prefix, read, &starts);
-    let trials = starts.len() * candidates.len();
-    if candidates.len() < 2 || trials * prefix.len() > MAX_OPERATIONS {
-        return None;
-    }
-
-    let budget = budget.for_explanation(Some(MAX_STEPS / trials as u64), 0);
-    let mut values = BTreeSet::new();
-    for candidate in candidates {
-        let history = with_result(object, &prefix, read, &candidate)?;
-        let indices = Vec::from_iter(0..history.len() as u32);
-        for initial in starts.iter().cloned() {
-            match decide_with(&CasRegister { initial }, &history, &Value::Nil, &indices, Engine::Auto, &budget) {
-                Verdict::Holds(_) => drop(values.insert(candidate.clone())),
-                Verdict::Violated(_) => {}
-                Verdict::Unknown(_) => return None,
+        let budget = self.query.budget.for_explanation(Some(MAX_STEPS / trials as u64), 0);
+        let mut values = BTreeSet::new();
+        for candidate in candidates {
+            let history = with_result(object, read, &candidate)?;
+            let indices = Vec::from_iter(0..history.len() as u32);
+            for start in &starts {
+                let warm = self.warm_model(start, object.indices);
+                let model = warm.as_deref().unwrap_or(object.model);
+                match decide_with(model, &history, &Value::Nil, &indices, Engine::Auto, &budget) {
+                    Verdict::Holds(_) => drop(values.insert(candidate.clone())),
+                    Verdict::Violated(_) => {}
+                    Verdict::Unknown(_) => return None,
+                }
             }
         }
-    }
 
-    // The read may be wrong only together with later operations.
-    let is_wrong = !values.contains(&object.history.operation(read).output);
-    (is_wrong && values.len() > 1).then_some(LegalResults { read, values })
-}
-
-fn register_call(object: &Violated<'_>, index: u32) -> Option<RegisterCall> {
-    let operation = object.history.operation(index);
-    let accesses = object.model.footprint(object.history, index).ok()??;
-    let leaves = match accesses.last() {
-        Some(Access::Read { value, .. } | Access::Write { value, .. }) => Some(value.clone()),
-        _ => None,
-    };
-
-    let (function, input, output) = match &accesses[..] {
-        _ if object.history.function(index as usize) == "cas" => {
-            ("cas", operation.input.clone(), leaves.is_some().into())
+        // The read may be wrong only together with later operations.
+        let mut recorded = self.history.operation(read).output.clone();
+        if let Some(members) = recorded.as_list().filter(|_| self.entry.family == "set") {
+            recorded = Value::list(BTreeSet::from_iter(members.iter().cloned()));
         }
-        [Access::Write { value, .. }] => ("write", value.clone(), Value::Nil),
-        _ => ("read", Value::Nil, operation.output.clone()),
-    };
-    Some(RegisterCall { index, function, input, output, leaves })
+        (!values.is_empty() && !values.contains(&recorded)).then_some(LegalResults { read, values })
+    }
+
+    /// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
+    fn possible_starts(&self, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
+        if !object.begins_late && !object.infers_start() || object.options.states_start() {
+            return Some(vec![Start::Absent]);
+        }
+        let observe = if object.begins_late { FirstObservations::of } else { FirstObservations::in_file };
+        self.has_single_values().then(|| observe(object.model, self.history, operations).candidates)
+    }
 }
 
-/// The initial value; if it is not recorded, those that the first reads suggest.
-fn starts(object: &Violated<'_>, prefix: &[RegisterCall], read: u32) -> BTreeSet<Value> {
-    let stated = object.options.get("initial");
-    let mut starts = BTreeSet::new();
-    if stated.is_none()
-        && (object.begins_late || object.example.because.iter().any(|step| step.kind == "initial-value"))
-    {
-        let others = prefix.iter().filter(|call| call.index != read && call.leaves.is_some());
-        let first = others.clone().map(|call| call.index).min_by_key(|&index| object.history.operation(index).ret);
-        let early = others.filter(|call| first.is_none_or(|first| !object.precedes(first, call.index)));
-        starts.extend(early.filter(|call| call.function == "read").map(|call| call.output.clone()));
-    }
-    if starts.is_empty() {
-        starts.insert(stated.cloned().unwrap_or_else(|| object.model.blank()));
-    }
-    starts
+/// Whether the state may have changed while the failed operation ran.
+pub(super) fn overlaps_change(object: &Violated<'_>) -> bool {
+    object.example.failed_at.is_some_and(|failed| {
+        object.not_after(failed).any(|other| !object.precedes(other, failed) && !object.only_reads(other))
+    })
 }
 
-/// The values that no completed write had certainly replaced when the read was called.
-fn candidates(object: &Violated<'_>, prefix: &[RegisterCall], read: u32, starts: &BTreeSet<Value>) -> BTreeSet<Value> {
-    let writes = prefix.iter().filter(|call| call.function != "read" && call.leaves.is_some());
-    let completed = writes.clone().map(|write| write.index).filter(|&write| object.precedes(write, read));
-    let last = completed.max_by_key(|&write| object.history.operation(write).call);
-
-    let current = writes.filter(|write| last.is_none_or(|last| !object.precedes(write.index, last)));
-    let initial = starts.iter().filter(|_| last.is_none()).cloned();
-    current.filter_map(|write| write.leaves.clone()).chain(initial).collect()
+/// A search knows only the states at the failed operation's return. Says so, lest they pass for all that it could have seen.
+pub(super) fn date_states(example: &mut Counterexample) {
+    for step in example.because.iter_mut().filter(|step| step.kind == "refused") {
+        if [", but the ", "not possible: the "].iter().any(|states| step.text.contains(states))
+            && !example.states.is_empty()
+        {
+            step.text += " by the time it returned";
+        }
+    }
 }
 
 /// The history up to the return of the read, which has another result.
-fn with_result(object: &Violated<'_>, prefix: &[RegisterCall], read: u32, result: &Value) -> Option<History> {
-    let end = object.history.operation(read).ret;
+fn with_result(object: &Violated<'_>, read: u32, result: &Value) -> Option<History> {
+    let history = object.history;
+    let end = history.operation(read).ret;
     let mut builder = HistoryBuilder::new();
-    for call in prefix {
-        let operation = object.history.operation(call.index);
-        let has_returned = object.is_ok(call.index) && operation.ret <= end;
+    for &index in object.indices.iter().filter(|&&index| !object.precedes(read, index)) {
+        let operation = history.operation(index);
+        let has_returned = object.is_ok(index) && operation.ret <= end;
         let completion = match has_returned {
-            true if call.index == read => Completion::Ok(result.clone()),
-            true => Completion::Ok(call.output.clone()),
-            false if call.function == "read" || call.leaves.is_none() => continue,
+            true if index == read => Completion::Ok(result.clone()),
+            true => Completion::Ok(operation.output.clone()),
+            false if object.only_reads(index) => continue,
             false => Completion::Info,
         };
 
         let complete = Complete {
-            process: object.history.process(call.index as usize),
-            function: call.function,
+            process: history.process(index as usize),
+            function: history.function(index as usize),
             key: Value::Nil,
-            input: call.input.clone(),
+            input: operation.input.clone(),
             call: operation.call,
             ret: has_returned.then_some(operation.ret),
             completion,
         };
         builder.operation(complete).ok()?;
     }
-    Some(builder.finish())
+
+    let is_inferred = |name: &str| history.processes().find(name).is_some_and(|process| !history.orders_ties(process));
+    Some(builder.finish().with_inferred_processes(is_inferred))
 }

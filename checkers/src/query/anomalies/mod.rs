@@ -11,8 +11,9 @@
 //! invariants are named where they are found.
 //!
 //! [`reads`] has the definitions for values and sets, [`deliveries`] for queues and stacks, and [`locks`] for locks. [`legal`]
-//! finds the results that a read could have returned.
+//! finds the results that an operation could have returned, among the [`candidates`].
 
+mod candidates;
 mod deliveries;
 mod ids;
 mod legal;
@@ -21,8 +22,9 @@ mod reads;
 
 use super::Prepared;
 use super::clocks::duration;
-use crate::budget::{Shrink, Stop};
+use crate::budget::Stop;
 use crate::explain::{AnomalyName, brief, concluding_step, shorten, words};
+use crate::history::expiry::expired_read;
 use crate::history::{History, Status, Value};
 use crate::models::{AnyModel, Options};
 use crate::order::Sort;
@@ -87,30 +89,21 @@ impl Prepared<'_> {
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
-        let definition = match self.entry.family {
-            "register" | "kv" | "map" | "versioned-kv" | "multi-register" | "set" | "list" => reads::anomaly,
-            "fifo-queue" | "stack" | "priority-queue" => deliveries::anomaly,
-            "mutex" | "owner-mutex" | "reentrant-mutex" | "fenced-lock" => locks::anomaly,
-            _ => return,
-        };
-        let occurrence = object
-            .suspects()
-            .into_iter()
-            .take_while(|_| object.allows_pass())
-            .find_map(|suspect| definition(&object, suspect));
+        let mut occurrence = object.occurrence(self.entry.family);
 
-        let lists_results = matches!(self.entry.family, "register" | "kv") && self.query.shrink != Shrink::Off;
-        let failed = example.failed_at.filter(|_| lists_results && property.id == "linearizable");
-        let legal = failed.and_then(|failed| legal::results(&object, failed, &self.query.budget));
-        if let Some(legal) = &legal {
-            legal.state_in(example, self.history);
+        match self.legal_results(&object) {
+            Some(legal) if legal.are_several() => {
+                legal.add_to(&mut occurrence, &object);
+                if self.has_single_values() {
+                    legal.state_in(example, self.history);
+                }
+            }
+            None if legal::overlaps_change(&object) => legal::date_states(example),
+            _ => {}
         }
 
         let Some(Occurrence { anomaly, operation, other, sentence }) = occurrence else { return };
-        let mut text = format!("{}: {sentence}", anomaly.id());
-        if let Some(legal) = legal.filter(|_| Some(operation) == failed) {
-            text += &format!("; it could have returned {legal}");
-        }
+        let text = format!("{}: {sentence}", anomaly.id());
         example.because.retain(|step| step.kind != "context" || (step.from != operation && Some(step.from) != other));
         example.because.push(Because { kind: "anomaly", from: operation, to: other, text });
     }
@@ -128,6 +121,22 @@ fn is_named(history: &History, example: &Counterexample) -> bool {
 }
 
 impl Violated<'_> {
+    /// The first suspect that meets the definition of an anomaly for this family of models.
+    fn occurrence(&self, family: &str) -> Option<Occurrence> {
+        let definition = match family {
+            "register" | "kv" | "map" | "versioned-kv" | "multi-register" | "set" | "list" => reads::anomaly,
+            "fifo-queue" | "stack" | "priority-queue" => deliveries::anomaly,
+            "mutex" | "owner-mutex" | "reentrant-mutex" | "fenced-lock" => locks::anomaly,
+            _ => return None,
+        };
+        self.suspects().into_iter().take_while(|_| self.allows_pass()).find_map(|suspect| definition(self, suspect))
+    }
+
+    /// Whether the argument rests on a start state that was inferred from the operations.
+    fn infers_start(&self) -> bool {
+        self.example.because.iter().any(|step| step.kind == "initial-value")
+    }
+
     /// The completed operations of the counterexample: the one that failed, and then the others from the last to the first.
     fn suspects(&self) -> Vec<u32> {
         let mut suspects = self.example.operations.clone();
@@ -152,6 +161,10 @@ impl Violated<'_> {
 
     fn is_ok(&self, index: u32) -> bool {
         self.history.operation(index).status == Status::Ok
+    }
+
+    fn only_reads(&self, index: u32) -> bool {
+        self.model.only_reads(self.history, index).unwrap_or(false)
     }
 
     fn precedes(&self, earlier: u32, later: u32) -> bool {
@@ -192,6 +205,9 @@ impl Violated<'_> {
     }
 
     fn words(&self, index: u32) -> String {
+        if *self.history.fields(index as usize) == expired_read() {
+            return "a read that found the key expired".to_owned();
+        }
         shorten(words(self.history, index))
     }
 

@@ -191,8 +191,7 @@ impl<'a> Past<'a> {
     fn unwritten(&self) -> Option<Occurrence> {
         let Self { object, seen, .. } = self;
         // Another read may only be shown because it saw the initial value.
-        let is_due =
-            object.is_blamed(seen.read) || object.example.because.iter().all(|step| step.kind != "initial-value");
+        let is_due = object.is_blamed(seen.read) || !object.infers_start();
         if !is_due || self.sources().next().is_some() || self.may_be_initial() {
             return None;
         }
@@ -268,14 +267,16 @@ impl<'a> Past<'a> {
         let read = self.seen.read;
         let mut sentence = format!("{}, but {}", self.claim(), self.object.had_completed(event.index, read));
         let mut anomaly = AnomalyName::StaleRead;
-        if self.is_lost(event) {
+        if let Some(write) = self.lost_write(event) {
             anomaly = AnomalyName::LostWrite;
-            sentence += ", and no later read saw it";
+            let write = if write == event.index { "it".to_owned() } else { self.object.words(write) };
+            sentence += &format!(", and no later read saw {write}");
         }
         Occurrence { anomaly, operation: read, other: Some(event.index), sentence }
     }
 
-    fn is_lost(&self, missed: &Event<'_>) -> bool {
+    /// The acknowledged write behind a missed event, if neither the read nor any later one shows it.
+    fn lost_write(&self, missed: &Event<'_>) -> Option<u32> {
         let Self { object, seen, .. } = self;
         let lacks_it = |value: &Value| match missed.effect {
             Effect::Appended(tail) => !contains(value, tail),
@@ -285,9 +286,17 @@ impl<'a> Past<'a> {
 
         let later = object.indices.iter().filter(|&&index| !object.precedes(index, seen.read));
         let mut later = later.flat_map(|&index| events(object, index, &seen.place));
-        lacks_it(&seen.value)
-            && self.events.iter().any(|event| is_write(event) && !self.is_source(event) && object.is_ok(event.index))
-            && later.all(|event| !matches!(&event.effect, Effect::Saw(value) if !lacks_it(value)))
+        if !lacks_it(&seen.value) || later.any(|event| matches!(&event.effect, Effect::Saw(value) if !lacks_it(value)))
+        {
+            return None;
+        }
+
+        let writes = self.events.iter().filter(|event| is_write(event) && !self.is_source(event));
+        let write = writes.filter(|write| object.is_ok(write.index)).max_by_key(|write| {
+            let was_seen = matches!((&write.effect, &missed.effect), (Effect::Wrote(a), Effect::Saw(b)) if a == b);
+            (write.index == missed.index, was_seen)
+        });
+        write.map(|write| write.index)
     }
 
     /// The part of the read's result that is wrong.

@@ -29,10 +29,11 @@ impl Extraction {
             self.unseen_ttls += u64::from(commands.iter().any(|command| expiries.assumes_unseen_ttl(command)));
 
             for (at, miss) in places.into_iter().zip(misses) {
-                let Draft { span, operation, .. } = &mut self.drafts[at];
+                let Draft { span, operation, is_expired_read, .. } = &mut self.drafts[at];
                 match miss {
                     Some(Miss::AsDelete) => {
                         operation.function = "delete".into();
+                        *is_expired_read = true;
                         let span = *span;
                         self.assume(span, "a read that found the key missing after it could expire counts as `delete`");
                     }

@@ -3,7 +3,7 @@
 use super::commands::Connections;
 use super::{Extracted, Reader, SpanOperation};
 use crate::store::{SpanStore, StoredSpan};
-use causet_checkers::history::expiry::{Flush, Lifetime};
+use causet_checkers::history::expiry::{Flush, Lifetime, expired_read};
 use causet_checkers::history::{
     Complete, Completion, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
 };
@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation with its span and its interval.
 pub(super) struct Draft {
+    /// Whether it is a `delete` that stands for a read of an expired key.
+    pub is_expired_read: bool,
     pub span: usize,
     pub call: i64,
     pub ret: Option<i64>,
@@ -135,7 +137,9 @@ impl Extraction {
                 self.refused
                     .push((span.index(), format!("`{function}` of process {process} returns before it was called")));
             }
-            Ok((call, ret)) => self.add_within_period(Draft { span: span.index(), call, ret, operation }),
+            Ok((call, ret)) => {
+                self.add_within_period(Draft { span: span.index(), call, ret, operation, is_expired_read: false });
+            }
             Err(reason) => self.refused.push((span.index(), reason)),
         }
     }
@@ -237,12 +241,15 @@ impl Extraction {
     fn build(&self, drafts: impl Iterator<Item = impl Borrow<Draft>>, trusts_outputs: bool) -> History {
         let mut builder = HistoryBuilder::new();
         for draft in drafts {
-            let Draft { span, call, ret, operation } = draft.borrow();
+            let Draft { span, call, ret, operation, is_expired_read } = draft.borrow();
             let SpanOperation { process, function, key, input, completion, disputed_output } = operation;
             let trusted = disputed_output.clone().filter(|_| trusts_outputs);
             let completion = trusted.map_or_else(|| completion.clone(), Completion::Ok);
             let (key, input) = (key.clone(), input.clone());
             builder.set_position(*span as u64);
+            if *is_expired_read {
+                builder.set_fields(expired_read());
+            }
             // `add` has checked the interval.
             let _ = builder.operation(Complete { process, function, key, input, call: *call, ret: *ret, completion });
         }
