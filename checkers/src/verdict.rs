@@ -90,12 +90,18 @@ impl Counterexample {
         self.because.iter().any(|step| step.kind == "core")
     }
 
-    /// Takes that statement back, because a recheck has refuted it.
-    pub(crate) fn withdraw_core(&mut self) {
+    /// Says that its operations alone are no violation, as a recheck has found.
+    pub(crate) fn mark_as_excerpt(&mut self) {
         self.minimal = false;
-        for step in self.because.iter_mut().filter(|step| step.kind == "core") {
-            step.kind = "excerpt";
-            step.text = "the violation also depends on operations that are not shown".to_owned();
+        let text = "the violation also depends on operations that are not shown".to_owned();
+        match self.because.iter_mut().find(|step| step.kind == "core") {
+            Some(core) => *core = Because { kind: "excerpt", text, ..*core },
+            None => self.because.extend(self.operations.last().map(|&from| Because {
+                kind: "excerpt",
+                from,
+                to: None,
+                text,
+            })),
         }
     }
 

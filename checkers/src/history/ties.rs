@@ -21,17 +21,16 @@ pub(crate) struct Tie {
     pub(crate) is_call: bool,
 }
 
-/// Finer times, from the order of the lines: a client logs an operation after its return and before its next call.
+/// Finer times, from the order of the lines, which is usually that of the returns or that of the calls.
 ///
-/// So returns at one time are in the order of their lines, and a tied call comes just after its predecessor's return. Whatever
-/// the lines are, these intervals keep every constraint of the history, because the predecessors come from the recorded times.
-/// A valid order of them is a linearization. If they have none, that proves nothing.
+/// Whatever the lines are, these intervals keep every constraint of the history, because the ties come from the recorded
+/// times. A valid order of them is a linearization. If they have none, that proves nothing.
 #[derive(Debug)]
 pub(crate) struct LineOrder {
     /// By operation: the place of its call, and of its return, among the events at the same time. Calls win at equal places.
     pub(crate) calls: Vec<u32>,
     pub(crate) returns: Vec<u32>,
-    /// Whether the lines look like such a log: returns go back in time at most half as often as calls do.
+    /// Whether the lines look like a log: returns go back in time at most half as often as calls do, or the reverse.
     pub(crate) is_plausible: bool,
 }
 
@@ -169,12 +168,33 @@ impl LineOrder {
         })?;
 
         let neighbors = history.operations().windows(2).filter(|pair| pair[0].ret != OPEN && pair[1].ret != OPEN);
-        let votes =
-            neighbors.map(|pair| i64::from(pair[0].call > pair[1].call) - 2 * i64::from(pair[0].ret > pair[1].ret));
-        let is_plausible = votes.sum::<i64>() >= 0;
+        let early_calls = neighbors.clone().filter(|pair| pair[0].call > pair[1].call).count();
+        let early_returns = neighbors.filter(|pair| pair[0].ret > pair[1].ret).count();
+        if 2 * early_calls < early_returns {
+            return Some(Self::of_calls(history, &ties));
+        }
+        Some(Self { is_plausible: 2 * early_returns <= early_calls, ..Self::of_returns(history, &ties) })
+    }
 
-        let mut order = Self { calls: vec![0; lines.len()], returns: lines, is_plausible };
-        for Tie { first, then, time, is_call } in ties {
+    /// Tied calls are in the order of their lines, and the predecessor of each returns just before it.
+    fn of_calls(history: &History, ties: &[Tie]) -> Self {
+        let mut order =
+            Self { calls: vec![0; history.len()], returns: vec![u32::MAX; history.len()], is_plausible: true };
+        for &Tie { first, then, is_call, .. } in ties.iter().rev() {
+            if is_call {
+                order.calls[then as usize] = then + 1;
+            }
+            let latest = if is_call { then } else { order.returns[then as usize] };
+            order.returns[first as usize] = order.returns[first as usize].min(latest);
+        }
+        order
+    }
+
+    /// Returns are in the order of their lines, and a tied call comes just after its predecessor's return.
+    fn of_returns(history: &History, ties: &[Tie]) -> Self {
+        let returns = (0..history.len() as u32).collect();
+        let mut order = Self { calls: vec![0; history.len()], returns, is_plausible: true };
+        for &Tie { first, then, time, is_call } in ties {
             let after = order.returns[first as usize] + 1;
             if is_call {
                 order.calls[then as usize] = after;
@@ -184,6 +204,6 @@ impl LineOrder {
                 order.returns[then as usize] = after;
             }
         }
-        Some(order)
+        order
     }
 }

@@ -1,5 +1,8 @@
 //! Verifies an order that the search found by executing the transactions in it. This works on the recorded steps and
 //! values, and uses none of the dependencies that the search relied on.
+//!
+//! The validator of linearizations cannot do this. It gives each operation one moment, but under snapshot isolation a
+//! transaction has two, and other transactions commit between them.
 
 use super::levels::LevelScope;
 use super::transactions::{NONE, Transactions};

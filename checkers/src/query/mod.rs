@@ -16,6 +16,7 @@ mod lattice;
 mod left_over;
 mod losses;
 mod partial;
+mod recheck;
 mod recorded;
 mod replay;
 mod results;
@@ -44,6 +45,7 @@ use crate::properties::{
 };
 use crate::suggest::{no_such, suggest};
 use crate::verdict::{Outcome, Verdict, Witness};
+use recheck::recheck;
 use recorded::Recorded;
 use rounds::decide_all;
 use std::collections::BTreeMap;
@@ -307,7 +309,13 @@ impl Prepared<'_> {
     }
 
     fn judge(&self, property: &'static PropertyEntry, model: &dyn AnyModel, budget: &Budget) -> Outcome {
-        self.judge_with(property, model, self.query.shrink, budget)
+        let shrink = self.query.shrink;
+        let mut outcome = self.judge_with(property, model, shrink, budget);
+
+        let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
+        let transactions = self.transactions.get().and_then(|analysis| analysis.as_ref().ok());
+        recheck(&mut outcome.verdict, property, &subject, transactions, &budget.stop);
+        outcome
     }
 
     fn judge_with(
@@ -414,8 +422,9 @@ pub(crate) fn run_model(model: &dyn AnyModel, history: &History, budget: &Budget
     let subject = Subject { history, model, objects: &objects, shrink: Shrink::Auto };
     let decide = |object: &Object, share: &Budget| linearizability::decide(&subject, object, share);
     let verdicts = linearizability::decide_together(&subject, budget, || decide_all(&objects, budget, false, decide));
-    let all = verdicts.into_iter().reduce(Verdict::and);
-    all.unwrap_or(Verdict::Holds(Witness::default()))
+    let mut verdict = verdicts.into_iter().reduce(Verdict::and).unwrap_or(Verdict::Holds(Witness::default()));
+    recheck(&mut verdict, &linearizability::ENTRY, &subject, None, &budget.stop);
+    verdict
 }
 
 /// The implementation of [`crate::assert_linearizable!`].

@@ -8,7 +8,7 @@ use crate::models::{Transitions, prefixes};
 use crate::properties::{Subject, linearizability};
 use crate::search::problem::{Problem, Ties};
 use crate::search::{Answer, Engine, race, until};
-use crate::verdict::Verdict;
+use crate::verdict::{Cause, CauseKind, Verdict};
 
 /// How often the search is repeated with an earlier end. An engine may name a later return than the first that no order
 /// passes.
@@ -45,15 +45,25 @@ impl Prepared<'_> {
     pub fn linearization(&self, budget: &Budget) -> Result<Vec<u32>, Verdict> {
         // The order must also explain the results that the check has tried to read.
         if let Some(trial) = &self.recorded.readings.trial {
-            let found =
-                trial.values.iter().filter_map(|value| self.reading(trial, value, |it| it.linearization(budget)));
-            if let Some(best) = found.min_by_key(|it| (it.is_err(), matches!(it, Err(Verdict::Violated(_))))) {
-                return best;
+            let mut failures = Vec::new();
+            for value in trial.values {
+                match self.reading(trial, value, |stricter| stricter.linearization(budget)) {
+                    Some(Ok(order)) => return Ok(order),
+                    Some(Err(verdict)) => failures.push(verdict),
+                    None => {}
+                }
+            }
+            if let Some(mildest) = failures.into_iter().min_by_key(|it| matches!(it, Verdict::Violated(_))) {
+                return Err(mildest);
             }
         }
+
         let subject =
             Subject { history: self.history, model: &*self.model, objects: &self.objects, shrink: Shrink::Off };
-        linearizability::linearize(&subject, budget)
+        linearizability::linearize(&subject, budget).map_err(|verdict| match verdict {
+            Verdict::Unknown(cause) => Verdict::Unknown(naming_the_limit(cause)),
+            verdict => verdict,
+        })
     }
 
     /// Replays an object from the model's initial state, with exact clocks. This is for display and is no verdict:
@@ -86,6 +96,18 @@ impl Prepared<'_> {
         }
         (!states.is_empty()).then_some(replay)
     }
+}
+
+/// Why no linearization was found. The search's own words would call a history undecided that the check has decided.
+fn naming_the_limit(cause: Cause) -> Cause {
+    let limit = match cause.kind {
+        CauseKind::Timeout => "time",
+        CauseKind::Memory => "memory",
+        CauseKind::Steps => "step",
+        _ => return cause,
+    };
+    let detail = format!("constructing the order reached the {limit} limit; raise it, or check without a witness");
+    Cause { detail, ..cause }
 }
 
 /// An order that passes as many returns as any, and the operation whose return it does not pass.

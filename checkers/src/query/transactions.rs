@@ -11,6 +11,16 @@ use crate::models::{AnyModel, ListAppend, MultiRegister, Unsupported};
 use crate::properties::{Decide, Object, PropertyEntry, Subject, linearizability, sequential, sessions};
 use crate::verdict::{Cause, CauseKind, Verdict};
 
+/// The isolation level that a property means for transactions.
+pub(super) fn level_of(property: &PropertyEntry) -> Option<&'static Level> {
+    match (property.decide, property.id) {
+        (Decide::Transactions(level), _) => Some(level),
+        (_, "linearizable") => Level::find("strict-serializable"),
+        (_, "sequential") => Level::find("strong-session-serializable"),
+        _ => None,
+    }
+}
+
 impl Prepared<'_> {
     pub(super) fn has_transactions(&self) -> bool {
         // What a `txn` of a custom model does is up to that model.
@@ -27,13 +37,13 @@ impl Prepared<'_> {
         if !self.has_transactions() {
             return None;
         }
-        let is_transactional = model.as_any().is::<MultiRegister>() || model.as_any().is::<ListAppend>();
-        let level = match (property.decide, property.id) {
-            (Decide::Transactions(level), _) => return Some(self.isolation(level, budget)),
-            (_, "linearizable") if is_transactional => Level::find("strict-serializable")?,
-            (_, "sequential") if is_transactional => Level::find("strong-session-serializable")?,
-            _ => return None,
-        };
+        let level = level_of(property)?;
+        if matches!(property.decide, Decide::Transactions(_)) {
+            return Some(self.isolation(level, budget));
+        }
+        if !model.as_any().is::<MultiRegister>() && !model.as_any().is::<ListAppend>() {
+            return None;
+        }
         match self.isolation(level, budget) {
             // The general search needs no distinct values, and it compares reads with the initial state.
             // It knows neither predicates nor commit versions.

@@ -2,6 +2,7 @@
 //! need rules for an object; the others work for every model.
 
 pub(crate) mod anchored;
+pub(crate) mod beam;
 pub(crate) mod best_first;
 mod crashed;
 mod cut;

@@ -119,7 +119,7 @@ impl Scene<'_> {
         let mut added: Vec<u32> =
             shown.iter().copied().filter(|it| *it != self.failed.index && !core.contains(it)).collect();
         added.order_by_number(|&index| sources.iter().all(|step| step.to != Some(index)));
-        super::recheck::context(self.model, self.history, shown, &added)
+        super::shown::context(self.model, self.history, shown, &added)
     }
 
     pub(super) fn quote(&self, index: u32) -> String {

@@ -4,10 +4,10 @@
 //! models, the general engine searches the product of the keys' states.
 
 use super::fast::{Found, Repairs};
-use super::{AUTO_STEPS, because, recheck};
+use super::{AUTO_STEPS, because, shown};
 use crate::budget::{Budget, Shrink};
 use crate::explain::{brief, words};
-use crate::history::{History, Value};
+use crate::history::{History, OPEN, Value};
 use crate::models::Access;
 use crate::order::Sort;
 use crate::properties::{Object, Subject};
@@ -33,7 +33,7 @@ pub(super) fn search(subject: &Subject<'_>, objects: &[&Object], budget: &Budget
     let lists: Vec<&[u32]> = objects.iter().map(|(_, indices)| &indices[..]).collect();
     let mut indices = lists.concat();
     indices.sort_unstable();
-    let violated = |core| Verdict::Violated(vec![explain(subject, objects, core, budget)]);
+    let violated = |core| Verdict::Violated(vec![explain(subject, objects, core)]);
 
     let repairs = Repairs::of_registers(model.as_any(), history, &indices, &lists);
     match repairs.and_then(|repairs| repairs.finish(&mut budget.meter())) {
@@ -49,7 +49,7 @@ pub(super) fn search(subject: &Subject<'_>, objects: &[&Object], budget: &Budget
 
     let mut meter = budget.meter();
     let progress = "the keys are undecided together";
-    let Some((classes, mut table)) = recheck::product(model, history, &indices, &lists, &budget.stop) else {
+    let Some((classes, mut table)) = shown::product(model, history, &indices, &lists, &budget.stop) else {
         return Err(Verdict::Unknown(meter.cause(budget.stop.raised().unwrap_or(CauseKind::Unsupported), progress)));
     };
     let problem = Problem::new(history, &indices, &classes, &table, Ties::Exact);
@@ -70,13 +70,13 @@ pub(super) fn search(subject: &Subject<'_>, objects: &[&Object], budget: &Budget
     }))
 }
 
-fn explain(subject: &Subject<'_>, objects: &[&Object], core: Core, budget: &Budget) -> Counterexample {
+fn explain(subject: &Subject<'_>, objects: &[&Object], core: Core) -> Counterexample {
     let history = subject.history;
     let object = |index: u32| *objects.iter().find(|it| it.1.binary_search(&index).is_ok()).expect("it was searched");
     let mut operations = core.operations;
     let failed = operations.iter().copied().max_by_key(|&index| {
         let op = history.operation(index);
-        (op.ret != crate::history::OPEN, op.ret, op.call, index)
+        (op.ret != OPEN, op.ret, op.call, index)
     });
     let failed = failed.expect("a violation has an operation");
 
@@ -104,7 +104,7 @@ fn explain(subject: &Subject<'_>, objects: &[&Object], core: Core, budget: &Budg
     let text = format!("each of the keys {keys} is linearizable alone; together they contradict a process's own order");
     steps.push(Because { kind: "refused", from: failed, to: None, text });
 
-    let mut found = Counterexample {
+    Counterexample {
         partition: object(failed).0.clone(),
         operations,
         minimal: core.is_minimal,
@@ -112,10 +112,7 @@ fn explain(subject: &Subject<'_>, objects: &[&Object], core: Core, budget: &Budg
         because: steps,
         engine: TIED_KEYS,
         ..Counterexample::default()
-    };
-    let lists: Vec<&[u32]> = objects.iter().map(|(_, indices)| &indices[..]).collect();
-    recheck::confirm(subject.model, history, &lists, &mut found, &budget.stop);
-    found
+    }
 }
 
 /// The last of some operations that only its process puts before `then`.

@@ -57,16 +57,23 @@ pub(crate) fn decide_together(
 
     let mut undecided = 0;
     for members in tied_groups(subject.history, subject.objects) {
-        let orders = members.iter().map(|&member| witness(verdicts[member].clone()).ok().map(|witness| witness.order));
-        let known = orders.map(|order| order.filter(|order| !order.is_empty())).collect();
-        let group = Group { known, ..Group::new(subject, &members) };
-        match group.decide(false, &budget.at_most(budget.steps.unwrap_or(group.steps()))) {
-            Verdict::Holds(_) => {}
-            Verdict::Unknown(_) => undecided += members.len() as i64,
-            Verdict::Violated(found) => {
+        let group = Group::new(subject, &members);
+        let budget = budget.at_most(budget.steps.unwrap_or(group.steps()));
+        if group.proposed(false, &budget).is_some() {
+            continue;
+        }
+
+        let known = members.iter().map(|&member| match &verdicts[member] {
+            Verdict::Holds(witness) if !witness.order.is_empty() => Some(witness.order.clone()),
+            _ => None,
+        });
+        match group.linearize(known.collect(), &budget) {
+            Ok(_) => {}
+            Err(Verdict::Violated(found)) => {
                 let blamed = subject.objects.partition_point(|(key, _)| *key < found[0].partition);
                 verdicts[blamed] = Verdict::Violated(found);
             }
+            Err(_) => undecided += members.len() as i64,
         }
     }
     if let Verdict::Holds(first) = &mut verdicts[0] {
@@ -85,7 +92,7 @@ pub(crate) fn linearize(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<u3
     let mut is_tied = vec![false; subject.objects.len()];
     for members in tied_groups(subject.history, subject.objects) {
         let group = Group::new(subject, &members);
-        let order = witness(group.decide(true, budget))?.order;
+        let order = group.linearize(group.proposed(true, budget), budget)?;
 
         // How a group interleaves its objects may contradict ties with other objects.
         orders.extend(validator.split(&group.indices(), &order).map_err(rejected)?);
@@ -116,13 +123,11 @@ pub(super) fn rejected(flaw: OrderFlaw) -> Verdict {
 struct Group<'a> {
     subject: &'a Subject<'a>,
     objects: Vec<&'a Object>,
-    /// The linearization of each, if all were found already.
-    known: Option<Vec<Vec<u32>>>,
 }
 
 impl<'a> Group<'a> {
     fn new(subject: &'a Subject<'a>, members: &[usize]) -> Self {
-        Self { subject, objects: members.iter().map(|&member| &subject.objects[member]).collect(), known: None }
+        Self { subject, objects: members.iter().map(|&member| &subject.objects[member]).collect() }
     }
 
     fn indices(&self) -> Vec<&'a [u32]> {
@@ -139,25 +144,23 @@ impl<'a> Group<'a> {
         partitions.map(|it| Ok(witness(method(Partition { needs_order, shrink: Shrink::Off, ..it }))?.order)).collect()
     }
 
-    /// Whether the objects have one linearization, given that each has its own.
-    fn decide(&self, needs_order: bool, budget: &Budget) -> Verdict {
+    /// The order of each object if the lines break the ties. They can always be merged.
+    fn proposed(&self, needs_order: bool, budget: &Budget) -> Option<Vec<Vec<u32>>> {
+        let short = budget.at_most(self.steps());
+        self.orders(needs_order, |partition| partition.propose(&short)).ok()
+    }
+
+    /// A validated linearization of the objects together. Each has its own, which may be `known`.
+    fn linearize(&self, known: Option<Vec<Vec<u32>>>, budget: &Budget) -> Result<Vec<u32>, Verdict> {
         let Subject { history, model, .. } = *self.subject;
         let short = budget.at_most(self.steps());
-        let proposed = self.orders(needs_order, |partition| partition.propose(&short));
-        if proposed.is_ok() && !needs_order {
-            return Verdict::Holds(Witness::default());
-        }
-
-        let search = || self.orders(true, |partition| partition.decide_in_turns(&short)).ok();
-        let orders = proposed.ok().or_else(|| self.known.clone()).or_else(search);
-        let merged = orders.and_then(|orders| merge(history, &orders));
-        let order = match merged.map_or_else(|| joint::search(self.subject, &self.objects, budget), Ok) {
-            Ok(order) => order,
-            Err(verdict) => return verdict,
+        let orders = known.or_else(|| self.orders(true, |partition| partition.decide_in_turns(&short)).ok());
+        let order = match orders.and_then(|orders| merge(history, &orders)) {
+            Some(merged) => merged,
+            None => joint::search(self.subject, &self.objects, budget)?,
         };
-        match Validator::new(history, model, &budget.stop).validate(&self.indices(), &order) {
-            Ok(()) => Verdict::Holds(Witness { order, ..Witness::default() }),
-            Err(flaw) => rejected(flaw),
-        }
+
+        Validator::new(history, model, &budget.stop).validate(&self.indices(), &order).map_err(rejected)?;
+        Ok(order)
     }
 }

@@ -6,9 +6,10 @@
 //!
 //! [`Model::moved`]: crate::models::Model::moved
 
+use super::Partition;
+use super::explanation::EXPLAINED;
 use super::fast::{self, Found};
 use super::obstacles::subjects;
-use super::{EXPLAINED, Partition};
 use crate::budget::{Budget, Meter, Shrink};
 use crate::history::{Status, Value};
 use crate::order::Sort;

@@ -14,6 +14,7 @@
 //! A violation comes with a *core*: a few operations for which no valid order exists, whatever the others did. The
 //! general engine then checks the core, which verifies the method and produces the explanation.
 
+mod arrivals;
 mod blocks;
 mod chains;
 mod copies;
@@ -44,6 +45,7 @@ mod trees;
 mod versions;
 mod wildcards;
 
+pub(super) use arrivals::{BEAM, near_call_order};
 pub(super) use list::LIST_PREFIXES;
 pub(super) use repairs::{REPAIR, Repairs};
 pub(super) use timeouts::{APPEND_CHAINS, SUBSET_SUMS, TEXT_PAIRS};

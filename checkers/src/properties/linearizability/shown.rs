@@ -3,9 +3,9 @@
 use crate::budget::{Budget, Stop};
 use crate::history::History;
 use crate::models::{AnyModel, Transitions, prefixes};
+use crate::properties::Subject;
 use crate::search::problem::{Item, NEVER, Problem, Ties};
 use crate::search::{Answer, Engine, race};
-use crate::verdict::Counterexample;
 
 /// The steps for one search of the few operations that are shown.
 const STEPS: u64 = 1 << 15;
@@ -41,16 +41,11 @@ struct Shown<'m> {
 }
 
 impl<'m> Shown<'m> {
-    fn new(model: &'m dyn AnyModel, history: &History, objects: &[&[u32]], shown: &[u32], stop: &Stop) -> Option<Self> {
-        let mut indices = shown.to_vec();
+    fn new(model: &'m dyn AnyModel, history: &History, objects: &[&[u32]], stop: &Stop) -> Option<Self> {
+        let mut indices = objects.concat();
         indices.sort_unstable();
-        indices.retain(|index| objects.iter().any(|object| object.binary_search(index).is_ok()));
-        let own =
-            |object: &&[u32]| indices.iter().copied().filter(|index| object.binary_search(index).is_ok()).collect();
-        let parts: Vec<Vec<u32>> = objects.iter().map(own).collect();
 
-        let (classes, table) =
-            product(model, history, &indices, &Vec::from_iter(parts.iter().map(Vec::as_slice)), stop)?;
+        let (classes, table) = product(model, history, &indices, objects, stop)?;
         let problem = Problem::new(history, &indices, &classes, &table, Ties::Exact);
         Some(Self { problem, table, budget: Budget { steps: Some(STEPS), stop: stop.clone(), ..Budget::default() } })
     }
@@ -85,7 +80,7 @@ pub(super) fn context(model: &dyn AnyModel, history: &History, shown: &[u32], ca
     let mut context = Vec::new();
     let mut object = shown.to_vec();
     object.sort_unstable();
-    let Some(mut shown) = Shown::new(model, history, &[&object], shown, &Stop::new()) else { return context };
+    let Some(mut shown) = Shown::new(model, history, &[&object], &Stop::new()) else { return context };
 
     for &candidate in candidates {
         context.push(candidate);
@@ -96,19 +91,8 @@ pub(super) fn context(model: &dyn AnyModel, history: &History, shown: &[u32], ca
     context
 }
 
-/// Withdraws the claim that the operations of a counterexample have no valid order, if they have one.
-pub(super) fn confirm(
-    model: &dyn AnyModel,
-    history: &History,
-    objects: &[&[u32]],
-    found: &mut Counterexample,
-    stop: &Stop,
-) {
-    if !found.claims_core() {
-        return;
-    }
-    let shown = Shown::new(model, history, objects, &found.operations, stop);
-    if shown.and_then(|mut shown| shown.is_violated(&[])) == Some(false) {
-        found.withdraw_core();
-    }
+/// Whether a few operations have a linearization, by a plain depth-first search. `None` at a limit.
+pub(crate) fn has_order(shown: &Subject<'_>, stop: &Stop) -> Option<bool> {
+    let objects: Vec<&[u32]> = shown.objects.iter().map(|(_, indices)| &indices[..]).collect();
+    Some(!Shown::new(shown.model, shown.history, &objects, stop)?.is_violated(&[])?)
 }
