@@ -26,6 +26,14 @@ fn parts<'h>(operation: &'h Operation, value: &'h Value) -> Vec<Shown<'h>> {
     steps.unwrap_or_else(|| vec![Shown { object: &operation.key, values: items(value) }])
 }
 
+/// The lists that a transaction appends to. If they lose appends, no read may ever show two elements.
+fn appended_keys(operation: &Operation) -> impl Iterator<Item = &Value> {
+    operation.input.as_list().unwrap_or_default().iter().filter_map(|step| match step.as_list()? {
+        [action, key, _] if action.as_str() == Some("append") => Some(key),
+        _ => None,
+    })
+}
+
 /// The messages of each key in the result of a poll, which has them as pairs of an offset and a message.
 fn polled(output: &Value) -> Vec<Shown<'_>> {
     let logs = output.as_list().unwrap_or_default().iter().filter_map(|step| match step.as_list()? {
@@ -110,7 +118,7 @@ pub(super) fn granted(operation: &Operation) -> Vec<(&Value, Value)> {
 pub(super) struct Writers<'h> {
     history: &'h History,
     by_value: BTreeMap<(&'h Value, Value), Option<OperationId>>,
-    /// The objects of which a result shows several values.
+    /// The objects that are appended to, or of which a result shows several values.
     collections: BTreeSet<&'h Value>,
     /// Writes whose values are in results, one of each function. A removal names its value too, and is never shown.
     visible: Vec<OperationId>,
@@ -124,14 +132,16 @@ impl<'h> Writers<'h> {
         results: &[OperationId],
     ) -> Self {
         let mut by_value: BTreeMap<(&'h Value, Value), Option<OperationId>> = BTreeMap::new();
+        let mut collections = BTreeSet::new();
         for id in writes {
             let operation = history.operation(id as u32);
+            collections.extend(appended_keys(operation));
             for Shown { object, mut values } in parts(operation, &operation.input) {
                 let Some(value) = values.pop() else { continue };
                 by_value.entry((object, value)).and_modify(|writer| *writer = None).or_insert(Some(id));
             }
         }
-        let (mut collections, mut visible) = (BTreeSet::new(), BTreeMap::new());
+        let mut visible = BTreeMap::new();
         for result in results.iter().map(|id| history.operation(*id as u32)) {
             let steps = parts(result, &result.input).into_iter().zip(parts(result, &result.output));
             for (_, Shown { object, values }) in steps.filter(|(asked, _)| asked.values.is_empty()) {

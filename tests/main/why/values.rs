@@ -396,3 +396,22 @@ fn of_two_divergent_reads_the_one_that_lacks_a_pending_append_is_not_blamed() {
     assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
     assert!(texts(&why).contains("lacks 16"), "{}", texts(&why));
 }
+
+#[test]
+fn a_list_that_never_shows_two_elements_is_no_register() {
+    let mut run = Run::default();
+    run.perform(0, "txn", ["[[:append 1 11]]"; 2], |run| run.save("n0", 101));
+    run.perform(1, "txn", ["[[:append 0 21]]"; 2], |run| {
+        run.load("n1", 101);
+        run.perform(0, "txn", ["[[:append 0 16]]"; 2], |run| {
+            run.load("n0", 101);
+            run.save("n0", 102);
+        });
+        run.perform(2, "txn", ["[[:r 0 nil]]", "[[:r 0 [16]]]"], |run| run.load("n2", 102));
+        run.save("n1", 103);
+    });
+    run.perform(2, "txn", ["[[:r 0 nil]]", "[[:r 0 [21]]]"], |run| run.load("n2", 103));
+
+    let why = run.why("short-lists", "list-append --property strict-serializable");
+    assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
+}
