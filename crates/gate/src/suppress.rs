@@ -3,8 +3,8 @@
 
 use crate::config::{Loaded, Suppress};
 use crate::outcome::{
-    Answer, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, RaceKind, Report, SpanRef,
-    Warning,
+    Answer, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, Problem, RaceKind, Report,
+    Source, SpanRef, Warning,
 };
 use crate::registry::suggest;
 use causet_checkers::explain::AnomalyName;
@@ -150,28 +150,25 @@ impl Suppression {
                 .all(|request| fits(&self.service, &request.service) && fits(&self.operation, &request.operation))
     }
 
-    /// The fingerprints of the problems in a report that it matches.
-    fn matches(&self, report: &Report, anomalies: &Anomalies) -> Vec<String> {
-        let findings = report.analysis.findings.iter().filter(|finding| self.covers(&finding.rule, &finding.span));
-        let of_traces = self.service.is_none() && self.operation.is_none();
-        let results = report.results.iter().filter(|result| {
-            result.property == self.rule
-                && result.answer == Answer::Violated
-                && fits(&self.input, &result.input)
-                && of_traces
-        });
-        let expectations = report.expectations().iter().filter(|expectation| {
-            let is_selected = if expectation.is_race() { self.covers_race(expectation) } else { of_traces };
-            expectation.name == self.rule && expectation.is_excusable() && is_selected && self.input.is_none()
-        });
-        let findings = findings.map(|finding| finding.fingerprint.clone());
-        let has_anomaly = |fingerprint: &&str| match &self.anomaly {
-            Some(accepted) => anomalies.get(*fingerprint).is_some_and(|found| found.contains(accepted)),
-            None => true,
-        };
-        let results =
-            results.flat_map(crate::outcome::CheckResult::fingerprints).filter(has_anomaly).map(str::to_owned);
-        findings.chain(results).chain(expectations.map(|expectation| expectation.fingerprint.clone())).collect()
+    fn matches(&self, problem: &Problem<'_>, anomalies: &Anomalies) -> bool {
+        if problem.rule() != self.rule {
+            return false;
+        }
+
+        let names_spans = self.service.is_some() || self.operation.is_some();
+        match problem.source {
+            Source::Finding(finding) => self.covers(&finding.rule, &finding.span),
+            Source::Check(result) | Source::Violation(result, _) => {
+                let found = anomalies.get(&problem.fingerprint());
+                let has_anomaly = self.anomaly.as_ref().is_none_or(|id| found.is_some_and(|found| found.contains(id)));
+                problem.answer == Answer::Violated && has_anomaly && fits(&self.input, &result.input) && !names_spans
+            }
+            Source::Race(_) | Source::Pair(_) | Source::Expectation(_) => problem.entry.is_some_and(|entry| {
+                let is_selected = if entry.is_race() { self.covers_race(entry) } else { !names_spans };
+                entry.is_excusable() && is_selected && self.input.is_none()
+            }),
+            _ => false,
+        }
     }
 }
 
@@ -181,7 +178,11 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
     let mut unaccepted = anomalies.clone();
 
     for suppression in suppressions {
-        let matches = suppression.matches(report, &anomalies);
+        let matches: Vec<String> = report
+            .problems()
+            .filter(|problem| suppression.matches(problem, &anomalies))
+            .map(|problem| problem.fingerprint())
+            .collect();
         // Some races have the names of anomalies.
         let means_anomaly = matches.is_empty() && anomalies.values().any(|ids| ids.contains(&suppression.rule));
         let Some(gate) = &mut report.gate else { return };
