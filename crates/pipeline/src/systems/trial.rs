@@ -103,7 +103,7 @@ impl ClusterTest {
             "running" => context.at("running, seconds", Done::Items(worked.as_secs(), self.trial.duration.as_secs())),
             _ => context.begin(stage),
         };
-        harness::conduct(cluster, (source, manifest), &self.trial, context.stop(), &progress)
+        runner::conduct(cluster, (source, manifest), &self.trial, context.stop(), &progress)
     }
 
     /// Checks a run against the guarantee.
