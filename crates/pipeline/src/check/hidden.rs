@@ -46,7 +46,7 @@ pub(super) fn add_anomalies(
     Some(format!(
         "{}: the search for further anomalies stopped after {}, so an accepted anomaly may hide another",
         result.property,
-        crate::report::counted(count as u64, "wrong result")
+        causet_report::units::counted(count as u64, "wrong result")
     ))
 }
 
