@@ -2,8 +2,7 @@
 
 /// Why a request is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
-pub enum Refusal {
+pub(crate) enum Refusal {
     Malformed,
     Unauthorized,
     /// The request names a host that is not allowed.
@@ -22,8 +21,7 @@ pub enum Refusal {
 
 /// A refused request, with a message for the sender.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
-pub struct Failure {
+pub(crate) struct Failure {
     pub refusal: Refusal,
     pub message: String,
 }

@@ -103,7 +103,8 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
             Ok(request) => request,
             Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
         };
-        let request = CheckRequest { always_explains: command == "why", witness: args.witness_file()?, ..request };
+        let request =
+            filled!(CheckRequest { always_explains: command == "why", witness: args.witness_file()?, ..request });
         // Standard input can't be read again when a violation is to be explained.
         let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
             true => request.judge(&pipeline::read(&inputs, &context), &context),
@@ -185,7 +186,7 @@ impl Arguments {
         };
         let follows_workload = self.property.is_empty() && self.at_least.is_none() && self.witness.is_none();
         let request = self.model.apply(
-            CheckRequest { follows_workload, since: period.since, until: period.until, ..options.into() },
+            filled!(CheckRequest { follows_workload, since: period.since, until: period.until, ..options.into() }),
             &self.reporting,
         )?;
         if self.model.model_command.as_deref() == Some("-") && inputs.paths.iter().any(|path| path == "-") {

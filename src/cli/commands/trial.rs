@@ -151,7 +151,7 @@ impl TrialArguments {
         let guarantee = Guarantee::Properties { model: workload.model.clone(), properties: options.properties.clone() };
         let request = self.model.or(&workload.model, &workload.model_options).apply(options.into(), &self.reporting)?;
         let test = ClusterTest::new(trial, workload.id, guarantee).checked_by(request);
-        Ok(ClusterTest { tries_stronger: self.property.is_empty(), ..test })
+        Ok(filled!(ClusterTest { tries_stronger: self.property.is_empty(), ..test }))
     }
 }
 

@@ -169,7 +169,7 @@ fn violated_in_store(calls: &[Call], settled: Option<i64>) -> BTreeSet<String> {
     let data = Data { spans: spans(calls), traces: vec![InputAccount::default()], ..Data::default() };
 
     let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
-    let report = CheckRequest { until, ..options().into() }.judge(&data, &Context::default());
+    let report = causet_report::filled!(CheckRequest { until, ..options().into() }).judge(&data, &Context::default());
     assert_eq!(report.results[0].cause.as_ref().filter(|cause| !cause.detail.contains("`EVALSHA`")), None);
     let examples = report.results[0].counterexamples.iter();
     examples.map(|example| example.partition.as_ref().unwrap().as_str().unwrap().to_owned()).collect()

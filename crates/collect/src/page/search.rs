@@ -230,7 +230,7 @@ fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) 
 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);
     if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {
-        let request = CheckRequest { follows_workload: true, ..CheckRequest::default() };
+        let request = causet_report::filled!(CheckRequest { follows_workload: true, ..CheckRequest::default() });
         let checked = request.judge_each(&explorer.inputs, &explorer.context, |_| {});
         report = explorer.concealed(Ok(checked), &explorer.context)?;
     }

@@ -47,15 +47,13 @@ impl Allowance {
 }
 
 /// The share of one request; given back when it is dropped.
-#[doc(hidden)]
-pub struct Held {
+pub(crate) struct Held {
     allowance: Arc<Allowance>,
     bytes: u64,
 }
 
 impl Held {
-    #[doc(hidden)]
-    pub fn new(allowance: &Arc<Allowance>) -> Self {
+    pub(crate) fn new(allowance: &Arc<Allowance>) -> Self {
         Self { allowance: Arc::clone(allowance), bytes: 0 }
     }
 
@@ -104,7 +102,12 @@ impl Drop for Held {
 }
 
 /// The whole body, if it has at most `limit` bytes and arrives in time.
-pub async fn read(body: &mut Incoming, limit: usize, timeout: Duration, held: &mut Held) -> Result<Vec<u8>, Failure> {
+pub(crate) async fn read(
+    body: &mut Incoming,
+    limit: usize,
+    timeout: Duration,
+    held: &mut Held,
+) -> Result<Vec<u8>, Failure> {
     let all = async {
         let mut bytes = Vec::new();
         while let Some(frame) = body.frame().await {

@@ -21,7 +21,7 @@ pub(crate) struct Hosts {
 }
 
 /// The name in `host:port`, as it is compared.
-pub fn name(authority: &str) -> String {
+pub(crate) fn name(authority: &str) -> String {
     let host = match authority.rsplit_once(':') {
         _ if authority.parse::<IpAddr>().is_ok() => authority,
         Some((host, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => host,

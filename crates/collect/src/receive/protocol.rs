@@ -59,7 +59,7 @@ impl Protocol {
 }
 
 /// The signal that a path stands for, and whether it is a gRPC method.
-pub fn service(path: &str) -> Option<(Signal, bool)> {
+pub(crate) fn service(path: &str) -> Option<(Signal, bool)> {
     Some(match path {
         "/v1/traces" => (Signal::Traces, false),
         "/v1/metrics" => (Signal::Metrics, false),
@@ -73,7 +73,7 @@ pub fn service(path: &str) -> Option<(Signal, bool)> {
 
 impl Refusal {
     /// Every kind, in the order of the counters.
-    pub const ALL: [Self; 11] = [
+    pub(crate) const ALL: [Self; 11] = [
         Self::Malformed,
         Self::Unauthorized,
         Self::Host,
@@ -111,7 +111,7 @@ impl Refusal {
     }
 
     /// With a message for the sender.
-    pub fn because(self, message: impl Into<String>) -> Failure {
+    pub(crate) fn because(self, message: impl Into<String>) -> Failure {
         Failure { refusal: self, message: message.into() }
     }
 }
@@ -155,7 +155,7 @@ struct PartialSuccess {
 }
 
 /// The answer to an accepted request. `rejected` items were invalid; a reason without any is a warning.
-pub fn success(protocol: Protocol, signal: Signal, rejected: u64, reason: Option<String>) -> Response<Body> {
+pub(crate) fn success(protocol: Protocol, signal: Signal, rejected: u64, reason: Option<String>) -> Response<Body> {
     let partial_success = (rejected > 0 || reason.is_some())
         .then(|| PartialSuccess { rejected: rejected as i64, error_message: reason.unwrap_or_default() });
     let message = match (protocol, partial_success) {

@@ -178,8 +178,7 @@ impl Items for LogsRequest {
 }
 
 /// The instances, as this one sees them.
-#[doc(hidden)]
-pub struct Cluster {
+pub(crate) struct Cluster {
     options: ClusterOptions,
     peers: Vec<Arc<Peer>>,
     own: usize,
@@ -232,8 +231,7 @@ impl Part {
 }
 
 impl Cluster {
-    #[doc(hidden)]
-    pub fn new(
+    pub(crate) fn new(
         options: &ClusterOptions,
         token: Option<&str>,
         tls: Option<&TlsConnector>,
@@ -249,7 +247,7 @@ impl Cluster {
     }
 
     /// Stores each item on its owners. An error means that nothing was stored, because the copies do not fit in memory.
-    pub async fn store<I: Items>(
+    pub(crate) async fn store<I: Items>(
         &self,
         items: &I,
         segments: Option<&Segments>,

@@ -30,14 +30,14 @@ const HURRIED: Duration = Duration::from_secs(2);
 pub(crate) const DRAIN: Duration = Duration::from_secs(10);
 
 /// Opens a port.
-pub async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr), String> {
+pub(crate) async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr), String> {
     let listener = TcpListener::bind(address).await.map_err(|error| format!("can't listen on {address}: {error}"))?;
     let address = listener.local_addr().map_err(|error| error.to_string())?;
     Ok((listener, address))
 }
 
 /// Serves a port until `stop` changes, and then finishes the requests in progress.
-pub async fn serve<S, F>(
+pub(crate) async fn serve<S, F>(
     listener: TcpListener,
     service: S,
     (counters, refusals, tls): (Arc<Counters>, Arc<Refusals>, Option<TlsAcceptor>),

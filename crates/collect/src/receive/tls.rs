@@ -68,7 +68,7 @@ fn issuers(path: &Path) -> Result<Arc<RootCertStore>, String> {
 }
 
 /// The certificates in a file; at least one.
-pub fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
+pub(crate) fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     chain(&std::fs::read(path).map_err(|error| wrong(path, &error))?, &path.display().to_string())
 }
 

@@ -21,8 +21,7 @@ use causet_traces::store::{Any, Rows, SpanStore};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-#[doc(hidden)]
-pub const PROPERTY: &str = "synced-before-ack";
+pub(crate) const PROPERTY: &str = "synced-before-ack";
 /// The most values of a range that are followed.
 const MAX_RANGE: usize = 10_000;
 
@@ -155,7 +154,7 @@ pub fn early_acknowledgment(system: &dyn System, spans: &SpanStore) -> Option<St
 ///
 /// # Errors
 /// It shows none, but a part of it can't be read.
-pub fn in_file(system: &dyn System, traces: &Path, context: &Context) -> Result<Option<String>, String> {
+pub(crate) fn in_file(system: &dyn System, traces: &Path, context: &Context) -> Result<Option<String>, String> {
     let data = read(&Inputs::new([traces.to_string_lossy()]), context);
     let unread = data.errors.first().cloned().or_else(|| data.inputs.iter().find_map(|input| unreadable(input, true)));
     match (early_acknowledgment(system, &data.spans), unread) {

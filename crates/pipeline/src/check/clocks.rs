@@ -35,8 +35,7 @@ pub(crate) enum KnownOrder {
 
 impl OperationOrder {
     /// The order of these operations, which come from spans or from a history.
-    #[doc(hidden)]
-    pub fn of(&self, history: &History, spans: Option<&SpanStore>) -> Result<KnownOrder, String> {
+    pub(crate) fn of(&self, history: &History, spans: Option<&SpanStore>) -> Result<KnownOrder, String> {
         let traces = |option: &str| spans.ok_or(format!("{option} needs traces, but this is a history without them"));
         Ok(match self {
             Self::Times(clocks) => KnownOrder::Times(clocks.clone()),

@@ -18,7 +18,7 @@ fn is_named(file: &Path, name: &str) -> bool {
 }
 
 /// Whether a file has this name, compressed or not, and is beside the faults of a run.
-pub fn is_of_run(file: &Path, name: &str, exists: &dyn Fn(&Path) -> bool) -> bool {
+pub(crate) fn is_of_run(file: &Path, name: &str, exists: &dyn Fn(&Path) -> bool) -> bool {
     is_named(file, name) && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| exists(&file.with_file_name(faults)))
 }
 
@@ -56,7 +56,7 @@ pub(crate) fn injected(
 }
 
 /// Adds the active faults to the counterexamples of runs.
-pub fn note(report: &mut Report, context: &Context) {
+pub(crate) fn note(report: &mut Report, context: &Context) {
     let mut read: BTreeMap<String, Option<Truth>> = BTreeMap::new();
     let traces: Vec<String> =
         report.inputs.iter().filter(|input| input.spans > 0).map(|input| input.path.clone()).collect();

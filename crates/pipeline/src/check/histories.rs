@@ -145,8 +145,7 @@ impl CheckRequest {
     }
 
     /// Checks the history of one input of the data.
-    #[doc(hidden)]
-    pub fn history(
+    pub(crate) fn history(
         &self,
         history: &History,
         input: &InputAccount,
@@ -255,8 +254,7 @@ impl CheckOptions {
     }
 
     /// Checks each property against a built-in model, or against the one of a session.
-    #[doc(hidden)]
-    pub fn with_model(
+    pub(crate) fn with_model(
         &self,
         session: Option<&ModelSession>,
         history: &History,
@@ -395,8 +393,7 @@ impl CheckOptions {
         self.properties.iter().map(|name| properties::find(name).map_or(name.as_str(), |property| property.id))
     }
 
-    #[doc(hidden)]
-    pub fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
+    pub(crate) fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
         // A level that is required has a result of its own, so `strongest` need not explain it too.
         let is_repeated = |result: &CheckResult| !result.counts && self.property_ids().any(|id| id == result.property);
         report

@@ -90,8 +90,7 @@ pub(crate) fn without_final_reads(property: &str) -> Option<Unknown> {
         .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
 }
 
-#[doc(hidden)]
-pub fn options(model: &str, properties: &[String]) -> CheckOptions {
+pub(crate) fn options(model: &str, properties: &[String]) -> CheckOptions {
     CheckOptions { model: Some(model.to_owned()), properties: properties.to_vec(), ..CheckOptions::default() }
 }
 

@@ -76,8 +76,7 @@ pub struct CheckRequest {
 }
 
 #[derive(Default)]
-#[doc(hidden)]
-pub struct Source<'a> {
+pub(crate) struct Source<'a> {
     pub input: &'a str,
     /// The input's name in fingerprints.
     pub known_as: &'a str,
@@ -96,7 +95,7 @@ pub struct Source<'a> {
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
     /// The run of real processes that has recorded it.
-    pub run: Option<causet_harness::runner::RunManifest>,
+    pub(crate) run: Option<causet_harness::runner::RunManifest>,
     /// A result that can't be checked, with its position and what settles it.
     pub unread: Option<String>,
     /// A read without a result, which is taken for null although it may mean something else.
@@ -116,14 +115,14 @@ pub struct Source<'a> {
 }
 
 /// An absolute path, made without access to the file system.
-pub fn absolute(path: &Path) -> PathBuf {
+pub(crate) fn absolute(path: &Path) -> PathBuf {
     // `folder` may be empty: the working folder.
     let named = if path.as_os_str().is_empty() { Path::new(".") } else { path };
     std::path::absolute(named).unwrap_or_else(|_| path.to_owned())
 }
 
 /// The name of an input in fingerprints.
-pub fn known_as(folder: &Path, input: &str) -> String {
+pub(crate) fn known_as(folder: &Path, input: &str) -> String {
     if input == "-" { input.to_owned() } else { path_from(folder, &absolute(Path::new(input))) }
 }
 

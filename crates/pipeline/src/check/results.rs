@@ -33,7 +33,7 @@ impl KnownOrder {
 }
 
 /// The result for a property; for `strongest`, also those for the weakest levels that are violated.
-pub fn judge(
+pub(crate) fn judge(
     history: &History,
     (prepared, query, order): (&Prepared<'_>, &Query<'_>, &KnownOrder),
     about: &Circumstances<'_>,
@@ -184,7 +184,7 @@ impl Source<'_> {
 }
 
 /// If no model knows the operations, they may only have other names.
-pub fn explain(error: &QueryError, history: &History) -> String {
+pub(crate) fn explain(error: &QueryError, history: &History) -> String {
     match error {
         QueryError::AmbiguousModel { candidates, .. } if candidates.is_empty() => {
             let detail = suggestion(history, None).unwrap_or_else(|| error.to_string());

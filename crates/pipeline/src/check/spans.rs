@@ -42,8 +42,7 @@ impl CheckOptions {
         report
     }
 
-    #[doc(hidden)]
-    pub fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
+    pub(crate) fn spans(&self, spans: &SpanStore, source: Source<'_>, context: &Context, report: &mut Report) {
         if source.period.since.zip(source.period.until).is_some_and(|(since, until)| since >= until) {
             let message = "--since must be earlier than --until".to_owned();
             report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
@@ -205,7 +204,7 @@ fn failing_keys(results: &[CheckResult]) -> BTreeSet<Value> {
 }
 
 /// The error for a span on which two rules disagree.
-pub fn conflict(first: &str, second: &str) -> String {
+pub(crate) fn conflict(first: &str, second: &str) -> String {
     format!("the rules `{first}` and `{second}` make different operations of this span; narrow one of them")
 }
 

@@ -38,22 +38,26 @@ const LEVEL_OPTIONS: [&str; 4] = ["consistency-models", "expected-consistency-mo
 
 /// How to check a history, as far as the user left that open.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
-pub struct Workload {
-    pub model: Option<String>,
+pub(crate) struct Workload {
+    pub(crate) model: Option<String>,
     /// Options of the model, besides those of the user.
-    pub options: Vec<(String, Value)>,
+    pub(crate) options: Vec<(String, Value)>,
     /// Whether the model's initial state is the one that the test began with.
     pub(crate) start_is_known: bool,
     /// Empty if the workload does not decide them.
-    pub properties: Vec<String>,
+    pub(crate) properties: Vec<String>,
     pub(crate) assumptions: Vec<String>,
-    pub warnings: Vec<String>,
+    pub(crate) warnings: Vec<String>,
 }
 
 impl Workload {
     /// `chooses_properties`: whether the user named none.
-    pub fn of(history: &History, origin: Option<&Origin>, given: &CheckOptions, chooses_properties: bool) -> Self {
+    pub(crate) fn of(
+        history: &History,
+        origin: Option<&Origin>,
+        given: &CheckOptions,
+        chooses_properties: bool,
+    ) -> Self {
         let mut workload = origin.map(|origin| Self::of_run(history, &origin.run, given)).unwrap_or_default();
         let promised = std::mem::take(&mut workload.properties);
         if !chooses_properties {

@@ -211,8 +211,7 @@ impl Context {
         Ok(Self { conditions: TraceConditions::new(conditions)?, ..self })
     }
 
-    #[doc(hidden)]
-    pub fn conditions(&self) -> &TraceConditions {
+    pub(crate) fn conditions(&self) -> &TraceConditions {
         &self.conditions
     }
 

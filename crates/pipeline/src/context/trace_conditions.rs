@@ -87,7 +87,8 @@ impl TraceConditions {
 
 /// The traces that conditions have selected. The default has all.
 #[derive(Default)]
-pub(crate) struct SelectedTraces {
+#[doc(hidden)]
+pub struct SelectedTraces {
     ids: Option<HashSet<u128>>,
     /// The trace id and the id of each span that certainly matches, which a page marks.
     pub(crate) spans: Vec<(u128, u64)>,

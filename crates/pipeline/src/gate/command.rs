@@ -7,7 +7,8 @@ use std::path::PathBuf;
 
 /// What `gate --run` knows about the histories of its command.
 #[derive(Default)]
-pub(crate) struct CommandHistories {
+#[doc(hidden)]
+pub struct CommandHistories {
     /// Files that are not to be checked, because they are left from an earlier run.
     pub leftovers: BTreeSet<PathBuf>,
     /// The results for histories that the tests have checked themselves.

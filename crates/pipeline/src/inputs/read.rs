@@ -67,22 +67,17 @@ pub struct Data {
     #[doc(hidden)]
     pub traces: Vec<InputAccount>,
     /// By the path of a history: the Jepsen run that it belongs to.
-    #[doc(hidden)]
-    pub origins: BTreeMap<String, Origin>,
+    pub(crate) origins: BTreeMap<String, Origin>,
     /// What the readers of histories assumed and warn about, each with the path of its input.
-    #[doc(hidden)]
-    pub notes: Vec<(String, RemarkKind, String)>,
+    pub(crate) notes: Vec<(String, RemarkKind, String)>,
     /// For the path of a history: a result that was not recorded, and would be taken for null.
-    #[doc(hidden)]
-    pub unread: Vec<(String, Skip)>,
+    pub(crate) unread: Vec<(String, Skip)>,
     /// By the path of a history: a read without a result, which is taken for null although it may mean something else.
     pub(crate) omitted_results: BTreeMap<String, causet_formats::OmittedResult>,
     /// The fields of all histories that their readers did not understand.
-    #[doc(hidden)]
-    pub unread_fields: Vec<UnreadField>,
+    pub(crate) unread_fields: Vec<UnreadField>,
     /// The account of the only history, if it was merged from several.
-    #[doc(hidden)]
-    pub merged: Option<InputAccount>,
+    pub(crate) merged: Option<InputAccount>,
 }
 
 impl Data {
@@ -312,8 +307,7 @@ pub(crate) fn can_be_read_only_once(place: &InputPlace) -> bool {
 
 impl Data {
     /// Takes the spans of the inputs, without duplicates and with their logs, and puts the histories in order.
-    #[doc(hidden)]
-    pub fn join(&mut self, mut spans: StoreBuilder, context: &Context) {
+    pub(crate) fn join(&mut self, mut spans: StoreBuilder, context: &Context) {
         let is_at_limit = context.stop().raised() == Some(CauseKind::Memory);
         if context.attempt().is_some_and(|mut attempt| attempt.gives_up_after(spans.len() as u64, is_at_limit)) {
             return context.stop().raise(CauseKind::Memory);

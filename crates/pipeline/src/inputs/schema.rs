@@ -7,16 +7,14 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 #[derive(Default)]
-#[doc(hidden)]
-pub struct Schema {
+pub(crate) struct Schema {
     pub keys: DatabaseSchema,
     /// The statements that could not be parsed.
     pub skipped: Vec<Warning>,
 }
 
 impl Schema {
-    #[doc(hidden)]
-    pub fn read(path: &Path) -> Result<Self, InputError> {
+    pub(crate) fn read(path: &Path) -> Result<Self, InputError> {
         let files = if path.is_dir() { migrations(path) } else { Ok(vec![path.to_owned()]) };
 
         let mut schema = Self::default();

@@ -339,7 +339,8 @@ impl Arguments {
         });
         let guarantee =
             Guarantee::Properties { model: self.workload.model.to_owned(), properties: options.properties.clone() };
-        let test = ClusterTest { command: VERB, ..ClusterTest::new(trial.clone(), self.workload.id, guarantee) };
+        let test =
+            filled!(ClusterTest { command: VERB, ..ClusterTest::new(trial.clone(), self.workload.id, guarantee) });
         let mut run = match trial::record(&test, &mut cluster, source, context) {
             Ok(run) => run,
             Err(message) => {

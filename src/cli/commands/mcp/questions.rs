@@ -181,7 +181,7 @@ pub(super) fn check_history(question: &Question<'_>) -> Result<String, String> {
     let ToolArguments { model, property, .. } = question.arguments;
 
     // The request has no program, so the name of a model can only be that of a built-in one.
-    let mut request = CheckRequest { follows_workload: property.is_none(), ..CheckRequest::default() };
+    let mut request = filled!(CheckRequest { follows_workload: property.is_none(), ..CheckRequest::default() });
     request.options.model.clone_from(model);
     if let Some(property) = property {
         request.options.properties = vec![property.clone()];
