@@ -166,7 +166,7 @@ impl Watch {
 }
 
 fn violated_in_store(calls: &[Call], settled: Option<i64>) -> BTreeSet<String> {
-    let data = Data { spans: spans(calls), traces: vec![InputAccount::default()], ..Data::default() };
+    let data = causet_report::filled!(Data { spans: spans(calls), traces: vec![InputAccount::default()] });
 
     let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
     let report = causet_report::filled!(CheckRequest { until, ..options().into() }).judge(&data, &Context::default());

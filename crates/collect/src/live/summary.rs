@@ -7,9 +7,11 @@ use causet_report::outcome::{Coverage, Judge, OmissionEffect, Report};
 use causet_report::units::counted;
 
 #[derive(Default)]
-pub(crate) struct CheckSummary {
+#[doc(hidden)]
+pub struct CheckSummary {
     /// The violations that no late span has explained.
-    pub(crate) violations: u64,
+    #[doc(hidden)]
+    pub violations: u64,
     pub(super) counts: MonitorCounts,
     /// The operations on keys and registers that had not settled at the end.
     pub(super) unsettled: u64,
@@ -51,7 +53,8 @@ impl CheckSummary {
     }
 
     /// Whether there were operations, but none of them was checked.
-    pub(crate) fn has_no_verdict(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_no_verdict(&self) -> bool {
         self.counts.checked == 0 && self.left() + self.unsettled > 0
     }
 
@@ -66,7 +69,8 @@ impl CheckSummary {
     }
 
     /// A run in which no result could be checked is unknown.
-    pub(crate) fn coverage(&self) -> Coverage {
+    #[doc(hidden)]
+    pub fn coverage(&self) -> Coverage {
         let counts = &self.counts;
         let mut coverage = Coverage::given(Judge::Live, self.operations()).decided(counts.checked);
         coverage.omit(counts.early, "too close to the start", OmissionEffect::Named);

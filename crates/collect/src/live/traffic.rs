@@ -107,7 +107,7 @@ impl LiveTraces {
         if !std::mem::take(&mut self.is_changed) {
             return None;
         }
-        let mut data = Data { spans: self.select(|id| self.is_complete(id)), ..Data::default() };
+        let mut data = causet_report::filled!(Data { spans: self.select(|id| self.is_complete(id)) });
         if data.spans.is_empty() {
             return None;
         }

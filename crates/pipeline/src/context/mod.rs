@@ -211,7 +211,8 @@ impl Context {
         Ok(Self { conditions: TraceConditions::new(conditions)?, ..self })
     }
 
-    pub(crate) fn conditions(&self) -> &TraceConditions {
+    #[doc(hidden)]
+    pub fn conditions(&self) -> &TraceConditions {
         &self.conditions
     }
 

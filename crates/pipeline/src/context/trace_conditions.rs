@@ -12,7 +12,8 @@ use std::sync::{Arc, OnceLock};
 
 /// Selects the traces in which one span meets all conditions. The default selects every trace.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct TraceConditions {
+#[doc(hidden)]
+pub struct TraceConditions {
     conditions: Vec<Condition>,
     /// Set by the first warning, which each side and each partition would repeat.
     warned: Arc<OnceLock<()>>,
@@ -35,7 +36,8 @@ impl TraceConditions {
         Ok(all)
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_empty(&self) -> bool {
         self.conditions.is_empty()
     }
 
@@ -100,7 +102,8 @@ impl SelectedTraces {
         self.flags.is_empty()
     }
 
-    pub(crate) fn contains(&self, trace_id: u128) -> bool {
+    #[doc(hidden)]
+    pub fn contains(&self, trace_id: u128) -> bool {
         self.ids.as_ref().is_none_or(|ids| ids.contains(&trace_id))
     }
 

@@ -69,13 +69,15 @@ pub struct Data {
     /// By the path of a history: the Jepsen run that it belongs to.
     pub(crate) origins: BTreeMap<String, Origin>,
     /// What the readers of histories assumed and warn about, each with the path of its input.
-    pub(crate) notes: Vec<(String, RemarkKind, String)>,
+    #[doc(hidden)]
+    pub notes: Vec<(String, RemarkKind, String)>,
     /// For the path of a history: a result that was not recorded, and would be taken for null.
     pub(crate) unread: Vec<(String, Skip)>,
     /// By the path of a history: a read without a result, which is taken for null although it may mean something else.
     pub(crate) omitted_results: BTreeMap<String, causet_formats::OmittedResult>,
     /// The fields of all histories that their readers did not understand.
-    pub(crate) unread_fields: Vec<UnreadField>,
+    #[doc(hidden)]
+    pub unread_fields: Vec<UnreadField>,
     /// The account of the only history, if it was merged from several.
     pub(crate) merged: Option<InputAccount>,
 }
