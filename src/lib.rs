@@ -73,8 +73,6 @@ pub mod pipeline;
 
 #[doc(inline)]
 pub use causet_analyses::compare;
-#[cfg(feature = "collect")]
-use causet_formats::durable;
 /// ```
 /// use causet::pipeline::{Context, Inputs, read};
 /// use causet::query::{polars::prelude::*, span_frame};

@@ -124,7 +124,6 @@ pub mod formats {
 pub mod gate {
     pub use causet_gate::judge::judge;
     pub use causet_gate::{DOCUMENTATION, Expression, complete, contradictions, parse};
-    pub(crate) use causet_gate::{Evidence, Results};
 
     aliases! {
         Expectation = gate::Expression;

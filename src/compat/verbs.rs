@@ -1,10 +1,9 @@
 //! The released functions that take or return a report. Each calls its inner form, and converts the report.
 
 use crate::pipeline::{
-    AnalyzeOptions, CheckOptions, CheckRequest, ClusterTest, Context, Data, DiffOptions, Inputs, OrderQuestion, Plan,
-    QueryOptions, RaceOptions, SimulateOptions, analyze_paths, diff_paths, verbs,
+    AnalyzeOptions, CheckOptions, CheckRequest, Context, Data, DiffOptions, Inputs, OrderQuestion, Plan, QueryOptions,
+    RaceOptions, SimulateOptions, analyze_paths, diff_paths, verbs,
 };
-use causet_harness::runner::Conducted;
 use causet_lab::{Experiment, Exploration, Script};
 use causet_render::{Look, explanation};
 use causet_report::compat::{FullReport, Report};

@@ -15,7 +15,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// What a task needs to read inputs of any size.
 #[derive(Clone, Copy)]
-pub(crate) struct Spill<'a> {
+#[doc(hidden)]
+pub struct Spill<'a> {
     shuffle: &'a Mutex<Shuffle>,
     pub logs: &'a Mutex<WaitingLogs>,
     pub(super) piece_spans: usize,
