@@ -4,6 +4,7 @@ use crate::gate_run::gate_script;
 use crate::kit::{Desk, Ran};
 use serde_json::{Value, json};
 use std::fs;
+use std::path::Path;
 
 const STALE_READ: &str = r#"stale read of "a": get returned 1 (line 3), but put 2 (line 2) had completed 3 ms earlier"#;
 
@@ -226,34 +227,34 @@ fn suppress_anomalies(folder: &Path, property: &str, anomalies: &[&str]) {
 
 #[test]
 fn an_accepted_anomaly_hides_no_other_on_its_key() {
-    let folder = &project("hidden");
+    let folder = &project();
     write_reads(folder, "often", &[1, 2, 1, 1, 2, 1]);
     write_reads(folder, "both", &[1, 2, 1, 1, 9, 2, 1]);
     write_reads(folder, "reversed", &[2, 9, 9, 2, 1]);
 
     suppress_anomalies(folder, "linearizable", &["stale-read"]);
-    gate(0, folder, "often");
-    assert!(gate(1, folder, "both").contains("get returned 9 (line 7)"));
+    gate(folder, "often").exits(0);
+    gate(folder, "both").exits(1).says("get returned 9 (line 7)");
     suppress_anomalies(folder, "linearizable", &["unwritten-read"]);
-    gate(1, folder, "both");
-    gate(1, folder, "reversed");
+    gate(folder, "both").exits(1);
+    gate(folder, "reversed").exits(1);
     suppress_anomalies(folder, "linearizable", &["stale-read", "unwritten-read"]);
-    assert!(!gate(0, folder, "both").contains("matches nothing"));
+    gate(folder, "both").exits(0).omits("matches nothing");
 
     suppress_anomalies(folder, "linearizable", &[]);
-    gate(1, folder, "often");
-    run(0, folder, "baseline write");
-    gate(0, folder, "often");
-    gate(1, folder, "both");
+    gate(folder, "often").exits(1);
+    folder.run("baseline write").exits(0);
+    gate(folder, "often").exits(0);
+    gate(folder, "both").exits(1);
     fs::remove_file(folder.join("causet-baseline.json")).unwrap();
-    run(0, folder, "baseline write");
-    gate(0, folder, "both");
-    gate(0, folder, "reversed");
+    folder.run("baseline write").exits(0);
+    gate(folder, "both").exits(0);
+    gate(folder, "reversed").exits(0);
 }
 
 #[test]
 fn an_accepted_anomaly_of_transactions_hides_no_other() {
-    let folder = &project("hidden-transactions");
+    let folder = &project();
     let transactions =
         [json!([["append", 1, 1], ["append", 1, 2]]), json!([["r", 1, [1]]]), json!([["append", 2, 1], ["r", 2, []]])];
     let operations = transactions.iter().map(|steps| json!({"f": "txn", "input": steps, "output": steps}));
@@ -261,21 +262,21 @@ fn an_accepted_anomaly_of_transactions_hides_no_other() {
 
     for (code, accepted) in [(1, &["G1b"][..]), (1, &["internal"]), (0, &["G1b", "internal"])] {
         suppress_anomalies(folder, "serializable", accepted);
-        gate(code, folder, "both");
+        gate(folder, "both").exits(code);
     }
 }
 
 #[test]
 fn a_known_violation_in_a_skipped_history_is_not_said_to_be_gone() {
-    let folder = &project("skipped");
-    run(0, folder, "init");
-    expect(1, folder, &[], &records("stale"));
-    run(0, folder, "baseline write");
+    let folder = &project();
+    folder.run("init").exits(0);
+    gate_script(folder, &[], &records("stale")).exits(1);
+    folder.run("baseline write").exits(0);
 
     for command in ["cp fresh histories/other.jsonl", "rm -r histories; ./send good"] {
-        assert!(!expect(0, folder, &[], command).contains("no longer occurs"), "{command}");
+        gate_script(folder, &[], command).exits(0).omits("no longer occurs");
     }
-    assert!(expect(0, folder, &[], &records("fresh")).contains("no longer occurs"));
+    gate_script(folder, &[], &records("fresh")).exits(0).says("no longer occurs");
 }
 
 #[test]

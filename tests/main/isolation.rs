@@ -51,7 +51,7 @@ fn assert_levels_by_folder(root: &Path) {
 fn weak_levels_are_told_apart_in_every_format_without_times() {
     let root = Path::new("testdata/isolation/levels");
     assert_levels_by_folder(root);
-    for file in files(root) {
+    for file in files_below(root) {
         let format = formats::recognise(&fs::read(&file).unwrap()).unwrap().entry.id;
         assert_eq!(file.file_stem().unwrap(), format);
         // Even the causal history has a lost update.
@@ -148,7 +148,7 @@ fn no_level_holds_without_a_response() {
 /// The same history in every format; AWDIT's and Plume's transactions have no times.
 #[test]
 fn formats_of_transactions_agree() {
-    let files = files(Path::new("testdata/isolation/write-skew"));
+    let files = files_below("testdata/isolation/write-skew");
     let formats: Vec<&str> =
         files.iter().map(|file| formats::recognise(&fs::read(file).unwrap()).unwrap().entry.id).collect();
     assert_eq!(formats, ["awdit", "dbcop", "jepsen-edn", "jepsen-json", "plume"]);

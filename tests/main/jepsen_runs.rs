@@ -165,7 +165,7 @@ fn logs_deliver_in_order() {
         (vec![all.clone(), poll(9, "[4 4]"), send(2, 4, 4)], 1, "future-read"),
         (vec![all.clone(), poll(9, "[4 4]"), r#"2 fail send [[:send "k" 4]]"#.to_owned()], 1, "nobody had sent it yet"),
     ];
-    for (at, (more, code, says)) in cases.into_iter().enumerate() {
+    for (more, code, says) in cases {
         let operations =
             [vec![send(0, 1, 0), send(0, 2, 2), send(0, 3, 3), "8 info crash nil".to_owned()], more].concat();
         expect(&[("kafka", "-w kafka", &operations.join(";"), code, "ordered-delivery", says)]);

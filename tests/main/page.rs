@@ -107,8 +107,8 @@ fn history_with_many_orders(seed: u64) -> Vec<Value> {
 
 #[test]
 fn the_order_on_the_page_is_that_of_the_witness() {
-    let folder = folder("witness");
-    let [history, witness] = ["history.jsonl", "witness.jsonl"].map(|name| folder.join(name).display().to_string());
+    let folder = Desk::new();
+    let [history, witness] = ["history.jsonl", "witness.jsonl"].map(|name| folder.path(name));
     for seed in 0..6 {
         let lines = history_with_many_orders(seed);
         std::fs::write(&history, lines.iter().map(|line| line.to_string() + "\n").collect::<String>()).unwrap();

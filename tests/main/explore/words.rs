@@ -128,7 +128,7 @@ fn each_value_that_a_trace_shows_finds_that_trace() {
     let trace = "f4148c598cdd9df66bc1f6264e16c952";
     desk.run(&format!("convert spans.zst --trace-id {trace} --to otlp-json=trace.jsonl")).exits(0);
 
-    desk.run(&format!("analyze trace.jsonl --trace-id {trace} -vv --json")).exits(0);
+    let report = desk.run(&format!("analyze trace.jsonl --trace-id {trace} -vv --json")).exits(0).text;
     let report: Value = serde_json::from_str(&report[report.find('{').unwrap()..]).unwrap();
     let pairs = report["span_attributes"].as_object().unwrap().values().flat_map(|span| span.as_object().unwrap());
     let lines = pairs.filter(|(key, _)| *key != "(note)").flat_map(|(_, value)| value.as_str().unwrap().lines());

@@ -30,8 +30,13 @@ impl Desk {
     /// A path that does not exist yet, for Causet to create. Its siblings are removed with it.
     pub fn vacant(name: &str) -> Self {
         let mut desk = Self::new();
-        desk.path.push(name);
+        desk.enter(name);
         desk
+    }
+
+    /// Lets the desk stand for a path below its present one.
+    pub fn enter(&mut self, name: &str) {
+        self.path.push(name);
     }
 
     pub fn with(files: &[(impl AsRef<Path>, impl AsRef<[u8]>)]) -> Self {

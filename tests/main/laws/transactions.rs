@@ -77,7 +77,7 @@ fn desk(spelling: Spelling) -> Desk {
     let desk = Desk::new();
     desk.write("causet.toml", CONFIGURATION);
     desk.record(&record(0, &[], spelling));
-    desk.run("baseline structure").assert_exit(&[0], name);
+    desk.run("baseline structure").exits(0);
     desk
 }
 

@@ -66,7 +66,7 @@ fn a_layout_that_an_upgrade_has_assumed_can_be_corrected() {
     let mut team = Team::new("kv");
     let archive = fs::File::open("testdata/released/94338fa/stored/serve.tar.gz").unwrap();
     tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
-    team.data = team.data.join("serve/kv");
+    team.data.enter("serve/kv");
     team.start(1, &["--option", "virtual-nodes=1"]);
     team.kill(1);
     assert_refused(&mut team.command(1, &[]), "--correct-layout");
@@ -246,7 +246,7 @@ fn the_folders_of_release_94338fa_open_whole() {
         let mut team = Team::new(system);
         let archive = fs::File::open("testdata/released/94338fa/stored/serve.tar.gz").unwrap();
         tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
-        team.data = team.data.join("serve").join(system);
+        team.data.enter(&format!("serve/{system}"));
         let mut values: Vec<(&str, &[u8])> = vec![("greeting", b"hello"), ("changed", b"new"), ("deleted", b"$-1")];
         values.extend([("empty", &b""[..]), ("binary", b"\0\xff\r\n")]);
         values.extend((system != "kv").then_some(("appended", &b"abcd"[..])));
@@ -273,7 +273,7 @@ fn the_folders_of_release_c1bfe2f_open_whole() {
         let mut team = Team::new(system);
         let archive = fs::File::open("testdata/released/c1bfe2f/stored/serve.tar.gz").unwrap();
         tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
-        team.data = team.data.join("serve").join(system);
+        team.data.enter(&format!("serve/{system}"));
         (1..=3).for_each(|server| team.start(server, &[]));
         for mut client in (1..=3).map(|server| team.client(server)) {
             let replies =
@@ -289,7 +289,7 @@ fn the_folders_of_release_7dbe6df_open_whole() {
         let mut team = Team::new(system);
         let archive = fs::File::open("testdata/released/7dbe6df/stored/serve.tar.gz").unwrap();
         tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
-        team.data = team.data.join("serve").join(system);
+        team.data.enter(&format!("serve/{system}"));
         (1..=3).for_each(|server| team.start(server, &[]));
 
         for mut client in (1..=3).map(|server| team.client(server)) {

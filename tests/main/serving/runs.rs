@@ -1,6 +1,5 @@
 //! `causet run SYSTEM`: real servers under real faults.
 
-use super::*;
 use crate::kit::{Desk, Launch, Ran, causet};
 use serde_json::Value;
 

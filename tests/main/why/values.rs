@@ -392,7 +392,7 @@ fn of_two_divergent_reads_the_one_that_lacks_a_pending_append_is_not_blamed() {
     });
     run.perform(2, "txn", ["[[:r 0 nil]]", "[[:r 0 [15 21]]]"], |run| run.load("n2", 103));
 
-    let why = run.why("divergent", "list-append --property strict-serializable");
+    let why = run.why("list-append --property strict-serializable");
     assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
     assert!(texts(&why).contains("lacks 16"), "{}", texts(&why));
 }
@@ -412,6 +412,6 @@ fn a_list_that_never_shows_two_elements_is_no_register() {
     });
     run.perform(2, "txn", ["[[:r 0 nil]]", "[[:r 0 [21]]]"], |run| run.load("n2", 103));
 
-    let why = run.why("short-lists", "list-append --property strict-serializable");
+    let why = run.why("list-append --property strict-serializable");
     assert_eq!(verdict(&why), (Mechanism::LostUpdate, Some("n1")), "{}", texts(&why));
 }
