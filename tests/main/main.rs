@@ -68,6 +68,7 @@ mod races;
 mod recordings;
 mod released;
 mod released_verdicts;
+mod replies;
 mod reports;
 mod robustness;
 mod root_cause;

@@ -5,10 +5,10 @@
 //! visits and calls first, and `calls` says whom a call was for and whether it failed.
 
 use super::draft::Draft;
-use super::execution::{Act, Activity, Event, EventId, Execution, MILLISECOND, OperationId, Party};
+use super::execution::{Act, Activity, Event, EventId, Execution, OperationId, Party};
 use super::places::{Place, places};
 use super::{go_on, silence};
-use crate::calls::{Addresses, Family, linked_spans};
+use crate::calls::{Addresses, Family, Missing, Reply, linked_spans};
 use crate::outcome::WhyBasis;
 use crate::store::{Any, Lists, Rows, SpanKind, SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
@@ -16,9 +16,6 @@ use causet_checkers::order::Sort;
 use causet_traces::carried;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// A client that waits this much longer than its server works, and then asks again, did not get the reply.
-const GIVEN_UP: i64 = 50 * MILLISECOND;
 
 /// By operation: the span of its client.
 type SpansOfOperations = BTreeMap<OperationId, usize>;
@@ -377,9 +374,9 @@ impl<'a> Reader<'a, '_> {
             let caller = self.family.parent(span.index()).filter(|parent| self.place(spans.span(*parent)).node != node);
             let sources: BTreeSet<usize> =
                 caller.into_iter().chain(linked.of(span.index() as u32).iter().map(|at| *at as usize)).collect();
+            let missing = Missing::of(span, family, linked);
             self.draft.activities[span.index()].lacks_partner =
-                span.parent() != 0 && family.parent(span.index()).is_none() && span.kind() != SpanKind::Internal
-                    || linked.of(span.index() as u32).len() < span.links().len();
+                missing.parent && span.kind() != SpanKind::Internal || missing.links > 0;
             for source in sources.iter().map(|source| spans.span(*source)) {
                 // Only the span of a call is about a single message.
                 let is_caller = matches!(source.kind(), SpanKind::Client | SpanKind::Producer);
@@ -452,17 +449,19 @@ impl<'a> Reader<'a, '_> {
         let (spans, client) = (self.spans, self.place(call).node);
         let children = self.family.children(call.index()).iter().map(|child| spans.span(*child as usize));
         let mut served: Vec<StoredSpan<'a>> = children.filter(|child| self.place(*child).node != client).collect();
-        served.order_by_number(|child| (self.place(*child).node, child.start()));
+        served.order_by_key(|child| {
+            (self.place(*child).node, self.family.reply(*child) != Some(Reply::Received), child.start())
+        });
         served.dedup_by_key(|child| self.place(*child).node);
-        let siblings = self.family.parent(call.index()).map_or(&[][..], |parent| self.family.children(parent));
-        let is_retried = siblings.iter().take(256).any(|other| spans.span(*other as usize).start() >= call.end());
-        // If its caller failed, the reply may not have arrived either.
-        let caller = self.family.parent(call.index()).map(|parent| spans.span(parent));
-        let has_failed = caller.into_iter().chain([call]).any(|span| self.family.has_failed(span));
         if let Some(address) = &served.is_empty().then(|| self.addressee(call)).flatten() {
             let is_traced = self.draft.find(address).is_some_and(|node| !self.draft.nodes[node].is_opaque);
-            self.draft.activities[call.index()].lacks_partner |= is_traced && !has_failed && !is_retried;
-            let answered = (!is_traced && !has_failed).then(|| signed(call.end()));
+            let response = self.family.response(call);
+            self.draft.activities[call.index()].lacks_partner |= is_traced && response == Reply::Received;
+
+            // Only a failure suggests that a message to a server without spans was lost.
+            let has_failed = self.family.upwards(call).take(2).any(|span| self.family.has_failed(span));
+            let is_lost = response == Reply::Missed || response == Reply::Unknown && has_failed;
+            let answered = (!is_traced && !is_lost).then(|| signed(call.end()));
             self.draft.opaque_exchange(&Event { label: "", ..self.event(call, Act::Send) }, address, answered);
         } else if served.is_empty() && !self.draft.nodes[client].is_client {
             // Nothing shows that the call of this server arrived, whether it failed or not.
@@ -470,7 +469,14 @@ impl<'a> Reader<'a, '_> {
         }
         for server in served {
             let waited = signed(call.duration()) - signed(server.duration());
-            let gave_up = (is_retried || has_failed) && signed(call.duration()) > GIVEN_UP;
+            let gave_up = match self.family.reply(server) {
+                Some(Reply::Received) => false,
+                Some(Reply::Missed) => true,
+                Some(Reply::Unknown) if call.has_failed() && !server.has_failed() => true,
+                // Any other reply in doubt is taken to have arrived only if no clock has to be moved for it.
+                Some(Reply::Unknown) if server.start() <= call.end() => false,
+                Some(Reply::Unknown) | None => continue,
+            };
             if gave_up && waited < 0 {
                 continue;
             }
@@ -482,7 +488,7 @@ impl<'a> Reader<'a, '_> {
                 slack,
                 to,
                 label: "",
-                is_presumed: gave_up,
+                is_presumed: self.family.reply(server) != Some(Reply::Received),
                 ..self.event(server, Act::Send)
             });
             // A refusal arrived before the client turned to another server.
@@ -491,7 +497,7 @@ impl<'a> Reader<'a, '_> {
                 .map(StoredSpan::start)
                 .filter(|start| self.family.has_failed(server) && *start > server.end());
             let arrival = later.min().map_or(call.end(), |next| next.midpoint(server.end()).min(call.end()));
-            if !gave_up || waited <= GIVEN_UP {
+            if !gave_up {
                 self.draft.push(Event {
                     time: signed(arrival),
                     peer: Some(reply),

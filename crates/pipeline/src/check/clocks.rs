@@ -4,9 +4,9 @@ use causet_checkers::history::{History, OPEN};
 use causet_checkers::order::Sort;
 use causet_checkers::{ClockBounds, Clocks, HappensBefore};
 use causet_report::units::ClockDifference;
-use causet_traces::calls::{Family, got_response};
+use causet_traces::calls::{Family, Reply};
 use causet_traces::causal::{CausalGraph, ClockOffsets, EdgeKind, ExactOrder};
-use causet_traces::store::{SpanStore, StoredSpan};
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -94,9 +94,15 @@ fn causal(history: &History, spans: &SpanStore) -> Result<HappensBefore, String>
     let Some(exact) = ExactOrder::new(spans) else {
         let graph = CausalGraph::beyond_resolution(spans);
         let vertices = graph.linear_extension();
-        let is_awaited = |to, kind| kind != EdgeKind::ChildEnd || got_response(spans.span(graph.span_of(to)));
+        // A violation must not rest on timestamps that merely nest, so only the end of a call follows that of its child.
+        let is_awaited = |from, to| {
+            let [child, parent] = [from, to].map(|event| spans.span(graph.span_of(event)));
+            parent.kind() == SpanKind::Client
+                && graph.family().reply(child).map_or(!parent.has_failed(), |reply| reply == Reply::Received)
+        };
         let next = |&from: &_| {
-            let known = graph.successors(from).filter(|&(to, kind)| to.index() >= graph.len() || is_awaited(to, kind));
+            let known =
+                graph.successors(from).filter(move |&(to, kind)| kind != EdgeKind::ChildEnd || is_awaited(from, to));
             known.map(move |(to, _)| (from.index() as u32, to.index() as u32))
         };
         let mut edges: Vec<(u32, u32)> = vertices.iter().flat_map(next).collect();

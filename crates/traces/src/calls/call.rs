@@ -23,7 +23,7 @@ pub struct Call<'a> {
 pub struct SkewBounds {
     /// The callee's clock is at most this far ahead of the caller's.
     pub most: i64,
-    /// It is at least this far ahead; only known if the caller waited for the response.
+    /// It is at least this far ahead; only known if the caller got the reply.
     pub least: Option<i64>,
 }
 
@@ -87,27 +87,20 @@ impl<'a> Call<'a> {
 
     /// `None` if a start is missing.
     #[inline]
-    pub fn skew_bounds(self) -> Option<SkewBounds> {
+    pub fn skew_bounds(self, family: &Family) -> Option<SkewBounds> {
         let Self { caller, callee } = self;
-        let is_answered = self.is_synchronous() && callee.end() > 0 && is_answered(caller, callee);
+        let is_enclosed = self.is_synchronous() && callee.end() > 0 && ran_within_call(family, callee);
         (caller.start() > 0 && callee.start() > 0).then(|| SkewBounds {
             most: difference(callee.start(), caller.start()),
-            least: (is_answered && caller.end() > 0).then(|| difference(callee.end(), caller.end())),
+            least: is_enclosed.then(|| difference(callee.end(), caller.end())),
         })
     }
 }
 
-/// Whether a span ended with a response. After a timeout, the server may still be busy.
-#[doc(hidden)]
+/// Whether the whole of a span ran while a client waited for its reply: servers may also continue after they responded.
 #[inline]
-pub fn got_response(span: StoredSpan<'_>) -> bool {
-    span.kind() == SpanKind::Client && !span.has_failed()
-}
-
-/// Whether the whole of a child ran while its parent waited for it: servers may also continue after they responded.
-#[inline]
-pub(super) fn is_answered(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
-    got_response(parent) && child.duration() <= parent.duration()
+pub(super) fn ran_within_call(family: &Family, callee: StoredSpan<'_>) -> bool {
+    family.answered_client(callee).is_some_and(|client| callee.duration() <= client.duration())
 }
 
 /// `a - b`, clamped so that its negation does not overflow.

@@ -61,7 +61,7 @@ impl Devices {
         for call in Call::all(store, family) {
             serves.insert(call.callee.process_id().index());
             if !serves.contains(call.caller.process_id().index()) && call.caller.kind() == SpanKind::Client {
-                calls.extend(Sighting::new(call));
+                calls.extend(Sighting::new(call, family));
             }
         }
         calls.retain(|sighting| !serves.contains(sighting.call.caller.process_id().index()));
@@ -94,8 +94,8 @@ struct Sighting<'a> {
 }
 
 impl<'a> Sighting<'a> {
-    fn new(call: Call<'a>) -> Option<Self> {
-        let bounds = call.skew_bounds()?;
+    fn new(call: Call<'a>, family: &Family) -> Option<Self> {
+        let bounds = call.skew_bounds(family)?;
         Some(Self { call, clock: (call.callee.start(), [bounds.least?, bounds.most]) })
     }
 }

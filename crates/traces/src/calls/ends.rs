@@ -37,7 +37,8 @@ impl Family {
         })
     }
 
-    /// The visit whose response a client span got: its last one, unless that took longer than the client waited.
+    /// The visit that gives a client span its name and outcome: its last one, unless that took longer than the client waited.
+    /// This implies no order; [`Family::reply`] decides whether the reply arrived.
     #[doc(hidden)]
     #[inline]
     pub fn answer<'a>(&self, client: StoredSpan<'a>) -> Option<StoredSpan<'a>> {

@@ -200,9 +200,12 @@ impl Failures {
         self.codes.of(span, Protocol::Http).filter_map(move |code| span.store().integer(code))
     }
 
+    pub(super) fn grpc_codes(&self, span: StoredSpan<'_>) -> impl Iterator<Item = i64> {
+        self.codes.of(span, Protocol::Rpc).filter_map(move |code| grpc_code(span.store(), code))
+    }
+
     fn has_code(&self, span: StoredSpan<'_>, http: i64, grpc: i64) -> bool {
-        self.http_codes(span).any(|code| code == http)
-            || self.codes.of(span, Protocol::Rpc).any(|code| grpc_code(span.store(), code) == Some(grpc))
+        self.http_codes(span).any(|code| code == http) || self.grpc_codes(span).any(|code| code == grpc)
     }
 
     /// Empty if the span has none.

@@ -49,7 +49,7 @@ impl Family {
 
     /// What all families of a store have in common.
     fn of_same_spans(&self) -> Self {
-        Self { roots: self.roots.clone(), links: self.links.clone(), ..Self::default() }
+        Self { roots: self.roots.clone(), links: self.links.clone(), replies: self.replies.clone(), ..Self::default() }
     }
 
     /// The same spans with other parents, among which there is no cycle.

@@ -1,6 +1,7 @@
 //! The spans that belong together without being parent and child: one links to the other, or both have the id of one message.
 
-use super::{Family, SpanIndex};
+use super::Family;
+use super::family::SpanIndex;
 use crate::semconv;
 use crate::statistics::sorted;
 use crate::store::{Any, Lists, SpanKind, SpanStore, StoredSpan, Sym};

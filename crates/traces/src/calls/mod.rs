@@ -8,6 +8,7 @@
 //!   end fails (`ends.rs`). [`ServiceGraph`] has the calls between services.
 //! - A span *failed* if its status says so, or else its codes or an exception do ([`Failures`]). It is *undecided* if its
 //!   fields contradict each other, or if nothing shows that it succeeded (`undecided.rs`).
+//! - A call was *answered* if its caller got the reply of that server, even an error response (`replies.rs`).
 //! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters`). A *gap* is a wait during
 //!   which no span of the trace runs (`gaps.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
@@ -35,7 +36,9 @@ mod links;
 mod operation;
 mod protocols;
 mod reduction;
+mod replies;
 mod request;
+mod responses;
 mod retries;
 mod sampling;
 mod service_graph;
@@ -58,7 +61,7 @@ pub use amounts::Amounts;
 #[doc(hidden)]
 pub use blame::Because;
 #[doc(hidden)]
-pub use call::{Call, got_response};
+pub use call::Call;
 #[doc(hidden)]
 pub use causet_report::stacks::raised_at;
 pub use conventions::Peers;
@@ -69,7 +72,6 @@ pub use deliveries::Attempt;
 #[doc(hidden)]
 pub use devices::Devices;
 pub use failure::Failures;
-pub(crate) use family::SpanIndex;
 pub(crate) use gaps::Gaps;
 #[doc(hidden)]
 pub use gaps::{Gap, Stretch};
@@ -82,6 +84,8 @@ pub use links::linked_spans;
 pub use operation::Operation;
 #[doc(hidden)]
 pub use protocols::{grpc_code_named, is_grpc_server_error};
+#[doc(hidden)]
+pub use replies::{Missing, Reply};
 #[doc(hidden)]
 pub use request::RequestKinds;
 #[doc(hidden)]
@@ -120,6 +124,7 @@ pub struct Family {
     waiters: Option<Box<waiters::Waiters>>,
     by_waits: OnceLock<Option<Box<Self>>>,
     links: Arc<OnceLock<links::Links>>,
+    replies: Arc<replies::Replies>,
     deliveries: OnceLock<deliveries::Deliveries>,
     gaps: OnceLock<Gaps>,
     streams: OnceLock<FixedBitSet>,

@@ -3,11 +3,12 @@
 //! - A child that runs beyond its parent is truncated to it, as in Jaeger and CRISP.
 //! - The two ends of a call may have different clocks. A span that serves a call is moved into the client span if it fits
 //!   there. It is moved no further than necessary. One that answered, but does not fit, begins with its client.
+//!   This divides the time of the call. It orders the two ends only if the reply arrived (`replies.rs`).
 //! - The consumer of a message and a linked span are only waited for if `waiters` says so.
 //! - Nobody waits for the span in which an ASGI server listens for the client to disconnect: it ends with the response.
 
-use super::Family;
-use super::call::{got_response, is_answered};
+use super::call::ran_within_call;
+use super::{Family, Reply};
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
@@ -77,7 +78,11 @@ pub fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
 /// Whether the parent's end waited for the child's end.
 #[inline]
 #[doc(hidden)]
-pub fn ends_inside(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+pub fn ends_inside(family: &Family, parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    if family.reply(child).is_some_and(|reply| reply != Reply::Received) {
+        return false;
+    }
+
     let Some(moved) = moved(parent, child) else { return false };
     let [start, end] = [child.start(), child.end()].map(|time| time.wrapping_add_signed(moved));
     parent.start() <= start && start <= end && end <= parent.end()
@@ -170,7 +175,7 @@ pub fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<
                 continue;
             }
             let offset = match moved(parent, child) {
-                Some(moved) if is_answered(parent, child) => offset.wrapping_add(moved),
+                Some(moved) if ran_within_call(family, child) => offset.wrapping_add(moved),
                 // The child may run much later, but it can't end before its parent begins.
                 _ => match parent.start().saturating_add_signed(offset) {
                     start if child.end() < start => (start - child.start()) as i64,
@@ -200,7 +205,7 @@ fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
     }
     if child.duration() > parent.duration() {
         let begins_outside = !(parent.start()..parent.end()).contains(&child.start());
-        let is_skewed = got_response(parent) && (nearly_fits(parent, child) || begins_outside);
+        let is_skewed = !parent.has_failed() && (nearly_fits(parent, child) || begins_outside);
         return Some(if is_skewed { parent.start().wrapping_sub(child.start()) as i64 } else { 0 });
     }
     let latest = parent.start() + parent.duration() - child.duration();
@@ -208,7 +213,7 @@ fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
 }
 
 /// A server often ends its span just after the response has arrived.
-fn nearly_fits(caller: StoredSpan<'_>, callee: StoredSpan<'_>) -> bool {
+pub(super) fn nearly_fits(caller: StoredSpan<'_>, callee: StoredSpan<'_>) -> bool {
     callee.duration().saturating_sub(caller.duration()) <= caller.duration() / JITTER_OF_SIBLING
 }
 

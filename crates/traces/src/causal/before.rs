@@ -2,7 +2,7 @@
 //!
 //! - *Resolution.* A span of Node.js that is recorded from 5.0 to 5.6 ms may have run from 5.9 to 6.5 ms. So a [`Moment`] is a
 //!   range of readings.
-//! - *Offsets.* Each process has a clock of its own. A server starts between the start and the end of the client's span, which
+//! - *Offsets.* Each process has a clock of its own. A server whose reply arrived started within the client's span, which
 //!   bounds the offset of their clocks (R. Cristian, 1989). Clocks are assumed to be wrong by a constant.
 //! - *Late ends.* A server's span may end after its reply. So its end bounds no offset, and it is before all that follows the
 //!   end of the client's span.
@@ -11,7 +11,7 @@
 //! The resulting [`ClockOrder`] compares moments of any traces.
 
 use super::resolution::{MILLISECOND, Resolutions};
-use crate::calls::{Call, Family, got_response};
+use crate::calls::{Call, Family};
 use crate::store::{ClockId, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -185,15 +185,9 @@ pub(super) struct CallOffset {
     pub most: i128,
 }
 
-/// The client span that ended with the reply of this server span. Of several attempts, any may have been abandoned.
+/// The client span that ended with the reply of this server span. Other kinds of spans may be work that follows the reply.
 pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Option<StoredSpan<'a>> {
-    let store = server.store();
-    let client = store.span(family.parent(server.index())?);
-    let children = family.children(client.index()).iter();
-    let mut attempts = children.filter(|child| store.span(**child as usize).kind() == SpanKind::Server);
-
-    let is_answered = server.kind() == SpanKind::Server && got_response(client) && client.is_timed();
-    (is_answered && attempts.nth(1).is_none()).then_some(client)
+    family.answered_client(server).filter(|_| server.kind() == SpanKind::Server)
 }
 
 /// By two clocks: how far the second is ahead of the first, at most.

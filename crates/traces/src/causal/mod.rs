@@ -2,8 +2,9 @@
 //!
 //! Events are span starts, span ends and span events. Edges are `certain` (program order within a span, parent start →
 //! child start, linked span's start → this span's end) or `assumed` (linked span's start → this span's start; and from
-//! timestamps: a child that lies inside its parent ends before it, and events of one process are ordered by its clock). Every relation states which
-//! of the two it is based on. After Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978);
+//! timestamps: a child that lies inside its parent ends before it, across processes only if its reply arrived, and events of one
+//! process are ordered by its clock). Every relation states which of the two it is based on.
+//! After Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978);
 //! vector clocks after Fidge and Mattern.
 //!
 //! Spans are compared by their events: one is before another if its last event is before the other's first, and they

@@ -1,7 +1,7 @@
 //! `clock-skew`: hosts whose clocks can't both be right, with bounds on their offset.
 //!
 //! A server span starts after the client span that caused it. If the timestamps say otherwise, the server's clock is
-//! behind the client's by at least the difference; this lower bound is certain. If the client waits for the response,
+//! behind the client's by at least the difference; this lower bound is certain. If the client got the reply,
 //! the server span should also end first, which gives an upper bound. The upper bound is weaker, because servers may
 //! continue after they responded, so it is only shown if it is consistent with the lower one.
 
@@ -31,7 +31,9 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = least_skew(thresholds);
     let calls = crate::calls::Call::all(view.store, view.graph.family()).filter_map(|call| {
         let [from, to] = [call.caller, call.callee].map(|span| hosts.of[span.process_id().index()]);
-        let bounds = call.skew_bounds().filter(|_| from != to && devices.are_comparable(call.caller, call.callee))?;
+        let bounds = call
+            .skew_bounds(view.graph.family())
+            .filter(|_| from != to && devices.are_comparable(call.caller, call.callee))?;
         Some(((from.min(to), from.max(to)), (call.callee, usize::from(from < to), bounds)))
     });
     let calls = collected(calls, |(counts, early): &mut (Counts, Candidates), (callee, server, bounds)| {

@@ -19,7 +19,7 @@ pub struct ClockOffsets {
 }
 
 impl ClockOffsets {
-    /// From all calls whose client waited for the response, as spans of the kind CLIENT do by their definition. O(spans · log processes).
+    /// From all requests, and from the replies that reached their clients. O(spans · log processes).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
         let mut made = Self::default();
         let times = SpanTimes::new(store, family);

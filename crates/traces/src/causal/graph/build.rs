@@ -1,7 +1,7 @@
 //! Builds the causal graph from parents, certain edges and assumed edges.
 //!
-//! A cycle with edges from timestamps means that a clock is wrong: these edges are removed, the others stay. Cycles are
-//! found as strongly connected components.
+//! A cycle with edges from timestamps means that a clock is wrong, or that a server's span ended after its reply. The edges in
+//! doubt are removed, and the others stay. Cycles are found as strongly connected components.
 
 use super::outline::CausalOutline;
 use super::stated::{Edge, Layout, Stated, local_events};
@@ -12,6 +12,7 @@ use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::causal::resolution::Resolutions;
 use crate::store::{Lists, SpanStore};
 use causet_checkers::order::component_roots;
+use fixedbitset::FixedBitSet;
 
 impl CausalGraph {
     /// The causal order of everything in a store. O(n log n) in spans, events and links.
@@ -33,7 +34,7 @@ impl CausalGraph {
         let Stated { layout, process, processes, incomplete, mut problems, .. } = stated;
         child_end_edges(store, &layout, &family, &mut edges);
         let vertices = local_edges(store, &layout, &process, processes, resolutions, &mut edges);
-        drop_contradictions(&layout, vertices, &mut edges, &mut problems);
+        drop_contradictions(store, &family, &layout, vertices, &mut edges, &mut problems);
 
         let forward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (from, (to, kind))));
         let backward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (to, (from, kind))));
@@ -78,7 +79,7 @@ fn child_end_edges(store: &SpanStore, layout: &Layout, family: &Family, edges: &
     for span in store.iter() {
         let Some(parent) = family.parent(span.index()) else { continue };
         let (Some(end), Some(parent_end)) = (layout.end(span.index()), layout.end(parent)) else { continue };
-        if ends_inside(store.span(parent), span) {
+        if ends_inside(family, store.span(parent), span) {
             edges.push((end, parent_end, EdgeKind::ChildEnd));
         }
     }
@@ -142,15 +143,45 @@ fn coarse_edges(events: &[(u64, u32)], lateness: u64, first_tick: u32, edges: &m
     }
 }
 
-/// Removes the edges that were derived from timestamps inside each cycle that contains any.
-fn drop_contradictions(layout: &Layout, vertices: usize, edges: &mut Vec<Edge>, problems: &mut Diagnoses) {
+/// Breaks all cycles. A component that late ends of server spans explain loses only its replies; any other loses all edges that
+/// were derived from timestamps.
+fn drop_contradictions(
+    store: &SpanStore,
+    family: &Family,
+    layout: &Layout,
+    vertices: usize,
+    edges: &mut Vec<Edge>,
+    problems: &mut Diagnoses,
+) {
     let component = component_roots(vertices, edges.iter().map(|&(from, to, _)| (from, to)));
-    edges.retain(|&(from, to, kind)| {
-        let keep = !kind.is_of_clocks() || component[from as usize] != component[to as usize];
-        if !keep {
-            let event = [from, to].into_iter().find_map(|vertex| layout.event_span.get(vertex as usize));
-            problems.note(TraceProblem::ContradictoryClock, event.map_or(0, |span| *span as usize));
+    let is_in_cycle = |&(from, to, _): &Edge| component[from as usize] == component[to as usize];
+    let replying_span = |&(from, _, kind): &Edge| {
+        let span = (kind == EdgeKind::ChildEnd).then(|| layout.event_span[from as usize] as usize)?;
+        family.answered_client(store.span(span)).map(|_| span)
+    };
+    if !edges.iter().any(is_in_cycle) {
+        return;
+    }
+
+    // Only a wrong clock explains a cycle that remains if each server replied as soon as it started.
+    let relaxed = edges.iter().map(|edge| (replying_span(edge).map_or(edge.0, |span| layout.start(span)), edge.1));
+    let remaining = component_roots(vertices, relaxed.clone());
+    let contradictory: FixedBitSet = relaxed
+        .filter(|&(from, to)| remaining[from as usize] == remaining[to as usize])
+        .map(|(_, to)| component[to as usize] as usize)
+        .collect();
+
+    edges.retain(|edge| {
+        let &(from, to, kind) = edge;
+        if !kind.is_of_clocks() || !is_in_cycle(edge) {
+            return true;
         }
-        keep
+        if !contradictory.contains(component[from as usize] as usize) {
+            return replying_span(edge).is_none();
+        }
+
+        let event = [from, to].into_iter().find_map(|vertex| layout.event_span.get(vertex as usize));
+        problems.note(TraceProblem::ContradictoryClock, event.map_or(0, |span| *span as usize));
+        false
     });
 }

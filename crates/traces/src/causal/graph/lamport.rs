@@ -118,7 +118,7 @@ impl Clocks {
             size.certain += 1;
             self.add_edge(layout.start(parent), layout.start(at), &mut edges);
             if let (Some(end), Some(parent_end)) = (layout.end(at), layout.end(parent))
-                && ends_inside(store.span(parent), span)
+                && ends_inside(family, store.span(parent), span)
             {
                 size.assumed += 1;
                 self.add_edge(end, parent_end, &mut edges);

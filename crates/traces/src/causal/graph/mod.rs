@@ -47,7 +47,7 @@ pub enum EdgeKind {
     Link,
     /// Linked span's start → this span's start. Assumed: most links are given when a span starts.
     LinkStart,
-    /// A child that lies inside its parent ends before it. Assumed.
+    /// A child that lies inside its parent ends before it; across processes, only if its reply arrived. Assumed.
     ChildEnd,
     /// Earlier by the clock of their common process. Assumed.
     Local,

@@ -4,7 +4,7 @@
 
 use super::EdgeKind;
 use super::problems::look_at_all;
-use crate::calls::{Family, SpanIndex};
+use crate::calls::{Family, Missing, linked_spans};
 use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::store::{ClockId, SpanStore, StoredSpan};
 use causet_checkers::order::component_roots;
@@ -50,22 +50,24 @@ impl<'a> Stated<'a> {
     fn find_origins(&mut self, store: &SpanStore) {
         let Self { layout, process, family, links, incomplete, problems, .. } = self;
         family.duplicates.iter().for_each(|&span| problems.note(TraceProblem::DuplicateId, span as usize));
-        let by_id = store.has_links().then(|| SpanIndex::new(store));
+        let all_linked = linked_spans(store);
         for span in store.iter() {
             let at = span.index();
             let mut nowhere = |problem: TraceProblem| {
                 problems.note(problem, at);
                 incomplete[at] = true;
             };
-            if span.parent() != 0 && family.parent(at).is_none() {
+            let missing = Missing::of(span, family, &all_linked);
+            if missing.parent {
                 nowhere(if family.is_circular(span) { TraceProblem::Cycle } else { TraceProblem::MissingParent });
             }
-            for link in span.links() {
-                let linked = by_id.as_ref().and_then(|by_id| by_id.get(store, link.trace_id, link.span_id));
-                let Some(linked) = linked.map(|linked| linked as usize).filter(|linked| *linked != at) else {
-                    nowhere(if linked.is_some() { TraceProblem::Cycle } else { TraceProblem::MissingLink });
+            (0..missing.links).for_each(|_| nowhere(TraceProblem::MissingLink));
+
+            for linked in all_linked.of(at as u32).iter().map(|linked| *linked as usize) {
+                if linked == at {
+                    nowhere(TraceProblem::Cycle);
                     continue;
-                };
+                }
                 let from = layout.start(linked);
                 links.extend(layout.end(at).map(|end| (from, end, EdgeKind::Link)));
                 // By one clock, the link was added after the start.

@@ -1,0 +1,346 @@
+//! Which replies reached their callers, and which spans are missing. The causal order, clock offsets, the detectors and the
+//! reconstruction of a cluster's run all read this account.
+//!
+//! ```text
+//! worker  |-- call write: timed out --|  |- call unlock -|
+//! locks                                     |- unlock -|
+//! store                                                       |- write -|
+//! ```
+//!
+//! Had `call write` succeeded, `write` would precede `unlock`, and the store's clock would be ahead. But no reply arrived, so
+//! `write` may have run at any time after the call began, and shows nothing of the kind.
+//!
+//! A reply is decided in three steps, from its own trace alone, so that partitions of an input agree:
+//!
+//! 1. The two ends must have recorded compatible responses (`responses.rs`).
+//! 2. Unless the client states a success, the trace must not suggest that it had stopped waiting.
+//! 3. A client span with several attempts needed only one reply, so the others must be ruled out.
+
+use super::responses::{Code, Response, Responses};
+use super::timeouts::is_timer;
+use super::waiting::nearly_fits;
+use super::{Family, in_chunks};
+use crate::store::{Lists, ResourceId, SpanKind, SpanStore, StoredSpan, Sym};
+use foldhash::HashMap;
+use std::cell::OnceCell;
+use std::sync::OnceLock;
+
+/// A client that states no outcome, waits this much longer than its server works, and then asks again, did not get the reply.
+const GIVEN_UP_NS: u64 = 50_000_000;
+
+/// Each of two clocks may truncate its times to milliseconds.
+const TRUNCATION_NS: i128 = 2_000_000;
+
+/// Whether a caller got a reply; the weakest answer first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum Reply {
+    /// The caller stopped waiting, or a proxy did.
+    Missed,
+    /// The call may as well have ended with another attempt's reply, or with an error on the way.
+    Unknown,
+    /// A result or an error response. Only this orders events and bounds the offset of two clocks.
+    Received,
+}
+
+/// The spans that a span refers to, and that are not in the data.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct Missing {
+    pub parent: bool,
+    pub links: usize,
+}
+
+impl Missing {
+    /// `linked` is the result of [`linked_spans`](super::linked_spans).
+    #[inline]
+    pub fn of(span: StoredSpan<'_>, family: &Family, linked: &Lists<u32>) -> Self {
+        Self {
+            parent: span.parent() != 0 && family.parent(span.index()).is_none(),
+            links: span.links().len() - linked.of(span.index() as u32).len(),
+        }
+    }
+}
+
+/// Two columns by span, which all families of a store share. Few analyses need the second.
+#[derive(Debug, Default)]
+pub(super) struct Replies {
+    of_callees: OnceLock<Vec<Option<Reply>>>,
+    of_unserved_calls: OnceLock<Vec<Option<Reply>>>,
+}
+
+impl Family {
+    /// Whether the parent of a span got its reply. `None` if the span serves no call. The first use takes O(spans).
+    #[inline]
+    #[doc(hidden)]
+    pub fn reply(&self, callee: StoredSpan<'_>) -> Option<Reply> {
+        let decide = || self.decide_traces(callee.store(), |trace, decided| trace.decide_callees(decided));
+        self.replies.of_callees.get_or_init(decide)[callee.index()]
+    }
+
+    /// Whether a client span got a reply from a server that it called, even if no server recorded a span.
+    #[doc(hidden)]
+    pub fn response(&self, call: StoredSpan<'_>) -> Reply {
+        let decide = || self.decide_traces(call.store(), |trace, decided| trace.decide_unserved_calls(decided));
+        let served = self.children_of(call).filter_map(|callee| self.reply(callee)).max();
+        served.or_else(|| self.replies.of_unserved_calls.get_or_init(decide)[call.index()]).unwrap_or(Reply::Unknown)
+    }
+
+    /// The client span that ended with the reply of this span.
+    #[inline]
+    pub(crate) fn answered_client<'a>(&self, callee: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        let caller = callee.store().span(self.parent(callee.index())?);
+        (caller.kind() == SpanKind::Client && self.reply(callee) == Some(Reply::Received)).then_some(caller)
+    }
+
+    fn decide_traces(&self, store: &SpanStore, decide: fn(&Trace<'_>, &mut Vec<Decision>)) -> Vec<Option<Reply>> {
+        // The answers must not depend on which family is asked first.
+        let stated = (self.waiters.is_some() || self.omits_spans()).then(|| Self::new(store));
+        let family = stated.as_ref().unwrap_or(self);
+        let responses = &Responses::new(store);
+
+        let chunks = in_chunks(family.by_trace().len(), |traces| {
+            let mut decided = Vec::new();
+            for spans in traces.map(|trace| family.by_trace().of(trace as u32)) {
+                let trace = Trace { store, family, responses, spans, leads: OnceCell::new(), alike: OnceCell::new() };
+                decide(&trace, &mut decided);
+            }
+            decided
+        });
+
+        let mut column = vec![None; store.len()];
+        for Decision { span, reply } in chunks.into_iter().flatten() {
+            column[span as usize] = Some(reply);
+        }
+        column
+    }
+}
+
+struct Decision {
+    span: u32,
+    reply: Reply,
+}
+
+/// One trace. Its indexes are only built if a call states no success.
+struct Trace<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    responses: &'a Responses<'a>,
+    spans: &'a [u32],
+    /// By the processes of a client and a server: how far the server's clock is ahead, at most.
+    leads: OnceCell<HashMap<[ResourceId; 2], i128>>,
+    /// By process and name.
+    alike: OnceCell<HashMap<(ResourceId, Sym), AlikeCalls>>,
+}
+
+/// Client spans that may be attempts of one request.
+#[derive(Clone, Copy, Default)]
+struct AlikeCalls {
+    /// The end of the one that ended second to last, or 0.
+    previous_end: u64,
+    last_end: u64,
+    states_success: bool,
+}
+
+impl<'a> Trace<'a> {
+    fn spans(&self) -> impl Iterator<Item = StoredSpan<'a>> {
+        self.spans.iter().map(|span| self.store.span(*span as usize))
+    }
+
+    fn calls(&self) -> impl Iterator<Item = StoredSpan<'a>> {
+        self.spans().filter(|span| span.kind() == SpanKind::Client)
+    }
+
+    /// The children that serve a call. A process may also call itself.
+    fn callees(&self, caller: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
+        self.family.children_of(caller).filter(move |child| match child.kind() {
+            SpanKind::Consumer => false,
+            SpanKind::Server if caller.kind() == SpanKind::Client => true,
+            _ => child.process_id() != caller.process_id(),
+        })
+    }
+
+    fn decide_callees(&self, decided: &mut Vec<Decision>) {
+        for caller in self.spans() {
+            let is_client = caller.kind() == SpanKind::Client;
+            let first = decided.len();
+            for callee in self.callees(caller) {
+                let reply =
+                    if is_client { self.reply_to_client(caller, callee) } else { self.reply_to_other(caller, callee) };
+                decided.push(Decision { span: callee.index() as u32, reply });
+            }
+
+            if is_client && decided.len() > first + 1 {
+                self.choose_attempt(caller, &mut decided[first..]);
+            }
+        }
+    }
+
+    fn decide_unserved_calls(&self, decided: &mut Vec<Decision>) {
+        for call in self.calls().filter(|call| self.callees(*call).next().is_none()) {
+            let reply = match self.responses.of(call) {
+                _ if !call.is_timed() => Reply::Missed,
+                Response::Abandoned | Response::ErrorCode(Code::Http(504)) => Reply::Missed,
+                Response::Error => Reply::Unknown,
+                Response::ErrorCode(code) if code.may_replace_reply() => Reply::Unknown,
+                Response::Unstated if self.may_have_given_up(call) => Reply::Unknown,
+                Response::Success(_) | Response::ErrorCode(_) | Response::Unstated => Reply::Received,
+            };
+            decided.push(Decision { span: call.index() as u32, reply });
+        }
+    }
+
+    /// The reply to a client span, if this were its only attempt.
+    fn reply_to_client(&self, client: StoredSpan<'a>, server: StoredSpan<'a>) -> Reply {
+        let sent = self.responses.of(server);
+        match self.responses.of(client) {
+            _ if !client.is_timed() => Reply::Missed,
+            Response::Abandoned => Reply::Missed,
+            // A proxy without spans may have turned to another server.
+            Response::Success(code) => {
+                received_if(code.is_none() || !matches!(sent, Response::ErrorCode(_) | Response::Abandoned))
+            }
+            _ if self.starts_too_late(client, server) => Reply::Missed,
+            Response::Unstated => self.without_outcome(client, server),
+            Response::ErrorCode(code) => self.with_error_code(code, client, server),
+            Response::Error if !nearly_fits(client, server) => Reply::Missed,
+            // A client that got a response code would have recorded it.
+            Response::Error if sent.code().is_some() || !sent.is_error() => Reply::Unknown,
+            Response::Error => received_if(
+                self.responses.have_same_reason(client, server).unwrap_or_else(|| lies_inside(client, server)),
+            ),
+        }
+    }
+
+    fn with_error_code(&self, code: Code, client: StoredSpan<'a>, server: StoredSpan<'a>) -> Reply {
+        let sent = self.responses.of(server);
+        let is_same = sent.code() == Some(code);
+        match sent {
+            _ if is_same && !code.may_replace_reply() => Reply::Received,
+            _ if !nearly_fits(client, server) => Reply::Missed,
+            _ if is_same => Reply::Received,
+            // Some servers record that they failed, but not with which code.
+            Response::Error | Response::Abandoned if lies_inside(client, server) => Reply::Received,
+            _ if code == Code::Http(504) => Reply::Missed,
+            _ => received_if(sent.code().is_none() && !code.may_replace_reply()),
+        }
+    }
+
+    /// Most clients that state no outcome got their reply. But a cancellation is no error, and custom spans often omit a timeout.
+    fn without_outcome(&self, client: StoredSpan<'a>, server: StoredSpan<'a>) -> Reply {
+        let may_be_timeout = client.duration() > GIVEN_UP_NS && self.may_have_given_up(client);
+        let unexplained_wait = client.duration().saturating_sub(server.duration());
+        if may_be_timeout && (unexplained_wait > GIVEN_UP_NS || !nearly_fits(client, server)) {
+            return Reply::Missed;
+        }
+
+        let sent = self.responses.of(server);
+        let would_state_reply =
+            self.alike(client).states_success || sent.code().is_some() && self.responses.is_http(client);
+        let is_cut_off =
+            (may_be_timeout && is_timer(client) || sent == Response::Abandoned) && !lies_inside(client, server);
+        received_if(!would_state_reply && !is_cut_off)
+    }
+
+    /// Without a client span, only timestamps suggest that the caller waited.
+    fn reply_to_other(&self, caller: StoredSpan<'a>, callee: StoredSpan<'a>) -> Reply {
+        let may_have_left = match self.responses.of(caller) {
+            Response::Abandoned => true,
+            Response::ErrorCode(code) => code.may_replace_reply() && self.responses.of(callee).code() != Some(code),
+            Response::Success(_) | Response::Error | Response::Unstated => false,
+        };
+        received_if(!may_have_left && lies_inside(caller, callee))
+    }
+
+    /// Withdraws the replies that the client span may have ended without.
+    fn choose_attempt(&self, client: StoredSpan<'a>, attempts: &mut [Decision]) {
+        let span = |attempt: &Decision| self.store.span(attempt.span as usize);
+        for attempt in attempts.iter_mut().filter(|attempt| self.starts_too_late(client, span(attempt))) {
+            attempt.reply = Reply::Missed;
+        }
+
+        // An attempt that was redirected or refused did not end a call that succeeded.
+        let received = self.responses.of(client);
+        let could_end_call = |server: &StoredSpan<'_>| {
+            let sent = self.responses.of(*server);
+            match (received.code(), sent.code()) {
+                (Some(received), Some(sent)) => received == sent,
+                _ => !(matches!(received, Response::Success(_)) && sent.is_error()),
+            }
+        };
+        let possible = attempts.iter().filter(|attempt| attempt.reply != Reply::Missed);
+        let candidates: Vec<_> = possible.map(span).filter(could_end_call).collect();
+
+        // Whichever of a process's attempts replied, the one that both started and ended first was over by then.
+        let first =
+            candidates.iter().min_by_key(|server| (server.start(), server.end(), server.id())).filter(|first| {
+                let is_no_earlier =
+                    |other: &StoredSpan<'_>| other.process_id() == first.process_id() && other.end() >= first.end();
+                first.is_timed() && candidates.iter().all(is_no_earlier)
+            });
+        for attempt in attempts {
+            if first.is_none_or(|first| first.index() != attempt.span as usize) {
+                attempt.reply = attempt.reply.min(Reply::Unknown);
+            }
+        }
+    }
+
+    /// Whether the server started after the call had ended. No request arrives before it is sent, so the other requests of the
+    /// trace limit how much of the delay the clocks can explain.
+    fn starts_too_late(&self, client: StoredSpan<'a>, server: StoredSpan<'a>) -> bool {
+        let lead = match [client.process_id(), server.process_id()] {
+            [from, to] if from == to => Some(0),
+            processes => self.leads.get_or_init(|| self.measure_leads()).get(&processes).copied(),
+        };
+        lead.is_some_and(|lead| i128::from(server.start()) - lead > i128::from(client.end()) + TRUNCATION_NS)
+    }
+
+    fn measure_leads(&self) -> HashMap<[ResourceId; 2], i128> {
+        let mut leads: HashMap<_, i128> = HashMap::default();
+        for client in self.calls().filter(|client| client.start() != 0) {
+            for server in self.callees(client).filter(|server| server.start() != 0) {
+                let lead = i128::from(server.start()) - i128::from(client.start());
+                let known = leads.entry([client.process_id(), server.process_id()]).or_insert(lead);
+                *known = lead.min(*known);
+            }
+        }
+        leads
+    }
+
+    /// Whether the span that made a call failed, or another attempt ran during or after it.
+    fn may_have_given_up(&self, call: StoredSpan<'a>) -> bool {
+        let alike = self.alike(call);
+        let other_end = if call.end() == alike.last_end { alike.previous_end } else { alike.last_end };
+        other_end > call.start() || self.family.upwards(call).nth(1).is_some_and(StoredSpan::has_failed)
+    }
+
+    fn alike(&self, call: StoredSpan<'a>) -> AlikeCalls {
+        let groups = self.alike.get_or_init(|| {
+            let mut groups: HashMap<_, AlikeCalls> = HashMap::default();
+            for call in self.calls().filter(|call| !self.wraps_call(*call)) {
+                let group = groups.entry((call.process_id(), call.name())).or_default();
+                group.previous_end = group.previous_end.max(call.end().min(group.last_end));
+                group.last_end = group.last_end.max(call.end());
+                group.states_success |= matches!(self.responses.of(call), Response::Success(_));
+            }
+            groups
+        });
+        groups.get(&(call.process_id(), call.name())).copied().unwrap_or_default()
+    }
+
+    /// Two layers of instrumentation may record the same attempt.
+    fn wraps_call(&self, call: StoredSpan<'a>) -> bool {
+        self.family
+            .children_of(call)
+            .any(|child| child.kind() == SpanKind::Client && child.process_id() == call.process_id())
+    }
+}
+
+fn received_if(is_shown: bool) -> Reply {
+    if is_shown { Reply::Received } else { Reply::Unknown }
+}
+
+/// By the recorded times, as if the clocks agreed.
+fn lies_inside(caller: StoredSpan<'_>, callee: StoredSpan<'_>) -> bool {
+    caller.start() <= callee.start() && callee.start() <= callee.end() && callee.end() <= caller.end()
+}
