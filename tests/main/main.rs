@@ -86,6 +86,7 @@ mod tracers;
 #[cfg(all(unix, feature = "collect", feature = "probe"))]
 mod tutorials;
 mod units;
+mod vector_clocks;
 mod why;
 
 /// How many cases a test takes: a sample, or all of them if `CAUSET_EXHAUSTIVE` is set, as in `.ci/full exhaustive`.

@@ -167,7 +167,7 @@ scenario("the steps of an explanation are linked to its diagram", `${PAGES.why}#
   await page.keyboard.press("Escape");
   assert.equal(await number(page, ".faint"), 0);
   await page.keyboard.press("ArrowRight");
-  assert.equal(await number(page, ".event:not(.faint)"), 1, "nothing happened before the first event");
+  assert.equal(await number(page, ".event:is(.past, .selected)"), 1, "nothing happened before the first event");
   await press(page, "Label all events");
   assert.equal(await number(page, ".event .label"), await number(page, ".event"));
   const link = page.locator(".story li a[href]").first();

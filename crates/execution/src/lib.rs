@@ -17,6 +17,8 @@ pub mod disturbances;
 #[doc(hidden)]
 pub mod draft;
 #[doc(hidden)]
+pub mod excerpt;
+#[doc(hidden)]
 pub mod execution;
 #[doc(hidden)]
 pub mod fault;

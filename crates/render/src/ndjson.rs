@@ -76,7 +76,7 @@ pub(super) fn objects(report: &Report) -> Vec<Value> {
             Source::Error(_) | Source::Incomplete(_) => {}
         }
     }
-    for kind in ["order", "run", "race_coverage", "pair_coverage"] {
+    for kind in ["order", "vector_clocks", "run", "race_coverage", "pair_coverage"] {
         if let Some(object) = report.get_mut(kind) {
             line(kind, object.take());
         }

@@ -2,15 +2,16 @@
 
 use super::blame::Blame;
 use super::clues::Clues;
-use super::execution::{Act, EventId, Execution, Party};
+use super::execution::EventId;
 use super::place::{Ending, Place};
-use crate::outcome::{ExcerptEvent, ExcerptMessage, ExcerptNode, FaultWindow, RunExcerpt};
-use causet_checkers::order::Sort;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::outcome::{FaultWindow, RunExcerpt};
+use causet_execution::excerpt::{draw, with_partners};
+use std::collections::BTreeMap;
 
 /// The maximum number of messages of a disturbance, and of those that an operation caused.
 const MAX_DISTURBED: usize = 6;
 const MAX_CAUSED: usize = 12;
+const MAX_LABEL_CHARS: usize = 60;
 
 /// The excerpt, and the index in it of each event. It has the `marked` events in any case.
 pub(super) fn cut(
@@ -33,19 +34,11 @@ pub(super) fn cut(
             let last = route.attempts_at_work(execution).last().copied();
             route.flow.iter().copied().filter(move |send| Some(*send) > last).take(MAX_CAUSED)
         });
-    let mut chosen = BTreeSet::new();
-    for event in
-        marked.iter().copied().chain(ends).chain(requests).chain(way.iter().copied()).chain(disturbed).chain(caused)
-    {
-        let send =
-            execution.events[event].peer.filter(|_| execution.events[event].act == Act::Receive).unwrap_or(event);
-        let whole: Vec<EventId> = [event, send].into_iter().chain(execution.receipts(send).take(2)).collect();
-        if chosen.len() + whole.len() <= RunExcerpt::MAX_EVENTS {
-            chosen.extend(whole);
-        }
-    }
-    let places: BTreeMap<EventId, u32> = chosen.iter().copied().zip(0..).collect();
-    let mut excerpt = diagram(execution, &places, labels);
+    let wanted =
+        marked.iter().copied().chain(ends).chain(requests).chain(way.iter().copied()).chain(disturbed).chain(caused);
+    let places = with_partners(execution, wanted);
+    let chosen = Vec::from_iter(places.keys().copied());
+    let mut excerpt = draw(execution, &places, labels, MAX_LABEL_CHARS);
     if let Some((tracker, trail)) = clues.tracker.as_ref().zip(ending.trail(clues)) {
         let value = short(&trail.written.value);
         let is_of_way =
@@ -56,7 +49,6 @@ pub(super) fn cut(
         }
     }
     let (first, last) = (chosen.first().copied().unwrap_or(0), chosen.last().copied().unwrap_or(0));
-    excerpt.omitted_events = ((last + 1 - first).saturating_sub(chosen.len())) as u64;
     let (from, until) = (execution.time(first), execution.time(last));
     let is_active = |window: &FaultWindow| window.start_ns <= until && window.end_ns.is_none_or(|end| end >= from);
     let others = recorded.iter().filter(|window| is_active(window) && Some(*window) != blame.recorded).cloned();
@@ -87,55 +79,6 @@ fn way(clues: &Clues<'_>, ending: &Ending<'_>) -> Vec<EventId> {
         way.extend(holdings.flat_map(|of| [Some(of.got), of.persist, of.durable]).flatten());
     }
     way
-}
-
-fn diagram(execution: &Execution<'_>, places: &BTreeMap<EventId, u32>, labels: &[(EventId, String)]) -> RunExcerpt {
-    let events = || places.keys().map(|id| (*id, &execution.events[*id]));
-    let nodes =
-        events().flat_map(|(_, event)| [Some(event.node), event.to.filter(|_| event.act == Act::Send)]).flatten();
-    let mut nodes: Vec<Party> = nodes.collect::<BTreeSet<_>>().into_iter().collect();
-    nodes.order_by_key(|node| (execution.nodes[*node].is_client, execution.name(*node).len(), execution.name(*node)));
-    let lane = |node: Party| nodes.iter().position(|known| *known == node).unwrap_or(0) as u32;
-    let mut excerpt = RunExcerpt::default();
-    for (id, event) in events() {
-        let label: String = event.label.chars().take(60).collect();
-        let is_restart = execution.lanes[event.node].binary_search(&id).is_ok_and(|at| {
-            at > 0 && execution.events[execution.lanes[event.node][at - 1]].incarnation != event.incarnation
-        });
-        let text = match (labels.iter().find(|(known, _)| *known == id), event.act) {
-            (Some((_, text)), _) => text.clone(),
-            _ if is_restart => "restart".to_owned(),
-            (None, Act::Send) => format!("send {label}").trim_end().to_owned(),
-            (None, Act::Receive) => format!("receive {label}").trim_end().to_owned(),
-            (None, Act::Persist) => "write to disk".to_owned(),
-            (None, Act::Durable) => "on disk".to_owned(),
-            (None, _) => label.clone(),
-        };
-        let (trace_id, span_id) = execution.span(id).unzip();
-        let text = if event.is_presumed { format!("{text} (presumed)") } else { text };
-        excerpt.events.push(filled!(ExcerptEvent {
-            node: lane(event.node),
-            time_ns: event.time,
-            label: text,
-            span_id,
-            trace_id,
-        }));
-        let Some(to) = event.to.filter(|_| event.act == Act::Send) else { continue };
-        let message = |receive| {
-            filled!(ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() })
-        };
-        excerpt
-            .messages
-            .extend(execution.receipts(id).filter_map(|receive| places.get(&receive)).map(|at| message(Some(*at))));
-        // Nobody knows whether a server that records nothing got the message.
-        let is_lost = execution.receipts(id).next().is_none() && !execution.nodes[to].is_opaque;
-        excerpt.messages.extend(is_lost.then(|| message(None)));
-    }
-    let node = |node: &Party| {
-        filled!(ExcerptNode { name: execution.name(*node).to_owned(), is_client: execution.nodes[*node].is_client })
-    };
-    excerpt.nodes = nodes.iter().map(node).collect();
-    excerpt
 }
 
 /// The maximum length of a value in a step, in characters.

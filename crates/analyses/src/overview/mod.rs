@@ -1,10 +1,13 @@
 //! An overview of some traces: the tables that `analyze` shows.
 
+mod diagrams;
 mod exhibit;
 mod nodes;
 mod timeline;
 mod waterfall;
 
+#[doc(hidden)]
+pub use diagrams::exhibit_diagrams;
 #[doc(hidden)]
 pub use exhibit::{Choice, exhibit_traces};
 pub use timeline::timeline;

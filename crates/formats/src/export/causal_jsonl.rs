@@ -1,29 +1,53 @@
 //! `causal-jsonl`: the causal order as JSON lines, one event per line. Output only.
 
-use crate::store::{EventName, OrderedEvent};
+use crate::store::{EventName, LocatedEvent, OrderedEvent};
 use crate::{Format, Writes};
-use serde_json::{Map, json};
+use serde_json::{Map, Value, json};
 use std::io::{self, Write};
 
-pub(crate) const FORMAT: Format =
-    Format::output("causal-jsonl", include_str!("../docs/causal-jsonl.md"), Writes::Order(write_order));
+pub(crate) const FORMAT: Format = Format {
+    writes_located: Some(write_located),
+    ..Format::output("causal-jsonl", include_str!("../docs/causal-jsonl.md"), Writes::Order(write_order))
+};
 
 fn write_order(rows: &mut dyn Iterator<Item = OrderedEvent<'_>>, to: &mut (dyn Write + Send)) -> io::Result<()> {
     for row in rows {
-        let event = match row.name {
-            EventName::Number(number) => json!(number),
-            EventName::Text(text) => json!(text),
-        };
-        let vector: Map<_, _> = row.vector.into_iter().map(|(lane, seq)| (lane.to_owned(), json!(seq))).collect();
-        let mut line = json!({
-            "event": event, "node": row.node, "incarnation": row.incarnation, "seq": row.seq,
-            "vector": vector, "lamport": row.lamport,
-        });
-        if !row.complete {
-            line["complete"] = json!(false);
-        }
-        serde_json::to_writer(&mut *to, &line)?;
-        to.write_all(b"\n")?;
+        write_line(&clocks(row), to)?;
     }
     Ok(())
+}
+
+fn write_located(rows: &mut dyn Iterator<Item = LocatedEvent<'_>>, to: &mut (dyn Write + Send)) -> io::Result<()> {
+    for LocatedEvent { mut event, process, span } in rows {
+        let text = std::mem::take(&mut event.text);
+        let mut line = clocks(event);
+        line["process"] = process.into();
+        line["trace_id"] = format!("{:032x}", span.trace_id()).into();
+        line["span_id"] = format!("{:016x}", span.id()).into();
+        line["name"] = span.name_text().into();
+        line["text"] = text.into();
+        write_line(&line, to)?;
+    }
+    Ok(())
+}
+
+fn clocks(row: OrderedEvent<'_>) -> Value {
+    let event = match row.name {
+        EventName::Number(number) => json!(number),
+        EventName::Text(text) => json!(text),
+    };
+    let vector: Map<_, _> = row.vector.into_iter().map(|(lane, seq)| (lane.to_owned(), json!(seq))).collect();
+    let mut line = json!({
+        "event": event, "node": row.node, "incarnation": row.incarnation, "seq": row.seq,
+        "vector": vector, "lamport": row.lamport,
+    });
+    if !row.complete {
+        line["complete"] = json!(false);
+    }
+    line
+}
+
+fn write_line(line: &Value, to: &mut (dyn Write + Send)) -> io::Result<()> {
+    serde_json::to_writer(&mut *to, line)?;
+    to.write_all(b"\n")
 }

@@ -46,6 +46,14 @@ impl Context {
             let mut glance = self.glance();
             exhibit_glance(store, &report.analysis, self.privacy(), &mut glance);
             overview::exhibit_traces(store, report, TRACES, self.privacy(), &mut exhibits, &mut glance);
+            overview::exhibit_diagrams(
+                store,
+                report,
+                &exhibits.traces,
+                self.privacy(),
+                self.stop(),
+                &mut glance.diagrams,
+            );
         }
     }
 

@@ -31,7 +31,10 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
     context.begin("causal order");
     report.order = Some(match question {
         OrderQuestion::Pair(from, to) => {
-            let (pair, why) = Comparer::new(store).pair(from.find(store)?, to.find(store)?)?;
+            let (from, to) = (from.find(store)?, to.find(store)?);
+            let comparer = Comparer::new(store);
+            let (pair, why) = comparer.pair(from, to)?;
+            report.vector_clocks = Some(comparer.clocks(from, to, &pair)?);
             report.cause = why.map(|why| Unknown::new("missing-data", why));
             Order::Pair(pair)
         }

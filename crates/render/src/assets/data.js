@@ -59,7 +59,17 @@ import { one } from "./dom.js";
  */
 
 /**
- * @typedef {object} Excerpt The part of a run that explains a violation.
+ * @typedef {object} Causality The order of the events in an excerpt, including paths through omitted events.
+ * @property {boolean} exact Whether it is independent of timestamps.
+ * @property {string[]} lanes
+ * @property {number[][]} vectors For each event, an entry for each lane.
+ * @property {number[]} own The lane of each event.
+ * @property {number[][]} unknown For each event, the preceding ones whose relation to it depends on missing data.
+ */
+
+/**
+ * @typedef {object} Excerpt The part of a run that shows a violation, a server fault or a trace.
+ * @property {Causality | null} causality
  * @property {{name: string, is_client: boolean}[]} nodes
  * @property {{node: number, time: number, label: string, span: string | null, trace: string | null}[]} events
  * @property {{from: number, to: number | null, to_node: number, label: string}[]} messages
@@ -91,6 +101,8 @@ import { one } from "./dom.js";
  * @property {string | null} suspect
  * @property {string | null} suspectSeenBy The service whose spans show it; a database has no spans of its own.
  * @property {Excerpt[]} why
+ * @property {(Excerpt | null)[]} faultDiagrams For each server fault.
+ * @property {Record<string, Excerpt | undefined>} traceDiagrams By trace id.
  */
 
 /** Characters that reorder text or control a terminal; the markup has them replaced too. */

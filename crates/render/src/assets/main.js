@@ -11,7 +11,7 @@ import { showRegion, watchPlot } from "./region.js";
 import { watchDots } from "./dots.js";
 import { HistoryView } from "./history.js";
 import { drawCycles } from "./cycle.js";
-import { drawExplanations } from "./spacetime.js";
+import { drawExplanations, offerFaultDiagrams } from "./spacetime.js";
 import { serviceGraph } from "./services.js";
 import { TraceView } from "./traces.js";
 import { applyFilter, shortenLists, sortTables } from "./filter.js";
@@ -75,6 +75,7 @@ function enhance(data) {
   if (data) {
     traceOf = new Map(data.traces.flatMap(({ id, spans }) => [id, ...spans.map((span) => span.id)].map((key) => [key, id])));
     drawExplanations(data.why, linkSpans);
+    offerFaultDiagrams(data.faultDiagrams, linkSpans);
     if (data.histories.length > 0) mount("history", (historyView = new HistoryView(data, linkSpans)).element);
     data.histories.forEach(({ marks }, number) => {
       for (const { card } of marks) document.getElementById(card)?.querySelector(".actions")?.prepend(html("a", { href: `#history=${number}&mark=${card}` }, "Show in the history"));

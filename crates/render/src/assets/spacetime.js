@@ -1,8 +1,9 @@
-// The space-time diagram of an explanation: a line for each node, an arrow for each message, and the steps on their events.
+// The space-time diagram of an explanation, a server fault or a trace: a line for each node, and an arrow for each message.
 //
 // The axis has the order of the events, not their distances: steps may be seconds apart while a message takes a millisecond.
 
 import { all, arrowhead, bisect, clamp, counted, duration, fill, html, moment, onKeys, onWidth, one, precisely, remember, scale, shorten, svg, toggle } from "./dom.js";
+import { EventOrder } from "./causality.js";
 
 /** Below this width, time runs downwards. */
 const WIDE = 640;
@@ -10,22 +11,24 @@ const WIDE = 640;
 class Diagram {
   sheet = html("div", { class: "sheet", tabindex: 0, role: "application", "aria-label": "Space-time diagram. The arrow keys select events." });
   status = html("p", { class: "status", "aria-live": "polite" });
+  clock = html("div", { class: "causality" });
   selected = -1;
   isListed = false;
 
-  /** @param {HTMLElement} card @param {import("./data.js").Excerpt} excerpt @param {(root: Element) => void} link */
-  constructor(card, excerpt, link) {
+  /** @param {import("./data.js").Excerpt} excerpt @param {(root: Element) => void} link @param {HTMLElement[]} items The steps of an explanation. */
+  constructor(excerpt, link, items = []) {
     this.excerpt = excerpt;
     this.link = link;
-    this.items = all(".story li", card);
+    this.items = items;
+    this.order = new EventOrder(excerpt);
     const { events, messages, omitted } = excerpt;
     this.switch = toggle("Label all events", (pressed) => {
       this.isListed = pressed;
       this.draw();
     });
-    const size = `${counted(events.length, "event")} and ${counted(messages.length, "message")}${omitted > 0 ? `; ${counted(omitted, "event")} between them omitted` : ""}`;
+    const size = `${counted(events.length, "event")} and ${counted(messages.length, "message")}${omitted > 0 ? `; ${counted(omitted, "other event")} omitted` : ""}`;
     const tools = html("div", { class: "tools" }, this.status, html("span", { class: "gap" }), html("small", { class: "dim" }, size), this.switch);
-    one(".story", card)?.append(html("figure", {}, this.sheet, tools));
+    this.element = html("figure", {}, this.sheet, tools, this.clock);
     this.items.forEach((item, step) => {
       item.tabIndex = 0;
       item.onfocus = () => this.select(excerpt.steps[step] ?? -1);
@@ -38,27 +41,16 @@ class Diagram {
     onWidth(this.sheet, () => this.draw());
   }
 
-  /** The events that happened before one, and itself. @param {number} last */
-  past(last) {
-    const { events, messages } = this.excerpt;
-    const past = new Set([last]);
-    for (const at of past) {
-      const before = events.findLastIndex((event, other) => other < at && event.node === events[at].node);
-      if (before >= 0) past.add(before);
-      for (const message of messages) if (message.to === at) past.add(message.from);
-    }
-    return past;
-  }
-
   /** @param {number} at An event; -1: none. */
   select(at) {
     const { events, nodes, steps, timed, origin } = this.excerpt;
     const event = events[(this.selected = at)];
     this.items.forEach((item, step) => item.classList.toggle("lit", steps[step] === at));
-    fill(this.status, !event ? [html("span", { class: "dim" }, "Select a step or an event to see which of these events led to it.")] : [
+    fill(this.status, !event ? [html("span", { class: "dim" }, "Select an event to see its vector clock, its causal past, and what is concurrent with it.")] : [
       html("b", {}, nodes[event.node].name), ` ${event.label} `, timed && html("span", { class: "dim" }, `${moment(origin + event.time)} `),
       event.span && html("a", { "data-trace": event.trace ?? "", "data-span": event.span, title: `span ${event.span} of trace ${event.trace}` }, `span ${event.span.replace(/^0+/, "").slice(0, 6)}`),
     ]);
+    fill(this.clock, event ? this.order.describe(at) : []);
     this.link(this.status);
     this.draw();
     const place = one(".event.selected", this.sheet)?.getBoundingClientRect();
@@ -98,9 +90,9 @@ class Diagram {
     /** @param {number} place @param {number} node @returns {[number, number]} */
     const point = (place, node) => (isListed ? [(node + 0.5) * across, 50 + place * along] : [names + (place + 0.7) * along, 24 + (node + 0.5) * across]);
     const [width, height] = isListed ? [Math.max(room, nodes.length * across + 200), 56 + last * along] : [names + 20 + (last + 0.7) * along, 46 + nodes.length * across];
-    const past = this.selected < 0 ? null : this.past(this.selected);
+    const relations = this.selected < 0 ? null : this.order.relations(this.selected);
     /** @type {Layout} */
-    const layout = { isListed, places, point, last, across, width, height, past, written: [] };
+    const layout = { isListed, places, point, last, across, width, height, relations, written: [] };
     const parts = [...this.faults(layout), ...this.lines(layout), ...this.messages(layout), ...events.map((_, at) => this.event(layout, at))];
     const { scrollLeft, scrollTop } = this.sheet;
     fill(this.sheet, [svg("svg", { viewBox: `0 0 ${width} ${height}`, width: Math.floor(width * unit), height: Math.floor(height * unit) }, ...parts)]);
@@ -116,7 +108,7 @@ class Diagram {
    * @property {number} across
    * @property {number} width
    * @property {number} height
-   * @property {Set<number> | null} past
+   * @property {import("./causality.js").CausalRelation[] | null} relations Of each event to the selected one.
    * @property {number[][]} written The left end, the right end and the height of the labels so far.
    */
 
@@ -177,7 +169,7 @@ class Diagram {
   }
 
   /** @param {Layout} layout */
-  messages({ isListed, places, point, past, written }) {
+  messages({ isListed, places, point, relations, written }) {
     const { messages, events, steps } = this.excerpt;
     return messages.map(({ from, to, to_node, label }) => {
       const source = events[from].node;
@@ -186,8 +178,8 @@ class Diagram {
       const length = Math.hypot(x - x1, y - y1) || 1;
       const short = to === null ? 0 : steps.includes(to) ? 11 : 4;
       const [x2, y2] = [x - ((x - x1) / length) * short, y - ((y - y1) / length) * short];
-      const isTold = past ? from === this.selected || to === this.selected : steps.includes(from) || steps.includes(to ?? -1);
-      const state = isTold ? " told" : past && !past.has(to ?? -1) ? " faint" : "";
+      const isTold = relations ? from === this.selected || to === this.selected : steps.includes(from) || steps.includes(to ?? -1);
+      const state = isTold ? " told" : relations && relations[to ?? -1] !== "past" ? " faint" : "";
       const end = to === null ? svg("path", { class: "cross", d: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` }) : arrowhead(x2, y2, x - x1, y - y1, 7);
       // More losses usually follow a lost message, so its label is on its left.
       const text = shorten(label, 24);
@@ -197,12 +189,12 @@ class Diagram {
   }
 
   /** @param {Layout} layout @param {number} at */
-  event({ isListed, places, point, past, across, width, written }, at) {
+  event({ isListed, places, point, relations, across, width, written }, at) {
     const { events, messages, nodes, steps, timed } = this.excerpt;
     const { node, label, time } = events[at];
     const [x, y] = point(places[at], node);
     const numbers = steps.flatMap((event, step) => (event === at ? [step + 1] : []));
-    const state = `${numbers.length > 0 ? " step" : ""}${at === this.selected ? " selected" : ""}${past && !past.has(at) ? " faint" : ""}`;
+    const state = `${numbers.length > 0 ? " step" : ""} ${relations?.[at] ?? ""}`;
     const left = nodes.length * across + 8;
     const listed = isListed && svg("text", { class: "label", x: left, y }, shorten(label, Math.floor((width - left) / 6.6)), timed && svg("tspan", { dx: 8 }, this.when(time)));
     // Arrows explain themselves; a call, a return or a restart does not.
@@ -219,6 +211,31 @@ class Diagram {
 export function drawExplanations(excerpts, link) {
   excerpts.forEach((excerpt, at) => {
     const card = one(`#why-${at + 1}`);
-    if (card && excerpt.events.length > 0) new Diagram(card, excerpt, link);
+    if (card && excerpt.events.length > 0) one(".story", card)?.append(new Diagram(excerpt, link, all(".story li", card)).element);
   });
+}
+
+/** A diagram that is drawn when the reader unfolds it. @param {string} id @param {boolean} open @param {() => HTMLElement} draw */
+function foldedDiagram(id, open, draw) {
+  const details = html("details", { id, class: "spacetime", open }, html("summary", {}, "Space-time diagram"));
+  if (open) details.append(draw());
+  else details.addEventListener("toggle", () => details.append(draw()), { once: true });
+  return details;
+}
+
+/** @param {(import("./data.js").Excerpt | null)[]} excerpts @param {(root: Element) => void} link */
+export function offerFaultDiagrams(excerpts, link) {
+  excerpts.forEach((excerpt, at) => {
+    const id = `fault-${at + 1}`;
+    if (excerpt) one(`#${id}`)?.after(foldedDiagram(`${id}-diagram`, at === 0, () => new Diagram(excerpt, link).element));
+  });
+}
+
+/** @param {import("./data.js").Trace} trace @param {import("./data.js").Data} data @param {(root: Element) => void} link @param {boolean} open */
+export function traceDiagram({ id }, data, link, open) {
+  const excerpt = data.traceDiagrams[id];
+  const command = html("code", {}, `causet analyze INPUT --trace-id ${id} --open`);
+  const absent = html("p", { class: "dim note" }, "This report has no diagram of this trace. ", command, " draws one, unless the trace has more than 20,000 events.");
+  const isAsked = excerpt !== undefined && data.allTraces === 1;
+  return foldedDiagram("trace-diagram", open || isAsked, () => (excerpt ? new Diagram(excerpt, link).element : absent));
 }

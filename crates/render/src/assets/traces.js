@@ -1,6 +1,7 @@
 // The traces of a page: their list, and the waterfall of one of them.
 
-import { button, count, counted, duration, fill, html, menu, onKeys, orderOf, remember, rememberOrder } from "./dom.js";
+import { button, count, counted, duration, fill, html, menu, onKeys, one, orderOf, remember, rememberOrder } from "./dom.js";
+import { traceDiagram } from "./spacetime.js";
 import { Waterfall, hue } from "./waterfall.js";
 
 /** @typedef {import("./data.js").Trace} Trace */
@@ -100,7 +101,7 @@ export class TraceView {
   open(trace) {
     if (trace && trace !== this.waterfall?.trace) {
       this.waterfall = new Waterfall(trace, this.data, this.link);
-      fill(this.stage, [this.waterfall.element]);
+      fill(this.stage, [this.waterfall.element, traceDiagram(trace, this.data, this.link, one(".spacetime[open]", this.stage) !== null)]);
     }
     this.refresh();
   }

@@ -3,12 +3,13 @@
 //! `assets/data.js` describes the same structure.
 
 use super::cards::Card;
+use super::diagrams;
 use super::why::{EXPLANATIONS, in_order};
 use crate::changes;
 use crate::markup::shorten;
 use crate::outcome::{
-    Aspect, CallChange, Dependency, DurationPlot, FaultWindow, OperationStatus, Report, ShownHistory, ShownMoment,
-    ShownOperation, ShownTrace, ViolatingOperation, Why, nearest_to_marks,
+    Aspect, CallChange, Dependency, DurationPlot, OperationStatus, Report, ShownHistory, ShownMoment, ShownOperation,
+    ShownTrace, ViolatingOperation, nearest_to_marks,
 };
 use crate::stacks::{StackPart, is_stack_attribute, stack_parts};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -16,7 +17,7 @@ use causet_checkers::order::Sort;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use std::io::{BufWriter, Write};
 
@@ -58,6 +59,10 @@ fn pack(report: &Report, cards: &[Card<'_>], share: f64) -> std::io::Result<Stri
         matches: Option<Vec<Option<&'a BTreeSet<String>>>>,
         stacks: Vec<Stack>,
         dots: Vec<Dot>,
+        #[serde(rename = "faultDiagrams")]
+        fault_diagrams: Vec<Value>,
+        #[serde(rename = "traceDiagrams")]
+        trace_diagrams: Map<String, Value>,
     }
     let exhibits = &report.exhibits;
     let part = |all: usize| (all as f64 * share) as usize;
@@ -83,6 +88,8 @@ fn pack(report: &Report, cards: &[Card<'_>], share: f64) -> std::io::Result<Stri
         matches: report.glance.matches.as_ref().map(|all| traces.iter().map(|trace| all.get(&trace.id)).collect()),
         stacks: stacks(traces),
         dots: report.glance.plot.iter().filter(|_| share > 0.0).flat_map(dots).collect(),
+        fault_diagrams: diagrams::of_faults(report, share),
+        trace_diagrams: diagrams::of_traces(report, traces),
     };
     let mut packer = BufWriter::with_capacity(1 << 16, GzEncoder::new(Vec::new(), Compression::new(3)));
     serde_json::to_writer(&mut packer, &data)?;
@@ -188,31 +195,9 @@ fn overview(report: &Report, cards: &[Card<'_>]) -> Value {
         "normal": changed(report).filter_map(normal).take(ITEMS).collect::<Vec<_>>(),
         "suspect": report.analysis.root_causes.first().map(|cause| shorten(&cause.service, TEXT)),
         "suspectSeenBy": report.analysis.root_causes.first().and_then(|cause| Some(shorten(&cause.exemplars.first()?.service, TEXT))),
-        "why": in_order(report, cards).into_iter().take(EXPLANATIONS).map(diagram).collect::<Vec<_>>(),
+        "why": in_order(report, cards).into_iter().take(EXPLANATIONS).map(|why| diagrams::of_explanation(report, why)).collect::<Vec<_>>(),
         "allTraces": report.exhibits.stores.iter().map(|(_, traces)| traces).sum::<usize>(),
         "allHistories": histories.filter(|results| results[0].operations > 0).count(),
-    })
-}
-
-/// The excerpt of an explanation. Times count from its first event, because JavaScript has only 53 bits.
-fn diagram(why: &Why) -> Value {
-    let origin = why.excerpt.events.first().map_or(0, |event| event.time_ns);
-    let since = |time: i64| time.saturating_sub(origin);
-    let fault = |fault: &FaultWindow| {
-        json!({
-            "kind": fault.kind, "nodes": fault.nodes, "start": since(fault.start_ns), "end": fault.end_ns.map(since),
-            "blamed": why.fault.as_ref() == Some(fault),
-        })
-    };
-    let events = why.excerpt.events.iter();
-    let events = events.map(
-        |e| json!({"node": e.node, "time": since(e.time_ns), "label": shorten(&e.label, TEXT), "span": e.span_id, "trace": e.trace_id}),
-    );
-    json!({
-        "nodes": why.excerpt.nodes, "events": events.collect::<Vec<_>>(), "messages": why.excerpt.messages,
-        "faults": why.excerpt.faults.iter().map(fault).collect::<Vec<_>>(), "omitted": why.excerpt.omitted_events,
-        "steps": why.steps.iter().map(|step| step.event).collect::<Vec<_>>(), "culprit": why.node,
-        "timed": why.steps.iter().any(|step| step.time_ns.is_some()), "origin": origin,
     })
 }
 

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 const STYLE: &str = include_str!("../assets/report.css");
 
 /// The modules of the script, each after those that it imports.
-const MODULES: [&str; 17] = [
+const MODULES: [&str; 18] = [
     include_str!("../assets/dom.js"),
     include_str!("../assets/data.js"),
     include_str!("../assets/lookup.js"),
@@ -20,6 +20,7 @@ const MODULES: [&str; 17] = [
     include_str!("../assets/paint.js"),
     include_str!("../assets/history.js"),
     include_str!("../assets/cycle.js"),
+    include_str!("../assets/causality.js"),
     include_str!("../assets/spacetime.js"),
     include_str!("../assets/services.js"),
     include_str!("../assets/waterfall.js"),

@@ -31,11 +31,11 @@ pub(super) fn section(out: &mut String, account: &ServerAccount, most: usize) {
         "<p class=\"note\">A blue line marks the leader. A fault is red if it harmed clients, and yellow if not.</p>"
     );
 
-    for fault in faults {
+    for (fault, number) in faults.iter().zip(1..) {
         let details = [&*fault.observation, &*fault.consequence].join("; ");
         put!(
             out,
-            "<p><b>{}</b>, since {}: {}.</p>",
+            "<p id=\"fault-{number}\"><b>{}</b>, since {}: {}.</p>",
             escape(&fault.title),
             clock(fault.start_ns),
             escape(details.trim_end_matches("; "))

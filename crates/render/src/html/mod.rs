@@ -12,6 +12,7 @@ mod cards;
 pub(super) mod chart;
 mod comparison;
 mod data;
+mod diagrams;
 mod diff;
 mod exceptions;
 mod form;

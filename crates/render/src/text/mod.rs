@@ -1,5 +1,6 @@
 //! `text`: the report for a terminal.
 
+mod clocks;
 mod diff;
 pub(super) mod distinctions;
 mod findings;
@@ -66,7 +67,7 @@ fn render(report: &Report, look: &Look) -> String {
         repairs(&mut out, report, look);
     }
     if let Some(order) = &report.order {
-        order::text(&mut out, order, look);
+        order::text(&mut out, order, report.vector_clocks.as_ref(), look);
     }
     if let Some(run) = &report.run {
         live_run::text(&mut out, run, look);

@@ -3,12 +3,12 @@
 use super::more;
 use crate::Look;
 use crate::numbers::{count, counted, duration};
-use crate::outcome::{Concurrent, Evidenced, Order, Pair, SpanEvent, Step};
+use crate::outcome::{Concurrent, Evidenced, Order, OrderClocks, Pair, SpanEvent, Step};
 use crate::style::{DIM, GOOD, HEAD, ODD};
 
-pub(super) fn text(out: &mut String, order: &Order, look: &Look) {
+pub(super) fn text(out: &mut String, order: &Order, clocks: Option<&OrderClocks>, look: &Look) {
     match order {
-        Order::Pair(pair) => pair_text(out, pair, look),
+        Order::Pair(pair) => pair_text(out, pair, clocks, look),
         Order::Concurrent(found) => concurrent_text(out, found, look),
     }
 }
@@ -43,7 +43,7 @@ fn meaning(edge: &str) -> &str {
     }
 }
 
-fn pair_text(out: &mut String, pair: &Pair, look: &Look) {
+fn pair_text(out: &mut String, pair: &Pair, clocks: Option<&OrderClocks>, look: &Look) {
     let Pair { from, to, relation, .. } = pair;
     let style = match relation.as_str() {
         "unknown" => ODD,
@@ -72,6 +72,9 @@ fn pair_text(out: &mut String, pair: &Pair, look: &Look) {
     }
     for fact in &pair.facts {
         fact_text(out, fact, pair, look);
+    }
+    if let Some(clocks) = clocks {
+        super::clocks::text(out, clocks, pair, look);
     }
 }
 

@@ -190,6 +190,9 @@ pub struct FullReport {
     /// What happened to the servers, if the traces are those of a cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     servers: Option<outcome::ServerAccount>,
+    /// The vector clocks behind the answer of `causet order` about two spans.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    vector_clocks: Option<outcome::OrderClocks>,
     #[serde(skip)]
     unreleased: Unreleased,
 }
@@ -299,6 +302,7 @@ mirror_sections!(
     span_events,
     span_nodes,
     span_attributes,
+    vector_clocks,
     why,
     why_invariants
 );

@@ -1,6 +1,6 @@
 //! What the page shows of all traces at a glance. Like the exhibits, it is no part of the JSON report.
 
-use super::{Impact, QueryRow, Race, SpanRef};
+use super::{Diagrams, Impact, QueryRow, Race, SpanRef};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// It has no private values.
@@ -16,6 +16,7 @@ pub struct Glance {
     /// The starts of the spans that a query has found.
     pub matching_starts_ns: Option<std::ops::RangeInclusive<u64>>,
     pub plot: Option<DurationPlot>,
+    pub diagrams: Diagrams,
     /// The most frequent first.
     pub exceptions: Vec<ExceptionGroup>,
     /// The races in the traces of an analysis. They are no part of its verdict.

@@ -26,7 +26,10 @@ impl Report {
         self.analysis.merge(other.analysis);
         self.filtered = self.filtered.take().or(other.filtered);
         self.diff = self.diff.take().or(other.diff);
-        self.order = self.order.take().or(other.order);
+        if self.order.is_none() {
+            self.order = other.order;
+            self.vector_clocks = other.vector_clocks;
+        }
         self.lab = self.lab.take().or(other.lab);
         self.gate = self.gate.take().or(other.gate);
 

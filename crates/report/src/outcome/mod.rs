@@ -7,6 +7,7 @@ mod analysis;
 mod annotate;
 mod change;
 mod check;
+mod clocks;
 mod completeness;
 mod conclusion;
 mod coverage;
@@ -55,6 +56,8 @@ pub use check::{
     CheckResult, Circumstances, Conclusion, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation,
     Violation,
 };
+#[doc(hidden)]
+pub use clocks::{Causality, ClockComparison, ClockEntry, ComparedSpan, Diagrams, EventClock, OrderClocks, SpaceTime};
 #[doc(hidden)]
 pub use completeness::Completeness;
 pub use coverage::{Coverage, Judge, Omission, OmissionEffect};

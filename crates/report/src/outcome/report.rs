@@ -2,8 +2,8 @@
 
 use super::{
     Analysis, Changes, CheckResult, Excuse, Exhibits, Expectation, Filtered, Gate, Glance, InputAccount, InputError,
-    LabReport, LiveRun, MatchingTrace, Order, PairCoverage, ProvokedPair, QueryRow, Race, RaceCoverage, Remark, Repair,
-    SelectionValue, Severity, Simulation, TestChange, TimedEvent, Unknown, UnreadField, Why,
+    LabReport, LiveRun, MatchingTrace, Order, OrderClocks, PairCoverage, ProvokedPair, QueryRow, Race, RaceCoverage,
+    Remark, Repair, SelectionValue, Severity, Simulation, TestChange, TimedEvent, Unknown, UnreadField, Why,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -36,6 +36,9 @@ pub struct Report {
     /// The answer of `causet order`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub order: Option<Order>,
+    /// The vector clocks behind the answer of `causet order` about two spans.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vector_clocks: Option<OrderClocks>,
     /// Results of simulated runs.
     #[serde(flatten)]
     pub lab: Option<LabReport>,

@@ -65,6 +65,7 @@ impl Report {
             repairs: _,
             span_events: _,
             span_nodes: _,
+            vector_clocks: _,
             span_attributes: _,
             why: _,
             why_invariants: _,

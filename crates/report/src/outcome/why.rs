@@ -230,6 +230,9 @@ pub struct ExcerptEvent {
     pub span_id: Option<String>,
     /// The trace of that span.
     pub trace_id: Option<String>,
+    /// Its `causet.seq`, if it is an exact event.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seq: Option<u64>,
 }
 
 /// A message in an excerpt.

@@ -25,7 +25,7 @@ pub enum At {
 }
 
 /// The order of some traces.
-enum Order {
+pub(super) enum Order {
     /// Recorded by exact events.
     Exact(Box<ExactOrder>),
     /// Reconstructed from spans.
@@ -34,8 +34,8 @@ enum Order {
 
 /// Compares the spans of some traces by the causal order.
 pub struct Comparer<'a> {
-    store: &'a SpanStore,
-    order: Order,
+    pub(super) store: &'a SpanStore,
+    pub(super) order: Order,
     /// Of exact orders: the first and the last event of each span that has any.
     recorded: Vec<Option<[u32; 2]>>,
 }
@@ -224,7 +224,7 @@ impl<'a> Comparer<'a> {
         Ok(found)
     }
 
-    fn extent(&self, (span, at): (usize, At)) -> Result<Extent, String> {
+    pub(super) fn extent(&self, (span, at): (usize, At)) -> Result<Extent, String> {
         let missing = |what: &str| Err(format!("span {:016x} {what}", self.store.span(span).id()));
         let one = |event: u32| Ok(Extent { span, first: event, last: event, open: false });
         match &self.order {
@@ -351,7 +351,7 @@ impl<'a> Comparer<'a> {
         })
     }
 
-    fn place(&self, event: u32) -> SpanEvent {
+    pub(super) fn place(&self, event: u32) -> SpanEvent {
         match &self.order {
             Order::Exact(order) => {
                 let event = ExactEvent::numbered(event);

@@ -1,5 +1,6 @@
 //! The causal order as vertices and edges with labels, for formats that draw it.
 
+use super::clocks::lanes::process_name;
 use super::exact::ExactOrder;
 use super::graph::{CausalGraph, EventId};
 use crate::store::{Drawing, DrawnEdge, SpanStore};
@@ -12,9 +13,7 @@ impl CausalGraph {
             let process = self.process[span.index()] as usize;
             lanes.resize(lanes.len().max(process + 1), String::new());
             if lanes[process].is_empty() {
-                let instance = store.text(span.resource().instance);
-                let separator = if instance.is_empty() { "" } else { "/" };
-                lanes[process] = format!("{}{separator}{instance}", span.service_text());
+                lanes[process] = process_name(store, span);
             }
         }
         let label = |vertex: u32| {

@@ -25,10 +25,12 @@ mod exact;
 mod extent;
 mod graph;
 mod names;
+mod pair_clocks;
 pub(super) mod recorded_clocks;
 mod relation;
 #[doc(hidden)]
 pub mod resolution;
+mod space_time;
 mod span_ref;
 mod to_petgraph;
 
@@ -45,6 +47,8 @@ pub use graph::relation::{RelationAnswer, RestsOn};
 pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
 pub use recorded_clocks::{ClockKind, has_recorded_clocks};
 pub use relation::Relation;
+#[doc(hidden)]
+pub use space_time::TraceDiagrams;
 pub use span_ref::{place, span_ref};
 
 #[cfg(test)]

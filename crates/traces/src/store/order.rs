@@ -1,6 +1,8 @@
 //! The causal order as plain rows and as a drawable graph, and critical paths as stacks: the types that output formats
 //! write.
 
+use super::StoredSpan;
+
 /// Identifies an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventName<'a> {
@@ -17,7 +19,7 @@ pub struct OrderedEvent<'a> {
     pub name: EventName<'a>,
     /// Label for people: the event's recorded name, or the name of its span and the event's role in that span.
     pub text: String,
-    /// The process.
+    /// The process. Without exact events, each of its spans is a node: `cart`, `cart#2`, and so on.
     pub node: &'a str,
     /// The incarnation of the process, from 0.
     pub incarnation: u64,
@@ -30,6 +32,14 @@ pub struct OrderedEvent<'a> {
     pub lamport: u64,
     /// Whether all events that happen before this one were recorded. If not, the clocks are lower bounds.
     pub complete: bool,
+}
+
+/// An event with its origin, for which the released [`OrderedEvent`] has no fields.
+#[doc(hidden)]
+pub struct LocatedEvent<'a> {
+    pub event: OrderedEvent<'a>,
+    pub process: &'a str,
+    pub span: StoredSpan<'a>,
 }
 
 /// A causal order as a drawable graph.

@@ -1,17 +1,17 @@
 //! Clocks of the certain order of ordinary traces. Each span is a lane, because no certain edge orders the spans of a
 //! process.
 
+use super::lanes::{LaneNames, process_name};
 use crate::causal::exact::Tree;
 use crate::causal::graph::{CausalGraph, EventId};
-use crate::store::{EventName, OrderedEvent, SpanStore, StoredSpan};
-use foldhash::{HashMap, HashMapExt};
+use crate::store::{EventName, LocatedEvent, OrderedEvent, SpanStore, StoredSpan};
 
 /// Lamport and vector clocks that follow from certain edges alone, for every event of a graph.
 pub struct SpanOrder<'a> {
     graph: &'a CausalGraph,
     store: &'a SpanStore,
-    /// By span: its process's name, its number among those of that name, and both as one key.
-    nodes: Vec<(String, u64, String)>,
+    /// By span: its lane.
+    lanes: Vec<SpanLane>,
     rows: Tree,
     row: Vec<u32>,
     lamport: Vec<u64>,
@@ -43,11 +43,17 @@ impl<'a> SpanOrder<'a> {
             row[event.index()] = known;
             lamport[event.index()] = clock + 1;
         }
-        Self { graph, store, nodes: nodes(store), rows, row, lamport, complete }
+        Self { graph, store, lanes: lanes(store), rows, row, lamport, complete }
     }
 
     /// All events, in a linear extension of the causal order.
     pub fn rows(&self) -> impl Iterator<Item = OrderedEvent<'_>> {
+        self.located_rows().map(|row| row.event)
+    }
+
+    /// The rows with their spans.
+    #[doc(hidden)]
+    pub fn located_rows(&self) -> impl Iterator<Item = LocatedEvent<'_>> {
         let mut order: Vec<EventId> = self.graph.events().collect();
         order.sort_by_key(|event| (self.lamport[event.index()], *event));
         order.into_iter().map(|event| {
@@ -57,17 +63,18 @@ impl<'a> SpanOrder<'a> {
             self.rows.entries(self.row[event.index()], &mut known);
             let at = known.partition_point(|(lane, _)| (*lane as usize) < span);
             known.insert(at, (span as u32, seq));
-            let (node, incarnation, _) = &self.nodes[span];
-            OrderedEvent {
+            let SpanLane { process, node, incarnation, .. } = &self.lanes[span];
+            let ordered = OrderedEvent {
                 name: EventName::Number(event.index() as i64 + 1),
                 text: format!("{} {}", self.store.span(span).name_text(), self.graph.label(self.store, event)),
                 node,
                 incarnation: *incarnation,
                 seq: seq.into(),
-                vector: known.into_iter().map(|(lane, seq)| (&*self.nodes[lane as usize].2, seq.into())).collect(),
+                vector: known.into_iter().map(|(lane, seq)| (&*self.lanes[lane as usize].key, seq.into())).collect(),
                 lamport: self.lamport[event.index()],
                 complete: self.complete[event.index()],
-            }
+            };
+            LocatedEvent { event: ordered, process, span: self.store.span(span) }
         })
     }
 }
@@ -77,20 +84,23 @@ fn place(graph: &CausalGraph, event: EventId) -> u32 {
     (event.index() - graph.start(graph.span_of(event)).index()) as u32 + 1
 }
 
-fn nodes(store: &SpanStore) -> Vec<(String, u64, String)> {
-    // Counted by name, not by process: two processes of one name are no two lanes of one key.
-    let mut spans_of: HashMap<String, u64> = HashMap::new();
-    let name = |span: StoredSpan<'_>| {
-        let resource = span.resource();
-        let mut node = store.text(resource.service).to_owned();
-        if !store.text(resource.instance).is_empty() {
-            node = format!("{node}/{}", store.text(resource.instance));
-        }
-        let next = spans_of.entry(node.clone()).or_insert(0);
-        let number = *next;
-        *next += 1;
-        let key = format!("{node}.{number}");
-        (node, number, key)
+struct SpanLane {
+    process: String,
+    /// The process, with a number from its second span on.
+    node: String,
+    incarnation: u64,
+    /// `node.incarnation`, the key in vector clocks.
+    key: String,
+}
+
+fn lanes(store: &SpanStore) -> Vec<SpanLane> {
+    let mut names = LaneNames::default();
+    let lane = |span: StoredSpan<'_>| {
+        let process = process_name(store, span);
+        let node = names.fresh(&process);
+        let incarnation =
+            store.process_identities()[span.resource_id().index()].incarnation.map_or(0, i64::unsigned_abs);
+        SpanLane { key: format!("{node}.{incarnation}"), process, node, incarnation }
     };
-    store.iter().map(name).collect()
+    store.iter().map(lane).collect()
 }
