@@ -55,7 +55,10 @@ fn redaction_does_not_depend_on_the_wording() {
 
 /// Traces whose cause is new load with a secret value.
 fn incident() -> Desk {
-    Desk::with(&[("base.json", traces(1, 40, 40)), ("head.json", traces(1, 110, 50))])
+    // Findings also quote the messages of exceptions, which only a configuration makes sensitive.
+    let [base, head] =
+        [traces(1, 40, 40), traces(1, 110, 50)].map(|text| text.replace("exception.message", "exception.detail"));
+    Desk::with(&[("base.json", base), ("head.json", head)])
 }
 
 #[track_caller]

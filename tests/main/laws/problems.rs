@@ -247,7 +247,7 @@ fn generated() -> impl Iterator<Item = (String, Generator)> {
         ["gate", "provoke", "diff", "check", "simulate"]
             .map(|command| (format!("{command}, seed {seed}"), Generator::of(command, seed)))
     };
-    (0..100).flat_map(of_seed).filter(|(_, generator)| generator.failures.len() <= MAX_FAILURES)
+    (0..crate::sized(40, 100)).flat_map(of_seed).filter(|(_, generator)| generator.failures.len() <= MAX_FAILURES)
 }
 
 #[test]
