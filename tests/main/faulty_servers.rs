@@ -5,6 +5,7 @@ use causet::node::Random;
 use causet_analyses::detect::{
     KnownLeaders, Settings, Tallies, View, add_server_findings, blame_servers, server_account,
 };
+use causet_checkers::budget::Stop;
 use causet_lab::diagnosis::sealed_traces;
 use causet_lab::locate::{FAULTY, FaultyRun, faulty_run};
 use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity};
@@ -174,6 +175,17 @@ fn tallies_know_whether_they_lack_the_faults() {
         merged.merge(tallies(&spans, &Settings::default(), is_final));
         assert_eq!(merged.servers().unwrap().faults.is_empty(), !is_final);
         assert_eq!(merged.unexamined().any(|part| part.suspicion.is_some()), !is_final);
+    }
+}
+
+#[test]
+fn a_limit_ends_the_search_for_faults_and_leaves_no_account() {
+    let FaultyRun { spans, .. } = run("kv", ("pause", 1.0), 7).unwrap();
+    let family = Family::new(&spans);
+    for polls in [0, 1_000, u32::MAX] {
+        let tallies = Tallies::of_servers(&spans, &family, &Settings::default(), true, &Stop::after_polls(polls));
+        assert_eq!(tallies.is_cut_short(), polls < u32::MAX);
+        assert_eq!(tallies.servers().is_none(), tallies.is_cut_short());
     }
 }
 

@@ -65,6 +65,11 @@ fn decisions_that_subcommands_share() {
 }
 
 #[test]
+fn clusters_with_faulty_servers() {
+    run("cluster");
+}
+
+#[test]
 fn outcomes_of_requests() {
     run("outcomes");
 }

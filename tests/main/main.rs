@@ -48,6 +48,7 @@ mod losing;
 mod markdown;
 mod mixes;
 mod outlines;
+mod overlapping_faults;
 #[cfg(unix)]
 mod own_models;
 mod page;

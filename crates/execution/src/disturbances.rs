@@ -1,14 +1,15 @@
 //! Finds what disturbed a run: crashes, pauses, slow disks, changed clocks, and lost, late and duplicated messages.
 //!
-//! Crashes and slow disks are those of `outages` and `disks`, and `faults` says which server is behind a lasting trouble. This
+//! Crashes, pauses and slow disks are those of `outages` and `work`, and `faults` says which server is behind a lasting trouble. This
 //! module adds what is too slight for a fault.
 //!
 //! Messages with the same fate form one disturbance if they are close in time, and if no message on any of their links
 //! had another fate meanwhile.
 
-use super::disks::{Write, Writes};
 use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
-use super::fault::{Ailment, InferredFault};
+use super::fault::{Ailment, Extent, InferredFault};
+use super::messages::Messages;
+use super::work::{Task, Tasks};
 use super::{faults, go_on, outages};
 use crate::outcome::{FaultWindow, WhyBasis};
 use causet_checkers::budget::Stop;
@@ -97,11 +98,13 @@ struct Streak {
 impl Disturbances {
     #[doc(hidden)]
     pub fn of(execution: &Execution<'_>, stop: &Stop) -> Option<Self> {
-        let finder = Finder {
-            execution,
-            faults: faults::faults(execution, stop)?,
-            patience: 5 * execution.latency + 3 * MILLISECOND,
-        };
+        let patience = 5 * execution.latency + 3 * MILLISECOND;
+        let faults = faults::faults(execution, stop)?;
+        let pauses = outages::pauses(execution, &Messages::of(execution), patience);
+        let all_pauses = pauses.iter().chain(faults.iter().filter(|fault| fault.ailment == Ailment::Paused));
+        let waited_for = all_pauses.flat_map(|pause| pause.affected.iter().map(|send| (*send, pause.server))).collect();
+        let finder = Finder { execution, faults, waited_for, patience };
+
         let mut all = finder.crashes();
         let streaks = finder.streaks(&mut all, stop)?;
         let is_guess = |send: &EventId| execution.events[*send].is_presumed && execution.is_between_servers(*send);
@@ -121,6 +124,8 @@ impl Disturbances {
 struct Finder<'e, 'a> {
     execution: &'e Execution<'a>,
     faults: Vec<InferredFault>,
+    /// By send: the paused server that the message waited for.
+    waited_for: BTreeMap<EventId, Party>,
     /// A message that takes longer is late.
     patience: i64,
 }
@@ -230,23 +235,16 @@ impl Finder<'_, '_> {
             messages.iter().flat_map(|send| execution.receipts(*send)).map(|receive| execution.time(receive)).max();
         let amount = messages.iter().map(|send| self.lateness(*send)).max().unwrap_or(0);
         let (event, end) = (messages[0], arrived.unwrap_or(last));
-        // All were for one node, which did nothing until the first of them arrived.
-        let to =
-            execution.events[event].to.filter(|to| messages.iter().all(|send| execution.events[*send].to == Some(*to)));
-        let woke = to
-            .filter(|to| execution.is_server(*to))
-            .and_then(|to| execution.around(to, start).1)
-            .map(|event| execution.time(event));
-        let is_pause = trouble == Trouble::Delay && messages.len() > 2 && woke.is_some_and(|woke| woke >= last);
+
+        // The backlog of a pause delays some later messages too.
+        let waiting = Vec::from_iter(messages.iter().filter_map(|send| self.waited_for.get(send).copied()));
+        let is_pause = trouble == Trouble::Delay && 2 * waiting.len() > messages.len();
         let explains = |fault: &&InferredFault| {
-            !fault.is_ambiguous && messages.iter().all(|send| fault.affected.binary_search(send).is_ok())
+            fault.extent == Extent::Server && messages.iter().all(|send| fault.affected.binary_search(send).is_ok())
         };
         let (trouble, nodes) = match self.faults.iter().find(explains) {
-            Some(fault) if fault.ailment == Ailment::Paused && trouble == Trouble::Delay => {
-                (Trouble::Pause, vec![fault.server])
-            }
+            _ if is_pause => (Trouble::Pause, BTreeSet::from_iter(waiting).into_iter().collect()),
             Some(fault) if !execution.is_service(fault.server) => (trouble, vec![fault.server]),
-            _ if is_pause => (Trouble::Pause, Vec::from_iter(to)),
             _ => (trouble, self.cover(&messages)),
         };
         Disturbance { trouble, nodes, start, end: Some(end), messages, event, amount }
@@ -284,12 +282,12 @@ impl Finder<'_, '_> {
 
     /// A single write can disturb a run, so it must stand out more than those of a fault.
     fn slow_disks(&self) -> Vec<Disturbance> {
-        let disturbance = |series: Vec<Write>| {
+        let disturbance = |series: Vec<Task>| {
             let (first, end) = (series.first()?, series.iter().map(|write| write.end).max());
-            let amount = series.iter().map(Write::duration).max()?;
-            Some(Disturbance { amount, ..self.of_node(Trouble::SlowDisk, first.persist, first.start, end) })
+            let amount = series.iter().map(Task::duration).max()?;
+            Some(Disturbance { amount, ..self.of_node(Trouble::SlowDisk, first.event, first.start, end) })
         };
-        Writes::of(self.execution).slow_series(10).into_iter().filter_map(disturbance).collect()
+        Tasks::writes(self.execution).slow_series(10).into_iter().filter_map(disturbance).collect()
     }
 }
 

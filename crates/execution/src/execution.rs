@@ -74,6 +74,13 @@ pub struct Event<'a> {
     pub is_presumed: bool,
 }
 
+impl Event<'_> {
+    /// Without exact events: whether a send in a server's span is its reply. Other messages have the name of the span that they cause.
+    pub(crate) fn is_reply(&self) -> bool {
+        self.act == Act::Send && self.label.is_empty()
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]
 pub struct Participant {
@@ -81,6 +88,8 @@ pub struct Participant {
     pub is_client: bool,
     /// Whether only its clients recorded anything.
     pub is_opaque: bool,
+    /// The same for the replicas of one service; 0 for all nodes whose service has no other.
+    pub group: usize,
 }
 
 /// A piece of work of one node: a span, or the handling of a message.
@@ -194,6 +203,17 @@ impl<'a> Execution<'a> {
     #[doc(hidden)]
     pub fn is_server(&self, node: Party) -> bool {
         !self.nodes[node].is_client
+    }
+
+    /// Whether two nodes are recorded servers of one group. Other services are like clients to them.
+    pub(crate) fn are_peers(&self, one: Party, other: Party) -> bool {
+        let is_member = |node: Party| self.is_server(node) && !self.nodes[node].is_opaque;
+        is_member(one) && is_member(other) && self.nodes[one].group == self.nodes[other].group
+    }
+
+    /// A server and its peers.
+    pub(crate) fn peer_group(&self, server: Party) -> impl Iterator<Item = Party> + '_ {
+        (0..self.nodes.len()).filter(move |node| self.are_peers(server, *node))
     }
 
     /// Whether an event sends a message from one server to another.

@@ -17,16 +17,29 @@ pub enum Ailment {
     Slow,
     /// Its messages were late, although it was ready for them.
     SlowLink,
+    /// It took long to handle calls.
+    SlowHandler,
     /// Its writes took long to become durable.
     SlowDisk,
 }
 
 /// Which messages of a server were affected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Flow {
     Both,
     Incoming,
     Outgoing,
+}
+
+/// What a fault is attributed to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Extent {
+    Server,
+    /// The smaller side of a partition: the server, and these others. Each of them has the fault.
+    Side(Vec<Party>),
+    /// These links, since no server stands out.
+    Links(Vec<[Party; 2]>),
+    Network,
 }
 
 /// One ailment of one server in one interval.
@@ -34,8 +47,7 @@ pub enum Flow {
 pub struct InferredFault {
     pub ailment: Ailment,
     pub server: Party,
-    /// Whether the evidence fits the `peers` as well as the server, so that only the links between them can be named.
-    pub is_ambiguous: bool,
+    pub extent: Extent,
     /// The nodes at the other ends of the affected messages.
     pub peers: Vec<Party>,
     pub flow: Flow,
@@ -59,7 +71,7 @@ impl InferredFault {
         Self {
             ailment,
             server,
-            is_ambiguous: false,
+            extent: Extent::Server,
             peers: Vec::new(),
             flow: Flow::Both,
             start,
@@ -70,6 +82,11 @@ impl InferredFault {
             time: 0,
             usual_time: 0,
         }
+    }
+
+    /// Whether nobody is accused, so that the `server` is just one of the affected ones.
+    pub fn is_ambiguous(&self) -> bool {
+        matches!(self.extent, Extent::Links(_) | Extent::Network)
     }
 
     /// Whether it was active at any time of a closed interval.

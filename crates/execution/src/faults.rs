@@ -6,7 +6,7 @@
 use crate::execution::Execution;
 use crate::fault::InferredFault;
 use crate::messages::{Fate, Messages};
-use crate::{disks, go_on, links, outages};
+use crate::{go_on, links, outages, unrecorded, work};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 
@@ -16,7 +16,8 @@ pub fn faults(execution: &Execution<'_>, stop: &Stop) -> Option<Vec<InferredFaul
     go_on(stop)?;
 
     let mut faults = outages::downtimes(execution);
-    faults.extend(outages::pauses(execution, &messages));
+    faults.extend(unrecorded::downtimes(execution));
+    faults.extend(outages::pauses(execution, &messages, outages::MIN_PAUSE));
     messages.set_aside(&faults);
 
     for fate in [Fate::Lost, Fate::Late] {
@@ -25,7 +26,7 @@ pub fn faults(execution: &Execution<'_>, stop: &Stop) -> Option<Vec<InferredFaul
         faults.extend(found);
     }
 
-    faults.extend(disks::faults(execution, &faults));
+    work::add_faults(execution, &mut faults);
     faults.retain(|fault| !outages::is_orderly(execution, fault));
     faults.order_by_number(|fault| fault.start);
     go_on(stop).map(|()| faults)

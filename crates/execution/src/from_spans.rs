@@ -6,6 +6,7 @@
 
 use super::draft::Draft;
 use super::execution::{Act, Activity, Event, EventId, Execution, OperationId, Party};
+use super::messages::MIN_MESSAGES;
 use super::places::{Place, places};
 use super::{go_on, silence};
 use crate::calls::{Addresses, Family, Missing, Reply, linked_spans};
@@ -80,9 +81,12 @@ fn read<'a>(
         Focus::Processes => spans.key("causet.seq").is_some() && (0..spans.len()).any(|span| is_exact(&span)),
     };
     let basis = if has_exact_events {
-        reader.exact_events()?;
+        reader.exact_events(focus)?;
         WhyBasis::ExactEvents
     } else {
+        if operations.is_empty() {
+            reader.mark_mere_callers();
+        }
         reader.find_answering()?;
         reader.ordinary_events(&linked, &operations.values().copied().collect())?;
         silence::presume_losses(&mut reader.draft)?;
@@ -202,6 +206,16 @@ impl<'a> Reader<'a, '_> {
         clients.into_iter().for_each(|node| self.draft.nodes[node].is_client = true);
     }
 
+    /// Without operations, the clients are the nodes that do nothing but call.
+    fn mark_mere_callers(&mut self) {
+        let (spans, family) = (self.spans, self.family);
+        self.draft.nodes.iter_mut().for_each(|node| node.is_client = true);
+        for span in spans.iter().filter(|span| span.kind() != SpanKind::Client && !family.is_inner(*span)) {
+            let node = self.place(span).node;
+            self.draft.nodes[node].is_client = false;
+        }
+    }
+
     /// A span is a part of its parent on the same node, if that is an operation or was itself caused by another span.
     /// The children of a span for a whole process have nothing to do with each other.
     fn activities(&mut self, operations: &BTreeSet<usize>) -> Option<()> {
@@ -251,7 +265,7 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    fn exact_events(&mut self) -> Option<()> {
+    fn exact_events(&mut self, focus: Focus) -> Option<()> {
         let spans = self.spans;
         let name = |value: Option<Any>| match value? {
             Any::Str(text) => Some(spans.integer(value?).map_or(EventName::Text(spans.text(text)), EventName::Number)),
@@ -279,12 +293,12 @@ impl<'a> Reader<'a, '_> {
             let id =
                 self.draft.push(Event { seq, time, to, label, values: self.values(rows), ..self.event(span, act) });
             ids.extend(name(self.find(rows, "causet.event.id")).map(|name| (name, id)));
-            addressees.extend(addressee.filter(|_| !self.guests.is_empty()).map(|to| (id, to)));
+            addressees.extend(addressee.filter(|_| to.is_none() || !self.guests.is_empty()).map(|to| (id, to)));
             if matches!(act, Act::Receive | Act::Durable) {
                 references.push((id, name(self.find(rows, "causet.peer")), self.text(rows, "from")));
             }
         }
-        let mut aliases = BTreeMap::new();
+        let (mut aliases, mut strangers) = (BTreeMap::new(), BTreeMap::new());
         for (id, peer, from) in references {
             go_on(&self.draft.stop)?;
             let Event { act, node, .. } = self.draft.events[id];
@@ -297,12 +311,55 @@ impl<'a> Reader<'a, '_> {
                     self.draft.events[send].to = Some(node);
                     aliases.extend(from.zip(self.guests.get(&self.draft.events[send].activity).copied()));
                 }
-                None if act == Act::Receive => self.draft.events[id].to = from.and_then(|from| self.draft.find(from)),
+                None if act == Act::Receive => {
+                    self.draft.events[id].to = from.and_then(|from| self.draft.find(from));
+                    strangers.extend(from.filter(|_| self.draft.events[id].to.is_none()).map(|from| (id, from)));
+                }
                 _ => {}
             }
         }
         self.address_guests(&addressees, &aliases);
+        if focus == Focus::Processes {
+            self.add_unrecorded_servers(&addressees, &strangers);
+        }
         self.mark_gaps()
+    }
+
+    /// Adds the servers that sends and receives name, but that have no spans. An addressee is a server if it gets the kind of
+    /// message that servers send each other, or if it never spoke, since a client speaks first.
+    fn add_unrecorded_servers(&mut self, addressees: &BTreeMap<EventId, &str>, senders: &BTreeMap<EventId, &str>) {
+        let draft = &mut self.draft;
+        let (known, unknown): (Vec<_>, Vec<_>) =
+            addressees.iter().partition(|(send, _)| draft.events[**send].to.is_some());
+        if unknown.is_empty() {
+            return;
+        }
+        let aliases: BTreeSet<&str> = known.into_iter().map(|(_, name)| *name).collect();
+        let speakers: BTreeSet<&str> = senders.values().copied().collect();
+        let is_for_server = |(id, event): &(EventId, &Event<'_>)| {
+            event.act == Act::Send
+                && !addressees.contains_key(id)
+                && event.to.is_some_and(|to| !draft.nodes[to].is_client)
+        };
+        let labels: BTreeSet<&str> =
+            draft.events.iter().enumerate().filter(is_for_server).map(|(_, event)| event.label).collect();
+
+        let mut sends: BTreeMap<&str, Vec<EventId>> = BTreeMap::new();
+        for (send, name) in unknown.into_iter().filter(|(_, name)| !aliases.contains(**name)) {
+            sends.entry(*name).or_default().push(*send);
+        }
+        for (name, sends) in sends {
+            // Records that begin late may have the last few replies to a client without its requests.
+            let is_mute = !speakers.contains(name) && sends.len() >= MIN_MESSAGES;
+            if is_mute || sends.iter().any(|send| labels.contains(draft.events[*send].label)) {
+                let node = draft.node(name);
+                draft.nodes[node].is_opaque = true;
+                sends.into_iter().for_each(|send| draft.events[send].to = Some(node));
+            }
+        }
+        for (receive, name) in senders {
+            draft.events[*receive].to = draft.find(name);
+        }
     }
 
     /// Gives clients inside servers the replies that were lost or came after their operation. Servers know them by aliases.

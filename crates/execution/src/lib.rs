@@ -5,13 +5,14 @@
 //! 1. `from_spans` and `draft` build an `execution`. `places` names its nodes, `clocks` puts them on one clock, and `silence`
 //!    presumes lost messages where spans record only those that arrived.
 //! 2. `messages` decides the fate of each message: timely, late, lost, or unknown because records are missing.
-//! 3. `faults` explains these fates by as few faulty servers as possible, with `outages`, `links` and `disks`.
+//! 3. `faults` explains these fates by as few faults as possible, with `outages`, `unrecorded`, `work` and `links`. The last one
+//!    chooses among `scopes`, by `cover` and `rates`.
 //! 4. `disturbances` is the same account down to single messages, since one of them can bring out a bug.
 //!
 //! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
 
 mod clocks;
-mod disks;
+mod cover;
 #[doc(hidden)]
 pub mod disturbances;
 #[doc(hidden)]
@@ -30,7 +31,12 @@ mod links;
 mod messages;
 mod outages;
 mod places;
+mod rates;
+mod scopes;
 mod silence;
+#[doc(hidden)]
+pub mod unrecorded;
+mod work;
 
 use causet_checkers::budget::Stop;
 use causet_report::outcome;

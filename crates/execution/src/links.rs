@@ -1,26 +1,25 @@
-//! Finds the servers behind lost and late messages.
+//! Finds the faults behind lost and late messages.
 //!
-//! A *spell* is a time in which one link kept losing or delaying messages. Either end may be at fault, and their other links
-//! decide: the faulty server has trouble with its other peers too, while the healthy one still reaches them. So a leader is not
-//! blamed for a follower, although it takes part in all of the follower's messages.
+//! A *spell* is a time in which one link kept losing or delaying messages, and an *episode* one in which any link did. In each
+//! episode, `cover` explains the links that failed outright, and `rates` the remaining trouble. This module joins the explanations
+//! with the same culprit, and decides the kind of each fault.
 
+use crate::cover::{self, Explanation};
 use crate::execution::{Act, Execution, Party};
-use crate::fault::{Ailment, Flow, InferredFault};
-use crate::messages::{Fate, Link, MOMENT, Message, Messages};
-use crate::{go_on, percentile};
+use crate::fault::{Ailment, Extent, Flow, InferredFault};
+use crate::messages::{Fate, Link, MIN_MESSAGES, MOMENT, Message, Messages, NEGLIGIBLE};
+use crate::scopes::{Sample, partition_scopes, simple_scopes};
+use crate::{go_on, percentile, rates};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_report::outcome::WhyBasis;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Fewer messages are mishaps, which any network has.
-const MIN_MESSAGES: usize = 5;
 /// So many timely messages in a row end a spell.
 const RECOVERY: usize = 24;
-/// The odds from which messages mostly have one fate, and from which the other fate is negligible.
+/// The odds from which messages mostly have one fate.
 const MOSTLY: usize = 4;
-const NEGLIGIBLE: usize = 8;
 
 /// Messages with the same trouble, in the order in which they were sent. It is never empty.
 struct Spell(Vec<Message>);
@@ -42,26 +41,16 @@ impl Spell {
     fn links(&self) -> BTreeSet<Link> {
         self.0.iter().map(|message| message.link).collect()
     }
-
-    /// Whether most of this spell lies within another one.
-    fn is_during(&self, other: &Self) -> bool {
-        (other.start() - MOMENT / 2..=other.end() + MOMENT / 2).contains(&self.0[self.0.len() / 2].sent)
-    }
-}
-
-/// The peers with which a node had trouble, less those with which it had none. Clients may be on either side of a partition, so
-/// they only break ties.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Suspicion {
-    servers: i64,
-    clients: i64,
 }
 
 /// Who is blamed for a spell.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Culprit {
-    server: Party,
-    is_ambiguous: bool,
+    /// Empty if only links or the network can be named.
+    servers: Vec<Party>,
+    is_network: bool,
+    /// Random loss is another fault than a partition, even right after it.
+    is_random_loss: bool,
 }
 
 struct Search<'e, 'a> {
@@ -82,24 +71,65 @@ pub(crate) fn faults(
     let mut faults = Vec::new();
     for (culprit, spells) in search.blame(stop)? {
         go_on(stop)?;
-        faults.extend(search.joined(spells).iter().filter_map(|spell| search.fault(culprit, spell)));
+        faults.extend(
+            search.joined(spells).iter().filter_map(|spell| search.fault(&culprit, spell)).flat_map(for_each_server),
+        );
     }
 
-    // Trouble with clients alone, or on a link that could be anyone's, belongs to a clearer fault at the same time.
-    let is_clear =
-        |fault: &InferredFault| !fault.is_ambiguous && fault.peers.iter().any(|peer| execution.is_server(*peer));
+    // Clients may be on either side of a partition, so trouble with them alone belongs to a clearer fault at the same time.
+    let is_clear = |fault: &InferredFault| {
+        fault.affected.iter().filter(|send| execution.is_between_servers(**send)).count() >= MIN_MESSAGES
+    };
     faults.order_by_key(|fault| Reverse((is_clear(fault), fault.affected.len())));
     let mut kept: Vec<InferredFault> = Vec::new();
     for fault in faults {
         let middle = execution.time(fault.event);
-        if is_clear(&fault) || !kept.iter().any(|clearer| clearer.overlaps(middle - MOMENT, middle + MOMENT)) {
+        let is_alone = || !kept.iter().any(|clearer| clearer.overlaps(middle - MOMENT, middle + MOMENT));
+        if is_clear(&fault) || fault.peers.len() > 1 && is_alone() {
             kept.push(fault);
         }
     }
 
     // If all servers hear late from each other, the cluster is under load.
-    kept.retain(|fault| !(fault.is_ambiguous && fate == Fate::Late && fault.peers.len() > 1));
+    kept.retain(|fault| !(fault.extent == Extent::Network && fate == Fate::Late));
     Some(kept)
+}
+
+/// A partition is a fault of each server on its smaller side.
+fn for_each_server(fault: InferredFault) -> Vec<InferredFault> {
+    let Extent::Side(others) = &fault.extent else { return vec![fault] };
+    let side = || others.iter().copied().chain([fault.server]);
+    let of_server = |server: Party| {
+        let extent = Extent::Side(side().filter(|other| *other != server).collect());
+        InferredFault { server, extent, ..fault.clone() }
+    };
+    side().map(of_server).collect()
+}
+
+/// The times in which troubled samples follow each other within `gap`, each with half a gap before and after it.
+fn episodes(samples: &[Sample], gap: i64) -> Vec<&[Sample]> {
+    let times = Vec::from_iter(samples.iter().filter(|sample| sample.is_troubled).map(|sample| sample.message.sent));
+    let position = |time: i64| samples.partition_point(|sample| sample.message.sent < time);
+    let bursts = times.chunk_by(|one, next| next - one <= gap).filter(|burst| burst.len() >= MIN_MESSAGES);
+    bursts.map(|burst| &samples[position(burst[0] - gap / 2)..position(burst[burst.len() - 1] + gap / 2)]).collect()
+}
+
+/// The samples that outright failures leave for a comparison of rates. Good messages go too, or their links would look better than they are.
+fn remainder(samples: &[Sample], explanations: &[Explanation]) -> Vec<Sample> {
+    let position = |time: i64| samples.partition_point(|sample| sample.message.sent < time);
+    let mut rest = samples.to_vec();
+    for Explanation { accused, troubled, .. } in explanations {
+        let links: BTreeSet<Link> = troubled.iter().map(|at| samples[*at].message.link.undirected()).collect();
+        let start = position(samples[troubled[0]].message.sent - MOMENT / 2);
+        let end = position(samples[troubled[troubled.len() - 1]].message.sent + MOMENT / 2);
+        for Sample { message, is_between_peers, .. } in &mut rest[start..end] {
+            message.is_excused |= !*is_between_peers
+                || links.contains(&message.link.undirected())
+                || accused.iter().any(|node| message.link.peer_of(*node).is_some());
+        }
+    }
+    rest.retain(|sample| !sample.message.is_excused);
+    rest
 }
 
 impl Search<'_, '_> {
@@ -152,84 +182,55 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Gives each spell to a server. The longest spells have the best evidence, and their culprits take the shorter ones.
-    fn blame(&self, stop: &Stop) -> Option<BTreeMap<Culprit, Vec<Spell>>> {
-        let mut spells = self.spells();
+    /// The messages in spells, and those that fared well. Empty without a spell.
+    fn samples(&self) -> Vec<Sample> {
+        let spells = self.spells();
+        if spells.is_empty() {
+            return Vec::new();
+        }
         let mut is_troubled = vec![false; self.execution.events.len()];
         spells.iter().flat_map(|spell| &spell.0).for_each(|message| is_troubled[message.send] = true);
 
-        let middle = |spell: &Spell| spell.0[spell.0.len() / 2].sent;
-        spells.order_by_number(middle);
-        let mut order: Vec<usize> = (0..spells.len()).collect();
-        order.order_by_key(|at| {
-            Reverse((self.execution.is_between_servers(spells[*at].0[0].send), spells[*at].0.len()))
-        });
+        let sample = |message: &Message| Sample {
+            message: *message,
+            is_troubled: is_troubled[message.send],
+            is_between_peers: self.execution.are_peers(message.link.from, message.link.to),
+        };
+        self.messages
+            .iter()
+            .filter(|message| is_troubled[message.send] || self.is_spared(message))
+            .map(sample)
+            .collect()
+    }
 
-        let mut culprits: Vec<Option<Culprit>> = vec![None; spells.len()];
-        for at in order {
-            go_on(stop)?;
-            let seed = &spells[at];
-            let Some(culprit) = culprits[at].is_none().then(|| self.culprit(seed, &is_troubled)).flatten() else {
-                continue;
-            };
-
-            let first = spells.partition_point(|spell| middle(spell) < seed.start() - MOMENT / 2);
-            for other in (first..spells.len()).take_while(|other| spells[*other].is_during(seed)) {
-                if spells[other].0[0].link.peer_of(culprit.server).is_some() {
-                    culprits[other].get_or_insert(culprit);
-                }
-            }
-        }
-
+    /// The troubled messages by their culprit, unless that is a client.
+    fn blame(&self, stop: &Stop) -> Option<BTreeMap<Culprit, Vec<Spell>>> {
         let mut blamed: BTreeMap<Culprit, Vec<Spell>> = BTreeMap::new();
-        for (culprit, spell) in culprits.into_iter().zip(spells).filter_map(|(culprit, spell)| Some((culprit?, spell)))
-        {
-            blamed.entry(culprit).or_default().push(spell);
+        let mut record = |samples: &[Sample], explanations: Vec<Explanation>, is_random_loss: bool| {
+            for Explanation { accused: servers, is_network, troubled } in explanations {
+                let spell = Spell(troubled.into_iter().map(|at| samples[at].message).collect());
+                blamed.entry(Culprit { servers, is_network, is_random_loss }).or_default().push(spell);
+            }
+        };
+
+        for episode in episodes(&self.samples(), 2 * MOMENT) {
+            let mut scopes = simple_scopes(episode);
+            if self.fate == Fate::Lost {
+                scopes.extend(partition_scopes(self.execution, episode));
+            }
+            let outright = cover::explain(self.execution, episode, &scopes, stop)?;
+
+            for rest in episodes(&remainder(episode, &outright), MOMENT) {
+                record(rest, rates::explain(self.execution, rest, stop)?, self.fate == Fate::Lost);
+            }
+            record(episode, outright, false);
         }
+
+        blamed.retain(|culprit, _| culprit.servers.iter().all(|node| self.execution.is_server(*node)));
         Some(blamed)
     }
 
-    /// The end of a spell's link that is at fault; `None` if that is a client.
-    fn culprit(&self, spell: &Spell, is_troubled: &[bool]) -> Option<Culprit> {
-        let Link { from, to } = spell.0[0].link;
-        let [sender, receiver] = [from, to].map(|node| self.suspicion(node, spell, is_troubled));
-
-        let has_many = |suspicion: Suspicion| suspicion.servers >= 0 && suspicion.servers + suspicion.clients > 1;
-        let server = match [from, to].map(|node| self.execution.is_server(node)) {
-            [true, true] if sender == receiver => return Some(Culprit { server: from.min(to), is_ambiguous: true }),
-            [true, true] if sender > receiver => from,
-            [true, true] => to,
-            [true, false] if has_many(sender) => from,
-            [false, true] if has_many(receiver) => to,
-            _ => return None,
-        };
-        Some(Culprit { server, is_ambiguous: false })
-    }
-
-    /// Faults may have one direction, so only messages in that of the spell clear a node.
-    fn suspicion(&self, node: Party, spell: &Spell, is_troubled: &[bool]) -> Suspicion {
-        let is_sender = spell.0[0].link.from == node;
-        let margin = spell.margin();
-
-        let mut peers: BTreeMap<Party, i64> = BTreeMap::new();
-        for message in self.messages.during(spell.start() - margin, spell.end() + margin) {
-            let Some(peer) = message.link.peer_of(node) else { continue };
-            if is_troubled[message.send] {
-                *peers.entry(peer).or_default() += NEGLIGIBLE as i64;
-            } else if self.is_spared(message) && (message.link.from == node) == is_sender {
-                *peers.entry(peer).or_default() -= 1;
-            }
-        }
-
-        let mut suspicion = Suspicion::default();
-        for (peer, balance) in peers {
-            let side = if self.execution.is_server(peer) { &mut suspicion.servers } else { &mut suspicion.clients };
-            *side += balance.signum();
-        }
-        suspicion
-    }
-
-    /// Joins the spells of one server, unless its links worked for a while between them.
+    /// Joins the spells of one culprit, unless its links worked for a while between them.
     fn joined(&self, mut spells: Vec<Spell>) -> Vec<Spell> {
         spells.order_by_number(Spell::start);
 
@@ -250,12 +251,15 @@ impl Search<'_, '_> {
             }
         }
 
-        joined.iter_mut().for_each(|spell| spell.0.order_by_key(|message| message.send));
+        for Spell(messages) in &mut joined {
+            messages.order_by_key(|message| message.send);
+            messages.dedup_by_key(|message| message.send);
+        }
         joined
     }
 
     /// `None` if the trouble is too slight for a fault.
-    fn fault(&self, Culprit { server, is_ambiguous }: Culprit, spell: &Spell) -> Option<InferredFault> {
+    fn fault(&self, culprit: &Culprit, spell: &Spell) -> Option<InferredFault> {
         let (start, end, count) = (spell.start(), spell.end(), spell.0.len());
         let is_proven = self.fate == Fate::Lost && self.execution.basis != WhyBasis::Spans;
         if count < MIN_MESSAGES || end - start < if is_proven { MOMENT / 5 } else { MOMENT } {
@@ -263,13 +267,23 @@ impl Search<'_, '_> {
         }
 
         let links = spell.links();
-        let peers: BTreeSet<Party> = links.iter().filter_map(|link| link.peer_of(server)).collect();
+        let mut peers: BTreeSet<Party> = links.iter().flat_map(|link| [link.from, link.to]).collect();
+        let server = *culprit.servers.iter().chain(&peers).find(|node| self.execution.is_server(**node))?;
+        peers.retain(|node| *node != server && !culprit.servers.contains(node));
+        let extent = match &culprit.servers[..] {
+            [] if culprit.is_network => Extent::Network,
+            [] => Extent::Links(links.iter().map(|link| [link.from, link.to]).collect()),
+            [_] => Extent::Server,
+            [_, others @ ..] => Extent::Side(others.to_vec()),
+        };
+
         let spared = self.spared(&links, start, end);
-        let flow = self.flow(server, &peers, spell);
+        let flow = self.flow(&culprit.servers, &peers, spell);
         let ailment = match self.fate {
-            Fate::Lost if MOSTLY * spared <= count => Ailment::CutOff,
+            Fate::Lost if !culprit.is_random_loss || MOSTLY * spared <= count => Ailment::CutOff,
+            Fate::Lost if !is_proven => return None,
             Fate::Lost => Ailment::LossyLink,
-            _ if flow == Flow::Incoming && !is_ambiguous && self.is_paced(server, spell) => Ailment::Slow,
+            _ if flow == Flow::Incoming && self.is_paced(server, spell) => Ailment::Slow,
             // A slow link delays what passes it, while a busy machine delays some messages here and there.
             _ if MOSTLY * spared <= count => Ailment::SlowLink,
             _ => return None,
@@ -279,7 +293,7 @@ impl Search<'_, '_> {
         let has_recovered = later.iter().any(|message| self.is_spared(message) && links.contains(&message.link));
         let is_over = has_recovered || later.last().is_some_and(|last| last.sent - end > 2 * MOMENT);
         Some(InferredFault {
-            is_ambiguous,
+            extent,
             peers: peers.into_iter().collect(),
             flow,
             affected: spell.0.iter().map(|message| message.send).collect(),
@@ -291,13 +305,14 @@ impl Search<'_, '_> {
     }
 
     /// A fault has one direction only if messages in the other one fared well.
-    fn flow(&self, server: Party, peers: &BTreeSet<Party>, spell: &Spell) -> Flow {
-        let works = |link: &dyn Fn(Party) -> Link| {
-            let links: BTreeSet<Link> = peers.iter().map(|peer| link(*peer)).collect();
+    fn flow(&self, servers: &[Party], peers: &BTreeSet<Party>, spell: &Spell) -> Flow {
+        let works = |link: fn(Party, Party) -> Link| {
+            let links: BTreeSet<Link> =
+                servers.iter().flat_map(|server| peers.iter().map(move |peer| link(*server, *peer))).collect();
             let troubled = spell.0.iter().filter(|message| links.contains(&message.link)).count();
             self.spared(&links, spell.start(), spell.end()) > NEGLIGIBLE * troubled + 1
         };
-        match (works(&|to| Link { from: server, to }), works(&|from| Link { from, to: server })) {
+        match (works(|from, to| Link { from, to }), works(|to, from| Link { from, to })) {
             (true, false) => Flow::Incoming,
             (false, true) => Flow::Outgoing,
             _ => Flow::Both,

@@ -4,13 +4,17 @@
 //! compared with the fastest message of its link and with the jitter of the run, so neither distance nor a busy machine delays one.
 
 use crate::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
-use crate::fault::InferredFault;
+use crate::fault::{Ailment, InferredFault};
 use crate::percentile;
 use causet_report::outcome::WhyBasis;
 use std::collections::BTreeMap;
 
 /// The time within which things count as simultaneous: a few heartbeats, a reconnection, or the work on a backlog.
 pub(crate) const MOMENT: i64 = 500 * MILLISECOND;
+/// Fewer messages are mishaps, which any network has.
+pub(crate) const MIN_MESSAGES: usize = 5;
+/// The odds from which the rarer of two fates is negligible.
+pub(crate) const NEGLIGIBLE: usize = 8;
 /// A late message exceeds this multiple of the jitter.
 const JITTER_FACTOR: i64 = 4;
 
@@ -30,6 +34,11 @@ pub(crate) struct Link {
 }
 
 impl Link {
+    /// The same for both directions.
+    pub(crate) fn undirected(self) -> Self {
+        Self { from: self.from.min(self.to), to: self.from.max(self.to) }
+    }
+
     /// The other end, if the node is at one.
     pub(crate) fn peer_of(self, node: Party) -> Option<Party> {
         (self.from == node).then_some(self.to).or((self.to == node).then_some(self.from))
@@ -44,6 +53,8 @@ pub(crate) struct Message {
     /// When it arrived, if the times of both ends are recorded.
     pub arrived: Option<i64>,
     pub fate: Fate,
+    /// Whether a known fault would explain its trouble, so that it must not count towards a rate.
+    pub is_excused: bool,
 }
 
 impl Message {
@@ -86,7 +97,9 @@ impl Messages {
             match excess(message) {
                 Some(excess) if excess > patience => message.fate = Fate::Late,
                 // It is too close to the limit to clear its link.
-                Some(excess) if excess > patience / 2 => message.fate = Fate::Unknown,
+                Some(excess) if excess + postponement(execution, message) > patience / 2 => {
+                    message.fate = Fate::Unknown
+                }
                 // The link is a long one, or it was used only while it was slow.
                 Some(_) if fastest[&message.link] - usual_least > patience => message.fate = Fate::Unknown,
                 _ => {}
@@ -109,16 +122,27 @@ impl Messages {
 
     /// Forgets the trouble that some faults explain, with that of the recovery from them.
     pub(crate) fn set_aside(&mut self, faults: &[InferredFault]) {
-        for fault in faults {
+        // Random loss delays no message.
+        for fault in faults.iter().filter(|fault| !(fault.is_ambiguous() && fault.ailment == Ailment::LossyLink)) {
             let first = self.all.partition_point(|message| message.sent < fault.start - MOMENT / 2);
             let until = fault.end.map_or(i64::MAX, |end| end + MOMENT);
             for message in self.all[first..].iter_mut().take_while(|message| message.sent <= until) {
-                if message.fate != Fate::Timely && message.link.peer_of(fault.server).is_some() {
+                message.is_excused |= message.link.peer_of(fault.server).is_some();
+                if message.fate != Fate::Timely && message.is_excused {
                     message.fate = Fate::Unknown;
                 }
             }
         }
     }
+}
+
+/// How much earlier a message may have been sent. A span does not record when it sent one, so the latest time is assumed.
+fn postponement(execution: &Execution<'_>, message: &Message) -> i64 {
+    let send = &execution.events[message.send];
+    if execution.basis != WhyBasis::Spans || send.is_reply() {
+        return 0;
+    }
+    execution.within(send.activity).next().map_or(0, |start| message.sent - execution.time(start))
 }
 
 /// The message that an event sends to another node. It counts as timely if it arrived.
@@ -139,7 +163,7 @@ fn message(execution: &Execution<'_>, holes: &Holes, send: EventId) -> Option<Me
         _ => Fate::Unknown,
     };
     let arrived = receipt.filter(|_| is_timed).map(|receive| execution.time(receive));
-    Some(Message { link: Link { from, to }, send, sent, arrived, fate })
+    Some(Message { link: Link { from, to }, send, sent, arrived, fate, is_excused: false })
 }
 
 /// A loss that is presumed from a habit means nothing if the habit has exceptions nearly all the time, as with servers that choose

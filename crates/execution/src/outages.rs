@@ -12,7 +12,7 @@ use causet_report::outcome::WhyBasis;
 /// The name of the last span of a server that was asked to stop.
 const SHUTDOWN: &str = "shutdown";
 /// The scheduler of a busy machine causes shorter pauses.
-const MIN_PAUSE: i64 = MOMENT / 2;
+pub(crate) const MIN_PAUSE: i64 = MOMENT / 2;
 
 fn servers<'e>(execution: &'e Execution<'_>) -> impl Iterator<Item = Party> + 'e {
     (0..execution.nodes.len()).filter(|node| execution.is_server(*node) && !execution.nodes[*node].is_opaque)
@@ -33,23 +33,26 @@ pub(crate) fn downtimes(execution: &Execution<'_>) -> Vec<InferredFault> {
     found
 }
 
-/// A process loses its last records when it dies. It lived for as long as others received messages from it.
+/// A process loses its last records when it dies. It lived for as long as others received its messages or replies.
 fn downtime(execution: &Execution<'_>, server: Party, event: EventId, last: i64, end: Option<i64>) -> InferredFault {
     let until = end.unwrap_or(i64::MAX);
     let is_with_server =
         |id: EventId, act: Act| execution.events[id].act == act && execution.events[id].to == Some(server);
 
-    let sign_of_life = execution
-        .during(last, until)
-        .rfind(|id| is_with_server(*id, Act::Receive) && execution.events[*id].peer.is_none());
+    let sign_of_life = execution.during(last, until).rfind(|id| {
+        let is_answered =
+            is_with_server(*id, Act::Send) && execution.lacks_partner(*id) && !execution.events[*id].is_presumed;
+        is_answered || is_with_server(*id, Act::Receive) && execution.events[*id].peer.is_none()
+    });
     let start = sign_of_life.map_or(last, |id| execution.time(id));
 
     let sends = execution.during(start, until).filter(|id| is_with_server(*id, Act::Send));
-    let affected = sends.filter(|send| execution.receipts(*send).next().is_none()).collect();
+    let affected =
+        sends.filter(|send| Some(*send) != sign_of_life && execution.receipts(*send).next().is_none()).collect();
     InferredFault { affected, ..InferredFault::new(Ailment::Down, server, event, start, end) }
 }
 
-/// A server whose records end while the others keep sending to it, and clients keep calling.
+/// A server whose records end while the others keep sending to it, and clients keep calling or waiting.
 fn final_downtime(execution: &Execution<'_>, server: Party) -> Option<InferredFault> {
     // In a journal of messages, a server that is cut off is as silent.
     let last = *execution.lanes[server].last().filter(|_| execution.basis != WhyBasis::Messages)?;
@@ -58,7 +61,9 @@ fn final_downtime(execution: &Execution<'_>, server: Party) -> Option<InferredFa
     // A server that never answers gives no sign of life when only its records are missing.
     let answers = execution.lanes[server].iter().any(|id| execution.receipts(*id).next().is_some());
     let later = execution.during(execution.time(*fault.affected.first()?) + MOMENT, i64::MAX);
-    let is_in_use = later.clone().any(|id| execution.operations.is_empty() || execution.events[id].act == Act::Call);
+    let is_in_use = later
+        .clone()
+        .any(|id| execution.operations.is_empty() || matches!(execution.events[id].act, Act::Call | Act::Return));
     let is_complete = !later.into_iter().any(|id| execution.lacks_partner(id));
     (fault.affected.len() > 1 && answers && is_in_use && is_complete).then_some(fault)
 }
@@ -69,15 +74,22 @@ pub(crate) fn is_orderly(execution: &Execution<'_>, fault: &InferredFault) -> bo
     fault.ailment == Ailment::Down && last.is_some_and(|last| execution.events[last].label == SHUTDOWN)
 }
 
-pub(crate) fn pauses(execution: &Execution<'_>, messages: &Messages) -> Vec<InferredFault> {
+/// The pauses that lasted at least so long, and longer than jitter explains.
+pub(crate) fn pauses(execution: &Execution<'_>, messages: &Messages, least: i64) -> Vec<InferredFault> {
+    let least = least.max(2 * messages.patience);
     let steps = servers(execution).flat_map(|server| execution.lanes[server].windows(2));
-    steps.filter_map(|pair| pause(execution, messages, execution.time(pair[0]), pair[1])).collect()
+    steps.filter_map(|pair| pause(execution, messages, execution.time(pair[0]), pair[1], least)).collect()
 }
 
 /// The silence before an event is a pause if messages piled up in it, and were handled as soon as it ended.
-fn pause(execution: &Execution<'_>, messages: &Messages, last_step: i64, waking: EventId) -> Option<InferredFault> {
+fn pause(
+    execution: &Execution<'_>,
+    messages: &Messages,
+    last_step: i64,
+    waking: EventId,
+    least: i64,
+) -> Option<InferredFault> {
     let Event { node: server, time: end, follows_gap, .. } = execution.events[waking];
-    let least = MIN_PAUSE.max(2 * messages.patience);
     if follows_gap || end - last_step < least {
         return None;
     }
@@ -102,10 +114,12 @@ fn pause(execution: &Execution<'_>, messages: &Messages, last_step: i64, waking:
 
     // A server that is rarely needed may have been idle at first.
     let start = if end - last_step > 2 * longest_wait { end - longest_wait } else { last_step };
+    // The trace of the message that waited longest shows the pause.
+    let example = execution.receipts(waiting[0].send).next()?;
     (has_caught_up && !was_held_back && others_ran).then(|| InferredFault {
         affected: waiting.iter().map(|message| message.send).collect(),
         time: percentile(waiting.iter().filter_map(|message| message.transit()), 50).unwrap_or(0),
         usual_time: messages.usual_time,
-        ..InferredFault::new(Ailment::Paused, server, waking, start, Some(end))
+        ..InferredFault::new(Ailment::Paused, server, example, start, Some(end))
     })
 }

@@ -67,6 +67,14 @@ pub(super) fn places(spans: &SpanStore, calls: &Family, draft: &mut Draft<'_>) -
         let counter = *counters.entry((if home.is_empty() { service } else { home }, process)).or_insert(next);
         places[*at] = Place { node, incarnation: *incarnation, counter };
     }
+
+    let mut replicas: BTreeMap<&str, BTreeSet<Party>> = BTreeMap::new();
+    for origin in origins.iter().filter(|origin| origin.serves) {
+        replicas.entry(origin.service).or_default().insert(places[origin.at].node);
+    }
+    for (group, nodes) in (1..).zip(replicas.values().filter(|nodes| nodes.len() > 1)) {
+        nodes.iter().for_each(|node| draft.nodes[*node].group = group);
+    }
     places
 }
 

@@ -47,7 +47,8 @@ pub(super) fn presume_losses(draft: &mut Draft<'_>) -> Option<()> {
         }
     }
     let mut habits: BTreeMap<&str, Habit<'_>> = BTreeMap::new();
-    for event in draft.events.iter().filter(|event| event.act == Act::Send) {
+    // A reply goes to whoever called, and the caller's span records whether it arrived.
+    for event in draft.events.iter().filter(|event| event.act == Act::Send && !event.is_reply()) {
         go_on(&draft.stop)?;
         let to = event.to.filter(|to| is_server(*to) && *to != event.node);
         if let Some((exchange, to)) = exchanges.get_mut(&event.activity).zip(to) {

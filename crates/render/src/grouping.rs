@@ -27,9 +27,12 @@ pub(super) struct Group {
 }
 
 impl Group {
-    /// `12 more operations of 5 services`; nothing for a single finding.
+    /// `12 more operations of 5 services`, or the finding of the fault that a cause reports; nothing for a single finding.
     pub(super) fn others(&self, analysis: &Analysis) -> Option<String> {
         let others = self.findings.get(1..).filter(|others| !others.is_empty())?;
+        if let Some(fault) = others.iter().find(|at| analysis.findings[**at].rule == Finding::FAULTY_SERVER) {
+            return Some(format!("F-{} {} {}", fault + 1, analysis.findings[*fault].severity, Finding::FAULTY_SERVER));
+        }
         let services: BTreeSet<&str> = others.iter().map(|at| &*analysis.findings[*at].span.service).collect();
         let whose = match services.first() {
             Some(only) if services.len() == 1 => (*only).to_owned(),
@@ -67,10 +70,10 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
                 OF_SYMPTOMS.contains(&&*finding.rule) && (is_client || finding.span.service == cause.service);
             is_symptom && analysis.fault_of(cause).is_some()
         };
-        let mut explaining = causes
-            .iter()
-            .filter(|(cause, own, callers)| *own == at || follows_fault(cause) || explains(cause, callers, finding));
-        match explaining.next() {
+        let own_cause = causes.iter().find(|(_, own, _)| *own == at || is_same_fault(&findings[*own], finding));
+        let explaining =
+            || causes.iter().find(|(cause, _, callers)| follows_fault(cause) || explains(cause, callers, finding));
+        match own_cause.or_else(explaining) {
             Some((_, cause, _)) => (Key::Cause(*cause), at),
             None if merged && finding.rule != Finding::FAULTY_SERVER => {
                 (Key::Equal(&findings[at].rule, finding.severity, &wordings[at]), at)
@@ -81,15 +84,24 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let plain = |(_, findings): (_, Vec<usize>)| Group { findings, explained: Vec::new() };
     let group = |(key, members): (Key<'_>, Vec<usize>)| match key {
         Key::Cause(cause) => {
-            let symptoms = members.into_iter().filter(|at| *at != cause);
+            let fault = members.iter().copied().find(|at| is_same_fault(&findings[cause], &findings[*at]));
+            let symptoms = members.into_iter().filter(|at| *at != cause && Some(*at) != fault);
             let by_rule = grouped(symptoms.map(|at| ((&findings[at].rule, if merged { 0 } else { at }), at)));
-            Group { findings: vec![cause], explained: by_rule.into_iter().map(plain).collect() }
+            Group {
+                findings: [cause].into_iter().chain(fault).collect(),
+                explained: by_rule.into_iter().map(plain).collect(),
+            }
         }
         _ => Group { findings: members, explained: Vec::new() },
     };
     let all = grouped(findings.iter().enumerate().map(key)).into_iter();
     let (of_causes, others): (Vec<_>, Vec<_>) = all.partition(|(key, _)| matches!(key, Key::Cause(_)));
     of_causes.into_iter().chain(others).map(group).collect()
+}
+
+/// Whether the finding of a cause restates that of a server's fault.
+fn is_same_fault(cause: &Finding, fault: &Finding) -> bool {
+    cause.rule == Finding::CAUSE && fault.rule == Finding::FAULTY_SERVER && cause.title == fault.title
 }
 
 /// The services from which calls lead to a cause. It names only those of one kind of request as waiting.

@@ -34,12 +34,13 @@ use crate::outcome::{ServerAccount, Severity, SpanRef};
 // Programs can define and call a `Detector`, so detectors give the released form.
 use crate::registry::Entry;
 use crate::store::{SpanStore, StoredSpan};
+use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_report::compat::Finding;
 use consensus::Cluster;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
-use servers::DividedCluster;
+use servers::{DividedCluster, Members, Run};
 use settings::threshold;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -96,8 +97,10 @@ pub struct View<'a> {
     /// By class of the table: the position of its operation among those.
     operation_of: Vec<u32>,
     clusters: Vec<Cluster>,
-    /// The run, if the traces are those of a cluster.
-    run: Option<Arc<servers::Run<'a>>>,
+    is_cluster: bool,
+    /// The run of a cluster, unless the work was stopped.
+    run: Option<Arc<Run<'a>>>,
+    stop: Stop,
     /// Whether the tallies are judged without being merged. Then they omit the operations that can't have a finding.
     is_final: bool,
 }
@@ -113,6 +116,12 @@ struct OperationSpans {
 impl<'a> View<'a> {
     /// Collects what several detectors need. O(spans).
     pub fn new(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings) -> Self {
+        Self::until(store, graph, settings, &Stop::default())
+    }
+
+    /// A view whose search for faulty servers ends when a flag is raised.
+    #[doc(hidden)]
+    pub fn until(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings, stop: &Stop) -> Self {
         let table = graph.family().table(store);
         let mut operations = Vec::new();
         let mut numbers = foldhash::HashMap::default();
@@ -129,6 +138,7 @@ impl<'a> View<'a> {
         }
 
         let clusters = consensus::clusters(store, settings);
+        let is_cluster = Run::is_cluster(store, graph.family(), !clusters.is_empty());
         Self {
             store,
             graph,
@@ -136,7 +146,9 @@ impl<'a> View<'a> {
             table,
             operations,
             operation_of: operation_of.into_values(),
-            run: servers::Run::of(store, graph.family(), !clusters.is_empty()).map(Arc::new),
+            is_cluster,
+            run: is_cluster.then(|| Run::of(store, graph.family(), !clusters.is_empty(), stop)).flatten().map(Arc::new),
+            stop: stop.clone(),
             clusters,
             is_final: false,
         }
@@ -197,7 +209,7 @@ pub fn consensus_services(store: &SpanStore, settings: &Settings) -> Vec<String>
 /// What happened to the servers, if a store has all traces of a cluster. [`Tallies`] have this too.
 #[doc(hidden)]
 pub fn server_account(store: &SpanStore, family: &Family, settings: &Settings) -> Option<ServerAccount> {
-    Tallies::of_servers(store, family, settings, true).servers
+    Tallies::of_servers(store, family, settings, true, &Stop::default()).servers
 }
 
 /// The rules that causet.toml can configure.
@@ -236,6 +248,12 @@ pub struct Tallies {
     servers: Option<ServerAccount>,
     /// What is known of a cluster whose traces were in several groups all the same.
     divided: DividedCluster,
+    /// The instances of services, if the traces are not those of a cluster.
+    members: Option<Members>,
+    /// The servers of a cluster that have no spans.
+    unrecorded: BTreeSet<Unexamined>,
+    /// Whether the search for faulty servers was stopped.
+    is_cut_short: bool,
     unexamined: BTreeSet<Unexamined>,
     leaders: KnownLeaders,
 }
@@ -243,25 +261,36 @@ pub struct Tallies {
 impl Tallies {
     /// Makes the tallies of all detectors.
     pub fn new(view: &View<'_>, settings: &Settings) -> Self {
-        Self {
-            by_detector: ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
-            leaders: KnownLeaders::among(view.store, &view.clusters, |_| true),
-            ..Self::of_run(view.run.as_deref(), &view.clusters, view.is_final)
-        }
+        let (servers, by_detector) = rayon::join(
+            || match view.is_cluster {
+                true => Self::of_run(view.run.as_deref(), &view.clusters, view.is_final, &view.stop),
+                false => {
+                    Self { members: Some(Members::of(view.store, view.reduced, view.is_final)), ..Self::default() }
+                }
+            },
+            || ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
+        );
+        Self { by_detector, leaders: KnownLeaders::among(view.store, &view.clusters, |_| true), ..servers }
     }
 
-    /// Only what happened to the servers. With `is_final`, the store has all traces.
+    /// Only what happened to the servers of a cluster. With `is_final`, the store has all traces.
     #[doc(hidden)]
-    pub fn of_servers(store: &SpanStore, family: &Family, settings: &Settings, is_final: bool) -> Self {
+    pub fn of_servers(store: &SpanStore, family: &Family, settings: &Settings, is_final: bool, stop: &Stop) -> Self {
         let clusters = consensus::clusters(store, settings);
-        Self::of_run(servers::Run::of(store, family, !clusters.is_empty()).as_ref(), &clusters, is_final)
+        if !Run::is_cluster(store, family, !clusters.is_empty()) {
+            return Self::default();
+        }
+        Self::of_run(Run::of(store, family, !clusters.is_empty(), stop).as_ref(), &clusters, is_final, stop)
     }
 
-    fn of_run(run: Option<&servers::Run<'_>>, clusters: &[Cluster], is_final: bool) -> Self {
-        let mut tallies = Self::default();
+    fn of_run(run: Option<&Run<'_>>, clusters: &[Cluster], is_final: bool, stop: &Stop) -> Self {
+        let account = run.and_then(|run| servers::account(run, clusters, stop));
+        let mut tallies = Self { is_cut_short: account.is_none() && stop.raised().is_some(), ..Self::default() };
         let Some(run) = run else { return tallies };
 
-        let account = servers::account(run, clusters);
+        tallies
+            .unrecorded
+            .extend(account.as_ref().and_then(|account| servers::unrecorded_servers(run, &account.faults)));
         if is_final || run.stays_together {
             tallies.servers = account;
         } else {
@@ -275,6 +304,34 @@ impl Tallies {
     #[doc(hidden)]
     pub fn unexamined(&self) -> impl Iterator<Item = &Unexamined> {
         self.unexamined.iter()
+    }
+
+    /// The servers whose faults the traces cannot show. Unless these faults are `asked_for`, only those whose spans stop.
+    #[doc(hidden)]
+    pub fn unexamined_servers(&self, asked_for: bool) -> Vec<Unexamined> {
+        let mut parts = Vec::from_iter(self.members().and_then(Members::departures));
+        if asked_for {
+            parts.extend(self.members().map(Members::blind_spot));
+            parts.extend(self.unrecorded.iter().cloned());
+        }
+        parts
+    }
+
+    /// The services with an instance that is down, if the traces are not those of a cluster.
+    #[doc(hidden)]
+    pub fn dead_members(&self) -> Option<ServerAccount> {
+        self.members()?.account()
+    }
+
+    /// If any group was a cluster, the members lack its spans.
+    fn members(&self) -> Option<&Members> {
+        self.members.as_ref().filter(|_| self.servers().is_none())
+    }
+
+    /// Whether a limit ended the search for faulty servers.
+    #[doc(hidden)]
+    pub fn is_cut_short(&self) -> bool {
+        self.is_cut_short
     }
 
     /// The servers that led in these traces.
@@ -311,6 +368,11 @@ impl Tallies {
             self.unexamined.insert(DividedCluster::unexamined());
         }
         self.unexamined.extend(other.unexamined);
+        self.unrecorded.extend(other.unrecorded);
+        self.is_cut_short |= other.is_cut_short;
+        if let Some(members) = other.members {
+            self.members.get_or_insert_default().merge(members);
+        }
         self.divided.merge(other.divided);
         self.leaders.merge(other.leaders);
         self.servers = self.servers.take().or(other.servers);

@@ -96,7 +96,7 @@ impl Run<'_> {
             }
 
             carriers += run.unchecked_carriers(read);
-            survey.merge(Survey::of(store, graph, policy));
+            survey.merge(Survey::of(store, graph, policy, context.stop()));
             observations.add(plan, store, graph.family());
             if is_divided && context.has_page() {
                 shown.get_or_insert_with(|| store.clone());

@@ -7,7 +7,7 @@ use crate::Context;
 use causet_analyses::detect::{self, Tallies, Unexamined};
 use causet_analyses::root_cause;
 use causet_report::compat::{self, Convert};
-use causet_report::outcome::{Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report};
+use causet_report::outcome::{Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report, Unknown};
 
 /// What the traces are compared with. The default is nothing.
 #[derive(Clone, Copy, Default)]
@@ -70,6 +70,7 @@ impl Survey {
         if policy.purpose != Purpose::Gate {
             report.note_completeness();
         }
+        conclusion.weigh_limits(report);
         conclusion.weigh_comparison(report);
         conclusion.weigh_incomplete_traces(report);
         conclusion.cover_detectors(report);
@@ -91,6 +92,10 @@ impl Survey {
         if policy.finds_causes {
             detect::blame_servers(&mut report.analysis, baseline.tallies.map(Tallies::leaders));
         }
+        // Without the messages of a cluster, nothing shows which causes are symptoms of a dead member.
+        if report.analysis.servers.is_none() && policy.filter.trace.is_none() {
+            report.analysis.servers = self.tallies.dead_members();
+        }
 
         if let Some(base) = baseline.profile.filter(|_| policy.purpose == Purpose::Diff) {
             conclude_diff(base, &self.profile, policy.filter, report);
@@ -109,8 +114,11 @@ fn detected(tallies: &Tallies, baseline: Baseline<'_>, policy: &Policy<'_>, rule
     findings.extend(tallies.short_faults(policy.thresholds).into_iter().filter(|short| rules.is_enabled(&short.rule)));
 
     let mut findings = findings.convert();
-    let servers =
-        tallies.servers().filter(|_| rules.is_enabled(Finding::FAULTY_SERVER) && policy.filter.trace.is_none());
+    let dead_members = tallies.dead_members();
+    let servers = tallies
+        .servers()
+        .or(dead_members.as_ref())
+        .filter(|_| rules.is_enabled(Finding::FAULTY_SERVER) && policy.filter.trace.is_none());
     detect::add_server_findings(servers, policy.thresholds, &mut findings);
     findings
 }
@@ -136,6 +144,17 @@ struct Conclusion<'a> {
 }
 
 impl Conclusion<'_> {
+    fn weigh_limits(&self, report: &mut Report) {
+        if self.survey.tallies.is_cut_short() {
+            // A partition may have had a limit of its own.
+            let cause = self
+                .context
+                .stopped()
+                .unwrap_or_else(|| Unknown::new("missing-data", "a limit was reached".to_owned()));
+            report.cause = Some(Unknown::new(cause.kind, format!("{} before the servers were examined", cause.detail)));
+        }
+    }
+
     fn weigh_comparison(&self, report: &mut Report) {
         if report.analysis.has_compared_nothing() {
             let reason = "nothing could be compared, because no operation has enough completed calls on both sides";
@@ -166,8 +185,10 @@ impl Conclusion<'_> {
             coverage.name(survey.undecided.count(), "span", "with an undecided outcome");
         }
 
+        let wants_faults = policy.thresholds.fault_severity().is_some() || self.can_fail(Finding::FAULTY_SERVER);
+        let servers = survey.tallies.unexamined_servers(wants_faults);
         for Unexamined { rule, part, suspicion } in
-            survey.tallies.unexamined().filter(|of| self.rules.is_enabled(&of.rule))
+            survey.tallies.unexamined().chain(&servers).filter(|of| self.rules.is_enabled(&of.rule))
         {
             let reason = format!("not examined: {part}");
             match suspicion {

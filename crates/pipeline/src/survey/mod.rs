@@ -21,6 +21,7 @@ use crate::inputs::proviso::Proviso;
 use crate::inputs::repair::leaked_contexts;
 use causet_analyses::compare::{CallTotals, Calls};
 use causet_analyses::detect::{Tallies, View};
+use causet_checkers::budget::Stop;
 use causet_gate::complete::missing_parents;
 use causet_report::outcome::{Analysis, Extent, Repair};
 use causet_traces::calls::Family;
@@ -54,14 +55,14 @@ pub(crate) struct Survey {
 
 impl Survey {
     /// Counts repaired traces that are to be judged.
-    pub(crate) fn of(store: &SpanStore, graph: &CausalOutline, policy: &Policy<'_>) -> Self {
+    pub(crate) fn of(store: &SpanStore, graph: &CausalOutline, policy: &Policy<'_>, stop: &Stop) -> Self {
         let family = graph.family();
         let (totals, mut survey) = rayon::join(
             || match policy.scope == Scope::Whole || policy.purpose == Purpose::Diff {
                 true => Totals::default(),
                 false => Totals::of(store, graph, policy.filter),
             },
-            || Self::with_tallies(tallies(store, graph, policy), store, family, policy),
+            || Self::with_tallies(tallies(store, graph, policy, stop), store, family, policy),
         );
         survey.totals = totals;
         survey.undecided = Undecided::among(store, store.undecided_spans().ones());
@@ -75,7 +76,7 @@ impl Survey {
         if policy.has_verdict() {
             survey.untimed_spans = store.iter().filter(|span| !span.is_timed()).count() as u64;
             survey.worst_case =
-                store.with_undecided_failed().map(|store| tallies(&store, &CausalOutline::new(&store), policy));
+                store.with_undecided_failed().map(|store| tallies(&store, &CausalOutline::new(&store), policy, stop));
         }
         survey
     }
@@ -152,12 +153,12 @@ impl Survey {
     }
 }
 
-fn tallies(store: &SpanStore, graph: &CausalOutline, policy: &Policy<'_>) -> Tallies {
+fn tallies(store: &SpanStore, graph: &CausalOutline, policy: &Policy<'_>, stop: &Stop) -> Tallies {
     let (settings, is_whole) = (policy.thresholds, policy.scope == Scope::Whole);
     match policy.purpose {
-        Purpose::Diff => Tallies::of_servers(store, graph.family(), settings, is_whole),
+        Purpose::Diff => Tallies::of_servers(store, graph.family(), settings, is_whole, stop),
         Purpose::Analyze | Purpose::Gate => {
-            Tallies::new(&View::new(store, graph, settings).of_all_traces(is_whole), settings)
+            Tallies::new(&View::until(store, graph, settings, stop).of_all_traces(is_whole), settings)
         }
     }
 }

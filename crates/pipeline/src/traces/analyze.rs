@@ -236,7 +236,7 @@ fn survey_with_causes(
                 root_cause::compare_with_findings(store, graph.family(), options.normal.as_ref(), explained, analysis);
             }
         },
-        || Survey::of(store, graph, policy),
+        || Survey::of(store, graph, policy, context.stop()),
     );
     survey
 }

@@ -110,7 +110,7 @@ fn compare(base: &SpanStore, head: &SpanStore, options: &AnalyzeOptions, context
         },
         || {
             let graph = CausalOutline::new(head);
-            (Calls::new(head, graph.family(), |_| true), Survey::of(head, &graph, policy), graph)
+            (Calls::new(head, graph.family(), |_| true), Survey::of(head, &graph, policy, context.stop()), graph)
         },
     );
     compare_calls(&old, &new, policy, &mut report.analysis);

@@ -4,7 +4,7 @@
 //! Neither is a cause.
 
 use super::KnownLeaders;
-use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault};
+use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity};
 
 /// The maximum number of faults that are causes. All of them are findings.
 const MAX_CAUSES: usize = 5;
@@ -30,6 +30,8 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
 
         let severity = analysis.finding_of(&suspect).map(|at| analysis.findings.remove(at).severity);
         if let Some(fault) = fault {
+            let is_masked = reference.is_none() && is_masked(&account, &account.faults[fault], &suspect);
+            let severity = if is_masked { severity.min(Some(Severity::Medium)) } else { severity };
             severities[fault] = severity.max(severities[fault]);
             suspects.push(RootCause { confidence: Confidence::Low, ..suspect });
         }
@@ -86,6 +88,17 @@ fn fault_behind(account: &ServerAccount, service: &str, busy: Option<&str>, onse
     })
 }
 
+/// Whether the cluster kept a fault and its symptom from the clients. Harm is measured against the rest of the same run, so it
+/// says nothing about a change since a reference, or about requests that fail at other times too.
+fn is_masked(account: &ServerAccount, fault: &ServerFault, symptom: &RootCause) -> bool {
+    let has_clients = !account.slowest_ns.is_empty();
+    let is_own =
+        fault.instance.as_ref().zip(symptom.instance.as_ref()).is_some_and(|(server, names)| is_named(server, names));
+    has_clients
+        && fault.harmed == 0
+        && (symptom.impact.is_none() || is_own && symptom.fault.as_deref() != Some("error"))
+}
+
 fn is_named(server: &str, names: &str) -> bool {
     names.split([',', ' ']).any(|name| name == server)
 }
@@ -110,6 +123,16 @@ fn is_role_or_clock(account: &ServerAccount, suspect: &RootCause, reference: Opt
         if is_among_peers || account.clock_spread_ns as f64 / 1e6 >= rise / 2.0 {
             return true;
         }
+    }
+
+    // Not every role comes with an election. The tail of a chain consults its peers before it replies, while they only redirect.
+    // That takes at most a round trip to each.
+    let own_time = suspect.evidence.iter().find(|number| number.name == "own-time-median");
+    let round_trips_ms: f64 = peers().map(|lane| 2.0 * lane.transit_ns as f64 / 1e6).sum();
+    if is_among_peers
+        && own_time.is_some_and(|time| time.value <= round_trips_ms && time.baseline < Some(time.value / 2.0))
+    {
+        return true;
     }
 
     // Roles explain a change only if they have changed too.

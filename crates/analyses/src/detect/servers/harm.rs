@@ -44,7 +44,7 @@ impl Operations {
                 .map(|time| run.aligned(*at, time).min(MAX_TIME as u64) as i64);
             Operation { start, end, has_failed: span.has_failed() }
         };
-        let all: Vec<Operation> = run.execution.operations.values().map(operation).collect();
+        let all: Vec<Operation> = run.requests().iter().map(operation).collect();
 
         let is_normal =
             |operation: &Operation| !faults.iter().any(|fault| fault.overlaps(operation.start, operation.end));

@@ -3,28 +3,33 @@
 //! `causet_execution` infers the faults, for `causet why` too. Here, `run` decides whether the traces are those of a cluster,
 //! `roles` and `harm` add who led and what the clients noticed, `wording` makes the sentences, and `causes` ranks the faults
 //! above their symptoms. `divided` merges what partitions show of a cluster that does not fit into memory.
+//! If the traces are not those of a cluster, `members` finds the dead instances of services.
 
 mod causes;
 mod divided;
 mod harm;
+mod members;
 mod roles;
 mod run;
+mod timeline;
 mod wording;
 
 pub use causes::blame_servers;
 pub(super) use divided::DividedCluster;
+pub(super) use members::Members;
 pub use roles::KnownLeaders;
 pub(super) use run::Run;
 
 use super::Settings;
 use super::consensus::Cluster;
 use super::group::evidence;
+use super::unexamined::Unexamined;
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_execution::execution::{EventId, Party};
 use causet_execution::fault::InferredFault;
 use causet_execution::faults::faults;
-use causet_execution::percentile;
+use causet_execution::{percentile, unrecorded};
 use causet_report::outcome::{
     Confidence, Evidence, Finding, RootCause, ServerAccount, ServerFault, ServerLane, SpanRef, WhyBasis, fingerprint,
 };
@@ -43,20 +48,38 @@ fn unsigned(time: i64) -> u64 {
     time.max(0).unsigned_abs()
 }
 
-/// `None` for a run without events.
-pub(super) fn account(run: &Run<'_>, clusters: &[Cluster]) -> Option<ServerAccount> {
+fn unexamined(part: String, suspicion: Option<String>) -> Unexamined {
+    Unexamined { rule: FAULTY_SERVER.id.to_owned(), part, suspicion }
+}
+
+/// The servers of a run that have no spans, unless they are known to be down.
+pub(super) fn unrecorded_servers(run: &Run<'_>, faults: &[ServerFault]) -> Option<Unexamined> {
+    let name = |server: &Party| run.execution.name(*server).to_owned();
+    let mut contacts = unrecorded::contacts(&run.execution);
+    contacts.retain(|server, _| faults.iter().all(|fault| fault.instance != Some(name(server))));
+
+    let all = wording::some_of(contacts.keys().map(name))?;
+    contacts.retain(|_, contact| contact.has_fallen_silent);
+    let suspicion = wording::some_of(contacts.keys().map(name)).map(|names| {
+        format!("messages to {names} went unanswered, and `faulty-server` needs a server's spans to tell why")
+    });
+    Some(unexamined(format!("faults of {all}, which exported no spans"), suspicion))
+}
+
+/// `None` for a run without events, or if the work was stopped.
+pub(super) fn account(run: &Run<'_>, clusters: &[Cluster], stop: &Stop) -> Option<ServerAccount> {
     let execution = &run.execution;
     let (start, end) = (execution.events.first()?.time, execution.events.last()?.time);
 
-    let inferred = faults(execution, &Stop::default())?;
+    let inferred = faults(execution, stop)?;
     let leaders = Leaders::of(run, clusters, &inferred, end);
     let operations = Operations::of(run, &inferred);
 
     let reported = |fault: &InferredFault| {
         let harm = operations.harm(fault);
-        let is_certain = execution.basis == WhyBasis::ExactEvents && !fault.is_ambiguous;
+        let is_certain = execution.basis == WhyBasis::ExactEvents && !fault.is_ambiguous();
         ServerFault {
-            instance: (!fault.is_ambiguous).then(|| execution.name(fault.server).to_owned()),
+            instance: (!fault.is_ambiguous()).then(|| execution.name(fault.server).to_owned()),
             peers: wording::peers(execution, fault),
             fault: wording::id(fault.ailment).to_owned(),
             start_ns: unsigned(fault.start),
@@ -67,7 +90,11 @@ pub(super) fn account(run: &Run<'_>, clusters: &[Cluster]) -> Option<ServerAccou
             consequence: wording::consequence(execution, leaders.role(fault), harm),
             harmed: harm.map_or(0, |harm| harm.failed + harm.slow),
             affected: fault.affected.len() as u64,
-            service: run.service(fault.server).unwrap_or_default().to_owned(),
+            service: run
+                .service(fault.server)
+                .or_else(|| run.service(execution.events[fault.event].node))
+                .unwrap_or_default()
+                .to_owned(),
             example: span_ref(run.store, execution.events[fault.event].activity),
             evidence: numbers(fault),
         }
@@ -78,7 +105,9 @@ pub(super) fn account(run: &Run<'_>, clusters: &[Cluster]) -> Option<ServerAccou
     let (servers, clients): (Vec<Party>, Vec<Party>) =
         (0..execution.nodes.len()).partition(|node| execution.is_server(*node));
     let lane = |node: Party| {
-        let service = run.service(node)?.to_owned();
+        // A server without spans gets a lane only to show its fault.
+        let own_fault = || faults.iter().find(|fault| fault.instance.as_deref() == Some(execution.name(node)));
+        let service = run.service(node).or_else(|| own_fault().map(|fault| &*fault.service))?.to_owned();
         let transit = |id: &EventId| {
             execution.sender(*id).and(execution.events[*id].peer).map(|send| execution.time(*id) - execution.time(send))
         };

@@ -70,7 +70,7 @@ impl Leaders {
     pub(super) fn role(&self, fault: &InferredFault) -> Option<Role> {
         let (earlier, later) = self.0.split_at(self.0.partition_point(|lead| lead.start <= fault.start));
         let current = || earlier.iter().rev().filter(|lead| lead.end >= fault.start);
-        current().next().filter(|_| !fault.is_ambiguous)?;
+        current().next().filter(|_| !fault.is_ambiguous())?;
 
         // A deposed leader may not know it yet, so only the latest of each log counts.
         let mut latest = current().filter_map(|lead| current().find(|latest| latest.log == lead.log));

@@ -23,12 +23,29 @@ pub(in crate::detect) struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    /// `None` unless the spans have exact events or events of consensus, or come from peers.
-    pub(in crate::detect) fn of(store: &'a SpanStore, family: &'a Family, has_consensus: bool) -> Option<Self> {
-        let stays_together = has_consensus || store.key("causet.seq").is_some();
-        let is_cluster = stays_together || store.key("causet.incarnation").is_some() || has_peers(store, family);
-        let execution = is_cluster.then(|| from_spans::of_processes(store, &Stop::default()))??;
-        Some(Self { execution, store, family, stays_together })
+    /// Whether the spans have exact events or events of consensus, or come from peers.
+    pub(in crate::detect) fn is_cluster(store: &SpanStore, family: &Family, has_consensus: bool) -> bool {
+        stays_together(store, has_consensus) || store.key("causet.incarnation").is_some() || has_peers(store, family)
+    }
+
+    /// `None` if the work was stopped.
+    pub(in crate::detect) fn of(
+        store: &'a SpanStore,
+        family: &'a Family,
+        has_consensus: bool,
+        stop: &Stop,
+    ) -> Option<Self> {
+        let execution = from_spans::of_processes(store, stop)?;
+        Some(Self { execution, store, family, stays_together: stays_together(store, has_consensus) })
+    }
+
+    /// The spans of the clients' operations; without any, the requests with which traces begin.
+    pub(super) fn requests(&self) -> Vec<usize> {
+        if !self.execution.operations.is_empty() {
+            return self.execution.operations.values().copied().collect();
+        }
+        let roots = self.family.roots().iter().flatten().map(|root| *root as usize);
+        roots.filter(|root| matches!(self.store.span(*root).kind(), SpanKind::Client | SpanKind::Server)).collect()
     }
 
     /// `None` for a node that recorded nothing.
@@ -62,11 +79,21 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Whether instances of one service send each other messages in both directions, unlike a web server and its workers.
-fn has_peers(store: &SpanStore, family: &Family) -> bool {
+fn stays_together(store: &SpanStore, has_consensus: bool) -> bool {
+    has_consensus || store.key("causet.seq").is_some()
+}
+
+/// Whether any service has several instances.
+pub(super) fn has_replicas(store: &SpanStore) -> bool {
     let mut instances = HashMap::default();
     let mut processes = store.process_resources().map(|resource| (resource.service, resource.process().1));
-    if processes.all(|(service, instance)| *instances.entry(service).or_insert(instance) == instance) {
+    processes.any(|(service, instance)| *instances.entry(service).or_insert(instance) != instance)
+}
+
+/// Whether instances of one service send each other messages in both directions, unlike a web server and its workers. A call and
+/// its reply count, as between a primary and its backups.
+fn has_peers(store: &SpanStore, family: &Family) -> bool {
+    if !has_replicas(store) {
         return false;
     }
 
@@ -82,6 +109,7 @@ fn has_peers(store: &SpanStore, family: &Family) -> bool {
     };
 
     let messages: Vec<_> = sample.iter().filter_map(message).collect();
-    let links: HashSet<_> = messages.iter().copied().collect();
+    let calls = sample.iter().filter(|span| span.kind() == SpanKind::Server).filter_map(message);
+    let links: HashSet<_> = messages.iter().copied().chain(calls.map(|[from, to]| [to, from])).collect();
     messages.iter().filter(|[from, to]| links.contains(&[*to, *from])).count() * PEER_SHARE > sample.len()
 }

@@ -51,7 +51,7 @@ impl Surveyed {
     ) -> Result<(Self, Setting), String> {
         let (store, preparation) = agreed.prepared(read, false, task)?;
         let graph = CausalOutline::new(&store);
-        let survey = Survey::of(&store, &graph, &agreed.policy(options));
+        let survey = Survey::of(&store, &graph, &agreed.policy(options), task.context.stop());
         let setting = if agreed.asks(options) { Setting::new(&store, graph.family()) } else { Setting::default() };
         Ok((Self { preparation, survey }, setting))
     }

@@ -1,0 +1,248 @@
+//! The members of services whose traces show no messages between them, such as etcd.
+//!
+//! Only one fault can be told then: a member is down if its spans stop while calls to its address go unanswered. Spans that merely
+//! stop may be a scale-down. All counts can be merged, so partitions reach the same conclusions as one group.
+
+use super::timeline::Timeline;
+use super::{unexamined, wording};
+use crate::detect::unexamined::Unexamined;
+use causet_execution::fault::Ailment;
+use causet_report::outcome::{Confidence, ServerAccount, ServerFault, ServerLane, SpanRef};
+use causet_report::units::{counted, show_duration};
+use causet_traces::calls::{Family, Reply};
+use causet_traces::causal::span_ref;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+/// A silence stands out if it lasts so long, and if the member's usual rate and its peers both suggest so many requests in it.
+const MIN_SILENCE_NS: u64 = 1_000_000_000;
+const MIN_MISSED_REQUESTS: u64 = 20;
+/// A few calls fail while clients learn of a scale-down.
+const MIN_UNANSWERED_CALLS: u64 = 5;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Member {
+    /// The starts of its server spans.
+    requests: Timeline,
+    /// Its last span of any kind.
+    last_seen: u64,
+    last_span: SpanRef,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Address {
+    /// The services and instances that have handled calls to it.
+    members: BTreeSet<[String; 2]>,
+    /// The start of the last call that got an answer.
+    last_answered: u64,
+    unanswered: Timeline,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(in crate::detect) struct Members {
+    /// By service and instance.
+    services: BTreeMap<String, BTreeMap<String, Member>>,
+    addresses: BTreeMap<String, Address>,
+    /// The services and addresses to which calls failed.
+    failing: BTreeSet<String>,
+}
+
+impl Members {
+    /// With `is_final`, the store has all traces.
+    pub(in crate::detect) fn of(store: &SpanStore, family: &Family, is_final: bool) -> Self {
+        let mut members = Self::default();
+        let failed = store.failed_spans().ones().map(|span| store.span(span)).filter(|span| family.has_failed(*span));
+        let callee = |span: StoredSpan<'_>| match span.kind() {
+            SpanKind::Server => Some(span.service()),
+            SpanKind::Client => Some(family.addresses(store).describe(family.identity(span).peer).0),
+            _ => None,
+        };
+        for callee in failed.filter_map(callee).collect::<BTreeSet<_>>() {
+            let name = Some(store.text(callee)).filter(|name| !name.is_empty());
+            members.failing.insert(name.unwrap_or("an unnamed server").to_owned());
+        }
+
+        if !is_final || super::run::has_replicas(store) {
+            members.count_requests(store);
+            if !is_final || !members.failing.is_empty() {
+                members.count_calls(store, family);
+            }
+        }
+        members
+    }
+
+    fn count_requests(&mut self, store: &SpanStore) {
+        let mut requests = vec![Timeline::default(); store.resources().len()];
+        let mut last_spans: Vec<Option<StoredSpan<'_>>> = vec![None; requests.len()];
+        for span in store.iter().filter(|span| span.is_timed()) {
+            let process = span.process_id().index();
+            if span.kind() == SpanKind::Server {
+                requests[process].add(span.start());
+            }
+            if last_spans[process].is_none_or(|last| recency(last) < recency(span)) {
+                last_spans[process] = Some(span);
+            }
+        }
+
+        for (requests, last) in requests.into_iter().zip(last_spans) {
+            let Some(last) = last else { continue };
+            let member = Member { requests, last_seen: last.start(), last_span: span_ref(store, last.index()) };
+            self.add_member(last.service_text(), store.text(last.process().1).to_owned(), member);
+        }
+    }
+
+    fn count_calls(&mut self, store: &SpanStore, family: &Family) {
+        let known = family.addresses(store);
+        let mut addresses = vec![Address::default(); known.texts().len()];
+        let mut handlers = foldhash::HashSet::default();
+        for call in store.iter().filter(|span| span.kind() == SpanKind::Client && known.number(*span) > 0) {
+            let number = known.number(call);
+            let address = &mut addresses[number];
+            if family.has_failed(call) && family.response(call) != Reply::Received {
+                address.unanswered.add(call.start());
+            } else {
+                address.last_answered = address.last_answered.max(call.start());
+            }
+
+            for callee in family.children_of(call).filter(|callee| callee.kind() == SpanKind::Server) {
+                if handlers.insert((number, callee.process_id().index())) {
+                    address.members.insert([callee.service_text(), store.text(callee.process().1)].map(str::to_owned));
+                }
+            }
+        }
+
+        for (text, address) in known.texts().iter().zip(addresses).filter(|(_, address)| *address != Address::default())
+        {
+            self.add_address(text.clone(), address);
+        }
+    }
+
+    fn add_member(&mut self, service: &str, instance: String, member: Member) {
+        let known = self.services.entry(service.to_owned()).or_default().entry(instance).or_default();
+        known.requests.merge(&member.requests);
+        if (known.last_seen, &known.last_span) < (member.last_seen, &member.last_span) {
+            known.last_seen = member.last_seen;
+            known.last_span = member.last_span;
+        }
+    }
+
+    fn add_address(&mut self, text: String, address: Address) {
+        let known = self.addresses.entry(text).or_default();
+        known.members.extend(address.members);
+        known.last_answered = known.last_answered.max(address.last_answered);
+        known.unanswered.merge(&address.unanswered);
+    }
+
+    pub(in crate::detect) fn merge(&mut self, other: Self) {
+        for (service, members) in other.services {
+            members.into_iter().for_each(|(instance, member)| self.add_member(&service, instance, member));
+        }
+        other.addresses.into_iter().for_each(|(text, address)| self.add_address(text, address));
+        self.failing.extend(other.failing);
+    }
+
+    /// The services with dead members; `None` if there are none.
+    pub(in crate::detect) fn account(&self) -> Option<ServerAccount> {
+        let faults = self.deaths();
+        let services: BTreeSet<&String> = faults.iter().map(|fault| &fault.service).collect();
+        let members = || services.iter().flat_map(|service| &self.services[*service]);
+        let start_ns =
+            members().filter(|(_, member)| member.requests.count > 0).map(|(_, member)| member.requests.first).min()?;
+        let end_ns = members().map(|(_, member)| member.last_seen).max()?;
+
+        let lane = |(instance, member): (&String, &Member)| ServerLane {
+            service: member.last_span.service.clone(),
+            instance: instance.clone(),
+            ..ServerLane::default()
+        };
+        let lanes = members().map(lane).collect();
+        Some(ServerAccount { start_ns, end_ns, lanes, faults, ..ServerAccount::default() })
+    }
+
+    /// One for each member, even if it has several addresses.
+    fn deaths(&self) -> Vec<ServerFault> {
+        let deaths = self.addresses.values().filter_map(|address| Some((&address.members, self.death(address)?)));
+        deaths.collect::<BTreeMap<_, _>>().into_values().collect()
+    }
+
+    fn death(&self, address: &Address) -> Option<ServerFault> {
+        // Several members answer at the address of a load balancer.
+        let [service, instance] = address.members.first().filter(|_| address.members.len() == 1)?;
+        let members = self.services.get(service).filter(|members| members.len() > 1)?;
+        let member = members.get(instance)?;
+
+        // A process loses its last spans when it dies, so an answer is a sign of life too.
+        let start_ns = member.last_seen.max(address.last_answered);
+        let affected = address.unanswered.count_within(&(start_ns..u64::MAX));
+        let lasted = address.unanswered.last.saturating_sub(start_ns);
+        (affected >= MIN_UNANSWERED_CALLS && lasted >= MIN_SILENCE_NS).then(|| ServerFault {
+            instance: Some(instance.clone()),
+            fault: wording::id(Ailment::Down).to_owned(),
+            start_ns,
+            confidence: Confidence::Medium,
+            title: format!("{instance} was down for at least {}", show_duration(lasted)),
+            observation: format!("its spans stop, and at least {} to it got no answer", counted(affected, "call")),
+            affected,
+            service: service.clone(),
+            example: member.last_span.clone(),
+            ..ServerFault::default()
+        })
+    }
+
+    /// The members whose spans stop for good, unless they are known to be down.
+    pub(in crate::detect) fn departures(&self) -> Option<Unexamined> {
+        let dead: BTreeSet<SpanRef> = self.deaths().into_iter().map(|fault| fault.example).collect();
+        let names = self.names_of(&|member, service| {
+            !dead.contains(&member.last_span) && member.is_missed(&(member.last_seen..service.last), service)
+        })?;
+        let reason =
+            format!("the spans of {names} stop while other instances go on, which may be a scale-down or a crash");
+        Some(unexamined(format!("faults of {names}"), Some(reason)))
+    }
+
+    /// That no other faults were looked for, with what suggests that there are some.
+    pub(in crate::detect) fn blind_spot(&self) -> Unexamined {
+        let interrupted =
+            self.names_of(&|member, service| member.requests.gaps().any(|gap| member.is_missed(&gap, service)));
+        let failures =
+            || wording::some_of(self.failing.iter().cloned()).map(|names| format!("calls to {names} failed"));
+        let sign = interrupted.map(|names| format!("the spans of {names} stop for a while")).or_else(failures);
+        unexamined(
+            "faults of servers that record no messages between them".to_owned(),
+            sign.map(|sign| {
+                format!("{sign}, and `faulty-server` needs spans of the messages between servers to tell why")
+            }),
+        )
+    }
+
+    /// The members for which a condition holds. It also gets the requests of the member's whole service.
+    fn names_of(&self, condition: &dyn Fn(&Member, &Timeline) -> bool) -> Option<String> {
+        let mut names = Vec::new();
+        for (service, members) in self.services.iter().filter(|(_, members)| members.len() > 1) {
+            let mut requests = Timeline::default();
+            members.values().for_each(|member| requests.merge(&member.requests));
+            let chosen = members.iter().filter(|(_, member)| condition(member, &requests));
+            names.extend(chosen.map(|(instance, _)| format!("{service} {instance}")));
+        }
+        wording::some_of(names)
+    }
+}
+
+/// Ids break ties, so that all partitions agree on the last span.
+fn recency(span: StoredSpan<'_>) -> (u64, u128, u64) {
+    (span.start(), span.trace_id(), span.id())
+}
+
+impl Member {
+    /// Whether it should have had requests in a period without any.
+    fn is_missed(&self, silence: &Range<u64>, service: &Timeline) -> bool {
+        let Timeline { first, last, count, .. } = self.requests;
+        let length = silence.end.saturating_sub(silence.start);
+        let expected = count as f64 * length as f64 / (last - first).max(MIN_SILENCE_NS) as f64;
+        length >= MIN_SILENCE_NS
+            && count.min(expected as u64) >= MIN_MISSED_REQUESTS
+            && service.count_within(silence) >= MIN_MISSED_REQUESTS
+    }
+}
