@@ -161,6 +161,9 @@ fn other(report: &Report) -> Option<String> {
         let worse = diff.calls.iter().filter(|call| call.severity.is_some()).count() as u64;
         let calls = format!("{}, {} for the worse", counted(diff.significant, "significant change"), count(worse));
         return Some(match super::changes::structural(report).len() as u64 {
+            0 if diff.significant == 0 && report.analysis.has_compared_nothing() && !diff.has_too_few_traces() => {
+                "nothing could be compared".to_owned()
+            }
             0 => calls,
             changes if diff.significant == 0 => format!("{} of structure", counted(changes, "change")),
             changes => format!("{} of structure; {calls}", counted(changes, "change")),
