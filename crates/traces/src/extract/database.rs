@@ -15,6 +15,8 @@ use std::sync::Arc;
 
 /// The most deletions into which flushes are turned; each has one for every key.
 const MAX_FLUSH_DELETIONS: usize = 1_000_000;
+/// The most keys that are listed for writes of unknown keys in one database. Further such writes are taken to reach all databases.
+const MAX_LISTED_KEYS: usize = 100_000;
 
 /// How much the clock of a server or another client is allowed to differ when a deadline is compared with it.
 const CLOCK_TOLERANCE_NANOS: i64 = 1_000_000_000;
@@ -37,6 +39,7 @@ struct Keyspace<'a> {
     /// The databases (`None`: all) whose keys are all in doubt already.
     doubted: BTreeSet<Option<&'a str>>,
     flush_deletions: usize,
+    listed_keys: usize,
 }
 
 /// Adds the operations of these spans. `is_replicated`: whether all servers hold the same data.
@@ -125,7 +128,7 @@ impl<'a> Keyspace<'a> {
             }
         }
         let (lifetimes, doubted) = Default::default();
-        Self { reader, names, servers, homes, is_partial, lifetimes, doubted, flush_deletions: 0 }
+        Self { reader, names, servers, homes, is_partial, lifetimes, doubted, flush_deletions: 0, listed_keys: 0 }
     }
 
     fn name(&self, key: &str, home: Home<'_>) -> Value {
@@ -267,10 +270,12 @@ impl<'a> Keyspace<'a> {
     fn opaque(&mut self, call: &ClientCall, reach: &Reach, reason: String, out: &mut Extraction) {
         // Without an index, the call may have used any database.
         let database = (call.database.is_some() && !reach.any_database).then(|| self.names.database(call));
+        let is_listed = reach.any_key && database.is_some() && !self.is_partial && self.listed_keys < MAX_LISTED_KEYS;
         let mut keys = Vec::new();
         if self.is_partial {
             keys.extend(reach.keys.iter().chain(&reach.guesses).map(|key| key_value(key.as_str().into())));
-        } else if reach.any_key && self.doubted.insert(database) {
+        } else if reach.any_key && (self.doubted.insert(database) || is_listed) {
+            self.listed_keys += self.homes.len();
             keys.extend(self.homes.keys().flat_map(|key| self.objects(key, database)));
         }
         keys.extend(reach.keys.iter().chain(&reach.guesses).flat_map(|key| self.objects(key, database)));
@@ -279,7 +284,7 @@ impl<'a> Keyspace<'a> {
         let is_bounded = out.scope.keeps_doubted_keys && out.is_cache;
         let period = is_bounded.then(|| Loss { from, until, reason: reason.as_str().into() });
         out.doubts.push(Doubt {
-            reaches_any_key: reach.any_key,
+            reaches_any_key: reach.any_key && !is_listed,
             period,
             ..Doubt::unknown_state(call.span, keys, reason)
         });
