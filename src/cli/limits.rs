@@ -26,6 +26,8 @@ static WORKING: AtomicBool = AtomicBool::new(false);
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 /// The first signal that asked this process to end.
 static RECEIVED: OnceLock<EndSignal> = OnceLock::new();
+/// Whether SIGTERM and SIGHUP give the exit code of Ctrl-C.
+static ANY_SIGNAL_INTERRUPTS: AtomicBool = AtomicBool::new(false);
 /// Whether work is going on that must clean up after itself.
 static MUST_FINISH: AtomicBool = AtomicBool::new(false);
 /// Held by the thread that writes the report (after the work, or in an emergency) until the process exits.
@@ -113,9 +115,16 @@ pub(super) fn received_signal() -> Option<EndSignal> {
     RECEIVED.get().copied()
 }
 
+/// Lets any signal that stops the work give the exit code of Ctrl-C, even if the report is written in an emergency.
+#[cfg(feature = "collect")]
+pub(super) fn count_any_signal_as_interrupt() {
+    ANY_SIGNAL_INTERRUPTS.store(true, Ordering::Release);
+}
+
 /// The exit code of a run, given the code it would have without an interrupt.
 pub(super) fn code(code: u8) -> u8 {
-    if code != BUG && INTERRUPTED.load(Ordering::Acquire) { INTERRUPT } else { code }
+    let has_other_signal = ANY_SIGNAL_INTERRUPTS.load(Ordering::Acquire) && RECEIVED.get().is_some();
+    if code != BUG && (INTERRUPTED.load(Ordering::Acquire) || has_other_signal) { INTERRUPT } else { code }
 }
 
 /// Runs a verb within the limits and writes its report. Everything that the work adds to [`Known`] is reported, even if

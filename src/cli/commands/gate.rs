@@ -78,6 +78,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 #[cfg(feature = "collect")]
 fn run_command(args: &Arguments, global: &Global) -> Result<u8, String> {
+    limits::count_any_signal_as_interrupt();
     let mut has_failed = false;
     let code = limits::report("gate", &args.reporting, global, |context, _| {
         let mut plan = match args.running.plan(&args.configuration, context) {
@@ -96,7 +97,6 @@ fn run_command(args: &Arguments, global: &Global) -> Result<u8, String> {
     })?;
 
     Ok(match code {
-        _ if limits::received_signal().is_some() => crate::cli::exit::INTERRUPTED,
         // `--exit-zero` is for trying the gate, and must not hide failing tests.
         0 if has_failed => 1,
         code => code,
