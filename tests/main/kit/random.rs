@@ -14,26 +14,10 @@ pub trait Draws {
     fn one_in(&mut self, cases: usize) -> bool {
         self.index(cases) == 0
     }
-
-    /// With mean 1.
-    fn exponential(&mut self) -> f64;
-
-    /// With median 1.
-    fn log_normal(&mut self, sigma: f64) -> f64;
 }
 
 impl Draws for Random {
     fn index(&mut self, length: usize) -> usize {
         self.below(length as u64) as usize
-    }
-
-    fn exponential(&mut self) -> f64 {
-        -(1.0 - self.unit()).ln()
-    }
-
-    fn log_normal(&mut self, sigma: f64) -> f64 {
-        // The Box-Muller transform.
-        let normal = (2.0 * self.exponential()).sqrt() * (std::f64::consts::TAU * self.unit()).cos();
-        (sigma * normal).exp()
     }
 }
