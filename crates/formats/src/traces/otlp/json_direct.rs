@@ -38,6 +38,11 @@ pub(crate) fn events_and_links(events: &[u8], links: &[u8], into: &mut Reading) 
 
 /// Stores the span at the start of `text`, and returns its length. After `None`, `into` has not changed.
 pub(super) fn span(text: &[u8], line: u64, recent: &mut Recent, into: &mut Reading) -> Option<usize> {
+    // With snake_case names, every span of the file would be tried and rolled back.
+    if text.starts_with(b"{\"trace_id\"") {
+        return None;
+    }
+
     let mark = into.spans.mark();
     let mut cursor = JsonCursor { text, at: 0 };
     let done = Reader { recent, into }.span(&mut cursor, line);
