@@ -193,6 +193,9 @@ pub struct FullReport {
     /// The vector clocks behind the answer of `causet order` about two spans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     vector_clocks: Option<outcome::OrderClocks>,
+    /// What the detectors and the comparison have covered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    trace_coverage: Vec<Coverage>,
     #[serde(skip)]
     unreleased: Unreleased,
 }
@@ -201,7 +204,6 @@ pub struct FullReport {
 #[derive(Clone, Debug, Default)]
 struct Unreleased {
     coverage: Vec<Coverage>,
-    trace_coverage: Vec<Coverage>,
     exhibits: Exhibits,
     glance: Glance,
     has_overlapping_writes: bool,
@@ -259,21 +261,21 @@ macro_rules! mirror_sections {
             fn from(mut inner: outcome::Report) -> Self {
                 let unreleased = Unreleased {
                     coverage: inner.gate.as_mut().map(|gate| take(&mut gate.coverage)).unwrap_or_default(),
-                    trace_coverage: take(&mut inner.analysis.trace_coverage),
                     exhibits: take(&mut inner.exhibits),
                     glance: take(&mut inner.glance),
                     has_overlapping_writes: inner.has_overlapping_writes,
                 };
                 let servers = inner.analysis.servers.take();
-                Self { $($section: take(&mut inner.$section),)* servers, unreleased, report: inner.into() }
+                let trace_coverage = take(&mut inner.analysis.trace_coverage);
+                Self { $($section: take(&mut inner.$section),)* servers, trace_coverage, unreleased, report: inner.into() }
             }
         }
 
         impl From<FullReport> for outcome::Report {
             fn from(full: FullReport) -> Self {
-                let Unreleased { coverage, trace_coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
+                let Unreleased { coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
                 let mut inner = Self::from(full.report);
-                restore_trace_coverage(trace_coverage, &mut inner);
+                restore_trace_coverage(full.trace_coverage, &mut inner);
                 restore_servers(full.servers, &mut inner.analysis);
                 if let Some(gate) = &mut inner.gate {
                     coverage.into_iter().for_each(|coverage| restore(coverage, gate));
