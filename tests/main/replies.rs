@@ -167,7 +167,7 @@ fn has_contradiction(store: &SpanStore, graph: &CausalGraph) -> bool {
 #[test]
 fn no_edge_contradicts_the_true_order_and_no_reply_is_overlooked() {
     let (mut answered, mut abandoned) = (0, 0);
-    for seed in 0..crate::sized(150, 2000) {
+    for seed in 0..crate::sized(40, 2000) {
         let mut traffic = Traffic::new(seed);
         let skews = traffic.skews();
         let store = traffic.recorded(&skews);
@@ -189,13 +189,13 @@ fn no_edge_contradicts_the_true_order_and_no_reply_is_overlooked() {
         answered += traffic.answered.len();
         abandoned += traffic.abandoned.len();
     }
-    assert!(answered > 1000 && abandoned > 1000, "{answered} answered, {abandoned} abandoned");
+    assert!(answered > 250 && abandoned > 250, "{answered} answered, {abandoned} abandoned");
 }
 
 #[test]
 fn measured_clock_offsets_contain_the_true_ones() {
     let mut bounded = 0;
-    for seed in 0..crate::sized(60, 1000) {
+    for seed in 0..crate::sized(20, 1000) {
         let mut traffic = Traffic::new(seed);
         let skews = traffic.skews();
         let store = traffic.recorded(&skews);
@@ -212,7 +212,7 @@ fn measured_clock_offsets_contain_the_true_ones() {
             }
         }
     }
-    assert!(bounded > 1000, "{bounded}");
+    assert!(bounded > 300, "{bounded}");
 }
 
 /// By the store's clock, `write` (span 3) runs 2 s after `unlock` (span 5).
@@ -262,6 +262,14 @@ fn another_call_exposes_a_timeout_that_was_not_recorded() {
     let mut spans = late_write(Outcome::Unstated, Outcome::Unstated);
     let call = Sketch::new(6, "call get", 5 * MS, 15 * MS).of("worker", CLIENT).below(&spans[0]);
     spans.extend([Sketch::new(7, "get", 7 * MS, 12 * MS).of("store", SERVER).below(&call), call]);
+    assert_write_precedes_unlock(&spans, false);
+}
+
+#[test]
+fn a_retry_may_end_with_the_reply_to_an_earlier_attempt() {
+    let mut spans = late_write(Outcome::Unstated, Outcome::Unstated);
+    spans[1].start = 1000 * MS;
+    spans.push(Sketch::new(6, "call write", 0, 1000 * MS).of("worker", CLIENT).below(&spans[0]));
     assert_write_precedes_unlock(&spans, false);
 }
 

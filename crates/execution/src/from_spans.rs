@@ -524,14 +524,15 @@ impl<'a> Reader<'a, '_> {
             // Nothing shows that the call of this server arrived, whether it failed or not.
             self.draft.push(Event { is_presumed: true, ..self.event(call, Act::Send) });
         }
+        let is_only_server = served.len() == 1;
         for server in served {
             let waited = signed(call.duration()) - signed(server.duration());
             let gave_up = match self.family.reply(server) {
                 Some(Reply::Received) => false,
                 Some(Reply::Missed) => true,
                 Some(Reply::Unknown) if call.has_failed() && !server.has_failed() => true,
-                // Any other reply in doubt is taken to have arrived only if no clock has to be moved for it.
-                Some(Reply::Unknown) if server.start() <= call.end() => false,
+                // Other replies in doubt are presumed, except that of a rival attempt which started after the call.
+                Some(Reply::Unknown) if is_only_server || server.start() <= call.end() => false,
                 Some(Reply::Unknown) | None => continue,
             };
             if gave_up && waited < 0 {

@@ -86,6 +86,12 @@ impl Family {
         served.or_else(|| self.replies.of_unserved_calls.get_or_init(decide)[call.index()]).unwrap_or(Reply::Unknown)
     }
 
+    /// Whether a span serves a call, and nothing shows that its reply arrived.
+    #[inline]
+    pub(super) fn lacks_reply(&self, callee: StoredSpan<'_>) -> bool {
+        self.reply(callee).is_some_and(|reply| reply != Reply::Received)
+    }
+
     /// The client span that ended with the reply of this span.
     #[inline]
     pub(crate) fn answered_client<'a>(&self, callee: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
@@ -140,6 +146,8 @@ struct AlikeCalls {
     previous_end: u64,
     last_end: u64,
     states_success: bool,
+    /// The earliest end of one that seems to have timed out, without saying so.
+    first_timeout: Option<u64>,
 }
 
 impl<'a> Trace<'a> {
@@ -229,17 +237,21 @@ impl<'a> Trace<'a> {
     /// Most clients that state no outcome got their reply. But a cancellation is no error, and custom spans often omit a timeout.
     fn without_outcome(&self, client: StoredSpan<'a>, server: StoredSpan<'a>) -> Reply {
         let may_be_timeout = client.duration() > GIVEN_UP_NS && self.may_have_given_up(client);
-        let unexplained_wait = client.duration().saturating_sub(server.duration());
-        if may_be_timeout && (unexplained_wait > GIVEN_UP_NS || !nearly_fits(client, server)) {
+        if may_be_timeout && !explains_wait(client, server) {
             return Reply::Missed;
         }
 
         let sent = self.responses.of(server);
-        let would_state_reply =
-            self.alike(client).states_success || sent.code().is_some() && self.responses.is_http(client);
-        let is_cut_off =
-            (may_be_timeout && is_timer(client) || sent == Response::Abandoned) && !lies_inside(client, server);
-        received_if(!would_state_reply && !is_cut_off)
+        let alike = self.alike(client);
+        if alike.states_success || sent.code().is_some() && self.responses.is_http(client) {
+            // This client would have recorded a reply.
+            return Reply::Unknown;
+        }
+
+        // A retry may end with the late reply to an earlier attempt.
+        let follows_timeout = alike.first_timeout.is_some_and(|end| end <= client.start());
+        let may_be_cut_off = follows_timeout || may_be_timeout && is_timer(client) || sent == Response::Abandoned;
+        received_if(!may_be_cut_off || lies_inside(client, server))
     }
 
     /// Without a client span, only timestamps suggest that the caller waited.
@@ -322,10 +334,20 @@ impl<'a> Trace<'a> {
                 group.previous_end = group.previous_end.max(call.end().min(group.last_end));
                 group.last_end = group.last_end.max(call.end());
                 group.states_success |= matches!(self.responses.of(call), Response::Success(_));
+                if self.is_unstated_timeout(call) && group.first_timeout.is_none_or(|end| call.end() < end) {
+                    group.first_timeout = Some(call.end());
+                }
             }
             groups
         });
         groups.get(&(call.process_id(), call.name())).copied().unwrap_or_default()
+    }
+
+    fn is_unstated_timeout(&self, call: StoredSpan<'a>) -> bool {
+        call.duration() > GIVEN_UP_NS
+            && is_timer(call)
+            && self.responses.of(call) == Response::Unstated
+            && !self.callees(call).any(|server| explains_wait(call, server))
     }
 
     /// Two layers of instrumentation may record the same attempt.
@@ -338,6 +360,11 @@ impl<'a> Trace<'a> {
 
 fn received_if(is_shown: bool) -> Reply {
     if is_shown { Reply::Received } else { Reply::Unknown }
+}
+
+/// Whether a server worked for about as long as its client waited.
+fn explains_wait(client: StoredSpan<'_>, server: StoredSpan<'_>) -> bool {
+    client.duration().saturating_sub(server.duration()) <= GIVEN_UP_NS && nearly_fits(client, server)
 }
 
 /// By the recorded times, as if the clocks agreed.

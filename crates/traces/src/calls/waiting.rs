@@ -7,8 +7,8 @@
 //! - The consumer of a message and a linked span are only waited for if `waiters` says so.
 //! - Nobody waits for the span in which an ASGI server listens for the client to disconnect: it ends with the response.
 
+use super::Family;
 use super::call::ran_within_call;
-use super::{Family, Reply};
 use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
@@ -79,7 +79,7 @@ pub fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
 #[inline]
 #[doc(hidden)]
 pub fn ends_inside(family: &Family, parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
-    if family.reply(child).is_some_and(|reply| reply != Reply::Received) {
+    if family.lacks_reply(child) {
         return false;
     }
 
