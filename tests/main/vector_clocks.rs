@@ -116,3 +116,16 @@ fn order_reports_the_exported_clocks_of_exact_events() {
         assert_eq!(vector, line["vector"]);
     }
 }
+
+#[test]
+fn a_diagram_of_exact_events_has_the_messages_from_other_traces() {
+    let desk = Desk::new();
+    desk.run("simulate raft --faults none --nodes 3 --ops 5 --seed 1 --out run").exits(0);
+    let store = decoded("otlp-json", desk.read("run/traces.otlp.jsonl")).spans.finish();
+    let server = store.iter().find(|span| span.name_text() == "heartbeat").unwrap();
+    let excerpt = TraceDiagrams::new(&store).of_trace(server.trace()).unwrap().excerpt;
+
+    let mut ends = excerpt.messages.iter().map(|message| [message.from, message.to.unwrap()].map(|at| at as usize));
+    assert!(ends.clone().all(|[from, to]| from < to));
+    assert!(ends.any(|[from, to]| excerpt.events[from].trace_id != excerpt.events[to].trace_id));
+}

@@ -84,7 +84,7 @@ class Diagram {
     this.switch.hidden = room < WIDE;
     const places = this.places(isListed);
     const last = (places.at(-1) ?? 0) + 1;
-    const names = clamp(Math.max(...nodes.map(({ name }) => name.length)) * 7.5 + 26, 50, 150);
+    const names = clamp(Math.max(...nodes.map(({ name }) => name.length)) * 7.5 + 26, 50, 200);
     const across = isListed ? clamp((room - 220) / nodes.length, 34, 110) : clamp(400 / nodes.length, 44, 68);
     const along = isListed ? 22 : Math.max((room - names - 20) / (last + 0.7), 7);
     /** @param {number} place @param {number} node @returns {[number, number]} */
@@ -155,7 +155,7 @@ class Diagram {
     const { nodes, culprit, events, timed } = this.excerpt;
     const lines = nodes.map(({ name, is_client }, node) => {
       const [[x1, y1], [x2, y2]] = [point(-0.7, node), point(last, node)];
-      const label = svg("text", isListed ? { x: x1, y: 18, "text-anchor": "middle" } : { x: 8, y: y1 }, shorten(name, isListed ? Math.floor(across / 7.5) : 16));
+      const label = svg("text", isListed ? { x: x1, y: 18, "text-anchor": "middle" } : { x: 8, y: y1 }, shorten(name, isListed ? Math.floor(across / 7.5) : 22));
       return svg("g", { class: `node${is_client ? " client" : ""}${name === culprit ? " culprit" : ""}` }, svg("title", {}, name), svg("line", { x1, y1, x2, y2 }), label);
     });
     let [free, before] = [0, ""];
@@ -179,11 +179,12 @@ class Diagram {
       const short = to === null ? 0 : steps.includes(to) ? 11 : 4;
       const [x2, y2] = [x - ((x - x1) / length) * short, y - ((y - y1) / length) * short];
       const isTold = relations ? from === this.selected || to === this.selected : steps.includes(from) || steps.includes(to ?? -1);
-      const state = isTold ? " told" : relations && relations[to ?? -1] !== "past" ? " faint" : "";
+      const state = isTold ? " told" : relations?.[to ?? from] === "future" ? " faint" : "";
       const end = to === null ? svg("path", { class: "cross", d: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` }) : arrowhead(x2, y2, x - x1, y - y1, 7);
       // More losses usually follow a lost message, so its label is on its left.
       const text = shorten(label, 24);
-      const name = isTold && !isListed && this.write(written, text, (x1 + x) / 2 + (to === null ? -8 - text.length * 6.8 : 8), y1 + (y - y1) * 0.5 + Math.sign(y1 - y) * 12);
+      const isNamed = isTold || (!relations && steps.length === 0);
+      const name = isNamed && !isListed && text !== "" && this.write(written, text, (x1 + x) / 2 + (to === null ? -8 - text.length * 6.8 : 8), y1 + (y - y1) * 0.5 + Math.sign(y1 - y) * 12);
       return svg("g", { class: `message${to === null ? " lost" : ""}${state}` }, svg("title", {}, to === null ? `${label} (no receipt recorded)` : label), svg("line", { x1, y1, x2, y2 }), end, name);
     });
   }

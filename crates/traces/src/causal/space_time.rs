@@ -38,6 +38,8 @@ pub struct TraceDiagrams<'a> {
     exact: Option<ExactOrder>,
     /// By span: the numbers of its exact events.
     recorded: Lists<u32>,
+    /// By exact event: the other ends of its messages.
+    partners: Lists<u32>,
 }
 
 impl<'a> TraceDiagrams<'a> {
@@ -45,10 +47,20 @@ impl<'a> TraceDiagrams<'a> {
     pub fn new(store: &'a SpanStore) -> Self {
         let exact = ExactOrder::new(store);
         let mut recorded = Vec::new();
+        let mut partners = Vec::new();
         if let Some(order) = &exact {
-            recorded.extend(order.events().map(|event| (order.span(event) as u32, event.index() as u32)));
+            for event in order.events() {
+                let number = event.index() as u32;
+                recorded.push((order.span(event) as u32, number));
+                for sender in order.sources(event).filter(|source| order.lane(*source) != order.lane(event)) {
+                    partners.extend([(number, sender.index() as u32), (sender.index() as u32, number)]);
+                }
+            }
         }
-        Self { store, family: Family::new(store), exact, recorded: Lists::new(store.len(), recorded.iter().copied()) }
+
+        let partners = Lists::new(recorded.len(), partners.iter().copied());
+        let recorded = Lists::new(store.len(), recorded.iter().copied());
+        Self { store, family: Family::new(store), exact, recorded, partners }
     }
 
     /// The first events of the trace at this position; `None` if it is too large.
@@ -83,30 +95,33 @@ impl<'a> TraceDiagrams<'a> {
         Some(exact_causality(order, &events.collect::<Option<Vec<u32>>>()?))
     }
 
-    /// Each span comes with the offset of its clock.
+    /// Each span comes with the offset of its clock. Messages are drawn even if their other end is in another trace.
     fn of_exact_events(&self, order: &ExactOrder, spans: &[(StoredSpan<'a>, i64)]) -> SpaceTime {
         let store = self.store;
-        let mut events = Vec::new();
-        let mut total = 0;
-        for &(span, offset) in spans {
-            let numbers = self.recorded.of(span.index() as u32);
-            total += numbers.len();
+        let offsets = BTreeMap::from_iter(spans.iter().map(|(span, offset)| (span.index(), *offset)));
+        let own = offsets.keys().flat_map(|span| self.recorded.of(*span as u32));
+        let all = BTreeSet::from_iter(own.flat_map(|event| self.partners.of(*event).iter().chain([event])).copied());
+        let total = all.len();
 
-            for &number in numbers.iter().take(RunExcerpt::MAX_EVENTS) {
-                let event = ExactEvent::numbered(number);
-                let message =
-                    store.key("message").and_then(|key| store.attributes().find(order.attributes(event), key));
-                let message = if let Some(Any::Str(text)) = message { store.text(text) } else { span.name_text() };
-                events.push(TraceEvent {
-                    number,
-                    span,
-                    node: order.lanes()[order.lane(event)].process.clone(),
-                    time: order.time(store, event).saturating_add_signed(offset),
-                    label: format!("{} {message}", order.kind(event).id()),
-                    senders: order.sources(event).map(|source| source.index() as u32).collect(),
-                    message,
-                });
-            }
+        // Events are numbered lane by lane, in program order, so the earliest are among the first of each lane.
+        let all = Vec::from_iter(all.into_iter().map(ExactEvent::numbered));
+        let lanes = all.chunk_by(|one, next| order.lane(*one) == order.lane(*next));
+
+        let mut events = Vec::new();
+        for &event in lanes.flat_map(|lane| lane.iter().take(RunExcerpt::MAX_EVENTS)) {
+            let span = store.span(order.span(event));
+            let offset = offsets.get(&span.index()).copied().unwrap_or(0);
+            let message = store.key("message").and_then(|key| store.attributes().find(order.attributes(event), key));
+            let message = if let Some(Any::Str(text)) = message { store.text(text) } else { span.name_text() };
+            events.push(TraceEvent {
+                number: event.index() as u32,
+                span,
+                node: order.lanes()[order.lane(event)].process.clone(),
+                time: order.time(store, event).saturating_add_signed(offset),
+                label: format!("{} {message}", order.kind(event).id()),
+                senders: order.sources(event).map(|source| source.index() as u32).collect(),
+                message,
+            });
         }
 
         let numbers =
