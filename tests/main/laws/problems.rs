@@ -252,6 +252,9 @@ fn generated() -> impl Iterator<Item = (String, Generator)> {
 
 #[test]
 fn every_format_names_every_problem_that_fails_the_run() {
+    let failing_gates = generated().filter(|(_, each)| each.report.command == "gate" && !each.failures.is_empty());
+    assert!(failing_gates.count() >= 20);
+
     let mut unnamed = Vec::new();
     for (case, Generator { report, failures, .. }) in generated() {
         // The other two are the rows of a query, and a picture of counterexamples.
@@ -279,6 +282,7 @@ fn each_failure_is_listed_once_and_reaches_the_verdict() {
         assert!(report.answer() >= planted.last().copied(), "{case}");
 
         let is_violated = planted.contains(&Answer::Violated);
+        assert_eq!(report.ruling().answers().any(|answer| answer == Answer::Violated), is_violated, "{case}");
         let junit = by_id("junit").unwrap().text(&report, &Look::default());
         assert_eq!(junit.contains("<failure"), is_violated, "{case}");
 
