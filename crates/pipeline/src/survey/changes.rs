@@ -1,6 +1,6 @@
 //! What has changed from a reference to the surveyed traces.
 
-use super::policy::{Policy, Purpose};
+use super::policy::{GENERAL_SLOWDOWN, Policy, Purpose};
 use crate::Filter;
 use causet_analyses::compare::pace::{GeneralSlowdown, Pace};
 use causet_analyses::compare::structure::Structure;
@@ -10,8 +10,6 @@ use causet_report::outcome::{Analysis, Changes, RemarkKind, Report, Severity, Ta
 use causet_traces::calls::Family;
 use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
-
-const GENERAL_SLOWDOWN: &str = "general-slowdown";
 
 /// Adds the changed calls to an analysis, with the coverage of those that the filter shows.
 pub(crate) fn compare_calls(base: &Calls, head: &Calls, policy: &Policy<'_>, analysis: &mut Analysis) {

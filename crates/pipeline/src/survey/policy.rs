@@ -7,6 +7,8 @@ use causet_report::outcome::{Answer, Gap, Report, Severity, Unknown, Warning};
 /// The place of a gate's gaps and warnings about its traces.
 const TRACES: &str = "traces";
 
+pub(super) const GENERAL_SLOWDOWN: &str = "general-slowdown";
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     /// Detectors and root causes judge the traces.
@@ -52,6 +54,8 @@ impl Policy<'_> {
         if self.purpose == Purpose::Gate {
             report.gate.get_or_insert_default().gaps.push(Gap::new(Answer::Unknown, TRACES, reason));
         } else if self.has_verdict() {
+            // `--inconclusive pass` accepts a general slowdown, and must not accept missing data with it.
+            report.cause.take_if(|cause| cause.kind == GENERAL_SLOWDOWN);
             report.cause.get_or_insert_with(|| Unknown::new("missing-data", reason));
         }
     }
