@@ -24,6 +24,7 @@ pub(crate) use steps::{Action, LIST, NIL, Step, Steps, commit_version, parts, pr
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A list of distinct names, addressed by index.
@@ -323,10 +324,16 @@ impl History {
     /// stays as long as different values get different stand-ins.
     #[doc(hidden)]
     pub fn redacted(&self, stand_in: impl Fn(&Value) -> Value) -> Option<Self> {
-        let only_compares = || self.functions.iter().all(|function| matches!(function, "get" | "put" | "delete"));
-        let mut history = (self.recording.has_private_values && only_compares()).then(|| self.clone())?;
+        if !self.recording.has_private_values {
+            return None;
+        }
 
-        for operation in &mut history.all {
+        // Other functions may compute with the values of their key, or of any key if they name none.
+        let only_compares = |it: &&Operation| matches!(self.functions.get(it.function), "get" | "put" | "delete");
+        let computed: BTreeSet<&Value> = self.all.iter().filter(|it| !only_compares(it)).map(|it| &it.key).collect();
+        let mut history = (!computed.contains(&Value::Nil)).then(|| self.clone())?;
+
+        for operation in history.all.iter_mut().filter(|operation| !computed.contains(&operation.key)) {
             match self.functions.get(operation.function) {
                 "get" => operation.output = stand_in(&operation.output),
                 "put" => operation.input = stand_in(&operation.input),

@@ -87,10 +87,11 @@ impl<R: Reporter> Monitor<R> {
         }
 
         // A late flush changes verdicts that were already given.
-        let recent = self.agenda.iter().map(|(_, key)| key);
-        let is_affected = |key: &&Value| self.objects.get(key).is_some_and(|it| it.window.has_judged_past(flush.call));
-        for key in recent.filter(is_affected).cloned().collect::<Vec<_>>() {
-            self.touch(&key, now);
+        if Some(flush.call) <= self.settled {
+            let affected = self.objects.iter().filter(|(_, object)| object.window.has_judged_past(flush.call));
+            for key in affected.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
+                self.touch(&key, now);
+            }
         }
         self.flushes.push(Arrived { flush, at: now });
     }
