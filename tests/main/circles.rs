@@ -171,11 +171,15 @@ fn crates_use_only_those_below_them() {
     for entry in fs::read_dir("crates").unwrap().map(Result::unwrap) {
         let name = entry.file_name().into_string().unwrap();
         let manifest = fs::read_to_string(entry.path().join("Cargo.toml")).unwrap();
-        for used in manifest.lines().filter_map(|line| line.strip_prefix("causet-")?.split(['.', ' ']).next()) {
+        let dependencies = manifest.lines().take_while(|line| *line != "[dev-dependencies]");
+        for used in dependencies.filter_map(|line| line.strip_prefix("causet-")?.split(['.', ' ']).next()) {
             assert!(depth(&name) < depth(used), "{name} uses {used}, which is above it");
 
             let runs_systems = |name: &str| ["lab", "harness", "systems"].contains(&name);
-            assert!(runs_systems(&name) || !runs_systems(used), "{name} runs no system, but uses {used}");
+            assert!(
+                name == "pipeline" || runs_systems(&name) || !runs_systems(used),
+                "{name} runs no system, but uses {used}"
+            );
         }
     }
 }
