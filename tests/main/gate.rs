@@ -183,7 +183,7 @@ fn the_baseline_keeps_what_is_known_and_never_takes_what_is_new() {
     folder.copy("testdata/gate/good.jsonl", "traces/bad.jsonl");
     gate(&folder, &more).exits(0).says("no longer occurs; `causet baseline prune` removes the entry");
     folder.run("baseline prune").exits(0);
-    gate(&folder, &more).omits("no longer there");
+    gate(&folder, &more).exits(0).omits("no longer occurs");
     // A damaged baseline is an error with a position.
     folder.write("causet-baseline.json", "{\"schema_version\": \"1\",\n \"entries\": [7]}");
     gate(&folder, ERRORS).exits(2).says("causet-baseline.json, line 2, column");
@@ -276,7 +276,7 @@ fn a_known_violation_is_known_by_its_input_and_key_wherever_the_checkout_is() {
     moved.write("histories/keys.jsonl", shifted);
     let more =
         format!("[[check]]\ninputs = [\"traces/good.jsonl\"]\nfail-on = \"never\"\n{HISTORIES}name = \"named\"\n");
-    gate(&moved, &more).exits(0).omits("no longer there");
+    gate(&moved, &more).exits(0).omits("no longer occurs");
     // Another key, another input or another model option is a new violation.
     moved.write("histories/keys.jsonl", stale(&["x", "y"]));
     let text = gate(&moved, HISTORIES).exits(1).says("~ lost write to \"x\"").says("✗ lost write to \"y\"").text;
