@@ -22,7 +22,11 @@ const MIN_SERIAL_LENGTH: usize = 8;
 const MIN_TOKEN_LENGTH: usize = 16;
 /// Longer than the words of a path, even if several are written as one.
 const MIN_UNBROKEN_LENGTH: usize = 24;
+/// Snapshots match a UUID by its length, unlike [`is_uuid`], and their stored names depend on that.
 const UUID_LENGTH: usize = 36;
+/// Arguments of `changes_every`: the first may include camel case, and the second excludes it.
+const MAX_TOKEN_RUN: usize = 5;
+const MAX_RANDOM_RUN: usize = 3;
 
 /// The characters of a run of ASCII letters and digits.
 #[derive(Clone, Copy)]
@@ -96,7 +100,7 @@ pub fn is_uuid(segment: &str) -> bool {
 /// Whether a path segment is long, and may be random.
 pub fn is_token(segment: &str) -> bool {
     words(segment).map(WordForm::of).any(|word| word.length >= MIN_TOKEN_LENGTH && word.alternations > 0)
-        || changes_every(5, segment)
+        || changes_every(MAX_TOKEN_RUN, segment)
 }
 
 /// Whether a segment that is too short or too plain for [`is_token`] may be random all the same.
@@ -129,7 +133,7 @@ fn looks_random(segment: &str) -> bool {
     // Other punctuation marks a file, a host or a package.
     let is_plain = segment.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_=".contains(&byte));
     let mut forms = words(segment).map(WordForm::of);
-    is_plain && (forms.any(|word| word.is_code() || word.is_serial()) || changes_every(3, segment))
+    is_plain && (forms.any(|word| word.is_code() || word.is_serial()) || changes_every(MAX_RANDOM_RUN, segment))
 }
 
 /// A name with placeholders for its ids.

@@ -132,6 +132,7 @@ impl SpanStore {
 
         let service = first(&["service.name"]);
         let host = first(semconv::HOST);
+        // A pid that is text separates processes, but stays out of the name, which fingerprints contain.
         let instance = match (first(semconv::INSTANCE), find("process.pid")) {
             (Sym::EMPTY, Some(Any::Int(pid))) if host != Sym::EMPTY => {
                 let name = format!("{}:{pid}", self.text(host));

@@ -140,6 +140,7 @@ fn lanes_of(store: &SpanStore, names: &Names, lanes: &mut Vec<Lane>) -> Vec<Opti
             None | Some(Any::Empty) => 0,
             Some(value) => u64::try_from(store.integer(value)?).ok()?,
         };
+        // The format of exact events defines `causet.seq` by this key alone.
         let process = match find(names.instance) {
             Some(Any::Str(instance)) => store.text(instance),
             _ => store.text(resource.service),
