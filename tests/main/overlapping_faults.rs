@@ -204,3 +204,18 @@ fn a_member_is_down_only_if_calls_to_it_fail() {
     gate(&calls("app", Fate::Retired), "high").exits(0).says("not examined");
     gate(&calls("app", Fate::Healthy), "critical").exits(0).says("not examined");
 }
+
+#[test]
+fn a_healthy_cluster_hides_no_member_of_another_service() {
+    let cluster = heartbeats(false, |_| false).concat();
+    gate(&cluster, "critical").exits(0).omits("not examined");
+
+    for services in [["db", "db"], ["primary", "backup"]] {
+        let mut traces = cluster.clone();
+        for ((server, service), end) in (7..).zip(services).zip([RUN_MS, RUN_MS / 2]) {
+            let requests = (0..end).step_by(50).map(|ms| span(server * RUN_MS + ms, 1, SERVER, ms..ms + 2));
+            traces += &export(service, server, &Vec::from_iter(requests));
+        }
+        gate(&traces, "critical").exits(3).says("n8 stop");
+    }
+}

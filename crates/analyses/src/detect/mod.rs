@@ -248,7 +248,7 @@ pub struct Tallies {
     servers: Option<ServerAccount>,
     /// What is known of a cluster whose traces were in several groups all the same.
     divided: DividedCluster,
-    /// The instances of services, if the traces are not those of a cluster.
+    /// The instances of the services outside a cluster.
     members: Option<Members>,
     /// The servers of a cluster that have no spans.
     unrecorded: BTreeSet<Unexamined>,
@@ -262,11 +262,13 @@ impl Tallies {
     /// Makes the tallies of all detectors.
     pub fn new(view: &View<'_>, settings: &Settings) -> Self {
         let (servers, by_detector) = rayon::join(
-            || match view.is_cluster {
-                true => Self::of_run(view.run.as_deref(), &view.clusters, view.is_final, &view.stop),
-                false => {
-                    Self { members: Some(Members::of(view.store, view.reduced, view.is_final)), ..Self::default() }
-                }
+            || {
+                let mut members = Members::of(view.store, view.reduced, view.is_final);
+                members.exclude(view.run.as_ref().map(|run| run.examined_services()).unwrap_or_default());
+                let cluster = view
+                    .is_cluster
+                    .then(|| Self::of_run(view.run.as_deref(), &view.clusters, view.is_final, &view.stop));
+                Self { members: Some(members), ..cluster.unwrap_or_default() }
             },
             || ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
         );
@@ -309,23 +311,24 @@ impl Tallies {
     /// The servers whose faults the traces cannot show. Unless these faults are `asked_for`, only those whose spans stop.
     #[doc(hidden)]
     pub fn unexamined_servers(&self, asked_for: bool) -> Vec<Unexamined> {
-        let mut parts = Vec::from_iter(self.members().and_then(Members::departures));
+        let mut parts = Vec::from_iter(self.members.as_ref().and_then(Members::departures));
         if asked_for {
-            parts.extend(self.members().map(Members::blind_spot));
+            parts.extend(self.members.as_ref().and_then(Members::blind_spot));
             parts.extend(self.unrecorded.iter().cloned());
         }
         parts
     }
 
-    /// The services with an instance that is down, if the traces are not those of a cluster.
+    /// What happened to the servers of a cluster, together with the dead members of other services.
     #[doc(hidden)]
-    pub fn dead_members(&self) -> Option<ServerAccount> {
-        self.members()?.account()
-    }
-
-    /// If any group was a cluster, the members lack its spans.
-    fn members(&self) -> Option<&Members> {
-        self.members.as_ref().filter(|_| self.servers().is_none())
+    pub fn all_servers(&self) -> Option<ServerAccount> {
+        let members = self.members.as_ref().and_then(Members::account);
+        self.servers().cloned().into_iter().chain(members).reduce(|mut cluster, members| {
+            cluster.lanes.retain(|lane| members.lanes.iter().all(|other| other.service != lane.service));
+            cluster.lanes.extend(members.lanes);
+            cluster.faults.extend(members.faults);
+            cluster
+        })
     }
 
     /// Whether a limit ended the search for faulty servers.

@@ -7,7 +7,9 @@ use crate::Context;
 use causet_analyses::detect::{self, Tallies, Unexamined};
 use causet_analyses::root_cause;
 use causet_report::compat::{self, Convert};
-use causet_report::outcome::{Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report, Unknown};
+use causet_report::outcome::{
+    Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report, ServerAccount, Unknown,
+};
 
 /// What the traces are compared with. The default is nothing.
 #[derive(Clone, Copy, Default)]
@@ -93,9 +95,7 @@ impl Survey {
             detect::blame_servers(&mut report.analysis, baseline.tallies.map(Tallies::leaders));
         }
         // Without the messages of a cluster, nothing shows which causes are symptoms of a dead member.
-        if report.analysis.servers.is_none() && policy.filter.trace.is_none() {
-            report.analysis.servers = self.tallies.dead_members();
-        }
+        report.analysis.servers = all_servers(&self.tallies, policy);
 
         if let Some(base) = baseline.profile.filter(|_| policy.purpose == Purpose::Diff) {
             conclude_diff(base, &self.profile, policy.filter, report);
@@ -106,6 +106,10 @@ impl Survey {
     }
 }
 
+fn all_servers(tallies: &Tallies, policy: &Policy<'_>) -> Option<ServerAccount> {
+    tallies.all_servers().filter(|_| policy.filter.trace.is_none())
+}
+
 /// The findings of the detectors, ranked.
 fn detected(tallies: &Tallies, baseline: Baseline<'_>, policy: &Policy<'_>, rules: &dyn Rules) -> Vec<Finding> {
     let mut findings = tallies.judge(baseline.tallies, policy.thresholds);
@@ -114,12 +118,8 @@ fn detected(tallies: &Tallies, baseline: Baseline<'_>, policy: &Policy<'_>, rule
     findings.extend(tallies.short_faults(policy.thresholds).into_iter().filter(|short| rules.is_enabled(&short.rule)));
 
     let mut findings = findings.convert();
-    let dead_members = tallies.dead_members();
-    let servers = tallies
-        .servers()
-        .or(dead_members.as_ref())
-        .filter(|_| rules.is_enabled(Finding::FAULTY_SERVER) && policy.filter.trace.is_none());
-    detect::add_server_findings(servers, policy.thresholds, &mut findings);
+    let servers = all_servers(tallies, policy).filter(|_| rules.is_enabled(Finding::FAULTY_SERVER));
+    detect::add_server_findings(servers.as_ref(), policy.thresholds, &mut findings);
     findings
 }
 

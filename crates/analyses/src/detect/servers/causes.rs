@@ -94,9 +94,13 @@ fn is_masked(account: &ServerAccount, fault: &ServerFault, symptom: &RootCause) 
     let has_clients = !account.slowest_ns.is_empty();
     let is_own =
         fault.instance.as_ref().zip(symptom.instance.as_ref()).is_some_and(|(server, names)| is_named(server, names));
-    has_clients
-        && fault.harmed == 0
-        && (symptom.impact.is_none() || is_own && symptom.fault.as_deref() != Some("error"))
+    let is_harmless = match symptom.fault.as_deref() {
+        Some("error") => symptom.impact.is_none(),
+        Some("cpu" | "network" | "unavailable") => is_own || symptom.impact.is_none(),
+        // The ranker does not measure the impact of all other changes.
+        _ => is_own,
+    };
+    has_clients && fault.harmed == 0 && is_harmless
 }
 
 fn is_named(server: &str, names: &str) -> bool {

@@ -22,6 +22,12 @@ const MIN_MISSED_REQUESTS: u64 = 20;
 /// A few calls fail while clients learn of a scale-down.
 const MIN_UNANSWERED_CALLS: u64 = 5;
 
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct MemberName {
+    service: String,
+    instance: String,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Member {
     /// The starts of its server spans.
@@ -33,8 +39,8 @@ struct Member {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Address {
-    /// The services and instances that have handled calls to it.
-    members: BTreeSet<[String; 2]>,
+    /// Those that have handled calls to it.
+    members: BTreeSet<MemberName>,
     /// The start of the last call that got an answer.
     last_answered: u64,
     unanswered: Timeline,
@@ -47,6 +53,8 @@ pub(in crate::detect) struct Members {
     addresses: BTreeMap<String, Address>,
     /// The services and addresses to which calls failed.
     failing: BTreeSet<String>,
+    /// The services whose messages were examined as those of a cluster.
+    examined: BTreeSet<String>,
 }
 
 impl Members {
@@ -64,13 +72,17 @@ impl Members {
             members.failing.insert(name.unwrap_or("an unnamed server").to_owned());
         }
 
-        if !is_final || super::run::has_replicas(store) {
-            members.count_requests(store);
-            if !is_final || !members.failing.is_empty() {
-                members.count_calls(store, family);
-            }
+        members.count_requests(store);
+        if !is_final || !members.failing.is_empty() && super::run::has_replicas(store) {
+            members.count_calls(store, family);
         }
         members
+    }
+
+    /// Leaves some services to the analysis of their cluster.
+    pub(in crate::detect) fn exclude(&mut self, examined: BTreeSet<String>) {
+        self.examined.extend(examined);
+        self.services.retain(|service, _| !self.examined.contains(service));
     }
 
     fn count_requests(&mut self, store: &SpanStore) {
@@ -100,15 +112,17 @@ impl Members {
         for call in store.iter().filter(|span| span.kind() == SpanKind::Client && known.number(*span) > 0) {
             let number = known.number(call);
             let address = &mut addresses[number];
-            if family.has_failed(call) && family.response(call) != Reply::Received {
-                address.unanswered.add(call.start());
-            } else {
-                address.last_answered = address.last_answered.max(call.start());
+            match family.response(call) {
+                Reply::Received => address.last_answered = address.last_answered.max(call.start()),
+                _ if family.has_failed(call) => address.unanswered.add(call.start()),
+                // A caller that cancels a call learns nothing about the server.
+                Reply::Missed | Reply::Unknown => {}
             }
 
             for callee in family.children_of(call).filter(|callee| callee.kind() == SpanKind::Server) {
                 if handlers.insert((number, callee.process_id().index())) {
-                    address.members.insert([callee.service_text(), store.text(callee.process().1)].map(str::to_owned));
+                    let instance = store.text(callee.process().1).to_owned();
+                    address.members.insert(MemberName { service: callee.service_text().to_owned(), instance });
                 }
             }
         }
@@ -141,6 +155,7 @@ impl Members {
         }
         other.addresses.into_iter().for_each(|(text, address)| self.add_address(text, address));
         self.failing.extend(other.failing);
+        self.exclude(other.examined);
     }
 
     /// The services with dead members; `None` if there are none.
@@ -169,7 +184,7 @@ impl Members {
 
     fn death(&self, address: &Address) -> Option<ServerFault> {
         // Several members answer at the address of a load balancer.
-        let [service, instance] = address.members.first().filter(|_| address.members.len() == 1)?;
+        let MemberName { service, instance } = address.members.first().filter(|_| address.members.len() == 1)?;
         let members = self.services.get(service).filter(|members| members.len() > 1)?;
         let member = members.get(instance)?;
 
@@ -194,7 +209,7 @@ impl Members {
     /// The members whose spans stop for good, unless they are known to be down.
     pub(in crate::detect) fn departures(&self) -> Option<Unexamined> {
         let dead: BTreeSet<SpanRef> = self.deaths().into_iter().map(|fault| fault.example).collect();
-        let names = self.names_of(&|member, service| {
+        let names = self.names_of(false, &|member, service| {
             !dead.contains(&member.last_span) && member.is_missed(&(member.last_seen..service.last), service)
         })?;
         let reason =
@@ -202,32 +217,45 @@ impl Members {
         Some(unexamined(format!("faults of {names}"), Some(reason)))
     }
 
-    /// That no other faults were looked for, with what suggests that there are some.
-    pub(in crate::detect) fn blind_spot(&self) -> Unexamined {
-        let interrupted =
-            self.names_of(&|member, service| member.requests.gaps().any(|gap| member.is_missed(&gap, service)));
-        let failures =
-            || wording::some_of(self.failing.iter().cloned()).map(|names| format!("calls to {names} failed"));
-        let sign = interrupted.map(|names| format!("the spans of {names} stop for a while")).or_else(failures);
-        unexamined(
-            "faults of servers that record no messages between them".to_owned(),
-            sign.map(|sign| {
-                format!("{sign}, and `faulty-server` needs spans of the messages between servers to tell why")
-            }),
-        )
+    /// That no other faults were looked for, with what suggests that there are some. `None` if a cluster has all the servers.
+    pub(in crate::detect) fn blind_spot(&self) -> Option<Unexamined> {
+        let has_cluster = !self.examined.is_empty();
+        if has_cluster && requests_of(self.services.values().flat_map(BTreeMap::values)).count == 0 {
+            return None;
+        }
+
+        let silent = self.names_of(true, &|member, others| {
+            let mut silences = member.requests.gaps().chain(std::iter::once(member.last_seen..others.last));
+            silences.any(|silence| member.is_missed(&silence, others))
+        });
+        let failing = self.failing.iter().filter(|name| !has_cluster || self.services.contains_key(*name));
+        let failures = wording::some_of(failing.cloned()).map(|names| format!("calls to {names} failed"));
+        let sign = silent.map(|names| format!("the spans of {names} stop")).or(failures);
+
+        let need = "`faulty-server` needs spans of the messages between servers to tell why";
+        let part = "faults of servers that record no messages between them";
+        Some(unexamined(part.to_owned(), sign.map(|sign| format!("{sign}, and {need}"))))
     }
 
-    /// The members for which a condition holds. It also gets the requests of the member's whole service.
-    fn names_of(&self, condition: &dyn Fn(&Member, &Timeline) -> bool) -> Option<String> {
+    /// The members for which a condition holds, which also gets the requests of the member's service. Replicas may each have a
+    /// service name of their own, so `with_lone` compares the only instance of a service with all requests.
+    fn names_of(&self, with_lone: bool, condition: &dyn Fn(&Member, &Timeline) -> bool) -> Option<String> {
+        let all = requests_of(self.services.values().flat_map(BTreeMap::values));
         let mut names = Vec::new();
-        for (service, members) in self.services.iter().filter(|(_, members)| members.len() > 1) {
-            let mut requests = Timeline::default();
-            members.values().for_each(|member| requests.merge(&member.requests));
-            let chosen = members.iter().filter(|(_, member)| condition(member, &requests));
-            names.extend(chosen.map(|(instance, _)| format!("{service} {instance}")));
+        for (service, members) in self.services.iter().filter(|(_, members)| with_lone || members.len() > 1) {
+            let own = requests_of(members.values());
+            let others = if members.len() > 1 { &own } else { &all };
+            let chosen = members.iter().filter(|(_, member)| condition(member, others));
+            names.extend(chosen.map(|(instance, _)| format!("{service} {instance}").trim_end().to_owned()));
         }
         wording::some_of(names)
     }
+}
+
+fn requests_of<'m>(members: impl Iterator<Item = &'m Member>) -> Timeline {
+    let mut requests = Timeline::default();
+    members.for_each(|member| requests.merge(&member.requests));
+    requests
 }
 
 /// Ids break ties, so that all partitions agree on the last span.

@@ -7,7 +7,7 @@ use causet_traces::calls::{Family, linked_spans};
 use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
 use foldhash::{HashMap, HashSet};
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of spans that decide whether instances talk to each other. Web applications must not pay for more.
 const SAMPLE: usize = 2_000;
@@ -52,6 +52,18 @@ impl<'a> Run<'a> {
     pub(super) fn service(&self, node: Party) -> Option<&'a str> {
         let first = self.execution.lanes[node].first().filter(|_| !self.execution.nodes[node].is_opaque)?;
         Some(self.store.span(self.execution.events[*first].activity).service_text())
+    }
+
+    /// The services that take part in messages. The run shows nothing about the others.
+    pub(in crate::detect) fn examined_services(&self) -> BTreeSet<String> {
+        let Execution { lanes, events, .. } = &self.execution;
+        let has_partner = |event: &Event<'_>| event.to.is_some() || event.peer.is_some();
+        let nodes = (0..lanes.len()).filter(|node| lanes[*node].iter().any(|id| has_partner(&events[*id])));
+
+        // With exact events, one node may record for several services.
+        let own = nodes.filter(|node| !self.execution.nodes[*node].is_opaque).flat_map(|node| &lanes[node]);
+        let services: HashSet<_> = own.map(|id| self.store.span(events[*id].activity).service()).collect();
+        services.into_iter().map(|service| self.store.text(service).to_owned()).collect()
     }
 
     /// The names of the root spans that neither lead to an operation nor answer a request. Empty without operations.
