@@ -33,21 +33,12 @@ pub fn draw(
     let mut nodes: Vec<Party> = nodes.collect::<BTreeSet<_>>().into_iter().collect();
     nodes.order_by_key(|node| (execution.nodes[*node].is_client, execution.name(*node).len(), execution.name(*node)));
     let lane = |node: Party| nodes.iter().position(|known| *known == node).unwrap_or(0) as u32;
+
     let mut excerpt = RunExcerpt::default();
     for (id, event) in events() {
         let label: String = event.label.chars().take(max_chars).collect();
-        let is_restart = execution.lanes[event.node].binary_search(&id).is_ok_and(|at| {
-            at > 0 && execution.events[execution.lanes[event.node][at - 1]].incarnation != event.incarnation
-        });
-        let text = match (labels.iter().find(|(known, _)| *known == id), event.act) {
-            (Some((_, text)), _) => text.clone(),
-            _ if is_restart => "restart".to_owned(),
-            (None, Act::Send) => format!("send {label}").trim_end().to_owned(),
-            (None, Act::Receive) => format!("receive {label}").trim_end().to_owned(),
-            (None, Act::Persist) => "write to disk".to_owned(),
-            (None, Act::Durable) => "on disk".to_owned(),
-            (None, _) => label.clone(),
-        };
+        let given = labels.iter().find(|(known, _)| *known == id);
+        let text = given.map_or_else(|| label_of(execution, id, &label), |(_, text)| text.clone());
         let (trace_id, span_id) = execution.span(id).unzip();
         let text = if event.is_presumed { format!("{text} (presumed)") } else { text };
         excerpt.events.push(filled!(ExcerptEvent {
@@ -58,6 +49,7 @@ pub fn draw(
             trace_id,
             seq: (execution.basis == WhyBasis::ExactEvents).then_some(event.seq),
         }));
+
         let Some(to) = event.to.filter(|_| event.act == Act::Send) else { continue };
         let message = |receive| {
             filled!(ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() })
@@ -69,6 +61,7 @@ pub fn draw(
         let is_lost = execution.receipts(id).next().is_none() && !execution.nodes[to].is_opaque;
         excerpt.messages.extend(is_lost.then(|| message(None)));
     }
+
     let node = |node: &Party| {
         filled!(ExcerptNode { name: execution.name(*node).to_owned(), is_client: execution.nodes[*node].is_client })
     };
@@ -77,4 +70,22 @@ pub fn draw(
         excerpt.omitted_events = (last + 1 - first - places.len()) as u64;
     }
     excerpt
+}
+
+/// What an event is, in a few words. `name` is that of its message or step.
+fn label_of(execution: &Execution<'_>, id: EventId, name: &str) -> String {
+    let event = &execution.events[id];
+    let lane = &execution.lanes[event.node];
+    let is_restart = lane
+        .binary_search(&id)
+        .is_ok_and(|at| at > 0 && execution.events[lane[at - 1]].incarnation != event.incarnation);
+
+    match event.act {
+        _ if is_restart => "restart".to_owned(),
+        Act::Send => format!("send {name}").trim_end().to_owned(),
+        Act::Receive => format!("receive {name}").trim_end().to_owned(),
+        Act::Persist => "write to disk".to_owned(),
+        Act::Durable => "on disk".to_owned(),
+        _ => name.to_owned(),
+    }
 }

@@ -17,9 +17,14 @@ function drawnCausality({ nodes, events, messages }) {
   /** @type {number[][]} */
   const vectors = [];
   events.forEach(({ node }, at) => {
-    const heard = messages.filter(({ from, to }) => to === at && from < at).map(({ from }) => vectors[from]);
-    latest[node] = latest[node].map((entry, lane) => Math.max(entry + Number(lane === node), ...heard.map((vector) => vector[lane])));
-    vectors.push(latest[node]);
+    let clock = [...latest[node]];
+    for (const { from } of messages.filter((message) => message.to === at && message.from < at)) {
+      clock = clock.map((entry, lane) => Math.max(entry, vectors[from][lane]));
+    }
+    clock[node] += 1;
+
+    latest[node] = clock;
+    vectors.push(clock);
   });
   return { exact: false, lanes: nodes.map(({ name }) => name), vectors, own: events.map(({ node }) => node), unknown: [] };
 }

@@ -136,7 +136,7 @@ class Diagram {
     /** @type {number[]} */
     const starts = [];
     return faults.toSorted((a, b) => Number(b.blamed) - Number(a.blamed)).map(({ kind, nodes: names, start, end, blamed }) => {
-      const title = names.length > 0 ? `${kind} of ${names.join(", ")}` : kind;
+      const title = names.length > 0 ? `${kind}: ${names.join(", ")}` : kind;
       const touched = nodes.flatMap(({ name }, node) => (names.length === 0 || names.includes(name) ? [node] : []));
       const [from, to] = [place(start), place(end ?? Infinity)];
       const bands = touched.map((node) => {

@@ -25,11 +25,12 @@ pub fn exhibit_diagrams(
     let drawer = TraceDiagrams::new(store);
 
     for shown in traces.iter().take(MAX_TRACES).take_while(|_| stop.raised().is_none()) {
+        if diagrams.traces.contains_key(&shown.id) {
+            continue;
+        }
         let id = u128::from_str_radix(&shown.id, 16).ok();
         let trace = store.traces().iter().position(|known| Some(*known) == id);
-        if !diagrams.traces.contains_key(&shown.id)
-            && let Some(diagram) = trace.and_then(|trace| drawer.of_trace(trace))
-        {
+        if let Some(diagram) = trace.and_then(|trace| drawer.of_trace(trace)) {
             diagrams.traces.insert(shown.id.clone(), redacted(diagram, privacy));
         }
     }
