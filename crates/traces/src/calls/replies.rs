@@ -204,7 +204,7 @@ impl<'a> Trace<'a> {
         match self.responses.of(client) {
             _ if !client.is_timed() => Reply::Missed,
             Response::Abandoned => Reply::Missed,
-            // A proxy without spans may have turned to another server.
+            // A proxy without spans may have turned to another server. A client without a code may accept an error response.
             Response::Success(code) => {
                 received_if(code.is_none() || !matches!(sent, Response::ErrorCode(_) | Response::Abandoned))
             }
@@ -228,7 +228,7 @@ impl<'a> Trace<'a> {
             _ if !nearly_fits(client, server) => Reply::Missed,
             _ if is_same => Reply::Received,
             // Some servers record that they failed, but not with which code.
-            Response::Error | Response::Abandoned if lies_inside(client, server) => Reply::Received,
+            Response::Error if lies_inside(client, server) => Reply::Received,
             _ if code == Code::Http(504) => Reply::Missed,
             _ => received_if(sent.code().is_none() && !code.may_replace_reply()),
         }
@@ -243,14 +243,14 @@ impl<'a> Trace<'a> {
 
         let sent = self.responses.of(server);
         let alike = self.alike(client);
-        if alike.states_success || sent.code().is_some() && self.responses.is_http(client) {
+        if alike.states_success || (sent.code().is_some() && self.responses.is_http(client)) {
             // This client would have recorded a reply.
             return Reply::Unknown;
         }
 
         // A retry may end with the late reply to an earlier attempt.
         let follows_timeout = alike.first_timeout.is_some_and(|end| end <= client.start());
-        let may_be_cut_off = follows_timeout || may_be_timeout && is_timer(client) || sent == Response::Abandoned;
+        let may_be_cut_off = follows_timeout || (may_be_timeout && is_timer(client)) || sent == Response::Abandoned;
         received_if(!may_be_cut_off || lies_inside(client, server))
     }
 
