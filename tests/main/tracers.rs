@@ -293,7 +293,7 @@ fn a_log_for_shiviz_has_a_host_for_each_lane_and_the_names_of_its_events() {
     let back = reading.spans.finish();
     let mut hosts: Vec<_> = back.iter().map(|span| span.service_text()).collect();
     hosts.sort_unstable();
-    assert_eq!(hosts, ["a", "a#2", "a.1", "a_b", "a_b~2", "a_b~2~2", "a_b~3"]);
+    assert_eq!(hosts, ["a", "a.1", "a.1~2", "a_b", "a_b~2", "a_b~2~2", "a_b~3"]);
     assert!(back.iter().all(|span| span.events().len() == 3));
     let names = |host: &str| {
         let span = back.iter().find(|span| span.service_text() == host).unwrap();

@@ -70,7 +70,7 @@ fn a_process_has_only_as_many_lanes_as_it_has_simultaneous_events() {
 }
 
 #[test]
-fn exported_events_name_their_spans_and_keep_the_certain_order_in_one_incarnation() {
+fn exported_events_name_their_spans_and_keep_the_certain_order() {
     let desk = Desk::new();
     for seed in 0..5 {
         let spans = tangled(seed);
@@ -87,10 +87,9 @@ fn exported_events_name_their_spans_and_keep_the_certain_order_in_one_incarnatio
             assert_eq!(line["trace_id"], format!("{:032x}", span.trace_id()));
             assert_eq!(line["span_id"], format!("{:016x}", span.id()));
             assert_eq!(line["name"], span.name_text());
-            assert_eq!(line["process"].as_str().unwrap().split('/').next(), Some(span.service_text()));
-            assert_eq!(line["incarnation"], 0);
+            assert_eq!(line["node"].as_str().unwrap().split('/').next(), Some(span.service_text()));
 
-            let key = format!("{}.0", line["node"].as_str().unwrap());
+            let key = format!("{}.{}", line["node"].as_str().unwrap(), line["incarnation"]);
             for (other, later) in graph.events().zip(&lines).filter(|(other, _)| *other != event) {
                 let answer = graph.relation(event, other);
                 let is_before = answer.relation == Relation::Before && answer.rests_on == RestsOn::Certain;

@@ -18,10 +18,9 @@ fn write_order(rows: &mut dyn Iterator<Item = OrderedEvent<'_>>, to: &mut (dyn W
 }
 
 fn write_located(rows: &mut dyn Iterator<Item = LocatedEvent<'_>>, to: &mut (dyn Write + Send)) -> io::Result<()> {
-    for LocatedEvent { mut event, process, span } in rows {
+    for LocatedEvent { mut event, span } in rows {
         let text = std::mem::take(&mut event.text);
         let mut line = clocks(event);
-        line["process"] = process.into();
         line["trace_id"] = format!("{:032x}", span.trace_id()).into();
         line["span_id"] = format!("{:016x}", span.id()).into();
         line["name"] = span.name_text().into();

@@ -38,7 +38,6 @@ pub struct OrderedEvent<'a> {
 #[doc(hidden)]
 pub struct LocatedEvent<'a> {
     pub event: OrderedEvent<'a>,
-    pub process: &'a str,
     pub span: StoredSpan<'a>,
 }
 

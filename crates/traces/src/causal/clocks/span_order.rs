@@ -1,10 +1,11 @@
 //! Clocks of the certain order of ordinary traces. Each span is a lane, because no certain edge orders the spans of a
 //! process.
 
-use super::lanes::{LaneNames, process_name};
+use super::lanes::process_name;
 use crate::causal::exact::Tree;
 use crate::causal::graph::{CausalGraph, EventId};
 use crate::store::{EventName, LocatedEvent, OrderedEvent, SpanStore, StoredSpan};
+use foldhash::HashMap;
 
 /// Lamport and vector clocks that follow from certain edges alone, for every event of a graph.
 pub struct SpanOrder<'a> {
@@ -63,7 +64,7 @@ impl<'a> SpanOrder<'a> {
             self.rows.entries(self.row[event.index()], &mut known);
             let at = known.partition_point(|(lane, _)| (*lane as usize) < span);
             known.insert(at, (span as u32, seq));
-            let SpanLane { process, node, incarnation, .. } = &self.lanes[span];
+            let SpanLane { node, incarnation, .. } = &self.lanes[span];
             let ordered = OrderedEvent {
                 name: EventName::Number(event.index() as i64 + 1),
                 text: format!("{} {}", self.store.span(span).name_text(), self.graph.label(self.store, event)),
@@ -74,7 +75,7 @@ impl<'a> SpanOrder<'a> {
                 lamport: self.lamport[event.index()],
                 complete: self.complete[event.index()],
             };
-            LocatedEvent { event: ordered, process, span: self.store.span(span) }
+            LocatedEvent { event: ordered, span: self.store.span(span) }
         })
     }
 }
@@ -85,22 +86,20 @@ fn place(graph: &CausalGraph, event: EventId) -> u32 {
 }
 
 struct SpanLane {
-    process: String,
-    /// The process, with a number from its second span on.
     node: String,
+    /// The span's number among those of its node.
     incarnation: u64,
     /// `node.incarnation`, the key in vector clocks.
     key: String,
 }
 
 fn lanes(store: &SpanStore) -> Vec<SpanLane> {
-    let mut names = LaneNames::default();
+    // Counted by name, not by process: two processes of one name are no two lanes of one key.
+    let mut last_numbers: HashMap<String, u64> = HashMap::default();
     let lane = |span: StoredSpan<'_>| {
-        let process = process_name(store, span);
-        let node = names.fresh(&process);
-        let incarnation =
-            store.process_identities()[span.resource_id().index()].incarnation.map_or(0, i64::unsigned_abs);
-        SpanLane { key: format!("{node}.{incarnation}"), process, node, incarnation }
+        let node = process_name(store, span);
+        let incarnation = *last_numbers.entry(node.clone()).and_modify(|last| *last += 1).or_insert(0);
+        SpanLane { key: format!("{node}.{incarnation}"), node, incarnation }
     };
     store.iter().map(lane).collect()
 }

@@ -344,7 +344,7 @@ impl ExactOrder {
                 lamport: self.lamport(event),
                 complete: self.knows_its_past(event),
             };
-            LocatedEvent { event: ordered, process: &lane.process, span: store.span(self.span(event)) }
+            LocatedEvent { event: ordered, span: store.span(self.span(event)) }
         })
     }
 
