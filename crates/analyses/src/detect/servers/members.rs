@@ -224,17 +224,28 @@ impl Members {
             return None;
         }
 
+        let deaths = self.deaths();
         let silent = self.names_of(true, &|member, others| {
             let mut silences = member.requests.gaps().chain(std::iter::once(member.last_seen..others.last));
-            silences.any(|silence| member.is_missed(&silence, others))
+            let is_dead = deaths.iter().any(|death| death.example == member.last_span);
+            !is_dead && silences.any(|silence| member.is_missed(&silence, others))
         });
         let failing = self.failing.iter().filter(|name| !has_cluster || self.services.contains_key(*name));
+        let failing = failing.filter(|name| !self.is_explained(name, &deaths));
         let failures = wording::some_of(failing.cloned()).map(|names| format!("calls to {names} failed"));
         let sign = silent.map(|names| format!("the spans of {names} stop")).or(failures);
 
         let need = "`faulty-server` needs spans of the messages between servers to tell why";
         let part = "faults of servers that record no messages between them";
         Some(unexamined(part.to_owned(), sign.map(|sign| format!("{sign}, and {need}"))))
+    }
+
+    /// Whether dead members explain the failed calls to a service or an address.
+    fn is_explained(&self, callee: &str, deaths: &[ServerFault]) -> bool {
+        let is_dead = |address: &Address| self.death(address).is_some();
+        let has_death =
+            deaths.iter().any(|death| death.service == callee) || self.addresses.get(callee).is_some_and(is_dead);
+        has_death && self.addresses.values().all(|address| address.unanswered.count == 0 || is_dead(address))
     }
 
     /// The members for which a condition holds, which also gets the requests of the member's service. Replicas may each have a
