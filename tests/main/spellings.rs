@@ -28,7 +28,7 @@ fn line_with(span: &Sketch, pointer: &str, value: Value) -> String {
     format!("{line}\n")
 }
 
-fn on_host(spans: &[Sketch], key: &str, host: &str) -> String {
+pub(crate) fn on_host(spans: &[Sketch], key: &str, host: &str) -> String {
     let resource = |span: &Sketch| attributes(&[("service.name", json!(span.service)), (key, json!(host))]);
     spans.iter().map(|span| line_with(span, "/resource/attributes", resource(span))).collect()
 }
@@ -112,6 +112,19 @@ fn a_slower_route_fails_with_any_style_of_id() {
             desk.run(&format!("{command} same.jsonl --fail-on medium")).assert_exit(&[0], (command, pattern));
             desk.run(&format!("{command} slow.jsonl --fail-on medium")).exits(1).says("GET /orders/{id}/items");
         }
+    }
+}
+
+#[test]
+fn a_few_long_ids_suffice() {
+    let desk = Desk::new();
+    let mut random = Random::new(4);
+    for (pattern, alphabet) in &ID_STYLES[1..6] {
+        for (file, duration) in [("base.jsonl", 5 * MS), ("slow.jsonl", 300 * MS)] {
+            let name = format!("GET /orders/{}", random_id(&mut random, pattern, alphabet));
+            desk.write(file, traffic(&vec![name; 30], duration));
+        }
+        desk.run("diff base.jsonl slow.jsonl --fail-on medium").exits(1).says("GET /orders/{id}");
     }
 }
 

@@ -136,6 +136,15 @@ fn looks_random(segment: &str) -> bool {
     is_plain && (forms.any(|word| word.is_code() || word.is_serial()) || changes_every(MAX_RANDOM_RUN, segment))
 }
 
+/// The words of a name that are too long and too mixed for a region or an algorithm, as a ULID is.
+pub(crate) fn long_codes(name: &str) -> Vec<&str> {
+    words(name)
+        .filter(|word| {
+            word.len() >= MIN_TOKEN_LENGTH && (WordForm::of(word).is_code() || changes_every(MAX_RANDOM_RUN, word))
+        })
+        .collect()
+}
+
 /// A name with placeholders for its ids.
 pub struct NameTemplate {
     /// Such as `GET /orders/{id}`.

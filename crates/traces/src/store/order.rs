@@ -19,7 +19,7 @@ pub struct OrderedEvent<'a> {
     pub name: EventName<'a>,
     /// Label for people: the event's recorded name, or the name of its span and the event's role in that span.
     pub text: String,
-    /// The process. Without exact events, each of its spans is a node: `cart`, `cart#2`, and so on.
+    /// The process.
     pub node: &'a str,
     /// The incarnation of the process, from 0.
     pub incarnation: u64,

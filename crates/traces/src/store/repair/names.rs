@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How many names must differ only in random-looking segments, such as ULIDs. A few may be regions or algorithms.
+/// How many names must differ only in short random-looking segments. A few may be regions or algorithms.
 const MIN_RANDOM_IDS: usize = 8;
 
 /// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
@@ -176,7 +176,10 @@ fn name_templates(stores: &[&SpanStore]) -> Templates {
     }
 
     numeric.retain(|_, (count, longest)| *count >= min_names(*longest));
-    random.retain(|_, variants| variants.len() >= MIN_RANDOM_IDS);
+    random.retain(|_, variants| {
+        let codes = variants.iter().map(|name| ids::long_codes(name)).filter(|codes| !codes.is_empty());
+        variants.len() >= MIN_RANDOM_IDS || codes.collect::<BTreeSet<_>>().len() > 1
+    });
     Templates { numeric: numeric.into_keys().collect(), any_style: random.into_keys().collect() }
 }
 
