@@ -248,6 +248,7 @@ fn order_and_the_gate_need_the_reply_of_the_server_itself() {
         (Error("RemoteError: DiskFull"), Error("DiskFull"), true),
         (Code(HTTP, 504), Code(HTTP, 200), false),
         (Code(HTTP, 502), Unstated, false),
+        (Code(HTTP, 0), Unstated, false),
         (Code(GRPC, 4), Code(GRPC, 4), false),
         (Code(GRPC, 1), Code(GRPC, 0), false),
         (Error("TimeoutError"), Unstated, false),
@@ -300,4 +301,20 @@ fn an_error_response_is_no_timeout_although_its_server_continues() {
         let findings = report["findings"].as_array().unwrap();
         assert_eq!(findings.iter().any(|finding| finding["rule"] == "timeout"), is_timeout, "{findings:?}");
     }
+}
+
+#[test]
+fn clock_skew_does_not_excuse_what_else_shows_a_timeout() {
+    let mut outlasting = late_write(Outcome::Unstated, Outcome::Unstated);
+    outlasting[2].start = 30 * MS;
+    assert_write_precedes_unlock(&outlasting, false);
+
+    let mut proxied = late_write(Outcome::Code(HTTP, 500), Outcome::Unstated);
+    proxied[1] = proxied[1].clone().with("error.type", "timeout");
+    assert_write_precedes_unlock(&proxied, false);
+
+    let desk = Desk::new();
+    let unmarked = late_write(Outcome::Unstated, Outcome::Unstated);
+    desk.write("spans.jsonl", crate::spellings::on_host(&unmarked, "host.name", "box"));
+    desk.expect(r#"before("write", "unlock")"#).exits(1);
 }

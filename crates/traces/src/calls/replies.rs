@@ -230,7 +230,9 @@ impl<'a> Trace<'a> {
             // Some servers record that they failed, but not with which code.
             Response::Error if lies_inside(client, server) => Reply::Received,
             _ if code == Code::Http(504) => Reply::Missed,
-            _ => received_if(sent.code().is_none() && !code.may_replace_reply()),
+            _ if sent.code().is_some() || code.may_replace_reply() => Reply::Unknown,
+            // A proxy without spans may report its timeout with any code.
+            _ => received_if(lies_inside(client, server) || !self.responses.names_abandonment(client)),
         }
     }
 
@@ -250,7 +252,9 @@ impl<'a> Trace<'a> {
 
         // A retry may end with the late reply to an earlier attempt.
         let follows_timeout = alike.first_timeout.is_some_and(|end| end <= client.start());
-        let may_be_cut_off = follows_timeout || (may_be_timeout && is_timer(client)) || sent == Response::Abandoned;
+        // Unlike a late start, a longer duration is nothing that clock skew could explain.
+        let has_run_out = is_timer(client) && (may_be_timeout || !nearly_fits(client, server));
+        let may_be_cut_off = follows_timeout || has_run_out || sent == Response::Abandoned;
         received_if(!may_be_cut_off || lies_inside(client, server))
     }
 
@@ -300,8 +304,10 @@ impl<'a> Trace<'a> {
     /// Whether the server started after the call had ended. No request arrives before it is sent, so the other requests of the
     /// trace limit how much of the delay the clocks can explain.
     fn starts_too_late(&self, client: StoredSpan<'a>, server: StoredSpan<'a>) -> bool {
+        let machine = client.process_identity().machine;
+        let is_one_machine = machine != Sym::EMPTY && machine == server.process_identity().machine;
         let lead = match [client.process_id(), server.process_id()] {
-            [from, to] if from == to => Some(0),
+            [from, to] if from == to || is_one_machine => Some(0),
             processes => self.leads.get_or_init(|| self.measure_leads()).get(&processes).copied(),
         };
         lead.is_some_and(|lead| i128::from(server.start()) - lead > i128::from(client.end()) + TRUNCATION_NS)

@@ -84,10 +84,15 @@ impl<'a> Responses<'a> {
         // An error that a test provokes on purpose loses its status, but keeps its message.
         let has_reason =
             response == Response::Error || response == Response::Success(None) && span.status_message() != Sym::EMPTY;
-        if has_reason && self.failures.ending(span) != Ending::Error || self.is_indeterminate(span) {
+        if has_reason && self.names_abandonment(span) || self.is_indeterminate(span) {
             return Response::Abandoned;
         }
         response
+    }
+
+    /// Whether its error is a timeout or a cancellation.
+    pub(super) fn names_abandonment(&self, span: StoredSpan<'_>) -> bool {
+        self.failures.ending(span) != Ending::Error
     }
 
     /// Whether the span is an operation of a history whose outcome the client never learned.
@@ -119,6 +124,8 @@ fn by_status_and_code(failures: &Failures, span: StoredSpan<'_>) -> Response {
         // This includes a call that got its headers, and then failed while the server was sending the body.
         (_, SpanOutcome::Failed | SpanOutcome::Contradictory(_)) => Response::Error,
         _ if code.is_some() || span.status() == StatusCode::Ok => Response::Success(code),
+        // Envoy and browsers record the status 0 if they have no response.
+        _ if failures.http_codes(span).any(|code| code == 0) => Response::Error,
         _ => Response::Unstated,
     }
 }
