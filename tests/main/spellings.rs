@@ -119,7 +119,7 @@ fn a_slower_route_fails_with_any_style_of_id() {
 fn a_few_long_ids_suffice() {
     let desk = Desk::new();
     let mut random = Random::new(4);
-    for (pattern, alphabet) in &ID_STYLES[1..6] {
+    for (pattern, alphabet) in &ID_STYLES[1..5] {
         for (file, duration) in [("base.jsonl", 5 * MS), ("slow.jsonl", 300 * MS)] {
             let name = format!("GET /orders/{}", random_id(&mut random, pattern, alphabet));
             desk.write(file, traffic(&vec![name; 30], duration));

@@ -138,11 +138,7 @@ fn looks_random(segment: &str) -> bool {
 
 /// The words of a name that are too long and too mixed for a region or an algorithm, as a ULID is.
 pub(crate) fn long_codes(name: &str) -> Vec<&str> {
-    words(name)
-        .filter(|word| {
-            word.len() >= MIN_TOKEN_LENGTH && (WordForm::of(word).is_code() || changes_every(MAX_RANDOM_RUN, word))
-        })
-        .collect()
+    words(name).filter(|word| word.len() >= MIN_TOKEN_LENGTH && WordForm::of(word).is_code()).collect()
 }
 
 /// A name with placeholders for its ids.
