@@ -214,9 +214,11 @@ impl<'a> Trace<'a> {
             Response::Error if !nearly_fits(client, server) => Reply::Missed,
             // A client that got a response code would have recorded it.
             Response::Error if sent.code().is_some() || !sent.is_error() => Reply::Unknown,
-            Response::Error => received_if(
-                self.responses.have_same_reason(client, server).unwrap_or_else(|| lies_inside(client, server)),
-            ),
+            Response::Error => match self.responses.have_same_reason(client, server) {
+                Some(is_same) => received_if(is_same),
+                None if self.may_have_given_up(client) && !explains_wait(client, server) => Reply::Missed,
+                None => received_if(lies_inside(client, server)),
+            },
         }
     }
 
