@@ -102,12 +102,12 @@ fn no_word_or_phrase_finds_what_reports_hide() {
 fn conditions_in_a_gate_select_no_further_spans() {
     let desk = orders();
     for (condition, spans) in [
-        (r#"attribute("shop-1")"#, 0),
-        (r#"attribute("409")"#, 0),
-        (r#"attribute("cache miss")"#, 0),
-        (r#"attribute("/carts")"#, 0),
-        (r#"attribute("LOOK")"#, 3),
-        (r#"not attribute("Pay")"#, 3),
+        (r#"text("shop-1")"#, 0),
+        (r#"text("409")"#, 0),
+        (r#"text("cache miss")"#, 0),
+        (r#"text("/carts")"#, 0),
+        (r#"text("LOOK")"#, 3),
+        (r#"not text("Pay")"#, 3),
         (r#""POST""#, 3),
         (r#"attribute("message")"#, 0),
         (r#"attribute("message") == "hit""#, 0),
