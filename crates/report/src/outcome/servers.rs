@@ -13,6 +13,9 @@ pub struct ServerAccount {
     pub end_ns: u64,
     /// How far the clocks were apart, according to the messages.
     pub clock_spread_ns: u64,
+    /// The longest time that a message was in transit, if exact events show it. A lost one counts until the end of the run.
+    #[serde(default)]
+    pub longest_transit_ns: Option<u64>,
     /// The servers, by name.
     pub lanes: Vec<ServerLane>,
     /// Their faults; those that harmed the most operations come first.

@@ -23,7 +23,10 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
     for suspect in std::mem::take(&mut analysis.root_causes) {
         let busy = suspect.instance.as_deref().filter(|_| suspect.fault.as_deref() == Some("cpu"));
         let fault = fault_behind(&account, &suspect.service, busy, suspect.onset_ns);
-        if fault.is_none() && !is_role_or_clock(&account, &suspect, reference) && !is_background(&account, &suspect) {
+        let is_ordinary = is_role_or_clock(&account, &suspect, reference)
+            || is_background(&account, &suspect)
+            || (reference.is_none() && is_callers_own_wait(&account, &suspect));
+        if fault.is_none() && !is_ordinary {
             suspects.push(suspect);
             continue;
         }
@@ -150,6 +153,17 @@ fn is_role_or_clock(account: &ServerAccount, suspect: &RootCause, reference: Opt
         _ => leaders().next().is_some(),
     };
     is_of_role && (roles_differ || leaders().count() > 1)
+}
+
+/// Whether the network is blamed for more than the slowest round trip took. A client that backs off inside its call looks like that.
+fn is_callers_own_wait(account: &ServerAccount, suspect: &RootCause) -> bool {
+    let Some(transit_ns) = account.longest_transit_ns else { return false };
+    let round_trip_ms = 2.0 * transit_ns as f64 / 1e6;
+
+    let is_of_cluster =
+        account.clients.contains(&suspect.service) || account.lanes.iter().any(|lane| lane.service == suspect.service);
+    let mut gaps = suspect.evidence.iter().filter(|number| number.name.starts_with("call-gap-"));
+    is_of_cluster && suspect.fault.as_deref() == Some("network") && gaps.any(|gap| round_trip_ms < gap.value / 2.0)
 }
 
 /// Whether only work that no client waits for became slower, such as a heartbeat.

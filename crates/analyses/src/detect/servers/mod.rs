@@ -26,7 +26,7 @@ use super::group::evidence;
 use super::unexamined::Unexamined;
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
-use causet_execution::execution::{EventId, Party};
+use causet_execution::execution::{Act, EventId, Party};
 use causet_execution::fault::InferredFault;
 use causet_execution::faults::faults;
 use causet_execution::{percentile, unrecorded};
@@ -127,6 +127,7 @@ pub(super) fn account(run: &Run<'_>, clusters: &[Cluster], stop: &Stop) -> Optio
 
     Some(ServerAccount {
         clock_spread_ns: corrections().max()?.abs_diff(corrections().min()?),
+        longest_transit_ns: longest_transit(run, end),
         start_ns: unsigned(start),
         end_ns: unsigned(end),
         lanes,
@@ -135,6 +136,22 @@ pub(super) fn account(run: &Run<'_>, clusters: &[Cluster], stop: &Stop) -> Optio
         background: run.background(),
         slowest_ns: operations.slowest(start, end),
     })
+}
+
+/// See [`ServerAccount::longest_transit_ns`].
+fn longest_transit(run: &Run<'_>, end: i64) -> Option<u64> {
+    let events = &run.execution.events;
+    if run.execution.basis != WhyBasis::ExactEvents {
+        return None;
+    }
+
+    let mut arrivals = vec![end; events.len()];
+    for receive in events.iter().filter(|event| event.act == Act::Receive) {
+        let arrival = &mut arrivals[receive.peer?];
+        *arrival = receive.time.min(*arrival);
+    }
+    let sends = events.iter().zip(arrivals).filter(|(event, _)| event.act == Act::Send);
+    sends.map(|(send, arrival)| arrival.abs_diff(send.time)).max()
 }
 
 fn numbers(fault: &InferredFault) -> Vec<Evidence> {
