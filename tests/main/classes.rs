@@ -32,7 +32,7 @@ fn random_store(seed: u64, spans: usize, size: usize, names: usize) -> SpanStore
     for at in 0..spans {
         let mut pairs = Vec::new();
         for _ in 0..random.index(3) {
-            let (key, values) = random.choose(&ATTRIBUTES);
+            let (key, values) = random.choose(ATTRIBUTES);
             let text = values[random.index(values.len())];
             pairs.push((builder.string(key), text.parse().map_or_else(|_| Any::Str(builder.string(text)), Any::Int)));
         }

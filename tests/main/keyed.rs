@@ -76,7 +76,7 @@ fn judged(desk: &Desk, steps: &[Step], in_partitions: bool) -> Vec<(Answer, Stri
 
     let tiny = Scale { partition_spans: 2, ..crate::partitions::TINY };
     let full = match in_partitions {
-        true => plan.run_at(&Inputs::default(), (tiny, &desk), &Context::default()),
+        true => plan.run_at(&Inputs::default(), (tiny, desk), &Context::default()),
         false => plan.run(&Inputs::default(), &Context::default()),
     };
     assert_eq!(full.report.errors, []);

@@ -98,7 +98,7 @@ impl Messages {
                 Some(excess) if excess > patience => message.fate = Fate::Late,
                 // It is too close to the limit to clear its link.
                 Some(excess) if excess + postponement(execution, message) > patience / 2 => {
-                    message.fate = Fate::Unknown
+                    message.fate = Fate::Unknown;
                 }
                 // The link is a long one, or it was used only while it was slow.
                 Some(_) if fastest[&message.link] - usual_least > patience => message.fate = Fate::Unknown,

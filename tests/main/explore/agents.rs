@@ -129,7 +129,7 @@ fn a_server_follows_its_configuration_or_does_not_start() {
     desk.write("causet.toml", "[private]\nattributez = ['tenant']");
     desk.run("mcp spans.jsonl").exits(2).says("attributez");
     #[cfg(feature = "collect")]
-    desk.run("view spans.jsonl --timeout 1s").exits(2).says("attributez").text;
+    desk.run("view spans.jsonl --timeout 1s").exits(2).says("attributez");
 }
 
 #[test]

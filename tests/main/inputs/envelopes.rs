@@ -19,8 +19,10 @@ const FLAWS: &[&str] = &[
     r#""links":[{},]"#,
 ];
 
+type Envelope = fn(&[Value]) -> Vec<Value>;
+
 /// Each turns resource groups into the top-level values of a file.
-const ENVELOPES: &[fn(&[Value]) -> Vec<Value>] = &[
+const ENVELOPES: &[Envelope] = &[
     |groups| vec![json!({"resourceSpans": groups})],
     |groups| groups.iter().map(|group| json!({"resourceSpans": [group]})).collect(),
     |groups| vec![groups.iter().map(|group| json!({"resourceSpans": [group]})).collect()],

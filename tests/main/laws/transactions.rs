@@ -83,7 +83,7 @@ fn desk(spelling: Spelling) -> Desk {
 
 fn verdicts_at(desk: &Desk, scale: Scale) -> Verdicts {
     let configuration = causet::config::parse(&desk.join("causet.toml"), CONFIGURATION.to_owned()).unwrap();
-    let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, &desk), &Context::default());
+    let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, desk), &Context::default());
     assert_eq!(report.errors, []);
 
     let report = causet_report::outcome::Report::from(report);

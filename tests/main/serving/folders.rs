@@ -113,6 +113,7 @@ fn a_log_that_lost_its_end_is_refused() {
 fn files_of_others_and_chunks_without_their_log_stay() {
     for name in ["blobs/2024", "log.new", "log.end", "log"] {
         let data = Desk::new();
+        fs::create_dir_all(data.join(name).parent().unwrap()).unwrap();
         ["lock", name].iter().for_each(|name| fs::write(data.join(name), "notes").unwrap());
         refusal(&mut serve("filestore", &data, &[]));
         assert!(["lock", name].iter().all(|name| fs::read(data.join(name)).unwrap() == b"notes"), "{name}");

@@ -18,7 +18,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 #[doc(hidden)]
 pub struct Spill<'a> {
     shuffle: &'a Mutex<Shuffle>,
-    pub logs: &'a Mutex<WaitingLogs>,
+    pub(crate) logs: &'a Mutex<WaitingLogs>,
     pub(super) piece_spans: usize,
 }
 
@@ -89,7 +89,8 @@ fn failure(folder: &str, error: &io::Error) -> String {
     format!("temporary files in {folder}: {error}; set TMPDIR to a folder with more space, or raise --max-memory")
 }
 
-pub(crate) struct LocalEngine<'a> {
+#[doc(hidden)]
+pub struct LocalEngine<'a> {
     pub(super) worker: Worker<'a>,
     pub(super) inputs: &'a Inputs,
     pub(super) context: &'a Context,
