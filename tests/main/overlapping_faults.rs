@@ -198,7 +198,7 @@ fn a_fault_that_harms_no_client_is_listed_once_and_is_not_severe() {
 
 #[test]
 fn a_member_is_down_only_if_calls_to_it_fail() {
-    gate(&calls("app", Fate::Killed), "critical").exits(1).says("n3 was down");
+    gate(&calls("app", Fate::Killed), "critical").exits(1).says("n3 was down").omits("missing data");
     gate(&calls("app", Fate::Retired), "critical").exits(3).says("scale-down").omits("was down");
     gate(&calls("app", Fate::CutOff), "critical").exits(3).omits("was down");
     gate(&calls("app", Fate::Retired), "high").exits(0).says("not examined");

@@ -243,8 +243,10 @@ impl Members {
     /// Whether dead members explain the failed calls to a service or an address.
     fn is_explained(&self, callee: &str, deaths: &[ServerFault]) -> bool {
         let is_dead = |address: &Address| self.death(address).is_some();
-        let has_death =
-            deaths.iter().any(|death| death.service == callee) || self.addresses.get(callee).is_some_and(is_dead);
+        let is_callee =
+            |text: &str| text.strip_prefix(callee).is_some_and(|port| port.is_empty() || port.starts_with(':'));
+        let has_death = deaths.iter().any(|death| death.service == callee)
+            || self.addresses.iter().any(|(text, address)| is_callee(text) && is_dead(address));
         has_death && self.addresses.values().all(|address| address.unanswered.count == 0 || is_dead(address))
     }
 
