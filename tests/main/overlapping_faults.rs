@@ -222,7 +222,9 @@ fn a_healthy_cluster_hides_no_member_of_another_service() {
 
 #[test]
 fn a_client_that_backs_off_shows_no_slow_network() {
-    let desk = Desk::new();
-    desk.run("simulate three-phase --seed 7001 --ops 300 --faults none --out run").exits(0);
-    desk.run("analyze run/traces.otlp.jsonl").exits(0).omits("network and queue time");
+    for run in ["three-phase --seed 7001", "two-phase --seed 812"] {
+        let desk = Desk::new();
+        desk.run(&format!("simulate {run} --ops 300 --faults none --out run")).exits(0);
+        desk.run("analyze run/traces.otlp.jsonl").exits(0).omits("network and queue time");
+    }
 }

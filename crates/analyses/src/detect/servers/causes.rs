@@ -160,8 +160,9 @@ fn is_callers_own_wait(account: &ServerAccount, suspect: &RootCause) -> bool {
     let Some(transit_ns) = account.longest_transit_ns else { return false };
     let round_trip_ms = 2.0 * transit_ns as f64 / 1e6;
 
-    let is_of_cluster =
-        account.clients.contains(&suspect.service) || account.lanes.iter().any(|lane| lane.service == suspect.service);
+    // The ranker may take the address of a server for a proxy.
+    let is_of_cluster = account.clients.contains(&suspect.service)
+        || account.lanes.iter().any(|lane| [&lane.service, &lane.instance].contains(&&suspect.service));
     let mut gaps = suspect.evidence.iter().filter(|number| number.name.starts_with("call-gap-"));
     is_of_cluster && suspect.fault.as_deref() == Some("network") && gaps.any(|gap| round_trip_ms < gap.value / 2.0)
 }
