@@ -30,6 +30,7 @@ impl Partition<'_> {
         if let Some(found) = self.explain_values(&core, engine, budget) {
             return violated(found);
         }
+
         // Checked together with all operations called before its last return, the core shows which states were
         // possible.
         let ret = core.iter().map(|&i| self.history.operation(i).ret).max().unwrap_or(OPEN);
@@ -42,6 +43,7 @@ impl Partition<'_> {
             _ if because.is_empty() => EXPLAINED,
             _ => ARGUED,
         };
+
         if self.shrink == Shrink::Full || (before.len() <= most && self.shrink != Shrink::Off) {
             let found = self.explain_part((&before, before.len()), engine, budget)?;
             if found.because.first().is_some_and(|step| step.kind == "core") {
@@ -54,6 +56,7 @@ impl Partition<'_> {
                 return violated(found);
             }
         }
+
         let found = self.as_found(core, because, engine);
         let is_bare = engine == fast::REPAIR && self.shrink != Shrink::Off;
         let found = is_bare.then(|| self.with_context(&found, budget)).flatten().unwrap_or(found);
