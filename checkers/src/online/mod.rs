@@ -10,6 +10,7 @@
 //! judged from an operation on that shows their state. Transactions are not judged.
 
 mod follow;
+mod forgotten;
 mod monitor;
 mod object;
 mod operation;

@@ -54,6 +54,11 @@ impl Object {
         self.operations.iter().all(|one| functions.contains(&&*one.function))
     }
 
+    /// Whether its key may be in a database; `None` stands for all.
+    pub(super) fn may_be_in(&self, database: Option<&str>) -> bool {
+        self.namespaces.is_empty() || database.is_none_or(|database| self.namespaces.iter().any(|it| it == database))
+    }
+
     pub(super) fn content(&self, model: Option<&ModelEntry>) -> Content {
         // Without `append`, a key-value store holds values; without `drain`, a queue is judged element by element.
         let knows = |model: &ModelEntry, functions: &[&str]| {

@@ -115,6 +115,11 @@ impl LiveOperation {
         matches!(&*self.function, "write" | "put" | "delete") && !self.is_refusal
     }
 
+    /// Whether it overwrites, and does not even tell whether there was a value.
+    pub(super) fn is_blind_write(&self) -> bool {
+        self.overwrites() && self.output.is_nil()
+    }
+
     /// Whether it may have changed a value.
     pub(super) fn may_change(&self) -> bool {
         let is_failed_cas = self.function == "cas" && self.output == Value::Bool(false);

@@ -78,6 +78,9 @@ pub struct MonitorCounts {
     /// How often a limit made the monitor forget the state of a key.
     #[doc(hidden)]
     pub overflows: u64,
+    /// How often a key was cut although its operations overlapped, so that a violation across the cut may be missed.
+    #[doc(hidden)]
+    pub forced_cuts: u64,
 }
 
 impl MonitorCounts {
@@ -96,5 +99,6 @@ impl MonitorCounts {
         self.unanswered += later.unanswered;
         self.undecided += later.undecided;
         self.overflows += later.overflows;
+        self.forced_cuts += later.forced_cuts;
     }
 }

@@ -15,8 +15,8 @@ use std::collections::BTreeSet;
 pub(super) struct Carried {
     /// The operations that determine the value, and the pending changes.
     pub operations: Vec<LiveOperation>,
-    /// Whether there are earlier segments.
-    pub is_excerpt: bool,
+    /// Where the earlier segments end, if there are any.
+    pub cut: Option<i64>,
     /// Whether a TTL from before the recording is ruled out.
     pub is_cold: bool,
     /// The call of the last `put`, which ended all deadlines that were set before.
@@ -38,6 +38,11 @@ impl Segment {
 
     pub(super) fn size(&self) -> usize {
         size_of::<Self>() + self.all().map(|operation| operation.size).sum::<usize>()
+    }
+
+    /// The value that it began with, if an observation has shown that.
+    pub(super) fn start(&self) -> Option<&Value> {
+        self.all().filter(|operation| operation.determines()).min_by_key(|operation| operation.ret)?.found()
     }
 
     /// When the key may have expired, given all its recorded deadlines.
@@ -65,12 +70,15 @@ impl Segment {
         anchor
     }
 
-    /// The completed changes that were called before a time, and may have determined the value from then on. Without the reads
-    /// beside them, they may allow more than the whole history does, but never less.
-    pub(super) fn last_changes(&self, cut: i64) -> Vec<LiveOperation> {
+    /// The completed changes that were called before a time, and may have determined one of the last `versions` values.
+    /// Without the reads beside them, they may allow more than the whole history does, but never less.
+    pub(super) fn last_changes(&self, cut: i64, versions: usize) -> Vec<LiveOperation> {
         let changes = self.all().filter(|it| it.call < cut && it.has_returned() && it.may_change());
-        let last_call =
-            changes.clone().filter(|change| change.ret < cut && change.determines()).map(|change| change.call).max();
+        let mut calls: Vec<i64> =
+            changes.clone().filter(|it| it.ret < cut && it.determines()).map(|it| it.call).collect();
+        calls.sort_unstable();
+
+        let last_call = calls.len().checked_sub(versions).map(|at| calls[at]);
         changes.filter(|change| Some(change.ret) >= last_call).cloned().collect()
     }
 

@@ -229,6 +229,31 @@ fn a_change_that_returned_false_was_refused() {
     assert_eq!(verdicts("set", adds.chain([("add", int(9), refused())])), [true; 2]);
 }
 
+#[test]
+fn a_write_from_before_the_start_excuses_only_the_reads_that_may_have_seen_it() {
+    let write = |value| ("write", Value::Int(value), Value::Nil);
+    let read = |value| ("read", Value::Nil, Value::Int(value));
+    let model = models::find("register").unwrap();
+
+    for (uses, start, is_violated) in [
+        (vec![write(1), read(7)], 0, false),
+        (vec![write(1), read(7)], 3 * DELAY, true),
+        (vec![write(1), write(2), read(1)], 0, true),
+        (vec![write(1), read(7), write(2), read(1)], 0, true),
+    ] {
+        let properties = ["linearizable".to_owned()];
+        let mut monitor = Monitor::new(Linearizable(model), Some(model), &[], &properties, Duration::from_nanos(DELAY));
+        let calls = (start..).step_by(10);
+        let operations: Vec<Operation> =
+            uses.into_iter().zip(calls).map(|(used, call)| (used, 0, call, call + 5)).collect();
+        monitor.add(&recorded(operations.iter().enumerate()), |at| at, Duration::from_nanos(start + 50));
+
+        let (events, counts) = monitor.judge(Duration::from_nanos(20 * DELAY));
+        assert!(events.iter().all(|event| matches!(event, MonitorEvent::Report(Some(_)))), "{events:?}");
+        assert_eq!((!events.is_empty(), counts.unchecked == 0), (is_violated, is_violated), "{operations:?}");
+    }
+}
+
 /// A part is not the whole: whenever a violation happens and the monitor ends, it is reported, or counted as not checked.
 #[test]
 fn no_violation_is_passed_over_in_silence() {

@@ -12,6 +12,8 @@ use std::time::Duration;
 /// Older flushes only count as a loss.
 const MAX_FLUSHES: usize = 256;
 
+const OTHER_SERVER: &str = "another server was flushed, which may hold the same keys";
+
 /// The latest flushes, numbered in order of their arrival.
 #[derive(Default)]
 pub(super) struct Flushes {
@@ -27,6 +29,8 @@ pub(super) struct Flushes {
 struct Arrived {
     flush: Flush,
     at: Duration,
+    /// Whether the roles of the servers have decided its effect on some key.
+    relies_on_roles: bool,
 }
 
 impl Flushes {
@@ -82,8 +86,8 @@ impl<R: Reporter> Monitor<R> {
     /// Adds a command that removes all keys of a cache.
     #[doc(hidden)]
     pub fn add_flush(&mut self, flush: Flush, now: Duration) {
-        if flush.ret < OPEN && !flush.server.is_empty() {
-            self.writable.insert(flush.server.clone());
+        if flush.ret < OPEN {
+            self.servers.add_writable(&flush.server);
         }
 
         // A late flush changes verdicts that were already given.
@@ -93,7 +97,7 @@ impl<R: Reporter> Monitor<R> {
                 self.touch(&key, now);
             }
         }
-        self.flushes.push(Arrived { flush, at: now });
+        self.flushes.push(Arrived { flush, at: now, relies_on_roles: false });
     }
 
     /// Gives a key the flushes that it has not seen.
@@ -103,22 +107,37 @@ impl<R: Reporter> Monitor<R> {
             return;
         }
 
-        let flushes = &self.flushes;
+        let flushes = &mut self.flushes;
         let next = object.next_flush.replace(flushes.end()).unwrap_or(flushes.first_for_new_keys);
         if let Some(dropped) = flushes.dropped.as_ref().filter(|_| next < flushes.first) {
             object.window.doubt(dropped.clone());
         }
 
-        for arrived in flushes.kept.iter().skip(next.saturating_sub(flushes.first)) {
+        for arrived in flushes.kept.iter_mut().skip(next.saturating_sub(flushes.first)) {
             let Flush { server, database, .. } = &arrived.flush;
-            if database.as_ref().is_some_and(|database| !object.namespaces.contains(database)) {
+            if !object.may_be_in(database.as_deref()) {
                 continue;
             }
-            if self.writable.len() <= 1 || object.servers.contains(server) {
+
+            let is_own_server = object.servers.contains(server);
+            arrived.relies_on_roles |= !is_own_server;
+            if is_own_server || !self.servers.has_several_primaries() {
                 object.window.add(arrived.as_delete(), &mut self.counts);
-            } else {
-                object.window.doubt(arrived.as_loss("another server was flushed, which may hold the same keys"));
+            } else if !object.servers.iter().all(|own| self.servers.are_independent(own, server)) {
+                object.window.doubt(arrived.as_loss(OTHER_SERVER));
             }
+        }
+    }
+
+    /// Turns flushes into losses if they may have been applied to the wrong keys, or withheld from the right ones.
+    pub(super) fn review_flushes(&mut self, now: Duration) {
+        if !self.servers.take_changed_roles() {
+            return;
+        }
+
+        let doubted = self.flushes.kept.iter().filter(|arrived| arrived.relies_on_roles);
+        for loss in doubted.map(|arrived| arrived.as_loss(OTHER_SERVER)).collect::<Vec<_>>() {
+            self.doubt_during(None, None, &loss, now);
         }
     }
 }

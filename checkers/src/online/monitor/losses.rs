@@ -13,21 +13,25 @@ impl<R: Reporter> Monitor<R> {
         if keys.is_none() {
             self.miss(now);
         }
-        self.doubt_during(keys, &Loss { from, until, reason: "a command is not understood".into() }, now);
+        self.doubt_during(keys, None, &Loss { from, until, reason: "a command is not understood".into() }, now);
     }
 
-    /// Notes that something unknown may have changed these keys (`None`: any key or register) within a period.
+    /// Notes that something unknown may have changed these keys (`None`: any key or register) of a database (`None`: any)
+    /// within a period.
     #[doc(hidden)]
-    pub fn doubt_during(&mut self, keys: Option<&[Value]>, period: &Loss, now: Duration) {
-        self.retract(keys, period.from);
+    pub fn doubt_during(&mut self, keys: Option<&[Value]>, database: Option<&str>, period: &Loss, now: Duration) {
+        self.retract(keys, database, period.from);
         let Some(keys) = keys else {
-            period.clone().append_to(&mut self.doubts);
+            period.clone().append_to(self.doubts.entry(database.map(str::to_owned)).or_default());
             return self.revise_violations(period.from, now);
         };
 
         let model = self.model;
         for key in keys {
             let object = self.touch(key, now);
+            if !object.may_be_in(database) {
+                continue;
+            }
             if object.content(model) == Content::Value {
                 object.window.doubt(period.clone());
                 // It may still turn out to be a collection.

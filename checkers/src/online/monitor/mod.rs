@@ -3,6 +3,7 @@
 mod collections;
 mod flushes;
 mod losses;
+mod servers;
 
 use super::object::{Content, Object};
 use super::operation::{ADDING, LiveOperation, REMOVING, size};
@@ -12,7 +13,9 @@ use super::window::Judging;
 use crate::history::expiry::Lifetime;
 use crate::history::{History, Loss, OPEN, Status, Value, is_joint};
 use crate::models::{self, Call, ModelEntry, Options};
+use crate::properties::{self, TimeUse};
 use flushes::Flushes;
+use servers::Servers;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
@@ -48,8 +51,8 @@ pub struct Monitor<R: Reporter> {
     losses: Option<Vec<Loss>>,
     /// The periods in which the monitor itself omitted operations.
     omissions: Vec<Loss>,
-    /// The periods in which something unknown may have changed any key.
-    doubts: Vec<Loss>,
+    /// By database (`None`: all): the periods in which something unknown may have changed any key.
+    doubts: BTreeMap<Option<String>, Vec<Loss>>,
     flushes: Flushes,
     /// See [`crate::history::Recording::has_private_values`].
     has_private_values: bool,
@@ -57,13 +60,13 @@ pub struct Monitor<R: Reporter> {
     omitting_until: Duration,
     /// Whether it has seen each key from the start of the recording.
     has_seen_start: bool,
+    has_evicted_keys: bool,
     /// When all operations began to be seen.
     began: Duration,
     /// All operations that returned at this time or later are known.
     known_from: Option<i64>,
     may_refuse: bool,
-    /// The servers that acknowledged a write.
-    writable: BTreeSet<String>,
+    servers: Servers,
     /// By key: [`Reporter::retraction`] of the last violation.
     retractions: BTreeMap<Value, (&'static ModelEntry, i64, R::Report)>,
     events: Vec<MonitorEvent<R::Report>>,
@@ -94,15 +97,16 @@ impl<R: Reporter> Monitor<R> {
             final_time: None,
             losses: None,
             omissions: Vec::new(),
-            doubts: Vec::new(),
+            doubts: BTreeMap::new(),
             flushes: Flushes::default(),
             has_private_values: false,
             omitting_until: Duration::ZERO,
             has_seen_start: true,
+            has_evicted_keys: false,
             began: Duration::ZERO,
             known_from: None,
             may_refuse: true,
-            writable: BTreeSet::new(),
+            servers: Servers::default(),
             retractions: BTreeMap::new(),
             events: Vec::new(),
             counts: MonitorCounts::default(),
@@ -276,8 +280,13 @@ impl<R: Reporter> Monitor<R> {
     /// Notes where a key was used. In several namespaces or on several writable servers, it may name several objects, and is
     /// not checked. Other servers are taken for replicas.
     pub fn used_at(&mut self, key: &Value, namespace: &str, server: &str, is_writable: bool) {
-        self.writable.extend((is_writable && !server.is_empty()).then(|| server.to_owned()));
+        if is_writable {
+            self.servers.add_writable(server);
+        }
         if let Some(object) = self.objects.get_mut(key) {
+            if let Some(first) = object.servers.first() {
+                self.servers.join(first, server);
+            }
             for (names, name) in [(&mut object.namespaces, namespace), (&mut object.servers, server)] {
                 if names.iter().all(|known| known != name) {
                     names.push(name.to_owned());
@@ -291,6 +300,8 @@ impl<R: Reporter> Monitor<R> {
         while let Some((_, latest)) = self.arrivals.pop_front_if(|(arrived, _)| now >= *arrived + self.delay) {
             self.settled = self.settled.max(Some(latest));
         }
+
+        self.review_flushes(now);
 
         let mut keys = Vec::new();
         while self.agenda.first().is_some_and(|(due, _)| *due <= now || self.final_time.is_some()) {
@@ -328,7 +339,7 @@ impl<R: Reporter> Monitor<R> {
     #[doc(hidden)]
     pub fn would_hold(&mut self, now: Duration) -> bool {
         let objects = std::mem::take(&mut self.objects);
-        let holds = objects.iter().all(|(key, object)| object.window.would_hold(&self.judging(key, now)));
+        let holds = objects.iter().all(|(key, object)| object.window.would_hold(&self.judging(key, object, now)));
         self.objects = objects;
         holds
     }
@@ -353,19 +364,30 @@ impl<R: Reporter> Monitor<R> {
         waiting.filter(|operation| operation.arrived <= now && !operation.is_counted).count() as u64
     }
 
-    fn judging<'a>(&'a mut self, key: &'a Value, now: Duration) -> Judging<'a, R> {
+    /// See [`Judging::is_strict`].
+    fn is_strict(&self) -> bool {
+        self.properties.iter().all(|it| it == LINEARIZABLE) && self.reporter.has_exact_clocks()
+    }
+
+    fn judging<'a>(&'a mut self, key: &'a Value, object: &Object, now: Duration) -> Judging<'a, R> {
         let is_stated = Options(&self.options).states_start();
+        let is_strict = self.is_strict();
+        let mut levels = self.properties.iter().map(|name| properties::find(name));
+        let uses_real_time = is_strict || levels.all(|level| level.is_some_and(|level| level.time != TimeUse::None));
+
+        let doubts = self.doubts.iter().filter(|(database, _)| object.may_be_in(database.as_deref()));
+        let losses = self.losses.iter().chain([&self.omissions]).chain(doubts.map(|(_, periods)| periods));
         Judging {
             reporter: &self.reporter,
             key,
             now,
             delay: self.delay,
             final_time: self.final_time,
-            is_strict: self.properties.iter().all(|it| it == LINEARIZABLE) && self.reporter.has_exact_clocks(),
+            is_strict,
             is_start_stated: is_stated && self.has_seen_start,
-            losses: self.losses.as_deref(),
-            omissions: &self.omissions,
-            doubts: &self.doubts,
+            uses_real_time,
+            may_lack_first_writes: self.losses.is_none() || self.has_evicted_keys && !is_strict,
+            losses: losses.map(Vec::as_slice).collect(),
             has_private_values: self.has_private_values,
             counts: &mut self.counts,
             events: &mut self.events,
@@ -378,10 +400,10 @@ impl<R: Reporter> Monitor<R> {
             self.counts.unchecked += object.start_over(now);
         }
         let is_ambiguous = || {
-            object.namespaces.len() > 1 || object.servers.iter().filter(|it| self.writable.contains(*it)).count() > 1
+            object.namespaces.len() > 1 || object.servers.iter().filter(|it| self.servers.is_writable(it)).count() > 1
         };
         if !object.operations.is_empty() && is_ambiguous() {
-            self.retract(Some(std::slice::from_ref(key)), i64::MIN);
+            self.retract(Some(std::slice::from_ref(key)), None, i64::MIN);
             return Err(MonitorEvent::Unchecked("keys that several databases, servers or consumer groups have".into()));
         }
         if object.content(self.model) == Content::Value {
@@ -398,7 +420,8 @@ impl<R: Reporter> Monitor<R> {
         self.apply_flushes(object);
 
         let known = self.events.len();
-        object.window.judge(&mut self.judging(key, now));
+        let mut judging = self.judging(key, object, now);
+        object.window.judge(&mut judging);
         for event in self.events.split_off(known) {
             if matches!(&event, MonitorEvent::Report(report) if !self.keep(key, report)) {
                 self.retractions.remove(key);
@@ -418,12 +441,14 @@ impl<R: Reporter> Monitor<R> {
         true
     }
 
-    /// Takes back the violations of these keys (`None`: of all) that were not over at a time.
-    fn retract(&mut self, keys: Option<&[Value]>, from: i64) {
+    /// Takes back the violations of these keys in a database (`None`: all) that were not over at a time.
+    fn retract(&mut self, keys: Option<&[Value]>, database: Option<&str>, from: i64) {
         // A window corrects its own violations.
-        let is_final = |key: &Value| self.objects.get(key).is_none_or(|object| !object.window.has_violations());
+        let is_affected = |key: &Value| {
+            self.objects.get(key).is_none_or(|object| object.may_be_in(database) && !object.window.has_violations())
+        };
         let doubted = self.retractions.extract_if(.., |key, (_, end, _)| {
-            from <= *end && keys.is_none_or(|keys| keys.contains(key)) && is_final(key)
+            from <= *end && keys.is_none_or(|keys| keys.contains(key)) && is_affected(key)
         });
         self.events.extend(doubted.map(|(_, (.., report))| MonitorEvent::Report(report)));
     }
@@ -434,8 +459,9 @@ impl<R: Reporter> Monitor<R> {
         if self.size <= ALL {
             return;
         }
+        let is_strict = self.is_strict();
         for (key, object) in &mut self.objects {
-            object.window.forget(now);
+            object.window.forget(now, is_strict);
             object.size = object.measure(key);
         }
         self.size = self.objects.values().map(|object| object.size).sum();
@@ -448,6 +474,7 @@ impl<R: Reporter> Monitor<R> {
         let middle = used[used.len() / 2];
         self.counts.overflows += self.evict(now, |object| object.latest <= middle);
         self.has_seen_start = false;
+        self.has_evicted_keys = true;
         self.flushes.hide_from_new_keys();
 
         // What arrives soon may belong to what was forgotten.

@@ -8,7 +8,7 @@ use crate::journal::JournalKeeper;
 use crate::storage::tail::Tail;
 use causet_checkers::history::{Loss, OPEN, Period};
 use causet_checkers::models;
-use causet_checkers::online::{Monitor, MonitorEvent};
+use causet_checkers::online::{Monitor, MonitorEvent, Reporter};
 use causet_checkers::properties::{self, TimeUse};
 use causet_formats::json_value;
 use causet_pipeline::CheckOptions;
@@ -44,6 +44,12 @@ pub(super) struct Consistency {
     /// The processes that were heard from soon after the start.
     early_activity: BTreeMap<String, Activity>,
     sequences: Sequences,
+    /// The start of the first span that withholds the pass of `causet check`.
+    first_unusable: Option<i64>,
+    /// Whether a span has arrived without its parent, which may have been an operation.
+    has_orphans: bool,
+    /// Whether all operations are commands of a cache, whose spans have no children.
+    is_cache: bool,
     /// What an earlier run has received, and this one has not read again.
     unread: Option<Loss>,
     /// The time up to which that run has judged.
@@ -71,9 +77,13 @@ pub(super) struct Consistency {
 impl Consistency {
     pub(super) fn new(options: &CheckOptions, delay: Duration, counters: &Arc<Counters>, began: Instant) -> Self {
         let reports = Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() });
+        // Without real time, the order within each process relates the keys.
+        let is_per_key = !reports.has_exact_clocks()
+            || options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);
+
         let model = options.model.as_deref().and_then(models::find);
         let monitor = Monitor::new(reports, model, &options.model_options, &options.properties, delay);
-        let (stream, errors, notices, summary) = Default::default();
+        let (stream, errors, notices) = Default::default();
         Self {
             monitor,
             options: options.clone(),
@@ -85,6 +95,9 @@ impl Consistency {
             shows_values: false,
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
+            first_unusable: None,
+            has_orphans: false,
+            is_cache: true,
             unread: None,
             judged_before: i64::MIN,
             has_resumed_keys: false,
@@ -97,7 +110,7 @@ impl Consistency {
             counters: Arc::clone(counters),
             errors,
             notices,
-            summary,
+            summary: CheckSummary { is_per_key, ..CheckSummary::default() },
             final_check: Some(FinalCheck::new(delay)),
         }
     }
@@ -131,8 +144,12 @@ impl Consistency {
         let mut extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
         extracted.has_private_values &= !self.shows_values;
         self.sequences.add(spans, &extracted);
+        if !self.options.lenient {
+            self.note_incomplete(spans, &extracted);
+        }
 
         for (process, activity) in extracted.activity(spans) {
+            self.is_cache &= extracted.is_cache;
             self.last_arrival = now;
             self.latest_call = self.latest_call.max(Some(activity.last));
             if now <= self.began + 2 * self.delay {
@@ -140,6 +157,16 @@ impl Consistency {
             }
         }
         extracted
+    }
+
+    /// Notes what keeps these spans from passing even if all their operations are valid.
+    fn note_incomplete(&mut self, spans: &SpanStore, extracted: &Extraction) {
+        let conflict = extracted.conflict.as_ref().map(|(span, ..)| *span);
+        let unusable = extracted.unusable().into_iter().map(|(span, _)| span).chain(conflict);
+        let starts = unusable.map(|span| spans.span(span).start().cast_signed());
+        self.first_unusable = starts.chain(self.first_unusable).min();
+
+        self.has_orphans = self.has_orphans || extracted.missing_parents(spans).iter().any(|it| it.may_be_operation);
     }
 
     /// Adds the operations of some spans.
@@ -173,11 +200,15 @@ impl Consistency {
 
     /// Tells the monitor what else the spans say about their keys.
     fn add_circumstances(&mut self, spans: &SpanStore, extracted: &Extraction, now: Duration) {
+        for (key, origin) in &extracted.origins {
+            self.monitor.used_at(key, &origin.domain, &origin.server, origin.is_writable);
+        }
+
         for doubt in extracted.doubts.iter().filter(|doubt| doubt.changes_state) {
             let start = i64::try_from(spans.span(doubt.span).start()).unwrap_or(0);
             let keys = (!doubt.reaches_any_key).then_some(&doubt.keys[..]);
             match &doubt.period {
-                Some(period) => self.monitor.doubt_during(keys, period, now),
+                Some(period) => self.monitor.doubt_during(keys, doubt.database.as_deref(), period, now),
                 None => self.monitor.doubt(keys, start, now),
             }
             let notice = format!("the keys of a span are not checked until they are written again: {}", doubt.reason);
@@ -185,9 +216,6 @@ impl Consistency {
         }
         extracted.lifetimes.iter().for_each(|(key, lifetimes)| self.monitor.add_lifetimes(key, lifetimes, now));
         extracted.flushes.iter().for_each(|flush| self.monitor.add_flush(flush.clone(), now));
-        for (key, origin) in &extracted.origins {
-            self.monitor.used_at(key, &origin.domain, &origin.server, origin.is_writable);
-        }
     }
 
     /// Some spans were omitted, because they arrived too fast.
@@ -259,7 +287,7 @@ impl Consistency {
         self.has_overflowed = false;
         self.last_warning = Some(now);
         Some(
-            "overflow: the live check has dropped spans or forgotten keys, and may miss violations; `causet check` judges a --store",
+            "overflow: the live check has dropped spans, or forgotten keys or their old operations, and may miss violations; `causet check` judges a --store",
         )
     }
 
@@ -297,15 +325,17 @@ impl Consistency {
         summary.waiting = self.monitor.waiting(now - self.began);
         summary.unsettled = self.monitor.unsettled();
         summary.settled_until = (summary.unsettled > 0).then_some(settled.max(self.judged_before));
-        summary.is_per_key =
-            self.options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);
+        summary.has_unusable_spans =
+            self.first_unusable.is_some_and(|start| start <= summary.settled_until.unwrap_or(OPEN));
+        summary.may_lack_parents = self.has_orphans && !self.is_cache;
         if self.counters.has_refused_spans() {
             summary.undecided = Some(Undecided::MissedSpans);
             self.omit_final_check(Undecided::MissedSpans);
         }
 
         // A violation that stands has decided the run, and would be reported twice.
-        let is_needed = (summary.left() > 0 || summary.is_per_key && summary.unsettled == 0) && summary.violations == 0;
+        let is_needed =
+            (summary.left() > 0 || summary.needs_whole_run() && summary.unsettled == 0) && summary.violations == 0;
         let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
 
         // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
@@ -322,9 +352,10 @@ impl Consistency {
 
         match check.run(&self.options, &losses, self.shows_values) {
             Ok(FinalVerdict::Holds) if has_resumed && summary.counts.undecided + summary.unsettled > 0 => {}
-            Ok(FinalVerdict::Holds) => summary.settle(),
+            Ok(FinalVerdict::Holds) if has_resumed => summary.settle(),
+            Ok(FinalVerdict::Holds) => summary.settle_whole_run(),
             Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {
-                summary.settle();
+                summary.settle_whole_run();
                 summary.add(&report);
                 summary.assumes_all_spans = may_be_cut_off;
                 publish(&report);
@@ -475,6 +506,19 @@ mod tests {
         };
         assert_eq!(verdicts("database", &spans(3)), [Answer::Violated, Answer::Unknown]);
         assert_eq!(verdicts("database", &spans(5)), [Answer::Violated]);
+    }
+
+    #[test]
+    fn a_flush_is_doubted_once_its_server_has_another_role() {
+        let (on_x, flush) = ("SET k a @server.address=x", "FLUSHALL @server.address=y");
+        let (miss, hit) = ("GET k -> null @server.address=x", "GET k -> a @server.address=x");
+        let alias = ["SET j 1 @server.address=x", "GET j -> 1 @server.address=y"];
+
+        for (first, later) in [([on_x, flush, miss], &alias[..]), ([hit, flush, hit], &alias[..1])] {
+            assert_eq!(in_order(&first), [Answer::Violated]);
+            assert_eq!(in_order(&[&first[..], later].concat()), []);
+            assert_eq!(in_order(&[&first[..], &["PING"; 15], later].concat()), [Answer::Violated, Answer::Unknown]);
+        }
     }
 
     #[test]

@@ -1,10 +1,11 @@
 //! The live check gives each key the verdict that `causet check --until` gives it, on a simulated clock.
 
 use super::consistency::Consistency;
+use super::final_check::Undecided;
 use super::summary::CheckSummary;
 use crate::storage::tail::Tail;
 use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, Moment};
-use causet_report::outcome::{Answer, InputAccount, Report};
+use causet_report::outcome::{Answer, CheckResult, InputAccount, Report, Ruling};
 use causet_systems::node::Random;
 use causet_traces::extract::{Rule, rule_set};
 use causet_traces::store::{Any, NewSpan, SpanStore, StoreBuilder};
@@ -18,7 +19,7 @@ const TICK: u64 = 100;
 const EPOCH_NANOS: u64 = 8_000_000_000_000_000_017;
 const KEYS: u64 = 4;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Call {
     id: u64,
     command: String,
@@ -27,6 +28,16 @@ struct Call {
     start: u64,
     end: u64,
     arrival: u64,
+    /// Further attributes of its span.
+    attributes: Vec<(&'static str, &'static str)>,
+}
+
+impl Call {
+    /// One of some calls that never overlap, and arrive together.
+    fn serial(id: u64, command: &str, output: Option<&str>) -> Self {
+        let (command, output) = (command.to_owned(), output.map(str::to_owned));
+        Self { id, command, output, start: 10 * id, end: 10 * id, arrival: TICK, ..Self::default() }
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -40,6 +51,8 @@ struct Traffic {
     has_late_batches: bool,
     /// Whether it has flushes, and writes that no model understands.
     has_other_commands: bool,
+    /// The attribute in which even and odd keys differ: their database or their server.
+    split_by: Option<&'static str>,
 }
 
 /// The calls of three senders to a warm cache with few values and with TTLs, in order of their arrival.
@@ -48,6 +61,15 @@ fn calls(traffic: Traffic, random: &mut Random) -> Vec<Call> {
     let mut cache: Vec<(&str, u64)> = (0..traffic.keys).map(|_| (value(random), random.below(3000))).collect();
     let wrong: Vec<u64> = (0..traffic.wrong_reads).map(|_| random.below(traffic.calls)).collect();
     let (mut calls, mut now) = (Vec::new(), 1000);
+
+    let home = |key: usize| Vec::from_iter(traffic.split_by.map(|name| (name, ["1", "2"][key % 2])));
+    if traffic.split_by.is_some() {
+        // Each server shows that it is writable.
+        for key in 0..2 {
+            let write = Call::serial(1, &format!("SET own{key} 1"), None);
+            calls.push(Call { id: traffic.calls + 1 + key as u64, attributes: home(key), ..write });
+        }
+    }
 
     for id in 0..traffic.calls {
         now += 1 + random.below(traffic.pause);
@@ -65,8 +87,10 @@ fn calls(traffic: Traffic, random: &mut Random) -> Vec<Call> {
             });
             format!("GET k{key}")
         } else if traffic.has_other_commands && random.below(12) == 0 {
-            cache.fill(("null", u64::MAX));
-            "FLUSHALL".to_owned()
+            for flushed in (0..cache.len()).filter(|other| home(*other) == home(key)) {
+                cache[flushed] = ("null", u64::MAX);
+            }
+            if traffic.split_by.is_some() { "FLUSHDB" } else { "FLUSHALL" }.to_owned()
         } else if traffic.has_other_commands && random.below(12) == 0 {
             cache[key] = (value(random), u64::MAX);
             [format!("EVALSHA f00 1 k{key}"), "EVALSHA f00 0".to_owned()][random.below(2) as usize].clone()
@@ -87,7 +111,16 @@ fn calls(traffic: Traffic, random: &mut Random) -> Vec<Call> {
         let batch = [100, 300, 700][random.below(3) as usize];
         let is_late = traffic.has_late_batches && batch == 700 && end / batch % 3 == 0;
         let arrival = end.next_multiple_of(batch) + if is_late { 4 * DELAY } else { 0 };
-        let call = Call { id: id + 1, command, output: output.map(str::to_owned), has_timed_out, start, end, arrival };
+        let call = Call {
+            id: id + 1,
+            command,
+            output: output.map(str::to_owned),
+            has_timed_out,
+            start,
+            end,
+            arrival,
+            attributes: home(key),
+        };
         if random.below(10) == 0 {
             calls.push(Call { arrival: arrival + TICK * random.below(30), ..call.clone() });
         }
@@ -103,6 +136,7 @@ fn spans(calls: &[Call]) -> SpanStore {
         let mut pairs = vec![("db.system", "redis"), ("db.statement", &call.command)];
         pairs.extend(call.output.as_deref().map(|output| ("causet.op.output", output)));
         pairs.extend(call.has_timed_out.then_some(("error.type", "timeout")));
+        pairs.extend(call.attributes.iter().copied());
         let pairs: Vec<_> =
             pairs.iter().map(|(key, value)| (builder.string(key), Any::Str(builder.string(value)))).collect();
 
@@ -113,9 +147,14 @@ fn spans(calls: &[Call]) -> SpanStore {
     builder.finish()
 }
 
-fn options() -> CheckOptions {
+fn options(property: &str) -> CheckOptions {
     let rules = rule_set("database").unwrap().iter().map(|text| Rule::new(text).unwrap()).collect();
-    CheckOptions { model: Some("kv".to_owned()), rules: Arc::new(rules), ..CheckOptions::default() }
+    CheckOptions {
+        model: Some("kv".to_owned()),
+        properties: vec![property.to_owned()],
+        rules: Arc::new(rules),
+        ..CheckOptions::default()
+    }
 }
 
 /// What collectors report, one after the other on the same store.
@@ -124,13 +163,18 @@ struct Watch {
     /// By key: its violations without the corrected ones.
     standing: BTreeMap<String, i64>,
     corrections: u64,
+    /// Whether the run stands for one that is too long for the final check.
+    is_long: bool,
     summary: CheckSummary,
 }
 
 impl Watch {
     fn note(&mut self, report: &Report) {
         if let Some(error) = report.errors.first() {
-            return assert!(error.message.contains("`EVALSHA`"), "{error:?}");
+            return assert!(
+                ["`EVALSHA`", "forgotten old writes"].iter().any(|it| error.message.contains(it)),
+                "{error:?}"
+            );
         }
         let is_violated = report.results[0].answer == Answer::Violated;
         *self.standing.entry(report.results[0].input.replace("live/", "")).or_default() +=
@@ -138,13 +182,16 @@ impl Watch {
         self.corrections += u64::from(!is_violated);
     }
 
-    fn run(&mut self, calls: &[Call], from: u64, until: u64) {
+    fn run(&mut self, property: &str, calls: &[Call], from: u64, until: u64) {
         let begin = Instant::now();
         let at = |time: u64| begin + Duration::from_millis(time - from);
         let before = |time: u64| calls.partition_point(|call| call.arrival < time);
 
-        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        let mut live = Consistency::new(&options(property), Duration::from_millis(DELAY), &Arc::default(), begin);
         live.began_at = (EPOCH_NANOS + from * 1_000_000 + 1) as i64;
+        if self.is_long {
+            live.omit_final_check(Undecided::TooManySpans);
+        }
         if from > 0 {
             let judged_until = self.summary.settled_until.unwrap_or(i64::MAX);
             live.resume(&Tail { spans: spans(&calls[..before(from)]), is_whole: true }, judged_until);
@@ -165,13 +212,23 @@ impl Watch {
     }
 }
 
-fn violated_in_store(calls: &[Call], settled: Option<i64>) -> BTreeSet<String> {
+/// The verdict in the collector's last line.
+fn ruling(summary: &CheckSummary) -> Ruling {
+    Ruling::new((summary.violations > 0).then_some(Answer::Violated), vec![summary.coverage()])
+}
+
+fn check_store(property: &str, calls: &[Call], settled: Option<i64>) -> CheckResult {
     let data = causet_report::filled!(Data { spans: spans(calls), traces: vec![InputAccount::default()] });
 
     let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
-    let report = causet_report::filled!(CheckRequest { until, ..options().into() }).judge(&data, &Context::default());
-    assert_eq!(report.results[0].cause.as_ref().filter(|cause| !cause.detail.contains("`EVALSHA`")), None);
-    let examples = report.results[0].counterexamples.iter();
+    let report =
+        causet_report::filled!(CheckRequest { until, ..options(property).into() }).judge(&data, &Context::default());
+    report.results[0].clone()
+}
+
+fn violated_keys(result: &CheckResult) -> BTreeSet<String> {
+    assert_eq!(result.cause.as_ref().filter(|cause| !cause.detail.contains("`EVALSHA`")), None);
+    let examples = result.counterexamples.iter();
     examples.map(|example| example.partition.as_ref().unwrap().as_str().unwrap().to_owned()).collect()
 }
 
@@ -191,13 +248,18 @@ fn compare(seed: u64, traffic: Traffic) -> [u64; 2] {
     }
 
     let (mut watch, mut from) = (Watch::default(), 0);
-    for until in ends {
-        watch.run(&calls, from, until);
+    for &until in &ends {
+        watch.run("linearizable", &calls, from, until);
         from = until;
     }
 
     let stored = &calls[..calls.partition_point(|call| call.arrival < from)];
-    assert_eq!(watch.violated(), violated_in_store(stored, watch.summary.settled_until), "seed {seed}");
+    let result = check_store("linearizable", stored, watch.summary.settled_until);
+    assert_eq!(watch.violated(), violated_keys(&result), "seed {seed}, until {ends:?}\n{result:?}\n{stored:?}");
+    // The last line is about the last collector, which may have had nothing to judge.
+    if watch.violated().is_empty() && watch.summary.counts.tested > 0 {
+        assert_eq!(ruling(&watch.summary).answer(), Some(result.answer), "seed {seed}");
+    }
     assert!(traffic.wrong_reads > 0 || watch.violated().is_empty(), "seed {seed}: a correct cache is violated");
     assert!(traffic.has_late_batches || watch.corrections == 0, "seed {seed}: a violation was premature");
     [watch.violated().len() as u64, watch.corrections]
@@ -220,6 +282,7 @@ fn the_live_verdict_is_that_of_the_store() {
             wrong_reads: seed % 2 * 4,
             has_late_batches: seed % 3 == 0,
             has_other_commands: seed % 5 < 2,
+            split_by: [None, Some("db.namespace"), Some("server.address")][seed as usize / 20 % 3],
         };
         let [violated, corrected] = compare(seed, traffic);
         totals = [totals[0] + violated, totals[1] + corrected];
@@ -237,6 +300,7 @@ fn so_is_the_verdict_on_a_key_that_is_never_idle() {
         wrong_reads,
         has_late_batches: false,
         has_other_commands: false,
+        split_by: None,
     };
     let violated: u64 = seeds(4).map(|seed| compare(seed, traffic(seed % 2 * 12))[0]).sum();
     assert!(violated > 0);
@@ -244,25 +308,20 @@ fn so_is_the_verdict_on_a_key_that_is_never_idle() {
 
 #[test]
 fn a_timeout_waits_only_for_what_looks_wrong() {
-    let call = |id: u64, command: &str, output: Option<&str>| {
-        let (command, output) = (command.to_owned(), output.map(str::to_owned));
-        Call { id, command, output, has_timed_out: false, start: 10 * id, end: 10 * id, arrival: TICK }
-    };
-
     for (found, has_late_delete, waits, violations) in
         [("1", false, 0, 0), ("null", true, DELAY, 0), ("null", false, DELAY, 1)]
     {
         let begin = Instant::now();
         let timeout = begin + Duration::from_millis(TICK);
-        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        let mut live = Consistency::new(&options("linearizable"), Duration::from_millis(DELAY), &Arc::default(), begin);
         live.began_at = EPOCH_NANOS as i64;
-        live.add(&spans(&[call(1, "SET k 1", None), call(3, "GET k", Some(found))]), timeout);
+        live.add(&spans(&[Call::serial(1, "SET k 1", None), Call::serial(3, "GET k", Some(found))]), timeout);
         assert!(live.judge(timeout).is_empty());
         assert_eq!(live.time_out(timeout), Duration::from_millis(waits));
 
         let end = timeout + Duration::from_millis(waits);
         if has_late_delete {
-            live.add(&spans(&[call(2, "DEL k", None)]), end);
+            live.add(&spans(&[Call::serial(2, "DEL k", None)]), end);
         }
         live.judge(end);
         let summary = live.finish(end, |_| {});
@@ -271,17 +330,90 @@ fn a_timeout_waits_only_for_what_looks_wrong() {
 }
 
 #[test]
-fn a_read_after_an_unknown_write_does_not_hold() {
-    for (unknown, undecided) in [("INCR n", 1), ("INCR other", 0)] {
-        let call = |id: u64, command: &str, output: Option<&str>| {
-            let (command, output) = (command.to_owned(), output.map(str::to_owned));
-            Call { id, command, output, has_timed_out: false, start: 10 * id, end: 10 * id, arrival: TICK }
-        };
+fn an_unknown_write_withholds_the_pass_wherever_it_is() {
+    for unknown in ["EVALSHA f00 1 n", "EVALSHA f00 1 other", "EVALSHA f00 0"] {
+        for id in [1, 3, 5] {
+            let calls = [
+                Call::serial(2, "SET n 1", None),
+                Call::serial(4, "GET n", Some("1")),
+                Call::serial(id, unknown, None),
+            ];
+            let mut watch = Watch::default();
+            watch.run("linearizable", &calls, 0, 2 * DELAY);
 
+            assert_eq!(check_store("linearizable", &calls, None).answer, Answer::Unknown);
+            assert_eq!(ruling(&watch.summary).answer(), Some(Answer::Unknown), "{unknown} as call {id}");
+        }
+    }
+}
+
+#[test]
+fn only_a_violation_that_needs_a_forgotten_write_is_unknown() {
+    const WRITES: u64 = 2100;
+
+    let call = |id: u64, process, command: &str, output: Option<u64>| Call {
+        start: id,
+        end: id,
+        arrival: if id <= 2 * WRITES + 1 { 5 * DELAY } else { 7 * DELAY },
+        attributes: vec![("causet.op.process", process)],
+        ..Call::serial(id, command, output.map(|value| value.to_string()).as_deref())
+    };
+
+    for seed in seeds(3) {
+        let mut random = Random::new(seed);
+        let lag = random.below(100);
+        let mut calls = Vec::new();
+        for value in 1..=WRITES {
+            calls.push(call(2 * value, "writer", &format!("SET k {value}"), None));
+            calls.push(call(2 * value + 1, "reader", "GET k", Some(value.saturating_sub(lag).max(1))));
+        }
+
+        // Another client may see very old values, of which the start could explain one. The writer must see its last one.
+        let (is_very_stale, is_wrong) = (seed % 3 > 0, seed % 3 == 2);
+        let old = if is_very_stale { 2 + random.below(500) } else { WRITES };
+        calls.push(call(6499, "other", "GET k", Some(old - 1)));
+        calls.push(call(6500, "other", "GET k", Some(old)));
+        calls.push(call(6501, "writer", "GET k", Some(WRITES - u64::from(is_wrong))));
+
+        let mut watch = Watch { is_long: true, ..Watch::default() };
+        watch.run("causal", &calls, 0, 9 * DELAY);
+        let stored = check_store("causal", &calls, None).answer;
+        assert_eq!(stored, if is_wrong { Answer::Violated } else { Answer::Holds }, "seed {seed}");
+
+        let live = ruling(&watch.summary);
+        let ground = live.ground().unwrap();
+        let expected = if is_very_stale && !is_wrong { Answer::Unknown } else { stored };
+        assert_eq!(live.answer(), Some(expected), "seed {seed}: {ground}");
+        assert!(ground.contains("overflow") && ground.contains("each key was checked alone"), "{ground}");
+    }
+}
+
+#[test]
+fn a_missing_parent_never_gives_a_plain_pass() {
+    let span = |id: u64, parent: u64, attributes: &[(&str, &str)]| {
+        let mut builder = StoreBuilder::new();
+        let pairs: Vec<_> =
+            attributes.iter().map(|(key, value)| (builder.string(key), Any::Str(builder.string(value)))).collect();
+        let attributes = builder.rows(&pairs);
+        let start = EPOCH_NANOS + id * 10_000_000;
+        builder.span(NewSpan { trace_id: 1, id, parent, start, end: start + 9, attributes, ..NewSpan::default() });
+        builder.finish()
+    };
+
+    for (parent, is_long, expected) in
+        [(1, false, Answer::Holds), (9, false, Answer::Unknown), (9, true, Answer::Holds)]
+    {
         let begin = Instant::now();
-        let mut live = Consistency::new(&options(), Duration::from_millis(DELAY), &Arc::default(), begin);
-        live.add(&spans(&[call(1, "SET n 1", None), call(2, unknown, None), call(3, "GET n", Some("1"))]), begin);
-        let summary = live.finish(begin + Duration::from_millis(2 * DELAY), |_| {});
-        assert_eq!((summary.violations, summary.counts.undecided), (0, undecided), "{unknown}");
+        let mut live = Consistency::new(&CheckOptions::default(), Duration::from_millis(DELAY), &Arc::default(), begin);
+        if is_long {
+            live.omit_final_check(Undecided::TooManySpans);
+        }
+        live.add(&span(1, 0, &[("causet.op.f", "write"), ("causet.op.input", "1")]), begin);
+        live.add(&span(2, 0, &[("causet.op.f", "read"), ("causet.op.output", "1")]), begin);
+        live.add(&span(3, parent, &[]), begin);
+
+        let ruling = ruling(&live.finish(begin + Duration::from_millis(2 * DELAY), |_| {}));
+        assert_eq!(ruling.answer(), Some(expected), "{parent}, {is_long}");
+        assert_eq!(ruling.ground().unwrap().contains("missing"), parent == 9);
     }
 }

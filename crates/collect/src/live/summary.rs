@@ -21,6 +21,10 @@ pub struct CheckSummary {
     pub(crate) settled_until: Option<i64>,
     /// The spans whose operation could not be read.
     pub(super) malformed: u64,
+    /// Whether such a span withholds the pass.
+    pub(super) has_unusable_spans: bool,
+    /// Whether a parent that may have been an operation did not arrive with its child. The live check does not follow that up.
+    pub(super) may_lack_parents: bool,
     pub(super) is_sampled: bool,
     /// Whether a property relates several keys, which the live check judges one by one.
     pub(super) is_per_key: bool,
@@ -49,7 +53,20 @@ impl CheckSummary {
         self.counts.tested += left;
         self.settled_until = None;
         self.counts.undecided = 0;
+    }
+
+    /// Notes that the final check has decided all spans together, with none from an earlier run left out.
+    pub(super) fn settle_whole_run(&mut self) {
+        self.settle();
+        self.counts.forced_cuts = 0;
+        self.has_unusable_spans = false;
+        self.may_lack_parents = false;
         self.is_per_key = false;
+    }
+
+    /// Whether `causet check` may refuse the pass although each key is valid.
+    pub(super) fn needs_whole_run(&self) -> bool {
+        self.is_per_key || self.may_lack_parents
     }
 
     /// Whether there were operations, but none of them was checked.
@@ -78,7 +95,7 @@ impl CheckSummary {
         coverage.omit(counts.unanswered, "without a response", OmissionEffect::Named);
         coverage.omit(counts.unchecked, "not decided by the live check", OmissionEffect::Named);
 
-        coverage.name(counts.overflows, "key", "forgotten after an overflow");
+        coverage.name(counts.overflows, "key", "forgotten in whole or in part after an overflow");
         coverage.name(counts.first_reads, "read", "only resolved an unknown start");
         coverage.name(self.malformed, "span", "with a malformed operation");
         if counts.checked > 0 && counts.tested == 0 {
@@ -87,6 +104,15 @@ impl CheckSummary {
         if counts.undecided > 0 {
             coverage.note("some keys have no verdict", OmissionEffect::Unknown);
         }
+        if self.has_unusable_spans {
+            coverage.note("some spans are not understood", OmissionEffect::Unknown);
+        }
+        if self.may_lack_parents {
+            coverage.note("not checked for missing parents", OmissionEffect::Named);
+        }
+        if counts.forced_cuts > 0 {
+            coverage.note("keys that are never idle were checked in segments", OmissionEffect::Named);
+        }
         if self.is_per_key {
             coverage.note("each key was checked alone", OmissionEffect::Named);
         }
@@ -94,7 +120,7 @@ impl CheckSummary {
             coverage.note("the traces are sampled", OmissionEffect::Named);
         }
         if let Some(reason) = &self.undecided {
-            let is_suspect = matches!(reason, Undecided::CutOff);
+            let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Unknown(_));
             coverage.note(reason.to_string(), if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named });
         }
         coverage

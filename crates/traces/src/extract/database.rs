@@ -285,6 +285,7 @@ impl<'a> Keyspace<'a> {
         let period = is_bounded.then(|| Loss { from, until, reason: reason.as_str().into() });
         out.doubts.push(Doubt {
             reaches_any_key: reach.any_key && !is_listed,
+            database: database.map(str::to_owned),
             period,
             ..Doubt::unknown_state(call.span, keys, reason)
         });

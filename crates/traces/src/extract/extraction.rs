@@ -33,6 +33,8 @@ pub struct Doubt {
     pub changes_state: bool,
     /// Whether it may also have changed keys that later spans use.
     pub reaches_any_key: bool,
+    /// The only database in which it may have done so.
+    pub database: Option<String>,
     /// When it may have changed them, if violations outside of that period are still real.
     pub period: Option<Loss>,
 }
@@ -41,7 +43,7 @@ impl Doubt {
     /// A violation of these keys would still be real.
     #[doc(hidden)]
     pub fn unverified(span: usize, keys: Vec<Value>, reason: String) -> Self {
-        Self { span, keys, reason, changes_state: false, reaches_any_key: false, period: None }
+        Self { span, keys, reason, changes_state: false, reaches_any_key: false, database: None, period: None }
     }
 
     pub(super) fn unknown_state(span: usize, keys: Vec<Value>, reason: String) -> Self {
@@ -256,7 +258,8 @@ impl Extraction {
         builder.finish().with_inferred_processes(|name| self.inferred.contains(name))
     }
 
-    /// The spans that did not become operations as they are, each once, with the reason.
+    /// The spans that did not become operations as they are, each once, with the reason. Each withholds a pass, in the
+    /// store and live, unless the check is lenient.
     #[doc(hidden)]
     pub fn unusable(&self) -> Vec<(usize, String)> {
         let doubted = self.doubts.iter().map(|doubt| (doubt.span, doubt.reason.clone()));

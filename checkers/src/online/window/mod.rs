@@ -8,13 +8,17 @@
 //! its state can be carried forward. An operation that belongs into a closed segment reopens it, with all later ones. Closed
 //! segments are forgotten after [`WINDOW_DELAYS`] times the delay.
 
+mod judgment;
+
+use super::forgotten::ForgottenValues;
 use super::operation::LiveOperation;
 use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
-use super::segment::{Carried, Segment, history};
+use super::segment::{Carried, Segment};
 use crate::history::expiry::{Expiries, Lifetime};
-use crate::history::{Loss, OPEN, Recording, Status, Value};
+use crate::history::{Loss, OPEN, Status, Value};
 use crate::order::Sort;
 use foldhash::fast::FixedState;
+use judgment::Judgment;
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::BuildHasher;
 use std::time::Duration;
@@ -26,6 +30,8 @@ const WINDOW_DELAYS: u32 = 10;
 const OVERLAP: usize = 256;
 /// The same if reads may be stale, so that they need old writes.
 const WEAK_OVERLAP: usize = 2048;
+/// The old values whose writes cross a cut if reads may be stale, for the reads right after it.
+const STALE_VERSIONS: usize = 256;
 /// The changes with an unknown outcome that one key keeps.
 const MAX_PENDING: usize = 256;
 
@@ -41,10 +47,12 @@ pub(super) struct Judging<'a, R: Reporter> {
     pub is_strict: bool,
     /// Whether the options state the start, and the monitor has seen everything since.
     pub is_start_stated: bool,
-    /// `None` if the user does not say what was lost, not even before the monitor began.
-    pub losses: Option<&'a [Loss]>,
-    pub omissions: &'a [Loss],
-    pub doubts: &'a [Loss],
+    /// Whether all properties respect real time, so that a later write of a value explains whatever an earlier one does.
+    pub uses_real_time: bool,
+    /// Whether writes may have been delivered before the key's window began, although `losses` does not say so.
+    pub may_lack_first_writes: bool,
+    /// The known losses that concern the key.
+    pub losses: Vec<&'a [Loss]>,
     pub has_private_values: bool,
     pub counts: &'a mut MonitorCounts,
     pub events: &'a mut Vec<MonitorEvent<R::Report>>,
@@ -79,18 +87,14 @@ pub(super) struct Window {
     lifetimes: Option<Vec<Lifetime>>,
     /// The periods in which something unknown may have changed this key.
     doubts: Vec<Loss>,
+    forgotten_values: ForgottenValues,
+    /// The latest time of the operations that arrived so early that concurrent ones may have come before the monitor began.
+    early_until: Option<i64>,
+    has_overflowed: bool,
     last_report: Option<Duration>,
     /// Whether a read or write has resolved the start.
     has_state: bool,
     has_appends: bool,
-}
-
-/// The verdict on the open segment.
-enum Judgment<R> {
-    Holds(R),
-    /// With the time at which the violation ended.
-    Violated(R, i64),
-    Undecided(Option<R>, String),
 }
 
 impl Window {
@@ -176,7 +180,7 @@ impl Window {
         let closed: usize = self.closed.iter().map(|closed| closed.size).sum();
         let waiting: usize = self.waiting.iter().map(|operation| operation.size).sum();
         let lifetimes = self.lifetimes.as_deref().map_or(0, size_of_val);
-        closed + self.open.size() + waiting + lifetimes + size_of_val(&self.doubts[..])
+        closed + self.open.size() + waiting + lifetimes + size_of_val(&self.doubts[..]) + self.forgotten_values.size()
     }
 
     /// When there is something to do, unless an operation arrives before.
@@ -187,6 +191,9 @@ impl Window {
 
     /// Judges the operations that have settled.
     pub(super) fn judge<R: Reporter>(&mut self, judging: &mut Judging<'_, R>) {
+        let early = self.waiting.iter().filter(|operation| operation.arrived < 2 * judging.delay);
+        self.early_until = self.early_until.max(early.map(LiveOperation::last_time).max());
+
         let settled = self.take_settled(judging);
         if !settled.is_empty() || self.late_from.is_some() {
             let reported = self.reopen(settled.iter().map(|operation| operation.call).min().unwrap_or(OPEN));
@@ -195,7 +202,7 @@ impl Window {
             self.judge_open(reported, judging);
         }
         if let Some(time) = judging.now.checked_sub(WINDOW_DELAYS * judging.delay) {
-            self.forget(time);
+            self.forget(time, judging.is_strict);
         }
     }
 
@@ -245,7 +252,8 @@ impl Window {
     /// `reported`: the violations that were reported in the open segment before it was reopened.
     fn judge_open<R: Reporter>(&mut self, reported: u32, judging: &mut Judging<'_, R>) {
         let mut judgment = self.check_open(judging);
-        while !matches!(judgment, Judgment::Holds(_)) && self.set_aside_reads(&judgment, judging) {
+        while matches!(judgment, Judgment::Violated(_, end) if self.drop_resumed_reads(end) || self.defer_suspects(judging))
+        {
             judgment = self.check_open(judging);
         }
         self.count(!matches!(judgment, Judgment::Undecided(..)), judging);
@@ -261,13 +269,10 @@ impl Window {
         }
 
         match judgment {
-            Judgment::Holds(_) => {
-                judging.counts.undecided += u64::from(self.has_doubted_read(judging));
-                self.close_valid(judging);
-            }
+            Judgment::Holds(_) => self.close_valid(judging),
             Judgment::Undecided(_, reason) => {
                 judging.counts.undecided += 1;
-                judging.events.push(MonitorEvent::Error(reason));
+                judging.events.extend(reason.map(MonitorEvent::Error));
                 self.close_undecided(judging);
             }
             Judgment::Violated(report, end) => {
@@ -283,15 +288,6 @@ impl Window {
         }
     }
 
-    /// Whether a read may have missed an unknown change: `SET n 1, INCR n, GET n → 1` only looks valid.
-    fn has_doubted_read<R: Reporter>(&self, judging: &Judging<'_, R>) -> bool {
-        let mut doubts = self.doubts.iter().chain(judging.doubts);
-        let reads = self.open.operations.iter().filter(|it| it.is_read() && !it.is_resumed);
-        let last_read = reads.map(|read| read.ret).max();
-        self.is_in_cache()
-            && doubts.any(|doubt| Some(doubt.until) >= self.open.carried.last_put && Some(doubt.from) <= last_read)
-    }
-
     fn check_open<R: Reporter>(&self, judging: &Judging<'_, R>) -> Judgment<R::Report> {
         let running = self.waiting.iter().filter(|it| it.may_change() && Some(it.call) <= self.settled);
         let running: Vec<_> = running.map(LiveOperation::as_pending).collect();
@@ -302,79 +298,38 @@ impl Window {
         Some(segment.expiries(self.lifetimes.as_ref()?, judging.is_start_stated))
     }
 
-    /// Checks operations from the start of a segment on.
-    fn check<'a, R: Reporter>(
-        &self,
-        segment: &Segment,
-        operations: impl Iterator<Item = &'a LiveOperation>,
-        judging: &Judging<'_, R>,
-    ) -> Judgment<R::Report> {
-        let losses =
-            [judging.losses.unwrap_or_default(), judging.omissions, judging.doubts, &self.doubts].into_iter().flatten();
-        let recording = Recording {
-            is_excerpt: segment.carried.is_excerpt || !judging.is_start_stated,
-            is_cache: self.is_in_cache(),
-            has_private_values: judging.has_private_values,
-            losses: losses
-                .filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put)
-                .cloned()
-                .collect(),
-            ..Recording::default()
-        };
-        let history = history(judging.key, operations, self.expiries(segment, judging).as_ref());
-
-        let report = match judging.reporter.check(judging.key, history.recorded(recording)) {
-            Ok(report) => report,
-            Err(reason) => return Judgment::Undecided(None, reason),
-        };
-        match (judging.reporter.retraction(&report), judging.reporter.undecided(&report)) {
-            (Some((_, end, _)), _) => Judgment::Violated(report, end),
-            (None, Some(reason)) => Judgment::Undecided(Some(report), reason),
-            (None, None) => Judgment::Holds(report),
-        }
-    }
-
     fn was_judged_by_earlier_run(&self, time: i64) -> bool {
         self.open.operations.iter().any(|operation| operation.is_resumed && operation.last_time() >= time)
     }
 
-    /// Takes the reads out of an invalid segment that must not be blamed, or not yet. Returns whether there were any.
-    fn set_aside_reads<R: Reporter>(&mut self, judgment: &Judgment<R::Report>, judging: &mut Judging<'_, R>) -> bool {
-        let Judgment::Violated(_, end) = judgment else { return false };
-        let before = self.open.operations.len();
-        if self.was_judged_by_earlier_run(*end) {
-            self.open.operations.retain(|operation| !(operation.is_resumed && operation.is_read()));
-            return self.open.operations.len() < before;
+    /// Drops the reads that an earlier run has judged, if that run has reported a violation. Returns whether there were any.
+    fn drop_resumed_reads(&mut self, violation_end: i64) -> bool {
+        self.was_judged_by_earlier_run(violation_end)
+            && self.open.operations.extract_if(.., |it| it.is_resumed && it.is_read()).count() > 0
+    }
+
+    /// Lets the reads of values that nobody wrote wait for a late write. Returns whether there were any.
+    fn defer_suspects<R: Reporter>(&mut self, judging: &Judging<'_, R>) -> bool {
+        if judging.final_time.is_some() {
+            return false;
         }
 
-        // A weaker level may allow a read of a write that was carried no further.
-        let may_be_stale = !judging.is_strict && self.open.carried.is_excerpt;
-        let known = self.known_values(!may_be_stale);
-        let is_unwritten = |it: &LiveOperation| it.is_read() && !it.output.is_nil() && !known.contains(&it.output);
+        let known = self.known_values();
+        let suspects = self.open.operations.extract_if(.., |it| {
+            let can_wait = !it.is_counted && judging.now < it.arrived + WINDOW_DELAYS * judging.delay;
+            can_wait && it.is_read() && !it.output.is_nil() && !known.contains(&it.output)
+        });
 
-        // Writes beside the first operations may have been delivered before the monitor began.
-        let is_ragged = judging.losses.is_none() && self.open.all().any(|it| it.arrived < 2 * judging.delay);
-
-        if may_be_stale || is_ragged {
-            let is_doubtful = |it: &LiveOperation| is_unwritten(it) || self.has_appends && it.is_read();
-            let stale = self.open.operations.extract_if(.., |it| is_doubtful(it));
-            judging.counts.unchecked += stale.map(|mut read| read.count()).sum::<u64>();
-        } else if judging.final_time.is_none() {
-            let can_wait =
-                |it: &LiveOperation| !it.is_counted && judging.now < it.arrived + WINDOW_DELAYS * judging.delay;
-            let suspects = self.open.operations.extract_if(.., |it| is_unwritten(it) && can_wait(it));
-            self.waiting.extend(suspects.map(|read| LiveOperation { is_suspected: true, ..read }));
-        }
-        self.open.operations.len() < before
+        let before = self.waiting.len();
+        self.waiting.extend(suspects.map(|read| LiveOperation { is_suspected: true, ..read }));
+        self.waiting.len() > before
     }
 
     /// The values that were written, and those that a segment began with.
-    fn known_values(&self, includes_closed: bool) -> BTreeSet<Value> {
-        let closed = self.closed.iter().filter(|_| includes_closed).map(|closed| &closed.segment);
+    fn known_values(&self) -> BTreeSet<Value> {
         let mut known = BTreeSet::new();
-        for segment in closed.chain([&self.open]) {
-            let first = segment.all().filter(|operation| operation.determines()).min_by_key(|operation| operation.ret);
-            known.extend(first.and_then(LiveOperation::found).cloned());
+        for segment in self.closed.iter().map(|closed| &closed.segment).chain([&self.open]) {
+            known.extend(segment.start().cloned());
             known.extend(segment.all().filter_map(LiveOperation::written).cloned());
         }
         known
@@ -416,6 +371,13 @@ impl Window {
             None => return,
         };
 
+        if !judging.is_strict {
+            judging.counts.overflows += u64::from(!self.has_overflowed);
+            self.has_overflowed = true;
+        } else if anchor.is_none() {
+            judging.counts.forced_cuts += 1;
+        }
+
         let mut pending = self.open.pending(cut);
         let is_violated = |operations: &[LiveOperation]| {
             judging.is_strict && matches!(self.check(&self.open, operations.iter(), judging), Judgment::Violated(..))
@@ -424,7 +386,7 @@ impl Window {
 
         let state = match anchor {
             Some(anchor) => vec![anchor],
-            None => state_after([self.open.last_changes(cut), spent].concat(), cut),
+            None => state_after([self.needed_changes(cut, judging), spent].concat(), cut),
         };
         self.close(cut, [pending, state].concat(), judging);
     }
@@ -434,7 +396,7 @@ impl Window {
         let Some(judged_until) = self.settled.map(|settled| settled.saturating_add(1)) else { return };
         let earlier_cut = self.closed.back().map(|closed| closed.cut).or(self.forgotten).unwrap_or(i64::MIN);
         let cut = self.waiting.iter().map(|it| it.call).fold(judged_until, i64::min).max(earlier_cut);
-        let carried = [self.open.pending(cut), state_after(self.open.last_changes(cut), cut)].concat();
+        let carried = [self.open.pending(cut), state_after(self.needed_changes(cut, judging), cut)].concat();
         self.close(cut, carried, judging);
 
         // The operations that wait need the changes after the cut, but the reads among those must not be blamed again.
@@ -461,6 +423,14 @@ impl Window {
         }
     }
 
+    /// The completed changes before a cut that later reads may see.
+    fn needed_changes<R: Reporter>(&self, cut: i64, judging: &Judging<'_, R>) -> Vec<LiveOperation> {
+        let recent = (!judging.is_strict).then(|| self.open.last_changes(cut, STALE_VERSIONS));
+        recent
+            .filter(|changes| changes.iter().all(LiveOperation::is_blind_write))
+            .unwrap_or_else(|| self.open.last_changes(cut, 1))
+    }
+
     fn first_unsettled_call(&self) -> i64 {
         self.waiting.iter().filter(|it| !it.is_suspected).map(|it| it.call).min().unwrap_or(OPEN)
     }
@@ -472,12 +442,15 @@ impl Window {
                 .append_to(&mut self.doubts);
         }
         judging.counts.overflows += u64::from(excess > 0);
+        if !judging.is_strict {
+            self.forgotten_values.add(&self.open, &state, cut, self.lifetimes.is_some());
+        }
 
         let puts =
             self.open.all().filter(|it| matches!(&*it.function, "put" | "write") && it.has_returned() && it.ret < cut);
         let carried = Carried {
             operations: state,
-            is_excerpt: true,
+            cut: Some(cut),
             is_cold: self.expiries(&self.open, judging).is_none_or(|expiries| !expiries.is_warm_at(cut)),
             last_put: puts.map(|put| put.call).max().max(self.open.carried.last_put),
         };
@@ -496,7 +469,7 @@ impl Window {
     }
 
     /// Forgets the segments that were closed by a time, unless an operation is waiting to reopen them.
-    pub(super) fn forget(&mut self, closed_by: Duration) {
+    pub(super) fn forget(&mut self, closed_by: Duration, is_strict: bool) {
         let needed = self.waiting.iter().map(|operation| operation.call).min().unwrap_or(OPEN);
         let count =
             self.closed.iter().take_while(|closed| closed.closed_at <= closed_by && closed.cut <= needed).count();
@@ -505,7 +478,7 @@ impl Window {
         self.forgotten = Some(cut);
         self.delivered = self.delivered.split_off(&(cut, 0));
         let last_put = self.oldest().carried.last_put;
-        self.doubts.retain(|doubt| Some(doubt.until) >= last_put);
+        self.doubts.retain(|doubt| !is_strict || Some(doubt.until) >= last_put);
         if let Some(lifetimes) = &mut self.lifetimes {
             let renewal = lifetimes.iter().copied().filter(|it| it.replaces && it.ret < cut).max_by_key(|it| it.call);
             lifetimes
@@ -532,7 +505,7 @@ fn settles_at(operation: &LiveOperation, delay: Duration, has_appends: bool) -> 
 
 /// The operations that carry the state across a cut, given the last changes before it.
 fn state_after(changes: Vec<LiveOperation>, cut: i64) -> Vec<LiveOperation> {
-    if changes.iter().all(|change| change.overwrites() && change.output.is_nil()) {
+    if changes.iter().all(LiveOperation::is_blind_write) {
         return changes;
     }
     // The others depend on what came before them, so the next observation has to resolve the state again.

@@ -1,0 +1,144 @@
+//! Judges a segment with the ordinary checker. A pass always covers all of its operations.
+//!
+//! The writes that a window lacks are known losses, like any other. But they can explain only the reads of certain values, so a
+//! violation stands if it needs none of those. Otherwise, one overflow would hide every later violation of a weaker level.
+
+use super::{Judging, Window};
+use crate::history::{Loss, Recording, Status, Value};
+use crate::online::operation::LiveOperation;
+use crate::online::reporter::Reporter;
+use crate::online::segment::{Segment, history};
+use std::collections::BTreeSet;
+
+/// The verdict on a segment.
+pub(super) enum Judgment<R> {
+    Holds(R),
+    /// With the time at which the violation ended.
+    Violated(R, i64),
+    /// With the reason, if the reporter gives one.
+    Undecided(Option<R>, Option<String>),
+}
+
+/// Writes that a window lacks, and that can explain only some results.
+struct MissingWrites {
+    loss: Loss,
+    /// For each operation that is checked: whether it may have seen one of them.
+    dependents: Vec<bool>,
+}
+
+impl Window {
+    /// Checks operations from the start of a segment on.
+    pub(super) fn check<'a, R: Reporter>(
+        &self,
+        segment: &Segment,
+        operations: impl Iterator<Item = &'a LiveOperation>,
+        judging: &Judging<'_, R>,
+    ) -> Judgment<R::Report> {
+        let operations: Vec<&LiveOperation> = operations.collect();
+        let judgment = self.run_checker(segment, &operations, &[], judging);
+        if !matches!(judgment, Judgment::Violated(..)) {
+            return judgment;
+        }
+
+        let missing = [self.unseen_writes(&operations, judging), self.forgotten_writes(segment, &operations, judging)];
+        let missing: Vec<_> = missing.into_iter().flatten().filter(|it| it.dependents.contains(&true)).collect();
+        if missing.is_empty() {
+            return judgment;
+        }
+
+        let excused = match self.run_checker(segment, &operations, &missing, judging) {
+            violated @ Judgment::Violated(..) => return violated,
+            // A reporter need not tell an unknown verdict from a pass.
+            Judgment::Holds(report) => Judgment::Undecided(Some(report), None),
+            undecided @ Judgment::Undecided(..) => undecided,
+        };
+        self.independent_violation(segment, &operations, &missing, judging).unwrap_or(excused)
+    }
+
+    /// A violation among the operations that no missing write can explain.
+    fn independent_violation<R: Reporter>(
+        &self,
+        segment: &Segment,
+        operations: &[&LiveOperation],
+        missing: &[MissingWrites],
+        judging: &Judging<'_, R>,
+    ) -> Option<Judgment<R::Report>> {
+        let mut independent = Vec::new();
+        for (at, &operation) in operations.iter().enumerate() {
+            if !missing.iter().any(|writes| writes.dependents[at]) {
+                independent.push(operation);
+            } else if operation.may_change() {
+                // Whatever follows may depend on this one in turn.
+                return None;
+            }
+        }
+        Some(self.run_checker(segment, &independent, &[], judging)).filter(|it| matches!(it, Judgment::Violated(..)))
+    }
+
+    /// The loss at the start. Only a value without a recorded write shows that the system ran before.
+    fn unseen_writes<R: Reporter>(
+        &self,
+        operations: &[&LiveOperation],
+        judging: &Judging<'_, R>,
+    ) -> Option<MissingWrites> {
+        let known = judging.may_lack_first_writes.then(|| self.known_values())?;
+        let dependents = operations.iter().map(|operation| {
+            operation.found().is_some_and(|value| self.has_appends || !value.is_nil() && !known.contains(value))
+        });
+
+        let until = self.early_until.unwrap_or(i64::MIN);
+        let loss = Loss { from: i64::MIN, until, reason: "the live check lacks the first writes of a key".into() };
+        Some(MissingWrites { loss, dependents: dependents.collect() })
+    }
+
+    /// The loss of the writes that were not carried into a segment, if reads may be stale.
+    fn forgotten_writes<R: Reporter>(
+        &self,
+        segment: &Segment,
+        operations: &[&LiveOperation],
+        judging: &Judging<'_, R>,
+    ) -> Option<MissingWrites> {
+        let cut = segment.carried.cut.filter(|_| !judging.is_strict)?;
+        let rewrites = segment.carried.operations.iter().filter(|it| judging.uses_real_time && it.has_returned());
+        let rewritten: BTreeSet<&Value> = rewrites.filter_map(LiveOperation::written).collect();
+
+        let dependents = operations.iter().map(|operation| match operation.found() {
+            Some(value) => self.has_appends || self.forgotten_values.contains(value, cut) && !rewritten.contains(value),
+            None => operation.status != Status::Fail && !operation.is_blind_write(),
+        });
+        let loss = Loss { from: i64::MIN, until: cut, reason: "the live check has forgotten old writes".into() };
+        Some(MissingWrites { loss, dependents: dependents.collect() })
+    }
+
+    fn run_checker<R: Reporter>(
+        &self,
+        segment: &Segment,
+        operations: &[&LiveOperation],
+        missing: &[MissingWrites],
+        judging: &Judging<'_, R>,
+    ) -> Judgment<R::Report> {
+        let own = self.doubts.iter().chain(missing.iter().map(|writes| &writes.loss));
+        let losses = judging.losses.iter().copied().flatten().chain(own);
+        let recording = Recording {
+            is_excerpt: segment.carried.cut.is_some() || !judging.is_start_stated,
+            is_cache: self.is_in_cache(),
+            has_private_values: judging.has_private_values,
+            losses: losses
+                .filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put)
+                .cloned()
+                .collect(),
+            ..Recording::default()
+        };
+        let history = history(judging.key, operations.iter().copied(), self.expiries(segment, judging).as_ref());
+
+        let report = match judging.reporter.check(judging.key, history.recorded(recording)) {
+            Ok(report) => report,
+            Err(reason) => return Judgment::Undecided(None, Some(reason)),
+        };
+        match (judging.reporter.retraction(&report), judging.reporter.undecided(&report)) {
+            (Some((_, end, _)), _) => Judgment::Violated(report, end),
+            (None, Some(reason)) => Judgment::Undecided(Some(report), Some(reason)),
+            (None, None) => Judgment::Holds(report),
+        }
+    }
+}
