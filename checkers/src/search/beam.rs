@@ -275,6 +275,7 @@ impl Beam<'_> {
     fn select(&mut self, paths: &[Path], mut candidates: Vec<Candidate>, width: usize) -> Vec<Path> {
         candidates.order_by_number(|candidate| candidate.node.step.cost);
         let mut selected: Vec<Path> = Vec::with_capacity(width);
+        // Only for lookups: the order of the paths is that of the candidates.
         let mut frames = HashMap::with_capacity_and_hasher(width, HASHER);
         for Candidate { mut node, path, position, fingerprint } in candidates {
             let future = (fingerprint, node.state, node.frame);

@@ -108,6 +108,7 @@ impl Partition<'_> {
         let Ok((classes, mut table)) = prefixes::prepare(self.model, self.history, part, &budget.stop) else {
             return Some(unexplained);
         };
+
         let own = budget.for_explanation(Some(self.word_steps), 0);
         let mut meter = own.meter();
         match self.search(part, classes, &mut table, &mut meter, Engine::Auto, &mut |_| false) {
@@ -122,6 +123,8 @@ impl Partition<'_> {
         }
     }
 
+    /// Minimizes the failure of a search, and builds the argument for it.
+    ///
     /// `is_part`: whether the problem lacks operations that may have come before the failure.
     pub(super) fn explain(
         &self,
@@ -139,11 +142,13 @@ impl Partition<'_> {
             let own = budget.for_explanation(steps, table.bytes());
             failure = minimise::locate(problem, table, failure, &own);
         }
+
         let own = budget.for_explanation(steps, table.bytes());
         let minimal = match self.shrink {
             Shrink::Off => None,
             _ => budget.stages.during(CheckStage::Minimizing, || minimise::minimise(problem, table, &failure, &own)),
         };
+
         let Some(failed) = failure.item.map(|item| problem.items[item as usize]) else {
             return Counterexample { partition: self.key.clone(), engine, ..Default::default() };
         };
@@ -162,6 +167,7 @@ impl Partition<'_> {
             core: minimal.as_ref().map(musts),
         };
         let because::Argument { operations, because, has_context } = scene.argue(table);
+
         let is_limited = minimal.as_ref().is_some_and(|minimal| minimal.is_limited);
         Counterexample {
             partition: self.key.clone(),
