@@ -105,6 +105,12 @@ impl Counterexample {
         }
     }
 
+    /// Says that a recheck could not decide whether its operations alone are a violation.
+    pub(crate) fn mark_as_unconfirmed(&mut self) {
+        let text = "the violation may also depend on operations that are not shown".to_owned();
+        self.because.extend(self.operations.last().map(|&from| Because { kind: "excerpt", from, to: None, text }));
+    }
+
     /// Adds, after the first step, whether minimizing was cut short.
     pub(crate) fn limited(mut self, is_limited: bool) -> Self {
         if let Some(first) = self.because.first().filter(|_| is_limited) {
@@ -206,6 +212,15 @@ impl Verdict {
                 }
                 Self::Holds(first)
             }
+        }
+    }
+
+    /// `None` if it is unknown.
+    pub(crate) fn is_violation(&self) -> Option<bool> {
+        match self {
+            Self::Holds(_) => Some(false),
+            Self::Violated(_) => Some(true),
+            Self::Unknown(_) => None,
         }
     }
 

@@ -3,6 +3,7 @@
 //! The explanation itself is data, in [`crate::verdict::Counterexample`]; the engines in
 //! [`crate::properties::linearizability`] create it.
 
+pub(crate) mod alternatives;
 mod conclusion;
 pub(crate) mod etcd;
 mod timeline;

@@ -10,6 +10,7 @@ pub mod expiry;
 mod numbers;
 mod operation;
 mod ordering;
+mod part;
 mod recording;
 mod steps;
 mod ties;

@@ -107,6 +107,33 @@ impl Steps {
         made
     }
 
+    /// The steps of another history, whose operations have these `rows`. It has only their keys, and its lists have only the
+    /// elements that `keeps` accepts for a key.
+    pub(crate) fn select<'s>(&self, rows: impl Iterator<Item = &'s [Step]>, keeps: impl Fn(u32, u32) -> bool) -> Self {
+        let Self { has_commit_versions, is_lowered, .. } = *self;
+        let mut part = Self { values: self.values.clone(), has_commit_versions, is_lowered, ..Self::default() };
+        let mut keys = HashMap::with_hasher(HASHER);
+
+        for row in rows {
+            part.rows.push((part.all.len() as u32, (part.all.len() + row.len()) as u32));
+            for &Step { key, mut value, action } in row {
+                if value & LIST != 0 {
+                    let elements = self.lists.get(value & !LIST).iter().filter(|&&element| keeps(key, element));
+                    elements.for_each(|&element| part.lists.push(element));
+                    value = LIST | part.lists.len() as u32;
+                    part.lists.close();
+                }
+
+                let key = *keys.entry(key).or_insert_with(|| {
+                    part.keys.push(self.keys[key as usize].clone());
+                    part.keys.len() as u32 - 1
+                });
+                part.all.push(Step { key, value, action });
+            }
+        }
+        part
+    }
+
     /// The number of steps of all transactions.
     pub(crate) fn len(&self) -> usize {
         self.all.len()

@@ -37,9 +37,9 @@ pub struct IsolationAnalysis<'h> {
     past: OnceLock<Past>,
     graph: OnceLock<Digraph>,
     cycles: OnceLock<Cycles>,
-    initial: Option<&'h Value>,
+    pub(super) initial: Option<&'h Value>,
     /// If the history has predicate reads or initial rows; `transactions` is empty then.
-    table: Option<Box<Table<'h>>>,
+    pub(super) table: Option<Box<Table<'h>>>,
     /// The same history with different guesses of what reads saw; none if every value was written once.
     guesses: OnceLock<Vec<Self>>,
     /// See [`Transactions::with_twins`].
@@ -109,7 +109,7 @@ impl<'h> IsolationAnalysis<'h> {
     }
 
     /// The verdict on a history in which values were written more than once, if one of the methods finds it.
-    fn despite_repeats(&self, level: &Level, budget: &Budget) -> Option<Verdict> {
+    pub(super) fn despite_repeats(&self, level: &Level, budget: &Budget) -> Option<Verdict> {
         let holds = |guess: &Self| matches!(guess.decide(level, &mut budget.meter()), Judgement::Holds);
         match self.search_with_twins(level, &mut budget.meter()) {
             Some((with_twins, Judgement::Disordered(core))) => {

@@ -55,21 +55,6 @@ impl<'h> IsolationAnalysis<'h> {
         told.limited(!minimal)
     }
 
-    /// Whether some transactions satisfy a level, together with those whose reads show their dependencies. `None` at a
-    /// limit, and if a part would lose what the violation may rest on: a wrong read, a predicate, or a repeated value.
-    pub(crate) fn holds_among(&self, level: &Level, shown: &[u32], budget: &Budget) -> Option<bool> {
-        let all = &self.transactions;
-        let has_wrong_read = all.findings.iter().any(|found| level.forbids.has(found.oddity.anomaly()));
-        let are_committed = shown.iter().all(|&one| (one as usize) < all.len() && all.is_committed(one));
-        if has_wrong_read || all.is_ambiguous || !are_committed {
-            return None;
-        }
-
-        let mut part = all.with_evidence(shown.to_vec());
-        part.retain(|&one| all.is_committed(one));
-        Some(self.violated_part(level, part, &mut budget.meter()).ok()?.is_none())
-    }
-
     /// If a part violates a level: that part, or a smaller one that its proof rests on.
     ///
     /// # Errors

@@ -25,6 +25,7 @@ mod points;
 mod predicate;
 mod pruning;
 mod reading;
+mod recheck;
 mod repeated;
 mod replay;
 mod shrink;

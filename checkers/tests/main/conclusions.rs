@@ -3,10 +3,13 @@
 
 use crate::generate::{self, Random, Shape, Use};
 use crate::{oracle, sized};
+use causet_checkers::budget::Shrink;
 use causet_checkers::explain::{ConcludingStep, StepWords};
 use causet_checkers::history::expiry::expired_read;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
-use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model, Mutex, Set, Stack};
+use causet_checkers::models::{
+    AppendLog, Bank, CasRegister, Consensus, Counter, FifoQueue, Kv, Model, Mutex, Set, Stack,
+};
 use causet_checkers::verdict::{Counterexample, Verdict};
 use causet_checkers::{Query, check};
 use std::collections::BTreeMap;
@@ -120,9 +123,13 @@ fn rewritten(history: &History, mut outcome: impl FnMut(u32, Completion) -> Opti
 
 /// Random violations of linearizability, among which each of the `anomalies` is frequent.
 fn violations<M: Model>(id: &str, model: &M, uses: &[Use], anomalies: &[&str]) -> Vec<Concluded> {
+    violations_among(sized(3_000, 60_000), id, model, uses, anomalies)
+}
+
+fn violations_among<M: Model>(seeds: u64, id: &str, model: &M, uses: &[Use], anomalies: &[&str]) -> Vec<Concluded> {
     let query = Query { model: Some(id), start_is_known: true, ..Query::default() };
     let mut all = Vec::new();
-    for seed in 0..sized(3_000, 60_000) {
+    for seed in 0..seeds {
         let random = &mut Random(seed);
         let shape = Shape { operations: 8, moments: [6, 40][seed as usize % 2], crash: 8, open: 0, wrong: 25 };
         let history = generate::history(random, model, shape, &|_, _| uses.to_vec());
@@ -231,8 +238,12 @@ fn all_legal_results_are_listed() {
 
 /// Compares the results that are listed for a function with those of a `domain` that the enumeration of all orders allows.
 fn assert_lists<M: Model>(id: &str, model: &M, uses: &[Use], function: &str, domain: &[Value]) {
+    assert_lists_among(sized(3_000, 60_000), id, model, uses, function, domain);
+}
+
+fn assert_lists_among<M: Model>(seeds: u64, id: &str, model: &M, uses: &[Use], function: &str, domain: &[Value]) {
     let mut listed = 0;
-    for found in violations(id, model, uses, &[]) {
+    for found in violations_among(seeds, id, model, uses, &[]) {
         let read = found.example.failed_at.unwrap();
         let is_legal = |result: &&Value| {
             let history = rewritten(&found.history, |index, recorded| match found.op(index).ret > found.op(read).ret {
@@ -295,6 +306,103 @@ fn legal_sums_sets_and_texts_are_listed() {
     let texts = Vec::from_iter([NIL].into_iter().chain(appended));
     let changes = [("append", "a".into()), ("put", "b".into())];
     assert_lists("kv", &Kv::default(), &uses(&changes, "get", &texts[..5]), "get", &texts);
+}
+
+#[test]
+fn legal_decisions_offsets_and_balances_are_listed() {
+    let seeds = sized(500, 20_000);
+    let decisions = [NIL, 1.into(), 2.into()];
+    let mut uses = Vec::from_iter([NIL, 1.into(), 3.into()].map(|value| ("learn", NIL, value)));
+    uses.extend((1..3).map(|value| ("propose", value.into(), value.into())));
+    assert_lists_among(seeds, "consensus", &Consensus, &uses, "learn", &decisions);
+
+    let offsets = Vec::from_iter((0..9).map(Value::Int));
+    let uses = Vec::from_iter(offsets.iter().map(|offset| ("append", "x".into(), offset.clone())));
+    assert_lists_among(seeds, "append-log", &AppendLog { first: 0 }, &uses, "append", &offsets);
+
+    let moved = |sum: i64| [("x", -sum), ("y", sum)].into_iter().filter(|account| account.1 != 0);
+    let balances = Vec::from_iter((0..8).map(|sum| Value::map(moved(sum).map(|(name, it)| (name.into(), it.into())))));
+    let transfer = Value::map([("from".into(), "x".into()), ("to".into(), "y".into()), ("amount".into(), 1.into())]);
+    let mut uses = Vec::from_iter(balances[..4].iter().map(|it| ("read", NIL, it.clone())));
+    uses.push(("transfer", transfer, NIL));
+    assert_lists_among(seeds, "bank", &Bank::default(), &uses, "read", &balances);
+}
+
+/// The results that are listed for the last of some concurrent operations. Each has the key "a", unless it acts on several.
+fn listed_for_last(model: &str, property: &str, uses: impl IntoIterator<Item = Use>) -> String {
+    let mut builder = HistoryBuilder::new();
+    for (number, (function, input, output)) in uses.into_iter().enumerate() {
+        let key = if function == "list" || function.starts_with("multi-") { NIL } else { "a".into() };
+        let (process, completion) = (&*number.to_string(), Completion::Ok(output));
+        builder.operation(Complete { process, function, key, input, call: 0, ret: Some(1), completion }).unwrap();
+    }
+
+    let query = Query { model: Some(model), property, start_is_known: true, ..Query::default() };
+    let line = Concluded::of(builder.finish(), &query).unwrap().line;
+    line.split_once("could have returned ").expect(&line).1.to_owned()
+}
+
+#[test]
+fn legal_results_of_lists_and_joined_keys_are_listed() {
+    let uses = [("append", 1.into(), NIL), ("append", 2.into(), NIL), ("read", NIL, Value::list([3.into()]))];
+    assert_eq!(listed_for_last("list", "linearizable", uses), "[], [1], [1, 2], [2] or [2, 1]");
+
+    let uses = [("put", 1.into(), NIL), ("put", 2.into(), NIL), ("swap", 4.into(), 3.into())];
+    assert_eq!(listed_for_last("map", "linearizable", uses), "null, 1 or 2");
+
+    let rows = |a: i64, b: i64| Value::map([("a".into(), a.into()), ("b".into(), b.into())]);
+    let keys = Value::list(["a".into(), "b".into()]);
+    for (read, expected) in [
+        (("get", NIL, 3.into()), "null, 1 or 2"),
+        (("list", NIL, Value::list(["a".into()])), r#"[] or ["a", "b"]"#),
+        (("list", NIL, rows(1, 2)), r#"{}, {"a": 1, "b": 1} or {"a": 2, "b": 2}"#),
+        (("multi-get", keys, rows(1, 2)), r#"{"a": null, "b": null}, {"a": 1, "b": 1} or {"a": 2, "b": 2}"#),
+    ] {
+        let uses = [("multi-put", rows(1, 1), NIL), ("multi-put", rows(2, 2), NIL), read];
+        assert_eq!(listed_for_last("kv", "linearizable", uses), expected);
+    }
+}
+
+#[test]
+fn a_long_list_is_complete_or_says_that_it_is_not() {
+    let sums = |property, powers: std::ops::Range<u32>| {
+        let additions = powers.map(|power| ("add", Value::Int(1 << power), NIL));
+        listed_for_last("counter", property, additions.chain([("read", NIL, Value::Int(-1))]))
+    };
+
+    assert_eq!(sums("linearizable", 0..7), "0 to 127");
+    assert!(sums("linearizable", 1..8).ends_with("124, 126 or others that are not listed"));
+    assert!(sums("linearizable", 0..12).starts_with("for example 0"));
+    assert_eq!(sums("counter-bounds", 1..8), "0 to 254");
+}
+
+/// Counterexamples that are not marked as excerpts have no valid order by themselves.
+fn assert_stand_alone<M: Model>(id: &str, model: &M, uses: &[Use]) {
+    let mut confirmed = 0;
+    for seed in 0..sized(400, 20_000) {
+        let shape = Shape { operations: 8, moments: 30, crash: 8, open: 0, wrong: 25 };
+        let history = generate::history(&mut Random(seed), model, shape, &|_, _| uses.to_vec());
+        let query = Query { model: Some(id), start_is_known: true, shrink: Shrink::Off, ..Query::default() };
+        let Some(found) = Concluded::of(history, &query) else { continue };
+
+        if found.example.because.iter().all(|step| step.kind != "excerpt") {
+            let shown = rewritten(&found.history, |index, it| found.example.operations.contains(&index).then_some(it));
+            assert_true(&found, !oracle::holds(&shown, model));
+            confirmed += 1;
+        }
+    }
+    assert!(confirmed > 20, "{id}: {confirmed}");
+}
+
+#[test]
+fn invariants_and_unminimized_counterexamples_are_rechecked() {
+    assert_stand_alone("cas-register", &CasRegister::default(), &register_uses());
+
+    let reads = (0..3).map(|sum| ("read", NIL, Value::Int(sum)));
+    assert_stand_alone("counter", &Counter::default(), &Vec::from_iter(reads.chain([("add", 1.into(), NIL)])));
+
+    let uses = [("add", 1.into(), NIL), ("read", NIL, Value::list([])), ("read", NIL, Value::list([1.into()]))];
+    assert_stand_alone("set", &Set::default(), &uses);
 }
 
 #[test]

@@ -147,7 +147,7 @@ impl Rule {
         }
     }
 
-    pub(super) fn accesses(&self, op: &KeyOp) -> Option<Vec<Access>> {
+    pub(crate) fn accesses(&self, op: &KeyOp) -> Option<Vec<Access>> {
         match (self, op) {
             (Self::Map(model, _), KeyOp::Map(op)) => model.accesses(op),
             (Self::Versioned(model), KeyOp::Versioned(op)) => model.accesses(op),

@@ -1,6 +1,7 @@
 //! Counters: sums that go the wrong way, that leave their bounds, or that are wrong in the end.
 
 use super::{Breach, Checked, MAX_NAMED, Operations};
+use crate::explain::alternatives::{alternatives, consecutive};
 use crate::history::{OPEN, Operation, Status};
 use crate::models::returned_sum;
 use crate::order::Sort;
@@ -77,8 +78,24 @@ impl Totals {
     }
 }
 
+/// Whether the property allows every sum within the bounds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Bounds {
+    Necessary,
+    Sufficient,
+}
+
+/// The end of a sentence that lists the legal sums, if there are several.
+fn legal_sums(ranges: &[SumRange]) -> String {
+    if matches!(ranges, [only] if only.first == only.last) {
+        return String::new();
+    }
+    let sums = ranges.iter().flat_map(|range| consecutive(range.first, range.last));
+    format!("; it could have returned {}", alternatives(sums))
+}
+
 /// Every sum includes the additions that had returned, and at most those that had been called.
-pub(super) fn out_of_bounds(ops: Operations<'_>, initial: i64) -> Checked {
+pub(super) fn out_of_bounds(ops: Operations<'_>, initial: i64, bounds: Bounds) -> Checked {
     if !is_readable(ops) {
         return Ok(());
     }
@@ -92,11 +109,15 @@ pub(super) fn out_of_bounds(ops: Operations<'_>, initial: i64) -> Checked {
         let end = read.ret.saturating_add(1);
         let least = i128::from(initial) + up_returned.before(read.call) + down_called.before(end);
         let most = i128::from(initial) + up_called.before(end) + down_returned.before(read.call);
-        let text = match sum {
+        let mut text = match sum {
             _ if sum < least => format!("{} is too low: the sum was at least {least}", ops.name(index)),
             _ if sum > most => format!("{} is too high: the sum was at most {most}", ops.name(index)),
             _ => continue,
         };
+        if bounds == Bounds::Sufficient {
+            text += &legal_sums(&[SumRange { first: least, last: most }]);
+        }
+
         let breach = with_additions(ops, ops.blame("out-of-bounds", index, text), read);
         return Err(with_failure(ops, breach, read, sum - sum.clamp(least, most)));
     }
@@ -215,6 +236,11 @@ pub(super) fn final_sums(ops: Operations<'_>, initial: i64, reads: &[u32]) -> Ch
         if !pending.is_empty() {
             text += &format!("; no choice of timed-out additions ({}) explains it", pending.len());
         }
+        // Otherwise, some of the sums are possible only for later reads.
+        if ops.of(ADDS).all(|(_, add)| add.call <= read.ret || add.call > end) {
+            text += &legal_sums(&possible);
+        }
+
         let breach = with_additions(ops, ops.blame("wrong-sum", index, text), read);
         return Err(with_failure(ops, breach, read, sum - acknowledged));
     }

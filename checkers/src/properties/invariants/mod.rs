@@ -18,6 +18,7 @@ use crate::isolation::{Anomaly, Level};
 use crate::models::{Bank, Counter, FifoQueue, Kafka, Set, UnorderedQueue};
 use crate::order::Sort;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
+use counter::Bounds;
 
 pub(crate) const ENGINE: &str = "invariants";
 
@@ -49,7 +50,7 @@ pub(super) static COUNTER_BOUNDS: PropertyEntry = PropertyEntry {
     time: TimeUse::Order,
     weaker: None,
     decide: Decide::EachObject(|subject, object, _| match subject.model.as_any().downcast_ref::<Counter>() {
-        Some(model) => on(subject, object, |ops| counter::out_of_bounds(ops, model.initial)),
+        Some(model) => on(subject, object, |ops| counter::out_of_bounds(ops, model.initial, Bounds::Sufficient)),
         None => only_for("counter-bounds", "counters"),
     }),
 };
@@ -276,7 +277,11 @@ pub(crate) fn broken(subject: &Subject<'_>, object: &Object, property: &str) -> 
             if is_sequential || implies(property, "monotonic-reads") {
                 counter::monotonic(ops, is_linearizable)?;
             }
-            return if is_linearizable { counter::out_of_bounds(ops, counter.initial) } else { Ok(()) };
+            return if is_linearizable {
+                counter::out_of_bounds(ops, counter.initial, Bounds::Necessary)
+            } else {
+                Ok(())
+            };
         }
         if model.is::<Set>() && property != DURABLE.id {
             return set::plausible(ops, is_linearizable);
@@ -291,7 +296,7 @@ pub(crate) fn broken(subject: &Subject<'_>, object: &Object, property: &str) -> 
 }
 
 /// The violation if one of these reads, all called after the last change had returned, lacks an acknowledged update.
-pub(super) fn lost_by(subject: &Subject<'_>, object: &Object, reads: &[u32]) -> Option<Verdict> {
+pub(crate) fn lost_by(subject: &Subject<'_>, object: &Object, reads: &[u32]) -> Option<Verdict> {
     let model = subject.model.as_any();
     let invariant = |ops: Operations<'_>| match model.downcast_ref::<Counter>() {
         Some(counter) => counter::final_sums(ops, counter.initial, reads),

@@ -10,13 +10,14 @@
 //! the read's return is linearizable with it, so the model judges each of the [`candidates`] in turn.
 
 use super::{Occurrence, Violated, candidates, short};
-use crate::budget::Shrink;
-use crate::explain::AnomalyName;
+use crate::budget::{Budget, Shrink};
+use crate::explain::alternatives::{MAX_LISTED, alternatives, consecutive};
+use crate::explain::{AnomalyName, concluding_step};
 use crate::history::{Complete, Completion, History, HistoryBuilder, Value};
 use crate::models::{FirstObservations, Start};
 use crate::properties::linearizability::{Engine, decide_with, refused};
 use crate::query::Prepared;
-use crate::verdict::{Counterexample, Verdict};
+use crate::verdict::Counterexample;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -24,10 +25,12 @@ use std::fmt;
 const MAX_OPERATIONS: usize = 200_000;
 const MAX_STEPS: u64 = 1_000_000;
 
-/// All legal results of a read.
+/// The legal results of a read.
 pub(super) struct LegalResults {
     read: u32,
     values: BTreeSet<Value>,
+    /// False if a limit left some results untried.
+    pub(super) is_complete: bool,
 }
 
 impl LegalResults {
@@ -48,6 +51,15 @@ impl LegalResults {
         }
     }
 
+    /// Lists them in the conclusion that an invariant has given.
+    pub(super) fn add_to_conclusion(&self, example: &mut Counterexample) {
+        let Some(position) = concluding_step(example).map(|step| step.position) else { return };
+        let step = &mut example.because[position];
+        if step.from == self.read {
+            step.text += &format!("; it could have returned {self}");
+        }
+    }
+
     /// Lets the argument name these, in place of the values at the read's return.
     pub(super) fn state_in(&self, example: &mut Counterexample, history: &History) {
         let step = refused(history, self.read, true, &format!("the value was {self}"));
@@ -60,17 +72,23 @@ impl LegalResults {
 
 impl fmt::Display for LegalResults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut values: Vec<String> = self.values.iter().map(short).collect();
-        let last = values.pop().unwrap_or_default();
-        write!(f, "{} or {last}", values.join(", "))
+        let integers: Option<Vec<i128>> = self.values.iter().map(|value| value.as_int().map(i128::from)).collect();
+        let list = match integers.filter(|integers| integers.len() > MAX_LISTED) {
+            Some(integers) => {
+                let runs = integers.chunk_by(|a, b| a + 1 == *b);
+                alternatives(runs.flat_map(|run| consecutive(run[0], run[run.len() - 1])))
+            }
+            None => alternatives(self.values.iter().map(short)),
+        };
+        write!(f, "{}{list}", if self.is_complete { "" } else { "for example " })
     }
 }
 
 impl Prepared<'_> {
-    /// The legal results of the failed operation; `None` if they can't all be found within the limits.
+    /// The legal results of the failed operation; `None` if none is found within the limits.
     pub(super) fn legal_results(&self, object: &Violated<'_>) -> Option<LegalResults> {
         let is_wanted = object.property.id == "linearizable" && self.query.shrink != Shrink::Off;
-        if !is_wanted || self.history.has_slack() || self.history.joins_keys() {
+        if !is_wanted || self.history.has_slack() {
             return None;
         }
         let read = object.example.failed_at.filter(|&read| object.is_ok(read))?;
@@ -78,36 +96,52 @@ impl Prepared<'_> {
         let starts = self.possible_starts(object, &others)?;
 
         let candidates = candidates::of(object, self.entry.family, read, &starts)?;
-        let trials = starts.len() * candidates.len();
         if candidates.len() < 2 {
-            return Some(LegalResults { read, values: candidates });
+            return Some(LegalResults { read, values: candidates, is_complete: true });
         }
-        if trials * others.len() > MAX_OPERATIONS {
+
+        let affordable = MAX_OPERATIONS / (starts.len() * others.len()).max(1);
+        let tried = candidates.len().min(affordable).min(candidates::MAX_COMBINATIONS);
+        let budget = self.query.budget.for_explanation(Some(MAX_STEPS / (starts.len() * tried).max(1) as u64), 0);
+        let is_legal =
+            |result: &Value| self.is_linearizable(object, &with_result(object, read, result)?, &starts, &budget);
+
+        // The read may be wrong only together with later operations.
+        if tried < 2 || is_legal(&self.history.operation(read).output)? {
             return None;
         }
 
-        let budget = self.query.budget.for_explanation(Some(MAX_STEPS / trials as u64), 0);
-        let mut values = BTreeSet::new();
-        for candidate in candidates {
-            let history = with_result(object, read, &candidate)?;
-            let indices = Vec::from_iter(0..history.len() as u32);
-            for start in &starts {
-                let warm = self.warm_model(start, object.indices);
-                let model = warm.as_deref().unwrap_or(object.model);
-                match decide_with(model, &history, &Value::Nil, &indices, Engine::Auto, &budget) {
-                    Verdict::Holds(_) => drop(values.insert(candidate.clone())),
-                    Verdict::Violated(_) => {}
-                    Verdict::Unknown(_) => return None,
-                }
-            }
+        let mut legal = LegalResults { read, values: BTreeSet::new(), is_complete: tried == candidates.len() };
+        for candidate in candidates.into_iter().take(tried) {
+            let Some(is_legal) = is_legal(&candidate) else {
+                legal.is_complete = false;
+                break;
+            };
+            legal.values.extend(is_legal.then_some(candidate));
         }
 
-        // The read may be wrong only together with later operations.
-        let mut recorded = self.history.operation(read).output.clone();
-        if let Some(members) = recorded.as_list().filter(|_| self.entry.family == "set") {
-            recorded = Value::list(BTreeSet::from_iter(members.iter().cloned()));
+        // Long values are abbreviated, and different ones may look the same.
+        let texts: BTreeSet<String> = legal.values.iter().map(short).collect();
+        (!texts.is_empty() && texts.len() == legal.values.len()).then_some(legal)
+    }
+
+    /// Whether a variant of the object's history is linearizable from one of the starts; `None` at a limit.
+    fn is_linearizable(
+        &self,
+        object: &Violated<'_>,
+        history: &History,
+        starts: &[Start],
+        budget: &Budget,
+    ) -> Option<bool> {
+        let indices = Vec::from_iter(0..history.len() as u32);
+        for start in starts {
+            let warm = self.warm_model(start, object.indices);
+            let model = warm.as_deref().unwrap_or(object.model);
+            if !decide_with(model, history, &Value::Nil, &indices, Engine::Auto, budget).is_violation()? {
+                return Some(true);
+            }
         }
-        (!values.is_empty() && !values.contains(&recorded)).then_some(LegalResults { read, values })
+        Some(false)
     }
 
     /// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
@@ -156,7 +190,7 @@ fn with_result(object: &Violated<'_>, read: u32, result: &Value) -> Option<Histo
         let complete = Complete {
             process: history.process(index as usize),
             function: history.function(index as usize),
-            key: Value::Nil,
+            key: operation.key.clone(),
             input: operation.input.clone(),
             call: operation.call,
             ret: has_returned.then_some(operation.ret),

@@ -31,6 +31,7 @@ use crate::order::Sort;
 use crate::properties::linearizability::TIED_KEYS;
 use crate::properties::{PropertyEntry, TimeUse};
 use crate::verdict::{Because, Counterexample, Outcome, Verdict};
+use legal::LegalResults;
 use std::cell::Cell;
 use std::cmp::Reverse;
 
@@ -67,9 +68,7 @@ impl Prepared<'_> {
     pub(super) fn with_anomalies(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
         if let Verdict::Violated(examples) = &mut outcome.verdict {
             // The definitions are about one key, and each of several tied keys is valid alone.
-            for example in
-                examples.iter_mut().filter(|example| !is_named(self.history, example) && example.engine != TIED_KEYS)
-            {
+            for example in examples.iter_mut().filter(|example| example.engine != TIED_KEYS) {
                 self.name_anomaly(property, example);
             }
         }
@@ -89,16 +88,26 @@ impl Prepared<'_> {
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
+        if is_named(self.history, example) {
+            if let Some(legal) = self.legal_results(&object).filter(LegalResults::are_several) {
+                legal.add_to_conclusion(example);
+            }
+            return;
+        }
+
         let mut occurrence = object.occurrence(self.entry.family);
 
         match self.legal_results(&object) {
             Some(legal) if legal.are_several() => {
                 legal.add_to(&mut occurrence, &object);
-                if self.has_single_values() {
+                if self.has_single_values() && legal.is_complete {
                     legal.state_in(example, self.history);
+                } else if !legal.is_complete {
+                    legal::date_states(example);
                 }
             }
-            None if legal::overlaps_change(&object) => legal::date_states(example),
+            Some(legal) if legal.is_complete => {}
+            _ if legal::overlaps_change(&object) => legal::date_states(example),
             _ => {}
         }
 

@@ -142,6 +142,7 @@ fn predicate_reads_and_commit_versions_agree_with_the_enumeration() {
     let seeds = crate::agree::cases() as u64 * 3 / 100;
     for level in ["serializable", "snapshot-isolation", "repeatable-read", "read-committed"] {
         let mut violated = 0;
+        let mut excerpts = 0;
         for seed in 0..seeds {
             let (initial, txns) = generate(&mut Random(seed));
             let verdict =
@@ -150,7 +151,11 @@ fn predicate_reads_and_commit_versions_agree_with_the_enumeration() {
             let expected = if is_valid { "holds" } else { "violated" };
             assert_eq!(verdict.id(), expected, "{level}, seed {seed}: {initial:?} {txns:?}\n{verdict:?}");
             violated += u64::from(!is_valid);
+            if let Verdict::Violated(found) = verdict {
+                excerpts += u64::from(found[0].because.iter().any(|step| step.kind == "excerpt"));
+            }
         }
+        assert!(10 * excerpts <= violated, "{level}: the recheck does not confirm {excerpts} of {violated}");
         assert!((1..seeds / 2).contains(&violated), "{level}: {violated} of {seeds} are violated");
     }
 }

@@ -9,6 +9,7 @@ use causet_checkers::budget::Budget;
 use causet_checkers::history::Value;
 use causet_checkers::isolation::{IsolationAnalysis, LEVELS};
 use causet_checkers::verdict::Verdict;
+use causet_checkers::{Query, prepare};
 
 fn agree(shape: Shape, is_garbled: bool) {
     let seeds = 0..cases() as u64 / if is_garbled { 10 } else { 5 };
@@ -201,4 +202,53 @@ fn no_verdict_contradicts_the_axioms() {
             agree_in_trouble(shape, place * count..(place + 1) * count, kind);
         }
     }
+}
+
+/// A wrong read that is no excerpt stays a violation if the other transactions read nothing, and need not have committed.
+#[test]
+fn most_counterexamples_are_confirmed_and_wrong_reads_stand_alone() {
+    let (mut violations, mut excerpts, mut wrong_reads) = (0, 0, 0);
+    for seed in 0..crate::sized(600, 20_000) {
+        let source = &mut Random(seed);
+        let shape = Shape { txns: 4, steps: 3, keys: 2, lists: seed % 2 == 0 };
+        let mut txns = random(source, shape);
+        match seed % 3 {
+            0 => garble(&mut txns, source, shape.lists),
+            1 => trouble(&mut txns, source, shape, Trouble { values: Some(3), initial: None, mixed: false }),
+            _ => old_snapshots(&mut txns, source),
+        }
+        // As in the history.
+        txns.sort_by_key(|txn| txn.end == End::Fail);
+
+        let history = history(&txns, |_| shape.lists);
+        let model = if shape.lists { "list-append" } else { "multi-register" };
+        let query = Query { model: Some(model), start_is_known: true, ..Query::default() };
+        let prepared = prepare(&history, &query).unwrap();
+        for level in LEVELS {
+            let Verdict::Violated(found) = prepared.check(level.id).unwrap().verdict else { continue };
+            let has = |kind| found[0].because.iter().any(|step| step.kind == kind);
+            violations += 1;
+            excerpts += usize::from(has("excerpt"));
+            if has("excerpt")
+                || has("core")
+                || level.id != "serializable"
+                || !["G1a", "G1b", "internal"].into_iter().any(has)
+            {
+                continue;
+            }
+
+            let mut relaxed = txns.clone();
+            for (_, other) in (0..).zip(&mut relaxed).filter(|(index, _)| !found[0].operations.contains(index)) {
+                other.steps.retain(|step| !matches!(step, Step::Read(..)));
+                if other.end == End::Ok {
+                    other.end = End::Info;
+                }
+            }
+            assert!(!holds(&relaxed, level), "seed {seed}: {found:#?}");
+            wrong_reads += 1;
+        }
+    }
+
+    println!("{excerpts} of {violations} are excerpts; {wrong_reads} wrong reads");
+    assert!(wrong_reads > 20 && 10 * excerpts < violations);
 }

@@ -1,0 +1,39 @@
+//! A few operations as a history of their own, to recheck a counterexample.
+
+use super::{History, OPEN, Operation, Status, Value};
+use std::collections::BTreeSet;
+
+impl History {
+    /// The operations at these indices, in the order of the history. Names keep their numbers. What is only for display is
+    /// dropped, and transactions need [`History::with_steps`].
+    pub(crate) fn only(&self, indices: impl IntoIterator<Item = u32>) -> Self {
+        let all: Vec<Operation> =
+            BTreeSet::from_iter(indices).into_iter().map(|index| self.operation(index).clone()).collect();
+        Self {
+            failed: all.iter().filter(|operation| operation.status == Status::Fail).count(),
+            pending: all.iter().filter(|operation| operation.status != Status::Fail && operation.ret == OPEN).count(),
+            all,
+            functions: self.functions.clone(),
+            processes: self.processes.clone(),
+            initial: self.initial.clone(),
+            slack: self.slack.clone(),
+            inferred: self.inferred.clone(),
+            ..Self::default()
+        }
+    }
+
+    /// Puts operations that are concurrent with all others before those of [`History::only`]. Each has its own process.
+    pub(crate) fn after_pending(mut self, count: usize) -> Self {
+        let Some(first) = self.all.iter().min_by_key(|operation| operation.call) else { return self };
+        let pending =
+            Operation { input: Value::Nil, output: Value::Nil, ret: OPEN, status: Status::Info, ..first.clone() };
+
+        let processes = (0..count).map(|number| self.processes.push(format!("pending {number}").into()));
+        self.all.splice(..0, processes.map(|process| Operation { process, ..pending.clone() }));
+        self.pending += count;
+        if !self.inferred.is_empty() {
+            self.inferred.resize(self.processes.len(), false);
+        }
+        self
+    }
+}
