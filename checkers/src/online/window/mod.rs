@@ -395,7 +395,7 @@ impl Window {
     fn close_all<R: Reporter>(&mut self, violations: u32, judging: &mut Judging<'_, R>) {
         let Some(judged_until) = self.settled.map(|settled| settled.saturating_add(1)) else { return };
         let earlier_cut = self.closed.back().map(|closed| closed.cut).or(self.forgotten).unwrap_or(i64::MIN);
-        let cut = self.waiting.iter().map(|it| it.call).fold(judged_until, i64::min).max(earlier_cut);
+        let cut = self.first_unsettled_call().min(judged_until).max(earlier_cut);
         let carried = [self.open.pending(cut), state_after(self.needed_changes(cut, judging), cut)].concat();
         self.close(cut, carried, judging);
 
@@ -431,6 +431,7 @@ impl Window {
             .unwrap_or_else(|| self.open.last_changes(cut, 1))
     }
 
+    /// A suspected read does not count: it reopens its segment, and so is judged with the reads beside it.
     fn first_unsettled_call(&self) -> i64 {
         self.waiting.iter().filter(|it| !it.is_suspected).map(|it| it.call).min().unwrap_or(OPEN)
     }
