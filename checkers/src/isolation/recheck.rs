@@ -6,6 +6,7 @@
 
 use super::analysis::{IsolationAnalysis, Judgement};
 use super::levels::{Anomaly, Level};
+use super::shrink::shrink;
 use super::table::Table;
 use crate::budget::Budget;
 use crate::history::{Action, History, LIST, Status, Step};
@@ -15,9 +16,16 @@ use std::collections::BTreeMap;
 /// The steps for one recheck. A verdict on transactions has only one counterexample.
 const STEPS: u64 = 1 << 23;
 
+/// The attempts to do with less evidence. Each one scans the history for stand-ins.
+const MAX_ATTEMPTS: u32 = 24;
+
+/// With more evidence than this, the cycle would be hard to find in the report, so it stays an excerpt.
+const MAX_EVIDENCE: usize = 8;
+
 impl IsolationAnalysis<'_> {
-    /// Whether the transactions of a counterexample show its violation; `None` if that is undecided.
-    pub(crate) fn confirms(&self, level: &Level, example: &Counterexample, budget: &Budget) -> Option<bool> {
+    /// Whether the transactions of a counterexample show its violation; `None` if that is undecided. A cycle gains the
+    /// transactions that its order of versions follows from.
+    pub(crate) fn confirms(&self, level: &Level, example: &mut Counterexample, budget: &Budget) -> Option<bool> {
         if let Some(table) = &self.table {
             return self.confirms_with_predicates(table, level, example, budget);
         }
@@ -35,8 +43,33 @@ impl IsolationAnalysis<'_> {
             return Some(same.any(|it| history.operation(it.transaction) == all.history.operation(last.from)));
         }
 
+        let is_violated_with =
+            |others: &[u32]| self.is_violated_by([&example.operations, others].concat(), level, budget);
+        if is_violated_with(&[]) == Some(true) {
+            return Some(true);
+        }
+
+        let mut evidence = all.with_evidence(example.operations.clone());
+        evidence.retain(|transaction| !example.operations.contains(transaction));
+        if !is_violated_with(&evidence)? {
+            return Some(false);
+        }
+
+        let mut attempts = 0..MAX_ATTEMPTS;
+        shrink(&mut evidence, |others| attempts.next().and_then(|_| is_violated_with(others)));
+        if evidence.len() > MAX_EVIDENCE {
+            return Some(false);
+        }
+        all.add_evidence(example, &evidence);
+        Some(true)
+    }
+
+    fn is_violated_by(&self, mut part: Vec<u32>, level: &Level, budget: &Budget) -> Option<bool> {
+        part.sort_unstable();
+        part.dedup();
+
         let lists = if level.forbids.has(Anomaly::G1c) { Lists::Shortened } else { Lists::Whole };
-        let history = with_stand_ins(all.history, &all.with_evidence(example.operations.clone()), level, lists);
+        let history = with_stand_ins(self.transactions.history, &part, level, lists);
         let part = IsolationAnalysis::new(&history, self.initial).ok()?;
         let budget = Budget { steps: Some(STEPS), ..budget.clone() };
         match part.decide(level, &mut budget.meter()) {
@@ -53,7 +86,7 @@ impl IsolationAnalysis<'_> {
         &self,
         table: &Table<'_>,
         level: &Level,
-        example: &Counterexample,
+        example: &mut Counterexample,
         budget: &Budget,
     ) -> Option<bool> {
         if table.wrong_result().is_none() {

@@ -84,24 +84,8 @@ impl<'t, 'h> Narrator<'t, 'h> {
     /// One step for each transaction, with its name and what it did: `T1 (process 3): read x = [1], append 2 to y`.
     pub(super) fn introductions(&self) -> impl Iterator<Item = Because> {
         self.cast.iter().map(|&transaction| {
-            let (history, from) = (self.made.history, self.made.span(transaction).operation);
-            let operation = history.operation(from);
-            let all = steps(operation).unwrap_or_default();
-            let step = |step: &Value| step_words(step, operation.status == Status::Ok);
-            let mut shown: Vec<String> = all.iter().take(MAX_STEPS).filter_map(step).collect();
-            shown.extend((all.len() > MAX_STEPS).then(|| format!("{} more steps", all.len() - MAX_STEPS)));
-            // Readers give this name to the process of operations that name none.
-            let process = Some(history.process(from as usize)).filter(|name| *name != "nil");
-            let outcome = match operation.status {
-                Status::Ok => None,
-                Status::Info => Some("timed out".to_owned()),
-                Status::Fail => Some("failed".to_owned()),
-            };
-            let outcome = outcome.or_else(|| Some(format!("commit version {}", commit_version(operation)?)));
-            let about: Vec<String> = process.map(|name| format!("process {name}")).into_iter().chain(outcome).collect();
-            let about = if about.is_empty() { String::new() } else { format!(" ({})", about.join(", ")) };
-            let text = format!("{}{about}: {}", self.name(transaction), shown.join(", "));
-            Because { kind: "transaction", from, to: None, text }
+            let text = self.made.describe(transaction, &self.name(transaction));
+            Because { kind: "transaction", from: self.made.span(transaction).operation, to: None, text }
         })
     }
 
@@ -223,6 +207,44 @@ pub(super) fn bare(name: &Value) -> String {
 }
 
 impl Transactions<'_> {
+    /// A transaction with its process, outcome and steps.
+    fn describe(&self, transaction: u32, name: &str) -> String {
+        let (history, from) = (self.history, self.span(transaction).operation);
+        let operation = history.operation(from);
+        let all = steps(operation).unwrap_or_default();
+        let step = |step: &Value| step_words(step, operation.status == Status::Ok);
+        let mut shown: Vec<String> = all.iter().take(MAX_STEPS).filter_map(step).collect();
+        shown.extend((all.len() > MAX_STEPS).then(|| format!("{} more steps", all.len() - MAX_STEPS)));
+
+        // Readers give this name to the process of operations that name none.
+        let process = Some(history.process(from as usize)).filter(|name| *name != "nil");
+        let outcome = match operation.status {
+            Status::Ok => None,
+            Status::Info => Some("timed out".to_owned()),
+            Status::Fail => Some("failed".to_owned()),
+        };
+        let outcome = outcome.or_else(|| Some(format!("commit version {}", commit_version(operation)?)));
+        let about: Vec<String> = process.map(|name| format!("process {name}")).into_iter().chain(outcome).collect();
+        let about = if about.is_empty() { String::new() } else { format!(" ({})", about.join(", ")) };
+        format!("{name}{about}: {}", shown.join(", "))
+    }
+
+    /// Adds transactions that are not on the cycle of a counterexample, but show its dependencies.
+    pub(super) fn add_evidence(&self, example: &mut Counterexample, evidence: &[u32]) {
+        let steps = evidence.iter().map(|&transaction| Because {
+            kind: "evidence",
+            from: self.span(transaction).operation,
+            to: None,
+            text: self.describe(transaction, "another transaction shows the version order"),
+        });
+        example.operations.extend(evidence.iter().map(|&transaction| self.span(transaction).operation));
+        example.operations.order_by_number(|&index| (self.history.operation(index).call, index));
+
+        let last_introduction = example.because.iter().rposition(|step| step.kind == "transaction");
+        let position = last_introduction.map_or(example.because.len(), |last| last + 1);
+        example.because.splice(position..position, steps);
+    }
+
     /// A cycle as a counterexample.
     pub(super) fn tell_cycle(&self, cycle: &Cycle) -> Counterexample {
         let mut cast: Vec<u32> = cycle.links.iter().map(|link| link.from).collect();

@@ -52,7 +52,7 @@ struct Recheck<'a, 'h> {
 
 impl Recheck<'_, '_> {
     /// Whether the operations of a counterexample show its violation; `None` if that is undecided.
-    fn confirms(&self, example: &Counterexample) -> Option<bool> {
+    fn confirms(&self, example: &mut Counterexample) -> Option<bool> {
         if example.engine == isolation::ENGINE {
             self.transactions?.confirms(level_of(self.property)?, example, &self.budget)
         } else if example.engine == invariants::ENGINE || !self.property.needs_results() {

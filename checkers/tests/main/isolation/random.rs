@@ -204,10 +204,10 @@ fn no_verdict_contradicts_the_axioms() {
     }
 }
 
-/// A wrong read that is no excerpt stays a violation if the other transactions read nothing, and need not have committed.
+/// A counterexample that is no excerpt stays a violation if the other transactions read nothing, and need not have committed.
 #[test]
-fn most_counterexamples_are_confirmed_and_wrong_reads_stand_alone() {
-    let (mut violations, mut excerpts, mut wrong_reads) = (0, 0, 0);
+fn most_counterexamples_are_confirmed_and_stand_alone() {
+    let (mut violations, mut excerpts, mut wrong_reads, mut with_evidence) = (0, 0, 0, 0);
     for seed in 0..crate::sized(600, 20_000) {
         let source = &mut Random(seed);
         let shape = Shape { txns: 4, steps: 3, keys: 2, lists: seed % 2 == 0 };
@@ -229,11 +229,7 @@ fn most_counterexamples_are_confirmed_and_wrong_reads_stand_alone() {
             let has = |kind| found[0].because.iter().any(|step| step.kind == kind);
             violations += 1;
             excerpts += usize::from(has("excerpt"));
-            if has("excerpt")
-                || has("core")
-                || level.id != "serializable"
-                || !["G1a", "G1b", "internal"].into_iter().any(has)
-            {
+            if has("excerpt") || has("core") || level.id != "serializable" {
                 continue;
             }
 
@@ -245,10 +241,11 @@ fn most_counterexamples_are_confirmed_and_wrong_reads_stand_alone() {
                 }
             }
             assert!(!holds(&relaxed, level), "seed {seed}: {found:#?}");
-            wrong_reads += 1;
+            wrong_reads += usize::from(["G1a", "G1b", "internal"].into_iter().any(has));
+            with_evidence += usize::from(has("evidence"));
         }
     }
 
     println!("{excerpts} of {violations} are excerpts; {wrong_reads} wrong reads");
-    assert!(wrong_reads > 20 && 10 * excerpts < violations);
+    assert!(wrong_reads > 20 && with_evidence > 0 && 10 * excerpts < violations);
 }
