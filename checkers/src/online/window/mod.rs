@@ -283,7 +283,7 @@ impl Window {
                     judging.events.push(MonitorEvent::Report(report));
                     self.last_report = Some(judging.now);
                 }
-                self.close_all(reported + u32::from(is_new), judging);
+                self.close_violated(reported + u32::from(is_new), judging);
             }
         }
     }
@@ -391,19 +391,26 @@ impl Window {
         self.close(cut, [pending, state].concat(), judging);
     }
 
-    /// Closes a whole segment that is violated or undecided, so that what follows is judged on its own.
-    fn close_all<R: Reporter>(&mut self, violations: u32, judging: &mut Judging<'_, R>) {
+    /// Closes a segment right before the operations that wait. `keeps_observation`: whether its last read is carried too.
+    fn close_settled<R: Reporter>(&mut self, keeps_observation: bool, judging: &mut Judging<'_, R>) {
         let Some(judged_until) = self.settled.map(|settled| settled.saturating_add(1)) else { return };
         let earlier_cut = self.closed.back().map(|closed| closed.cut).or(self.forgotten).unwrap_or(i64::MIN);
         let cut = self.first_unsettled_call().min(judged_until).max(earlier_cut);
-        let carried = [self.open.pending(cut), state_after(self.needed_changes(cut, judging), cut)].concat();
+
+        let mut carried = [self.open.pending(cut), state_after(self.needed_changes(cut, judging), cut)].concat();
+        carried.extend(self.open.last_observation(cut).filter(|_| keeps_observation).cloned());
         self.close(cut, carried, judging);
+        self.closed.back_mut().expect("it was just closed").judged_until = judged_until;
+    }
+
+    /// Closes a whole segment that is violated, so that what follows is judged on its own.
+    fn close_violated<R: Reporter>(&mut self, violations: u32, judging: &mut Judging<'_, R>) {
+        self.close_settled(false, judging);
 
         // The operations that wait need the changes after the cut, but the reads among those must not be blamed again.
-        let closed = self.closed.back_mut().expect("it was just closed");
+        let Some(closed) = self.closed.back_mut() else { return };
         closed.segment.operations.extend(self.open.operations.extract_if(.., |operation| !operation.may_change()));
         closed.size = closed.segment.size();
-        closed.judged_until = judged_until;
         closed.violations = violations;
     }
 
@@ -419,7 +426,7 @@ impl Window {
                 let cut = anchor.ret + 1;
                 self.close(cut, [self.open.pending(cut), vec![anchor.clone()]].concat(), judging);
             }
-            None => self.close_all(0, judging),
+            None => self.close_settled(judging.is_strict, judging),
         }
     }
 

@@ -272,8 +272,8 @@ fn seeds(count: u64) -> std::ops::Range<u64> {
 #[test]
 fn the_live_verdict_is_that_of_the_store() {
     let mut totals = [0, 0];
-    // With seed 161, a suspected read outlasts an unknown verdict on its key.
-    for seed in seeds(60).chain([161]) {
+    // With the last two seeds, a wrong read settles after an unknown verdict on its key.
+    for seed in seeds(60).chain([161, 265]) {
         let pause = [40, 300][seed as usize / 6 % 2];
         let traffic = Traffic {
             calls: 120,
