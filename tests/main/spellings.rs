@@ -128,6 +128,57 @@ fn a_few_long_ids_suffice() {
     }
 }
 
+/// Names for 21 requests to one route, which take turns with so many ids.
+fn names_with_few_ids(random: &mut Random, pattern: &str, alphabet: &str, count: usize) -> Vec<String> {
+    let names = Vec::from_iter((0..count).map(|_| format!("GET /orders/{}", random_id(random, pattern, alphabet))));
+    names.into_iter().cycle().take(21).collect()
+}
+
+#[test]
+fn a_slower_route_with_few_ids_of_any_style_does_not_pass() {
+    let desk = Desk::new();
+    let mut random = Random::new(5);
+    let base36 = BASE62[..36].to_lowercase();
+    let nano_id = format!("{BASE62}-_");
+    let short = [base36.as_str(), BASE62, nano_id.as_str()]
+        .map(|alphabet| [("########", alphabet), ("############", alphabet)]);
+
+    for (pattern, alphabet) in short.into_iter().flatten().chain(ID_STYLES) {
+        for count in [1, 3, 7] {
+            let [old, new] = [(); 2].map(|()| names_with_few_ids(&mut random, pattern, alphabet, count));
+            desk.write("base.jsonl", traffic(&old, 5 * MS));
+
+            for names in [&old, &new] {
+                desk.write("slow.jsonl", traffic(names, 300 * MS));
+                desk.run("diff base.jsonl slow.jsonl --fail-on medium").assert_exit(&[1, 3], (&old, names));
+            }
+        }
+    }
+}
+
+#[test]
+fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
+    let desk = Desk::new();
+    let write = |file: &str, segments: &str, calls: usize, duration: u64| {
+        let names = segments.split(' ').flat_map(|segment| vec![format!("GET /orders/{segment}"); calls]);
+        desk.write(file, traffic(&names.collect::<Vec<_>>(), duration));
+    };
+
+    let recurring = "k3xq9mzt p7wd2hav zr4nbq8e ab3cdxfg u5tt1koy";
+    for (old, new, calls, exit_if_slower) in [
+        ("k3xq9mzt", "ab3cdxfg", 30, 1),
+        ("k3xq9mzt p7wd2hav zr4nbq8e", "ab3cdxfg u5tt1koy QxTrWbZk", 5, 1),
+        (recurring, recurring, 3, 3),
+        ("checkout overview GetUserV2", "download invoices GetCartV2", 5, 0),
+    ] {
+        write("base.jsonl", old, calls, 5 * MS);
+        for (duration, exit) in [(5 * MS, 0), (300 * MS, exit_if_slower)] {
+            write("head.jsonl", new, calls, duration);
+            desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[exit], (old, new, duration));
+        }
+    }
+}
+
 #[test]
 fn words_and_constants_are_not_taken_for_ids() {
     let nouns = ["User", "Order", "Cart", "Item", "Price", "Stock", "Invoice", "Coupon", "Review"];

@@ -81,7 +81,7 @@ fn is_hexadecimal(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-')
 }
 
-/// Whether a long segment changes between lowercase letters, capitals and digits at least once in so many characters. Base62 does
+/// Whether a segment changes between lowercase letters, capitals and digits at least once in so many characters. Base62 does
 /// so about every second character, and camel case once for each word.
 fn changes_every(characters: usize, segment: &str) -> bool {
     let changes = segment.as_bytes().windows(2).filter(|pair| {
@@ -89,7 +89,7 @@ fn changes_every(characters: usize, segment: &str) -> bool {
         let is_alike = pair.iter().all(u8::is_ascii_uppercase) || pair.iter().all(u8::is_ascii_digit);
         pair.iter().all(u8::is_ascii_alphanumeric) && !is_inside_word && !is_alike
     });
-    segment.len() >= MIN_TOKEN_LENGTH && changes.count() * characters >= segment.len()
+    changes.count() * characters >= segment.len()
 }
 
 /// Whether a path segment has the groups of a UUID.
@@ -100,7 +100,7 @@ pub fn is_uuid(segment: &str) -> bool {
 /// Whether a path segment is long, and may be random.
 pub fn is_token(segment: &str) -> bool {
     words(segment).map(WordForm::of).any(|word| word.length >= MIN_TOKEN_LENGTH && word.alternations > 0)
-        || changes_every(MAX_TOKEN_RUN, segment)
+        || segment.len() >= MIN_TOKEN_LENGTH && changes_every(MAX_TOKEN_RUN, segment)
 }
 
 /// Whether a segment that is too short or too plain for [`is_token`] may be random all the same.
@@ -120,20 +120,58 @@ pub enum IdStyles {
     Numeric,
     /// Also ULIDs, Nano IDs and other random-looking segments, any one of which may be a constant.
     Any,
+    /// Also segments that are merely unlike words, as many short ids are by chance. Only a comparison has evidence for these.
+    Possible,
 }
 
 impl IdStyles {
     fn include(self, segment: &str) -> bool {
         let is_numeric = is_number(segment) || segment.len() >= MIN_TOKEN_LENGTH && is_hexadecimal(segment);
-        is_numeric || self == Self::Any && looks_random(segment)
+        match self {
+            Self::Numeric => is_numeric,
+            Self::Any => is_numeric || looks_random(segment),
+            Self::Possible => is_numeric || looks_random(segment) || is_unlike_words(segment),
+        }
     }
 }
 
+/// Other punctuation marks a file, a host or a package.
+fn is_plain(segment: &str) -> bool {
+    segment.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_=".contains(&byte))
+}
+
+/// People put a number at the end of a word, as in `SHA256` and `export2024`.
+fn has_digit_before_letter(segment: &str) -> bool {
+    segment.as_bytes().windows(2).any(|pair| pair[0].is_ascii_digit() && pair[1].is_ascii_alphabetic())
+}
+
 fn looks_random(segment: &str) -> bool {
-    // Other punctuation marks a file, a host or a package.
-    let is_plain = segment.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_=".contains(&byte));
     let mut forms = words(segment).map(WordForm::of);
-    is_plain && (forms.any(|word| word.is_code() || word.is_serial()) || changes_every(MAX_RANDOM_RUN, segment))
+    let is_long_mix = || segment.len() >= MIN_TOKEN_LENGTH && changes_every(MAX_RANDOM_RUN, segment);
+    is_plain(segment) && (forms.any(|word| word.is_code() || word.is_serial()) || is_long_mix())
+}
+
+fn is_unlike_words(segment: &str) -> bool {
+    let stem = segment.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    segment.len() >= MIN_SERIAL_LENGTH
+        && is_plain(segment)
+        && (has_digit_before_letter(stem) || changes_every(MAX_RANDOM_RUN, stem))
+}
+
+/// Whether a segment looks random, and is no word with a number.
+pub(crate) fn looks_generated(segment: &str) -> bool {
+    looks_random(segment) && has_digit_before_letter(segment)
+}
+
+/// The path segments that may be ids, other than numeric ones.
+pub fn possible_ids(name: &str) -> impl Iterator<Item = &str> {
+    let segments = name.split('/').skip(1).map(|part| split_segment(part).0);
+    segments.filter(|segment| IdStyles::Possible.include(segment) && !IdStyles::Numeric.include(segment))
+}
+
+/// Splits what follows a slash into a path segment and the text after the path.
+fn split_segment(part: &str) -> (&str, &str) {
+    part.split_at(part.find([' ', '?']).unwrap_or(part.len()))
 }
 
 /// The words of a name that are too long and too mixed for a region or an algorithm, as a ULID is.
@@ -154,7 +192,7 @@ pub fn template(name: &str, styles: IdStyles) -> Option<NameTemplate> {
     let (start, path) = name.split_once('/')?;
     let mut template = NameTemplate { text: start.to_owned(), id_length: 0 };
     for part in path.split('/') {
-        let (mut segment, rest) = part.split_at(part.find([' ', '?']).unwrap_or(part.len()));
+        let (mut segment, rest) = split_segment(part);
         if styles.include(segment) {
             template.id_length = template.id_length.max(segment.len());
             segment = ID_PLACEHOLDER;
@@ -164,9 +202,11 @@ pub fn template(name: &str, styles: IdStyles) -> Option<NameTemplate> {
     (template.id_length > 0).then_some(template)
 }
 
-/// The templates that a repair may give a name, the more general one first.
+/// The templates that a repair may give a name, the most general one first.
 pub fn templates(name: &str) -> impl Iterator<Item = String> {
-    [IdStyles::Any, IdStyles::Numeric].into_iter().filter_map(move |styles| Some(template(name, styles)?.text))
+    [IdStyles::Possible, IdStyles::Any, IdStyles::Numeric]
+        .into_iter()
+        .filter_map(move |styles| Some(template(name, styles)?.text))
 }
 
 /// The template of a name that is judged alone, or else the name.

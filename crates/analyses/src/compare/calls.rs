@@ -78,6 +78,17 @@ impl Group {
         Self { stats, ..Self::default() }.with_durations(sorted(durations.into_iter()))
     }
 
+    /// The errors and durations of several groups as one. A trace counts once for each group that it is in.
+    pub(super) fn pooled(groups: &[&Self]) -> Self {
+        let mut pool = Self::default();
+        for group in groups {
+            pool.stats.calls += group.stats.calls;
+            pool.stats.traces += group.stats.traces;
+            pool.stats.errors += group.stats.errors;
+        }
+        pool.with_durations(sorted(groups.iter().flat_map(|group| &group.durations).copied()))
+    }
+
     /// Whether the calls do different kinds of work.
     pub(super) fn is_mixed(&self) -> bool {
         self.parts.len() > 1

@@ -11,12 +11,17 @@ use std::collections::BTreeSet;
 
 /// What changed from one group of traces to another.
 pub fn changes(base: &Calls, head: &Calls) -> Changes {
-    covered_changes(base, head, &|_| true).0
+    covered_changes(base, head, None, &|_| true).0
 }
 
 /// All changes, and how far the comparison covers the calls that count for the verdict.
 #[doc(hidden)]
-pub fn covered_changes(base: &Calls, head: &Calls, counts: &dyn Fn(&CallChange) -> bool) -> (Changes, Coverage) {
+pub fn covered_changes(
+    base: &Calls,
+    head: &Calls,
+    fail_on: Option<Severity>,
+    counts: &dyn Fn(&CallChange) -> bool,
+) -> (Changes, Coverage) {
     let mut covered = CoveredCalls::new(base, head);
     let kinds: BTreeSet<&CallKind> = base.groups.keys().chain(head.groups.keys()).collect();
     let (inner, kinds): (Vec<&CallKind>, Vec<&CallKind>) = kinds.into_iter().partition(|call| call.is_inner);
@@ -57,7 +62,12 @@ pub fn covered_changes(base: &Calls, head: &Calls, counts: &dyn Fn(&CallChange) 
         rank(a).cmp(&rank(b)).then(b.weight.total_cmp(&a.weight))
     });
     let significant = calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
-    (Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }, covered.finish())
+
+    let coverage = covered.finish(|before, after| {
+        let differences = [errors(before, after, chance), latency(before, after, chance)];
+        fail_on.is_some() && differences.iter().flatten().any(|difference| difference.severity >= fail_on)
+    });
+    (Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }, coverage)
 }
 
 /// A significant difference.

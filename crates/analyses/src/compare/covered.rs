@@ -2,6 +2,9 @@
 //!
 //! A trace counts as compared if traces with its root operation make a call that both groups have often enough to show any change.
 //! Each operation whose latency was not tested is named, even if its traces count.
+//!
+//! Untested operations whose names may differ only in ids are also tested together. That they are one route is a guess, so a
+//! regression among them makes the verdict unknown.
 
 use super::calls::{CallKind, Calls, Group};
 use super::structure::MIN_VISITS_OF_TEST;
@@ -9,6 +12,7 @@ use crate::change::least_p_value;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{CallChange, Coverage, Judge, OmissionEffect};
 use causet_traces::calls::Operation;
+use causet_traces::ids::{self, IdStyles};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Why the latency of a call was not tested.
@@ -47,6 +51,13 @@ struct SkippedCall {
     slowdown: f64,
 }
 
+/// The untested calls of what may be one route.
+#[derive(Default)]
+struct PossibleRoute<'a> {
+    base: Vec<&'a Group>,
+    head: Vec<&'a Group>,
+}
+
 /// Counts the calls while they are compared.
 pub(super) struct CoveredCalls<'a> {
     base: &'a Calls,
@@ -54,11 +65,12 @@ pub(super) struct CoveredCalls<'a> {
     /// The root operations of the traces that have a compared call.
     roots: BTreeSet<&'a Operation<String>>,
     skipped: BTreeMap<Obstacle, Vec<SkippedCall>>,
+    possible_routes: BTreeMap<Operation<String>, PossibleRoute<'a>>,
 }
 
 impl<'a> CoveredCalls<'a> {
     pub(super) fn new(base: &'a Calls, head: &'a Calls) -> Self {
-        Self { base, head, roots: BTreeSet::new(), skipped: BTreeMap::new() }
+        Self { base, head, roots: BTreeSet::new(), skipped: BTreeMap::new(), possible_routes: BTreeMap::new() }
     }
 
     /// Adds a kind of call that was tested at the significance level `chance`.
@@ -76,10 +88,20 @@ impl<'a> CoveredCalls<'a> {
             let [before, now] = [base, head].map(|group| group.map_or(1, |group| group.stats.p50_ns.max(1)) as f64);
             let name = format!("{} `{}`", change.service, change.title());
             self.skipped.entry(obstacle).or_default().push(SkippedCall { name, slowdown: now / before });
+
+            if ids::possible_ids(&kind.callee.name).next().is_some()
+                && let Some(template) = ids::template(&kind.callee.name, IdStyles::Possible)
+            {
+                let operation = Operation { name: template.text, ..kind.callee.clone() };
+                let route = self.possible_routes.entry(operation).or_default();
+                route.base.extend(base);
+                route.head.extend(head);
+            }
         }
     }
 
-    pub(super) fn finish(self) -> Coverage {
+    /// `would_fail` says whether the change from one group to another fails the run.
+    pub(super) fn finish(self, would_fail: impl Fn(&Group, &Group) -> bool) -> Coverage {
         let given = self.base.traces.traces + self.head.traces.traces;
         let roots = self.base.roots.iter().chain(&self.head.roots);
         let compared: u64 = roots.filter(|(root, _)| self.roots.contains(root)).map(|(_, traces)| traces).sum();
@@ -90,6 +112,14 @@ impl<'a> CoveredCalls<'a> {
         for (obstacle, mut calls) in self.skipped {
             calls.order_by(|a, b| b.slowdown.total_cmp(&a.slowdown));
             coverage.list(&Vec::from_iter(calls.into_iter().map(|call| call.name)), "operation", obstacle.state());
+        }
+
+        for (Operation { service, name, .. }, route) in self.possible_routes {
+            let (base, head) = (Group::pooled(&route.base), Group::pooled(&route.head));
+            if can_show_change(&base, &head) && would_fail(&base, &head) {
+                let advice = "its spans have several names, which may differ only in ids; name them after their routes";
+                coverage.doubt(format!("{service} `{name}` became worse, if it is one route"), advice.to_owned());
+            }
         }
         coverage
     }

@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 /// Adds the changed calls to an analysis, with the coverage of those that the filter shows.
 pub(crate) fn compare_calls(base: &Calls, head: &Calls, policy: &Policy<'_>, analysis: &mut Analysis) {
     let filter = policy.filter;
-    let (mut changes, coverage) = covered_changes(base, head, &|call| filter.has(&call.service, &call.operation));
+    let (mut changes, coverage) =
+        covered_changes(base, head, policy.fail_on, &|call| filter.has(&call.service, &call.operation));
     if policy.purpose == Purpose::Diff {
         changes.calls.retain(|call| filter.has(&call.service, &call.operation));
         changes.significant = changes.calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;

@@ -151,7 +151,10 @@ impl Agreed {
         } else {
             Filter { reference: job.filter.reference, ..Filter::default() }
         };
-        let common = job.is_diff.then(|| Renaming::of(&[&store_of_names(all.iter().flat_map(|side| &side.names))]));
+        let common = job.is_diff.then(|| {
+            let [head, base] = all.each_ref().map(|side| store_of_names(side.names.iter()));
+            Renaming::of(&[&base, &head])
+        });
         let (mut normal, names) = Side::new(
             &all[usize::from(!shares_inputs)],
             filter.of_window().unwrap_or(filter),

@@ -38,12 +38,19 @@ pub struct Renaming {
 pub(super) struct Templates {
     numeric: BTreeSet<String>,
     any_style: BTreeSet<String>,
+    /// Those of [`regenerated_templates`].
+    regenerated: BTreeSet<String>,
 }
 
 impl Templates {
     fn of(&self, name: &str) -> Option<&String> {
-        let general = self.any_style.get(&ids::template(name, IdStyles::Any)?.text);
-        general.or_else(|| self.numeric.get(&ids::template(name, IdStyles::Numeric)?.text))
+        let by_styles = [
+            (IdStyles::Possible, &self.regenerated),
+            (IdStyles::Any, &self.any_style),
+            (IdStyles::Numeric, &self.numeric),
+        ];
+        let mut in_use = by_styles.into_iter().filter(|(_, templates)| !templates.is_empty());
+        in_use.find_map(|(styles, templates)| templates.get(&ids::template(name, styles)?.text))
     }
 
     /// Adopts the templates among the names of a reference, and drops those that it did not apply.
@@ -63,8 +70,14 @@ impl Templates {
 }
 
 impl Renaming {
+    /// For one store, or for the two sides of a comparison.
     #[doc(hidden)]
     pub fn of(stores: &[&SpanStore]) -> Self {
+        let regenerated = match *stores {
+            [base, head] => regenerated_templates([base, head]),
+            _ => BTreeSet::new(),
+        };
+
         let unread = store_of_names(stores.iter().filter_map(|store| store.synopsis()).flat_map(|all| &all.names));
         let stores = &[stores, &[&unread]].concat();
         let mut namespaces: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
@@ -73,7 +86,7 @@ impl Renaming {
         }
         let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
         let services = services.map(|(name, _)| name.to_owned()).collect();
-        Self { templates: name_templates(stores), services, scattered: BTreeSet::new() }
+        Self { templates: Templates { regenerated, ..name_templates(stores) }, services, scattered: BTreeSet::new() }
     }
 
     /// For the parts of some traces, given the [`store_of_names`] of all parts.
@@ -180,7 +193,31 @@ fn name_templates(stores: &[&SpanStore]) -> Templates {
         let codes = variants.iter().map(|name| ids::long_codes(name)).filter(|codes| !codes.is_empty());
         variants.len() >= MIN_RANDOM_IDS || codes.collect::<BTreeSet<_>>().len() > 1
     });
-    Templates { numeric: numeric.into_keys().collect(), any_style: random.into_keys().collect() }
+    Templates {
+        numeric: numeric.into_keys().collect(),
+        any_style: random.into_keys().collect(),
+        regenerated: BTreeSet::new(),
+    }
+}
+
+/// The templates that both sides of a comparison fill, but never with the same value. Constants recur from run to run and
+/// generated ids do not, so this needs no minimum number of names.
+fn regenerated_templates(sides: [&SpanStore; 2]) -> BTreeSet<String> {
+    let mut values: BTreeMap<String, [BTreeSet<&str>; 2]> = BTreeMap::new();
+    for (side, store) in sides.into_iter().enumerate() {
+        let unread = store.synopsis().into_iter().flat_map(|all| &all.names).map(|[_, _, name, _]| name.as_str());
+        for name in names(store).into_iter().map(|name| store.text(name)).chain(unread) {
+            if let Some(template) = ids::template(name, IdStyles::Possible) {
+                values.entry(template.text).or_default()[side].extend(ids::possible_ids(name));
+            }
+        }
+    }
+
+    values.retain(|_, [base, head]| {
+        let is_replaced = !base.is_empty() && !head.is_empty() && base.is_disjoint(head);
+        is_replaced && base.union(head).copied().any(ids::looks_generated)
+    });
+    values.into_keys().collect()
 }
 
 fn names(store: &SpanStore) -> BTreeSet<Sym> {
@@ -188,7 +225,7 @@ fn names(store: &SpanStore) -> BTreeSet<Sym> {
 }
 
 pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &Templates) -> usize {
-    if templates.numeric.is_empty() && templates.any_style.is_empty() {
+    if templates.numeric.is_empty() && templates.any_style.is_empty() && templates.regenerated.is_empty() {
         return 0;
     }
     let template = |name: Sym| Some((name, templates.of(store.text(name))?.as_str()));
