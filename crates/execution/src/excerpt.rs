@@ -20,12 +20,12 @@ pub fn with_partners(execution: &Execution<'_>, events: impl IntoIterator<Item =
     chosen.into_iter().zip(0..).collect()
 }
 
-/// The excerpt of these events, without faults. `labels` replace the recorded names, which are cut to `max_chars`.
+/// The excerpt of these events, without faults. `labels` replace the recorded names, which otherwise pass through `shown`.
 pub fn draw(
     execution: &Execution<'_>,
     places: &BTreeMap<EventId, u32>,
     labels: &[(EventId, String)],
-    max_chars: usize,
+    shown: impl Fn(&str) -> String,
 ) -> RunExcerpt {
     let events = || places.keys().map(|id| (*id, &execution.events[*id]));
     let nodes =
@@ -36,7 +36,7 @@ pub fn draw(
 
     let mut excerpt = RunExcerpt::default();
     for (id, event) in events() {
-        let label: String = event.label.chars().take(max_chars).collect();
+        let label = shown(event.label);
         let given = labels.iter().find(|(known, _)| *known == id);
         let text = given.map_or_else(|| label_of(execution, id, &label), |(_, text)| text.clone());
         let (trace_id, span_id) = execution.span(id).unzip();

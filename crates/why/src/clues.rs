@@ -12,6 +12,7 @@ use super::values::{OperationId, Writers, shows};
 use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::Sort;
+use causet_traces::private::Privacy;
 use std::collections::BTreeSet;
 
 /// The number of other writes that show how many servers keep a value.
@@ -43,6 +44,7 @@ pub(super) struct Clues<'c> {
     /// The way of the value of the anomaly.
     pub trail: Option<Trail>,
     pub shared: SharedState,
+    pub privacy: &'c Privacy,
 }
 
 impl<'c> Clues<'c> {
@@ -52,6 +54,7 @@ impl<'c> Clues<'c> {
         execution: &'c Execution<'c>,
         disturbances: &'c Disturbances,
         anomaly: &Anomaly,
+        privacy: &'c Privacy,
     ) -> Option<Self> {
         let route = |operation: OperationId| Route::of(history, execution, operation, false);
         let of_read = |operation: OperationId| Route::of(history, execution, operation, true);
@@ -69,6 +72,7 @@ impl<'c> Clues<'c> {
             shared: SharedState::of(execution, last),
             trail: followed.and_then(|(tracker, value)| tracker.follow(value, &route(value.operation)?, until)),
             tracker,
+            privacy,
             wrong,
             write,
             shown: anomaly.obstacle.filter(|obstacle| Some(*obstacle) != anomaly.missed).and_then(of_read),

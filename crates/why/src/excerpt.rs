@@ -38,7 +38,9 @@ pub(super) fn cut(
         marked.iter().copied().chain(ends).chain(requests).chain(way.iter().copied()).chain(disturbed).chain(caused);
     let places = with_partners(execution, wanted);
     let chosen = Vec::from_iter(places.keys().copied());
-    let mut excerpt = draw(execution, &places, labels, MAX_LABEL_CHARS);
+
+    let shown = |name: &str| clues.privacy.text(name).chars().take(MAX_LABEL_CHARS).collect::<String>();
+    let mut excerpt = draw(execution, &places, labels, shown);
     if let Some((tracker, trail)) = clues.tracker.as_ref().zip(ending.trail(clues)) {
         let value = short(&trail.written.value);
         let is_of_way =
@@ -83,6 +85,11 @@ fn way(clues: &Clues<'_>, ending: &Ending<'_>) -> Vec<EventId> {
 
 /// The maximum length of a value in a step, in characters.
 pub(super) const MAX_VALUE: usize = 32;
+
+/// The recorded name of a message or step, redacted and then shortened.
+pub(super) fn short_name(clues: &Clues<'_>, name: &str) -> String {
+    short(&clues.privacy.text(name))
+}
 
 /// Shortens a value at its beginning, since the latest data is mostly at the end.
 pub(super) fn short(value: &dyn std::fmt::Display) -> String {

@@ -52,6 +52,7 @@ use causet_checkers::history::History;
 use causet_execution::{disturbances, draft, execution, from_spans, go_on};
 use causet_formats as formats;
 use causet_report::{outcome, units};
+use causet_traces::private::Privacy;
 use causet_traces::store;
 use clues::Clues;
 use disturbances::Disturbances;
@@ -99,6 +100,12 @@ impl<'a> Inquiry<'a> {
 
     /// Explains a counterexample that a check found in the history. The caller fills in the input.
     pub fn explain(&self, violation: &Violation, how: &CheckedAs<'_>) -> Option<Why> {
+        self.explain_redacted(violation, how, &Privacy::new(true))
+    }
+
+    /// Also redacts recorded names before it shortens them, since a part of a private value can't be recognized later.
+    #[doc(hidden)]
+    pub fn explain_redacted(&self, violation: &Violation, how: &CheckedAs<'_>, privacy: &Privacy) -> Option<Why> {
         if is_about_availability(violation) {
             return None;
         }
@@ -109,7 +116,7 @@ impl<'a> Inquiry<'a> {
         let anomaly = Anomaly::of(self.history, violation, &how)?;
         go_on(&self.stop)?;
         let explain = |execution: &Execution<'_>, disturbances: &Disturbances| {
-            let clues = Clues::new(self.history, execution, disturbances, &anomaly)?;
+            let clues = Clues::new(self.history, execution, disturbances, &anomaly, privacy)?;
             let ending = place::Ending::of(&clues);
             let blame = blame::blame(&clues, &ending, self.notes);
             let why = story::tell(&clues, &ending, &blame, self.notes);

@@ -2,7 +2,7 @@
 //!
 //! For a stale read, these are "n3, handling `get`, answered `get → null`" and "n1, handling `put`, answered `put 4`".
 
-use crate::excerpt::short;
+use crate::excerpt::short_name;
 use crate::execution::{Act, EventId};
 use crate::place::{Ending, Place};
 use crate::route::Route;
@@ -78,8 +78,9 @@ impl Teller<'_> {
         }
 
         let input = execution.within(event.activity).next().map(|first| &execution.events[first]);
-        let handler =
-            input.filter(|input| input.act == Act::Receive && !input.label.is_empty()).map(|input| short(&input.label));
+        let handler = input
+            .filter(|input| input.act == Act::Receive && !input.label.is_empty())
+            .map(|input| short_name(self.clues, input.label));
         let (trace_id, span_id) = execution.span(id).unzip();
         Some(filled!(HandlerStep {
             node: self.node_of(id).to_owned(),

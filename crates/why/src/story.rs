@@ -8,7 +8,7 @@ use super::blame::Blame;
 use super::clues::Clues;
 use super::content::word;
 use super::disturbances::{Disturbance, Trouble};
-use super::excerpt::{self, MAX_VALUE, short};
+use super::excerpt::{self, MAX_VALUE, short, short_name};
 use super::execution::{Act, EventId, Execution, Party};
 use super::from_history::interval;
 use super::place::{Ending, Place};
@@ -345,7 +345,11 @@ impl Teller<'_> {
     /// A message in words.
     pub(super) fn message(&self, send: EventId) -> String {
         let event = &self.execution.events[send];
-        let name = if event.label.is_empty() { "a message".to_owned() } else { format!("`{}`", short(&event.label)) };
+        let name = if event.label.is_empty() {
+            "a message".to_owned()
+        } else {
+            format!("`{}`", short_name(self.clues, event.label))
+        };
         let to = event.to.map_or_else(String::new, |to| format!(" to {}", self.execution.name(to)));
         format!("{name} from {}{to}", self.node_of(send))
     }

@@ -8,7 +8,7 @@
 
 use super::accesses::{Access, Kind};
 use super::content::word;
-use super::excerpt::short;
+use super::excerpt::{short, short_name};
 use super::execution::{Act, EventId, Party};
 use super::place::{Ending, Place};
 use super::route::Route;
@@ -70,7 +70,8 @@ impl Teller<'_> {
                 }));
             }
             Place::Surplus(receive, count, _) => {
-                let (node, label) = (self.node_of(receive), short(&self.execution.events[receive].label));
+                let (node, label) =
+                    (self.node_of(receive), short_name(self.clues, self.execution.events[receive].label));
                 lines.push(self.at(receive, format!("{node} received the last of {count} messages `{label}`")));
             }
             Place::Crash(_, Some(event)) if self.execution.events[event].act == Act::Send => {
@@ -80,7 +81,8 @@ impl Teller<'_> {
                 );
             }
             Place::Crash(crash, Some(receive)) => {
-                let (label, from) = (short(&self.execution.events[receive].label), self.names(&crash.nodes));
+                let (label, from) =
+                    (short_name(self.clues, self.execution.events[receive].label), self.names(&crash.nodes));
                 let text = format!(
                     "{} received `{label}` from {from}, whose own traces do not have it",
                     self.node_of(receive)
@@ -279,7 +281,7 @@ impl Teller<'_> {
     fn on_the_network(&self, ending: &Ending<'_>, value: &str) -> Option<String> {
         let (events, answering) = (&self.execution.events, self.server(self.clues.wrong.server));
         let adds = |event: EventId| {
-            let label = short(&events[event].label);
+            let label = short_name(self.clues, events[event].label);
             format!(
                 "the result of {answering} is the sum of its own additions and of the messages `{label}` that it got"
             )

@@ -17,6 +17,7 @@ use causet_report::outcome::{CheckResult, Mechanism, RemarkKind, Report, Violati
 use causet_systems::node::System;
 use causet_systems::node::host::Observed;
 use causet_traces::extract::{self, Rule};
+use causet_traces::private::Privacy;
 use causet_traces::store::SpanStore;
 use causet_why::{CheckedAs, Inquiry, RunRecords, unreadable_values};
 use std::collections::BTreeSet;
@@ -97,7 +98,7 @@ impl Surroundings<'_> {
             }
             let inquiry = Inquiry::new(checked.history, &notes, records, context.stop());
             let has_refusals = examples.iter().any(|(_, example)| causet_why::is_about_availability(example));
-            let mut found = explanations(&inquiry, examples, &checked.how);
+            let mut found = explanations(&inquiry, examples, &checked.how, context.privacy());
             if self.is_always && has_refusals {
                 let text = "no mechanism is named for availability: a call that did not succeed has no wrong result";
                 report.remark(&input, RemarkKind::Warning, [text.to_owned()]);
@@ -241,13 +242,18 @@ fn parties(why: &Why) -> impl PartialEq + use<'_> {
 }
 
 /// Explains the earliest of some counterexamples.
-fn explanations(inquiry: &Inquiry<'_>, mut examples: Vec<Example<'_>>, how: &CheckedAs<'_>) -> Vec<Why> {
+fn explanations(
+    inquiry: &Inquiry<'_>,
+    mut examples: Vec<Example<'_>>,
+    how: &CheckedAs<'_>,
+    privacy: &Privacy,
+) -> Vec<Why> {
     examples.retain(|(_, example)| !causet_why::is_about_availability(example));
     examples.order_by_number(|(_, example)| {
         example.operations.iter().map(|operation| operation.ret.unwrap_or(operation.call)).max()
     });
     let explain = |(result, example): (&CheckResult, &Violation)| {
-        let mut why = inquiry.explain(example, &how.of(result))?;
+        let mut why = inquiry.explain_redacted(example, &how.of(result), privacy)?;
         why.input.clone_from(&result.input);
         Some(why)
     };
@@ -278,7 +284,10 @@ pub(crate) fn explain_promises(
         }
         let Some(history) = lab::judged_history(system, observed, &report.results[at]) else { continue };
         let inquiry = Inquiry::new(&history, notes, RunRecords::Spans(spans, &carried), stop);
-        let found = explanations(&inquiry, examples_of(&report.results[at..=at]), &CheckedAs::from_known_start());
+
+        // The included systems have no private names.
+        let examples = examples_of(&report.results[at..=at]);
+        let found = explanations(&inquiry, examples, &CheckedAs::from_known_start(), &Privacy::new(true));
         report.add_why(found);
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn diagram(
     let events = Vec::from_iter(places.keys().copied());
     let (from, until) = (execution.time(*events.first()?), execution.time(*events.last()?));
 
-    let mut excerpt = excerpt::draw(execution, &places, &[], usize::MAX);
+    let mut excerpt = excerpt::draw(execution, &places, &[], str::to_owned);
     let others = all.iter().filter(|other| *other != fault).map(window);
     let others = others.filter(|other| other.start_ns <= until && other.end_ns.is_none_or(|end| end >= from));
     excerpt.faults = [window(fault)].into_iter().chain(others).take(RunExcerpt::MAX_FAULTS).collect();
