@@ -93,7 +93,7 @@ pub(super) fn totals(report: &Report) -> Option<String> {
 
 /// Whether only `-v` shows a group of races.
 pub(super) fn is_folded(report: &Report, group: &[&ProvokedPair]) -> bool {
-    group[0].is_minor() && !counts(report, group[0])
+    group[0].is_minor() && !report.counts_pair(group[0])
 }
 
 /// `shop/hints.py:31`.
@@ -225,9 +225,4 @@ pub(super) fn details(pair: &ProvokedPair) -> Vec<String> {
 
     let remedy = race.remedy.iter().map(|remedy| format!("  remedy: {remedy}"));
     consequences(race).into_iter().map(|line| format!("  {line}")).chain(picture(pair, race)).chain(remedy).collect()
-}
-
-/// Whether the race of a pair fails the run, unless it is accepted. By default, only those of high severity do.
-pub(super) fn counts(report: &Report, pair: &ProvokedPair) -> bool {
-    report.gate.iter().flat_map(|gate| &gate.expectations).any(|each| each.fingerprint == pair.fingerprint)
 }

@@ -3,7 +3,7 @@
 use super::parts::{name, omitted, table};
 use crate::markup::escape;
 use crate::outcome::{ProvokedPair, ProvokedRace, ProvokedRequest, Report, RowDifferenceKind};
-use crate::pairs::{around_hold, consequences, counts, groups, label, lines_of_code, place, status, without_repeats};
+use crate::pairs::{around_hold, consequences, groups, label, lines_of_code, place, status, without_repeats};
 
 /// Number of cards that begin unfolded.
 const UNFOLDED: usize = 3;
@@ -20,7 +20,7 @@ pub(super) fn races(out: &mut String, report: &Report, most: usize) {
         let pair = group[0];
         let Some(race) = &pair.race else { continue };
         let class =
-            if counts(report, pair) && report.excuse(&pair.fingerprint).is_none() { "error" } else { "warning" };
+            if report.counts_pair(pair) && report.excuse(&pair.fingerprint).is_none() { "error" } else { "warning" };
         put!(
             out,
             "<details class=\"card {class}\" id=\"f-{}-{at}\"{}><summary><h3><span class=\"{class}\">{}</span> {}</h3>\n<p>{}</p></summary>",

@@ -2,7 +2,7 @@
 
 use super::more;
 use crate::Look;
-use crate::outcome::{Answer, ExpectationKind, Finding, Gate, Problem, Report, Source, SpanRef, Weight};
+use crate::outcome::{Answer, Finding, Gate, Problem, Report, Source, SpanRef, Weight};
 use crate::style::{BAD, DIM, ODD, mark};
 use causet_checkers::order::Sort;
 
@@ -11,9 +11,7 @@ pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) 
     for problem in report.problems_and_passes() {
         let Source::Expectation(expectation) = problem.source else { continue };
         // The sections of races and tests have their own totals.
-        let is_total =
-            problem.answer == Answer::Holds && (expectation.is_race() || expectation.kind == ExpectationKind::Tests);
-        if is_total || look.verbosity <= 0 && problem.weight.is_suppressed() {
+        if problem.is_total() || look.verbosity <= 0 && problem.weight.is_suppressed() {
             continue;
         }
         let (style, sign) = if problem.weight == Weight::Counts { mark(problem.answer) } else { (DIM, '~') };

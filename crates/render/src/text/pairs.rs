@@ -70,7 +70,7 @@ fn race(out: &mut String, report: &Report, group: &[&ProvokedPair], look: &Look)
         return;
     }
 
-    let (style, sign) = if pairs::counts(report, pair) { mark(Answer::Violated) } else { (ODD, '!') };
+    let (style, sign) = if report.counts_pair(pair) { mark(Answer::Violated) } else { (ODD, '!') };
     let test = pair.test.as_ref().map(|test| format!("    {DIM}{test}{DIM:#}")).unwrap_or_default();
     put!(out, "{style}{sign}{style:#} {HEAD}{}{HEAD:#}{test}", pairs::headline(pair));
     if look.verbosity < 0 {

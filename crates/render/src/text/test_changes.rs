@@ -3,7 +3,7 @@
 use super::more;
 use crate::Look;
 use crate::cases::tests_of;
-use crate::outcome::{Answer, ExpectationKind, Report, TestChange};
+use crate::outcome::{Answer, Report, TestChange};
 use crate::style::{DIM, ODD, mark};
 
 pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
@@ -28,8 +28,7 @@ pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     }
     more(out, others.len().saturating_sub(limit) as u64);
 
-    let summaries = report.expectations().iter().filter(|each| each.kind == ExpectationKind::Tests);
-    for summary in summaries.filter(|_| look.verbosity >= 0) {
+    for summary in report.test_totals().filter(|_| look.verbosity >= 0) {
         put!(out, "{DIM}{}{DIM:#}", summary.summary());
     }
 }

@@ -23,6 +23,14 @@ impl<'a> Entries<'a> {
     }
 }
 
+impl Problem<'_> {
+    /// Whether it only sums up races or tests of which none counts.
+    pub fn is_total(&self) -> bool {
+        let Source::Expectation(entry) = self.source else { return false };
+        self.answer == Answer::Holds && (entry.is_race() || entry.kind == ExpectationKind::Tests)
+    }
+}
+
 impl Report {
     /// Everything that is wrong or undecided, whether it fails the run or not. What a judge has omitted is in its coverage.
     pub fn problems(&self) -> impl Iterator<Item = Problem<'_>> {
@@ -44,17 +52,23 @@ impl Report {
             lab,
             errors,
             cause,
+
+            // What was run, and on what.
             command: _,
             inputs: _,
             filtered: _,
             order: _,
             next: _,
             run: _,
+
+            // What qualifies the verdict.
             remarks: _,
             unread_fields: _,
             race_coverage: _,
             pair_coverage: _,
             has_overlapping_writes: _,
+
+            // What is only shown.
             exhibits: _,
             glance: _,
             by: _,
@@ -67,6 +81,8 @@ impl Report {
             span_nodes: _,
             vector_clocks: _,
             span_attributes: _,
+
+            // Explanations.
             why: _,
             why_invariants: _,
         } = self;
@@ -104,6 +120,18 @@ impl Report {
         all.extend(errors.iter().map(|error| Problem::new(Source::Error(error), Answer::Error, true)));
         all.extend(cause.iter().map(|cause| Problem::new(Source::Incomplete(cause), Answer::Unknown, true)));
         all
+    }
+
+    /// Whether the race of a pair fails the run, unless it is accepted. By default, only those of high severity do.
+    #[doc(hidden)]
+    pub fn counts_pair(&self, pair: &ProvokedPair) -> bool {
+        self.weigh_pair(pair, &mut Entries(self.expectations().iter().collect())).entry.is_some()
+    }
+
+    /// The entries that say how many tests were compared.
+    #[doc(hidden)]
+    pub fn test_totals(&self) -> impl Iterator<Item = &Expectation> {
+        self.expectations().iter().filter(|entry| entry.kind == ExpectationKind::Tests)
     }
 
     /// A check as a whole, or by key if it is violated.
