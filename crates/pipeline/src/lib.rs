@@ -26,12 +26,14 @@ pub use any_size::explorer;
 #[doc(hidden)]
 pub use any_size::fold_traces;
 pub use any_size::{analyze_paths, diff_paths, read_or_convert};
+
 #[doc(hidden)]
 pub use check::acknowledgments::early_acknowledgment;
 pub use check::clocks::{OperationOrder, clocks_within};
 pub use check::journal;
 pub use check::request::{CheckOptions, CheckRequest};
 pub use check::witness::WitnessFile;
+
 #[doc(hidden)]
 pub use cluster::analyze_in_partitions;
 #[doc(hidden)]
@@ -40,25 +42,31 @@ pub use cluster::convert_pieces::convert_in_pieces;
 pub use cluster::diff_in_partitions;
 #[doc(hidden)]
 pub use cluster::query_inputs::query_inputs;
+
 pub use context::filter::{Filter, Moment, TracePrefix};
 pub use context::memory::address_space_limit;
 pub use context::memory::available_memory;
 pub use context::search::has_comparison;
 pub use context::shell::{input_again, quoted};
 pub use context::{Context, Done, Limits, Progress};
+
 pub use gate::baseline::BaselineUpdate;
 pub use gate::plan::{PlannedExpectation, key_mode};
 pub use gate::{plan, presence};
+
 pub use inputs::kept;
 pub use inputs::merged::FILES_PER_MERGE;
 #[doc(hidden)]
 pub use inputs::pushdown::{Scale, fits, read_if_fitting, read_selected};
 pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
+
 pub use output::converted_file::ConvertedFile;
 pub use output::output_file::{OutputFile, discard_unfinished};
+
 pub use systems::sealed::explain_sealed;
 pub use systems::simulate::{SimulateOptions, describe, traces};
 pub use systems::trial::{ClusterTest, Guarantee};
+
 pub use traces::analyze::AnalyzeOptions;
 pub use traces::convert::convert;
 pub use traces::convert::{convert_with_rules, writable_format};
