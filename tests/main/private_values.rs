@@ -288,3 +288,17 @@ fn what_is_not_known_to_be_harmless_is_hidden() {
         assert_eq!(privacy.statement(&format!("SELECT a FROM t WHERE b = {rest}"), system), "SELECT ?", "{system}");
     }
 }
+
+#[test]
+fn why_redacts_a_name_before_it_shortens_it() {
+    let desk = Desk::new();
+    desk.copy("testdata/why", "recorded");
+    desk.copy("testdata/why/history.jsonl", "run/history.jsonl");
+    desk.run("convert recorded/traces.otlp.jsonl.zst --to otlp-json=plain.jsonl").exits(0);
+
+    // Either end of the name has a part of the password, without the characters that mark it as one.
+    let name = r#""key":"message","value":{"stringValue":""#;
+    let with_password = format!("{name}https://ann:{}@db/", MARK.repeat(20));
+    desk.write("run/traces.otlp.jsonl", desk.read("plain.jsonl").replace(name, &with_password));
+    desk.run("why run --report json").exits(1).says("@db/write").omits(MARK);
+}
