@@ -6,7 +6,7 @@
 use super::Prepared;
 use super::partial::{extended, renumber};
 use crate::Query;
-use crate::history::{Loss, OPEN, Period, Recording, Status};
+use crate::history::{History, Loss, OPEN, Period, Recording, Status};
 use crate::properties::PropertyEntry;
 use crate::verdict::{Counterexample, Outcome, Verdict};
 use std::collections::BTreeSet;
@@ -27,8 +27,9 @@ impl Prepared<'_> {
         let mut reason = None;
         for example in examples {
             let Some(loss) = self.loss_during(property, example) else { continue };
-            match self.violation_after(loss, property, example) {
-                Some(later) => *example = later,
+            let earlier = self.violation_before(loss, property, example);
+            match earlier.or_else(|| self.violation_after(loss, property, example)) {
+                Some(unexplained) => *example = unexplained,
                 None => {
                     excused.push(example.partition.clone());
                     reason.get_or_insert(&loss.reason);
@@ -75,6 +76,58 @@ impl Prepared<'_> {
         at.map_or(&[], |at| &self.objects[at].1)
     }
 
+    /// The history of a violated key with only the results within a period.
+    fn excerpt(&self, example: &Counterexample, period: Period) -> Option<History> {
+        let whole = self.history.recording();
+        let losses =
+            whole.losses_of([&example.partition]).filter(|loss| period.is_affected_by(loss)).cloned().collect();
+        let recording = Recording {
+            is_excerpt: true,
+            is_cache: whole.is_cache,
+            has_private_values: whole.has_private_values,
+            losses,
+            ..Recording::default()
+        };
+        Some(extended(self.history, &[], self.operations_of(example), period)?.recorded(recording))
+    }
+
+    /// A violation of the same key that was complete before a loss began. A counterexample need not be the one that ends first.
+    fn violation_before(
+        &self,
+        loss: &Loss,
+        property: &'static PropertyEntry,
+        example: &Counterexample,
+    ) -> Option<Counterexample> {
+        if !self.is_memoryless(property) {
+            return None;
+        }
+        let indices = self.operations_of(example);
+        let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
+        let first_return =
+            indices.iter().filter_map(|&index| self.history.time_ns(index as usize)).map(|(_, ret)| ret).min()?;
+
+        let mut until = loss.from;
+        for _ in 0..MAX_RESUMPTIONS {
+            if until <= first_return {
+                break;
+            }
+
+            let history = self.excerpt(example, Period { since: None, until: Some(until) })?;
+            let prefix = self.again(&history, &query).ok()?;
+            let Verdict::Violated(mut found) = prefix.settle(property).verdict else { return None };
+            let mut earlier = found.swap_remove(0);
+            match prefix.loss_during(property, &earlier) {
+                Some(previous) if previous.from < until => until = previous.from,
+                None if !prefix.may_be_expiry(&earlier) => {
+                    renumber(&mut earlier, &history, indices);
+                    return Some(earlier);
+                }
+                _ => break,
+            }
+        }
+        None
+    }
+
     /// A violation of the same key that no loss explains. After each loss, the key starts in an unknown state again.
     fn violation_after(
         &self,
@@ -94,18 +147,18 @@ impl Prepared<'_> {
             let times = indices.iter().filter_map(|&index| self.history.time_ns(index as usize));
             since = times.filter(|(_, ret)| (since..OPEN).contains(ret)).map(|(call, _)| call).min()?.max(since);
 
-            let period = Period { since: Some(since), until: None };
-            let whole = self.history.recording();
-            let losses =
-                whole.losses_of([&example.partition]).filter(|loss| period.is_affected_by(loss)).cloned().collect();
-            let recording = Recording { is_excerpt: true, is_cache: whole.is_cache, losses, ..Recording::default() };
-            let history = extended(self.history, &[], indices, period)?.recorded(recording);
-
+            let history = self.excerpt(example, Period { since: Some(since), until: None })?;
             let rest = self.again(&history, &query).ok()?;
             let Verdict::Violated(mut found) = rest.settle(property).verdict else { return None };
             let mut later = found.swap_remove(0);
             match rest.loss_during(property, &later) {
-                Some(next) => since = next.until.checked_add(1)?,
+                Some(next) => {
+                    if let Some(mut between) = rest.violation_before(next, property, &later) {
+                        renumber(&mut between, &history, indices);
+                        return Some(between);
+                    }
+                    since = next.until.checked_add(1)?;
+                }
                 None if rest.may_be_expiry(&later) => since = history.operation(later.failed_at?).call.max(since + 1),
                 None => {
                     renumber(&mut later, &history, indices);

@@ -158,6 +158,8 @@ fn old_elements(history: &History, insertion: &str, by_call: &[&Operation]) -> V
 }
 
 /// Some operations within a period after a prelude, whose changes are concurrent. Positions are places in `indices`, or beyond it.
+///
+/// Operations after the period stay as pending ones: if clocks differ, they may explain a result within it.
 pub(super) fn extended(history: &History, prelude: &[Presupposed], indices: &[u32], period: Period) -> Option<History> {
     let first = indices.iter().map(|&index| history.operation(index)).min_by_key(|op| op.call)?;
     let mut builder = HistoryBuilder::new();
@@ -182,7 +184,7 @@ pub(super) fn extended(history: &History, prelude: &[Presupposed], indices: &[u3
         let op = history.operation(index);
         let (call, ret) = history.time_ns(index as usize).unwrap_or((op.call, op.ret));
         let placement = period.place(call, ret);
-        if placement == Placement::Outside {
+        if period.since.is_some_and(|since| ret < since) {
             continue;
         }
 
@@ -194,7 +196,7 @@ pub(super) fn extended(history: &History, prelude: &[Presupposed], indices: &[u3
             call: op.call,
             ret: (op.ret != OPEN).then_some(op.ret),
             completion: match op.status {
-                Status::Ok if placement == Placement::Straddling => Completion::Info,
+                Status::Ok if placement != Placement::Inside => Completion::Info,
                 Status::Ok => Completion::Ok(op.output.clone()),
                 Status::Fail => Completion::Fail,
                 Status::Info => Completion::Info,

@@ -265,15 +265,17 @@ fn compare(seed: u64, traffic: Traffic) -> [u64; 2] {
     [watch.violated().len() as u64, watch.corrections]
 }
 
+/// `CAUSET_FIRST_SEED` skips the seeds before one that failed.
 fn seeds(count: u64) -> std::ops::Range<u64> {
-    0..if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 25 * count } else { count }
+    let first = std::env::var("CAUSET_FIRST_SEED").map_or(0, |seed| seed.parse().unwrap());
+    first..if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 25 * count } else { count }
 }
 
 #[test]
 fn the_live_verdict_is_that_of_the_store() {
     let mut totals = [0, 0];
-    // With the last two seeds, a wrong read settles after an unknown verdict on its key.
-    for seed in seeds(60).chain([161, 265]) {
+    // With 161 and 265, a wrong read settles after an unknown verdict on its key. With 411, it ends right before a loss.
+    for seed in seeds(60).chain([161, 265, 411]) {
         let pause = [40, 300][seed as usize / 6 % 2];
         let traffic = Traffic {
             calls: 120,
