@@ -4,7 +4,7 @@
 //! violation stands if it needs none of those. Otherwise, one overflow would hide every later violation of a weaker level.
 
 use super::{Judging, Window};
-use crate::history::{Loss, Recording, Status, Value};
+use crate::history::{Loss, OPEN, Recording, Status, Value};
 use crate::online::operation::LiveOperation;
 use crate::online::reporter::Reporter;
 use crate::online::segment::{Segment, history};
@@ -119,14 +119,34 @@ impl Window {
     ) -> Judgment<R::Report> {
         let own = self.doubts.iter().chain(missing.iter().map(|writes| &writes.loss));
         let losses = judging.losses.iter().copied().flatten().chain(own);
+        let losses: Vec<Loss> =
+            losses.filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put).cloned().collect();
+
+        let judgment = self.ask_reporter(segment, operations, losses.clone(), judging);
+        let Judgment::Violated(report, end) = &judgment else { return judgment };
+        let from = operations.iter().map(|it| it.call).min().filter(|_| judging.is_strict).unwrap_or(i64::MIN);
+        let Some(loss) = losses.into_iter().find(|loss| loss.overlaps(from, *end)) else { return judgment };
+
+        // A reporter with a checker of its own may ignore losses. It does if even the loss of everything excuses nothing.
+        let everything = Loss { from: i64::MIN, until: OPEN, ..loss };
+        if matches!(self.ask_reporter(segment, operations, vec![everything], judging), Judgment::Violated(..)) {
+            return Judgment::Undecided(judging.reporter.retraction(report).map(|(.., correction)| correction), None);
+        }
+        judgment
+    }
+
+    fn ask_reporter<R: Reporter>(
+        &self,
+        segment: &Segment,
+        operations: &[&LiveOperation],
+        losses: Vec<Loss>,
+        judging: &Judging<'_, R>,
+    ) -> Judgment<R::Report> {
         let recording = Recording {
             is_excerpt: segment.carried.cut.is_some() || !judging.is_start_stated,
             is_cache: self.is_in_cache(),
             has_private_values: judging.has_private_values,
-            losses: losses
-                .filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put)
-                .cloned()
-                .collect(),
+            losses,
             ..Recording::default()
         };
         let history = history(judging.key, operations.iter().copied(), self.expiries(segment, judging).as_ref());

@@ -82,3 +82,58 @@ fn with_spans(mut report: Report, history: &History) -> Report {
     }
     report
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use causet_checkers::history::{Complete, Completion, HistoryBuilder, Recording};
+    use causet_checkers::online::{Monitor, MonitorEvent};
+    use std::time::Duration;
+
+    struct IgnoresLosses(Reports);
+
+    impl Reporter for IgnoresLosses {
+        type Report = Report;
+
+        fn check(&self, key: &Value, history: History) -> Result<Report, String> {
+            self.0.check(key, history.recorded(Recording::default()))
+        }
+
+        fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
+            self.0.report(key, model, history, verdict)
+        }
+
+        fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {
+            self.0.retraction(report)
+        }
+    }
+
+    #[test]
+    fn a_reporter_that_ignores_losses_blames_no_read_of_an_unseen_write() {
+        // Only at the start can a write of 9 have been missed. The read of 1 is stale in any case.
+        for (arrival, found, expected) in [(0, 9, 0), (5, 9, 1), (0, 1, 1)] {
+            let mut builder = HistoryBuilder::new();
+            for (call, function, input, output) in [
+                (11, "put", Value::Int(1), Value::Nil),
+                (23, "put", Value::Int(2), Value::Nil),
+                (37, "get", Value::Nil, Value::Int(found)),
+            ] {
+                let (key, completion) = (Value::str("k"), Completion::Ok(output));
+                builder.set_position(i64::cast_unsigned(call));
+                builder
+                    .operation(Complete { process: "p", function, key, input, call, ret: Some(call + 1), completion })
+                    .unwrap();
+            }
+
+            let options = CheckOptions::default();
+            let reporter = IgnoresLosses(Reports(options.clone()));
+            let mut monitor =
+                Monitor::new(reporter, None, &options.model_options, &options.properties, Duration::from_secs(1));
+            monitor.add(&builder.finish(), |position| position, Duration::from_secs(arrival));
+
+            let events = (arrival..30).flat_map(|second| monitor.judge(Duration::from_secs(second)).0);
+            let reports = events.filter(|event| matches!(event, MonitorEvent::Report(_))).count();
+            assert_eq!(reports, expected, "{found} at {arrival}");
+        }
+    }
+}
