@@ -265,10 +265,13 @@ fn compare(seed: u64, traffic: Traffic) -> [u64; 2] {
     [watch.violated().len() as u64, watch.corrections]
 }
 
-/// `CAUSET_FIRST_SEED` skips the seeds before one that failed.
+/// `CAUSET_SEEDS=400..500` runs a part of the exhaustive seeds.
 fn seeds(count: u64) -> std::ops::Range<u64> {
-    let first = std::env::var("CAUSET_FIRST_SEED").map_or(0, |seed| seed.parse().unwrap());
-    first..if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 25 * count } else { count }
+    if let Ok(range) = std::env::var("CAUSET_SEEDS") {
+        let (first, end) = range.split_once("..").unwrap();
+        return first.parse().unwrap()..end.parse().unwrap();
+    }
+    0..if std::env::var_os("CAUSET_EXHAUSTIVE").is_some() { 25 * count } else { count }
 }
 
 #[test]
