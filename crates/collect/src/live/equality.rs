@@ -265,9 +265,9 @@ fn compare(seed: u64, traffic: Traffic) -> [u64; 2] {
     [watch.violated().len() as u64, watch.corrections]
 }
 
-/// `CAUSET_SEEDS=400..500` runs a part of the exhaustive seeds.
+/// `CAUSET_SEED_RANGE=400..500` runs a part of the exhaustive seeds.
 fn seeds(count: u64) -> std::ops::Range<u64> {
-    if let Ok(range) = std::env::var("CAUSET_SEEDS") {
+    if let Ok(range) = std::env::var("CAUSET_SEED_RANGE") {
         let (first, end) = range.split_once("..").unwrap();
         return first.parse().unwrap()..end.parse().unwrap();
     }
