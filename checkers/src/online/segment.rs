@@ -82,10 +82,11 @@ impl Segment {
         changes.filter(|change| Some(change.ret) >= last_call).cloned().collect()
     }
 
-    /// The last read that returned before a time, if it began after all completed changes up to then.
+    /// The last read that returned before a time, if it began after all changes that had returned by then.
     pub(super) fn last_observation(&self, cut: i64) -> Option<&LiveOperation> {
         let completed = self.all().filter(|it| it.call < cut && it.has_returned());
-        let changed_until = completed.clone().filter(|it| it.may_change()).map(|change| change.ret).max();
+        let changed_until =
+            completed.clone().filter(|it| it.may_change() && it.ret < cut).map(|change| change.ret).max();
         completed.filter(|it| it.is_read() && it.ret < cut && Some(it.call) > changed_until).max_by_key(|it| it.call)
     }
 

@@ -149,7 +149,11 @@ impl Prepared<'_> {
 
             let history = self.excerpt(example, Period { since: Some(since), until: None })?;
             let rest = self.again(&history, &query).ok()?;
-            let Verdict::Violated(mut found) = rest.settle(property).verdict else { return None };
+            let Verdict::Violated(mut found) = rest.settle(property).verdict else {
+                // A write across the start counts as pending, so it explains its value long after it has returned.
+                since = Some(self.next_pause_in_writes(indices, since)).filter(|pause| *pause > since)?;
+                continue;
+            };
             let mut later = found.swap_remove(0);
             match rest.loss_during(property, &later) {
                 Some(next) => {
@@ -167,6 +171,17 @@ impl Prepared<'_> {
             }
         }
         None
+    }
+
+    /// The first time from `since` on at which no completed write is running.
+    fn next_pause_in_writes(&self, indices: &[u32], since: i64) -> i64 {
+        let writes = indices
+            .iter()
+            .filter(|&&index| self.history.operation(index).status == Status::Ok && self.overwrites(index));
+        let times: BTreeSet<(i64, i64)> = writes.filter_map(|&index| self.history.time_ns(index as usize)).collect();
+        times
+            .into_iter()
+            .fold(since, |pause, (call, ret)| if call < pause { pause.max(ret.saturating_add(1)) } else { pause })
     }
 
     /// Whether a violation is only a key that vanished before its first write. A lost command may have given it a TTL.
