@@ -147,11 +147,13 @@ impl Prepared<'_> {
             let times = indices.iter().filter_map(|&index| self.history.time_ns(index as usize));
             since = times.filter(|(_, ret)| (since..OPEN).contains(ret)).map(|(call, _)| call).min()?.max(since);
 
+            // A write across the start counts as pending, so it explains its value long after it has returned.
+            let pause = Some(self.next_pause_in_writes(indices, since)).filter(|pause| *pause > since);
+
             let history = self.excerpt(example, Period { since: Some(since), until: None })?;
             let rest = self.again(&history, &query).ok()?;
             let Verdict::Violated(mut found) = rest.settle(property).verdict else {
-                // A write across the start counts as pending, so it explains its value long after it has returned.
-                since = Some(self.next_pause_in_writes(indices, since)).filter(|pause| *pause > since)?;
+                since = pause?;
                 continue;
             };
             let mut later = found.swap_remove(0);
@@ -161,7 +163,7 @@ impl Prepared<'_> {
                         renumber(&mut between, &history, indices);
                         return Some(between);
                     }
-                    since = next.until.checked_add(1)?;
+                    since = pause.filter(|pause| *pause < next.from).or(next.until.checked_add(1))?;
                 }
                 None if rest.may_be_expiry(&later) => since = history.operation(later.failed_at?).call.max(since + 1),
                 None => {
