@@ -192,8 +192,19 @@ fn a_primary_shows_the_faults_of_its_backups() {
 #[test]
 fn a_fault_that_harms_no_client_is_listed_once_and_is_not_severe() {
     let ran = crate::kit::run("analyze testdata/field/cluster/backup-killed.json.zst -q --fail-on high").exits(0);
-    let findings = ran.text.lines().filter(|line| line.contains("F-") && line.contains("kv-3 was down"));
-    assert_eq!(findings.count(), 1, "{ran}");
+    assert_eq!(ran.text.matches("kv-3 was down").count(), 1, "{ran}");
+    ran.says("low faulty-server");
+}
+
+#[test]
+fn a_fault_that_is_a_cause_is_printed_once_with_its_rule() {
+    for format in ["text", "markdown", "sarif"] {
+        let ran = crate::kit::run(&format!("analyze testdata/why/traces.otlp.jsonl.zst --report {format}"));
+        for words in ["n3 was cut off", "94 of 94 messages", "n2 was cut off", "29 of 29 messages"] {
+            assert_eq!(ran.text.matches(words).count(), 1, "{words}: {ran}");
+        }
+        ran.says("faulty-server");
+    }
 }
 
 #[test]

@@ -8,8 +8,8 @@ use super::pairs;
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use crate::outcome::{
     Answer, CallChange, CheckResult, Expectation, ExpectationKind, FaultDuring, FaultWindow, Finding, OperationValue,
-    Problem, ProvokedPair, Race, Report, Severity, Source, SpanRef, TestChange, Unknown, ViolatingOperation, Violation,
-    Weight,
+    Problem, ProvokedPair, Race, Report, ServerFault, Severity, Source, SpanRef, TestChange, Unknown,
+    ViolatingOperation, Violation, Weight,
 };
 use causet_checkers::order::Sort;
 
@@ -137,9 +137,21 @@ impl Case<'_> {
 
 /// All cases, in the order of the report; at least one.
 pub(super) fn cases(report: &Report) -> Vec<Case<'_>> {
+    cases_beside(report, &[])
+}
+
+/// The cases for a format that has `stated` some faults already. What fails the run or is excused remains a case.
+pub(super) fn cases_beside<'a>(report: &'a Report, stated: &[ServerFault]) -> Vec<Case<'a>> {
+    let is_omitted = |problem: &Problem<'_>| match (problem.source, problem.weight) {
+        (Source::Finding(finding), Weight::Found | Weight::Tolerated) => {
+            report.analysis.is_redundant(finding) || stated.iter().any(|fault| fault.is_stated_by(finding))
+        }
+        _ => is_passing_change(problem),
+    };
+
     let mut all: Vec<Case<'_>> = Vec::new();
     let mut previous = None;
-    for problem in report.problems_and_passes().into_iter().filter(|problem| !is_passing_change(problem)) {
+    for problem in report.problems_and_passes().into_iter().filter(|problem| !is_omitted(problem)) {
         let mut case = describe(report, problem);
         // The advice for a check follows its first case.
         if let Some(result) = problem.result().filter(|result| previous != Some(std::ptr::from_ref(*result))) {

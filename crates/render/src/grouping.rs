@@ -70,7 +70,7 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
                 OF_SYMPTOMS.contains(&&*finding.rule) && (is_client || finding.span.service == cause.service);
             is_symptom && analysis.fault_of(cause).is_some()
         };
-        let own_cause = causes.iter().find(|(_, own, _)| *own == at || is_same_fault(&findings[*own], finding));
+        let own_cause = causes.iter().find(|(_, own, _)| *own == at || finding.is_restated_by(&findings[*own]));
         let explaining =
             || causes.iter().find(|(cause, _, callers)| follows_fault(cause) || explains(cause, callers, finding));
         match own_cause.or_else(explaining) {
@@ -84,7 +84,7 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let plain = |(_, findings): (_, Vec<usize>)| Group { findings, explained: Vec::new() };
     let group = |(key, members): (Key<'_>, Vec<usize>)| match key {
         Key::Cause(cause) => {
-            let fault = members.iter().copied().find(|at| is_same_fault(&findings[cause], &findings[*at]));
+            let fault = members.iter().copied().find(|at| findings[*at].is_restated_by(&findings[cause]));
             let symptoms = members.into_iter().filter(|at| *at != cause && Some(*at) != fault);
             let by_rule = grouped(symptoms.map(|at| ((&findings[at].rule, if merged { 0 } else { at }), at)));
             Group {
@@ -97,11 +97,6 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let all = grouped(findings.iter().enumerate().map(key)).into_iter();
     let (of_causes, others): (Vec<_>, Vec<_>) = all.partition(|(key, _)| matches!(key, Key::Cause(_)));
     of_causes.into_iter().chain(others).map(group).collect()
-}
-
-/// Whether the finding of a cause restates that of a server's fault.
-fn is_same_fault(cause: &Finding, fault: &Finding) -> bool {
-    cause.rule == Finding::CAUSE && fault.rule == Finding::FAULTY_SERVER && cause.title == fault.title
 }
 
 /// The services from which calls lead to a cause. It names only those of one kind of request as waiting.

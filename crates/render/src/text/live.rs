@@ -7,12 +7,13 @@ use crate::{ndjson, tame};
 #[doc(hidden)]
 pub fn news(report: &Report) -> String {
     let errors = report.errors.iter().map(|error| format!("error      {}", error.message));
-    let findings = report.analysis.findings.iter().map(|finding| {
+    let findings = report.analysis.findings.iter().filter(|finding| !report.analysis.is_redundant(finding));
+    let findings = findings.map(|finding| {
         let SpanRef { service, operation, .. } = &finding.span;
         let place = [service.as_str(), operation.as_str()].join(" ");
         format!("{:<10} {}: {}", finding.severity.id(), place.trim(), finding.title)
     });
-    let causes = report.analysis.root_causes.iter();
+    let causes = report.analysis.causes_beyond_faults();
     let causes = causes.map(|cause| format!("root cause {}: {}", cause.service, cause.reason));
     lines(errors.chain(report.results.iter().map(result)).chain(findings).chain(causes))
 }

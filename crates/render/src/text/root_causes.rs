@@ -7,7 +7,8 @@ use crate::changes::what;
 use crate::markup::shorten;
 use crate::numbers::{clock, count, counted, moment};
 use crate::outcome::{
-    Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, Severity, TimeWindow, TraceGroup,
+    Analysis, Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, ServerFault, Severity, TimeWindow,
+    TraceGroup,
 };
 use crate::style::{BAD, DIM, GOOD, ODD};
 use anstyle::Style;
@@ -101,23 +102,51 @@ pub(crate) fn is_among_others(report: &Report) -> bool {
     report.selection_values.is_some() && !is_searched && report.diff.is_none() && report.analysis.changes.is_none()
 }
 
-/// The worst fault of a server with its evidence, and a line for each other one.
+/// The faults of servers with which the report begins. Its list of findings does not repeat them.
+pub(crate) fn stated_faults<'a>(analysis: &'a Analysis, look: &Look) -> &'a [ServerFault] {
+    let faults = analysis.server_faults();
+    // Two lines for each, on a quarter of the screen.
+    let room = look.height.map_or(usize::MAX, |height| usize::from(height) / 8);
+    let most = look.limit.unwrap_or(usize::MAX).min(room).max(1);
+    &faults[..most.min(faults.len())]
+}
+
+/// Each fault of a server with its findings and evidence, and what followed from the worst.
 fn faulty_servers(out: &mut String, report: &Report, look: &Look) {
-    let faults = report.analysis.server_faults();
-    let most =
-        look.limit.unwrap_or(usize::MAX).min(look.height.map_or(usize::MAX, |height| usize::from(height) / 4)).max(1);
-    for (at, fault) in faults.iter().take(most).enumerate() {
+    let analysis = &report.analysis;
+    let stated = stated_faults(analysis, look);
+    for (at, fault) in stated.iter().enumerate() {
         let rest = format!(", since {} (confidence {})", clock(fault.start_ns), fault.confidence.id());
         headline(out, (if fault.harmed > 0 { BAD } else { ODD }, &fault.title), &rest, look);
 
-        let details = [&fault.observation, &fault.consequence]
-            .into_iter()
-            .filter(|line| !line.is_empty() && (at == 0 || look.verbosity > 0));
-        for line in details.flat_map(|line| wrapped(line, width(look).saturating_sub(2))) {
+        let evidence = evidence_of(analysis, fault);
+        let room = width(look).saturating_sub(2);
+        if at > 0 && look.verbosity <= 0 {
+            put!(out, "  {}", shorten(&evidence, room));
+            continue;
+        }
+
+        let details = [&evidence, &fault.consequence].into_iter().filter(|line| !line.is_empty());
+        for line in details.flat_map(|line| wrapped(line, room)) {
             put!(out, "  {line}");
         }
+        let example = &fault.example;
+        if look.verbosity > 0 && !example.span_id.is_empty() {
+            put!(out, "  {DIM}for example span {} of trace {}{DIM:#}", example.span_id, example.trace_id);
+        }
     }
-    super::more(out, faults.len().saturating_sub(most) as u64);
+    super::more(out, (analysis.server_faults().len() - stated.len()) as u64);
+}
+
+/// What was observed of a fault, after the id, severity and rule of each of its findings.
+fn evidence_of(analysis: &Analysis, fault: &ServerFault) -> String {
+    let findings = analysis.findings.iter().enumerate().filter(|(_, finding)| fault.is_stated_by(finding));
+    let labels: Vec<String> =
+        findings.map(|(at, finding)| format!("F-{} {} {}", at + 1, finding.severity, finding.rule)).collect();
+    match labels.is_empty() {
+        true => fault.observation.clone(),
+        false => format!("{}: {}: {}", labels.join(", "), fault.service, fault.observation),
+    }
 }
 
 /// The suspects of the ranker, after the faults of servers.
@@ -352,7 +381,7 @@ fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{Aspect, CallChange};
+    use crate::outcome::{Analysis, Aspect, CallChange, ServerFault};
 
     #[test]
     fn the_tick_is_only_for_good_news() {

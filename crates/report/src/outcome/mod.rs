@@ -32,6 +32,7 @@ mod race;
 mod race_verdict;
 mod remarks;
 mod report;
+mod restated;
 mod root_cause;
 mod ruling;
 mod sections;

@@ -180,7 +180,7 @@ fn cause(fault: &ServerFault, score: f64) -> RootCause {
         score,
         confidence: fault.confidence,
         fault: Some(fault.fault.clone()),
-        reason: format!("{}: {}", fault.title, fault.observation),
+        reason: fault.statement(),
         onset_ns: Some(fault.start_ns),
         exemplars: vec![fault.example.clone()],
         evidence: fault.evidence.clone(),

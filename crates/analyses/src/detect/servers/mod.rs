@@ -168,7 +168,7 @@ fn finding(fault: &ServerFault) -> Finding {
     let server = fault.instance.clone().unwrap_or_else(|| fault.peers.join(" "));
     Finding {
         rule: FAULTY_SERVER.id.to_owned(),
-        title: format!("{}: {}", fault.title, fault.observation),
+        title: fault.statement(),
         span: SpanRef { service: fault.service.clone(), operation: String::new(), ..fault.example.clone() },
         instance: fault.instance.clone(),
         fault: Some(fault.fault.clone()),
