@@ -8,7 +8,9 @@ use causet_analyses::detect::{
 use causet_checkers::budget::Stop;
 use causet_lab::diagnosis::sealed_traces;
 use causet_lab::locate::{FAULTY, FaultyRun, faulty_run};
-use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity};
+use causet_report::outcome::{
+    Analysis, CallChange, CallStats, Changes, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity,
+};
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalOutline;
 use causet_traces::store::{SpanStore, StoredSpan};
@@ -151,6 +153,40 @@ fn a_passing_slowdown_still_fails_a_job_in_the_name_of_its_fault() {
     };
     blame_servers(&mut analysis, None);
     assert!(matches!(&analysis.findings[..], [only] if only.rule == Finding::CAUSE && only.reaches(Severity::Low)));
+}
+
+#[test]
+fn with_a_reference_a_fault_is_severe_unless_the_clients_fare_as_before() {
+    let instance = Some("n1".to_owned());
+    let account = ServerAccount {
+        faults: vec![ServerFault { instance: instance.clone(), ..ServerFault::default() }],
+        clients: vec!["app".to_owned()],
+        slowest_ns: vec![1],
+        ..ServerAccount::default()
+    };
+    let symptom = RootCause { instance, confidence: Confidence::High, ..RootCause::default() };
+    let fingerprint = symptom.fingerprint(Finding::CAUSE);
+    let finding = Finding { fingerprint, severity: Severity::Critical, ..Finding::default() };
+
+    for (service, traces, severity, expected) in [
+        ("app", 100, None, Severity::Medium),
+        ("app", 100, Some(Severity::Low), Severity::Critical),
+        ("app", 2, None, Severity::Critical),
+        ("no client", 100, None, Severity::Critical),
+    ] {
+        let side = Some(CallStats { traces, ..CallStats::default() });
+        let call =
+            CallChange { service: service.to_owned(), severity, base: side, head: side, ..CallChange::default() };
+        let mut analysis = Analysis {
+            servers: Some(account.clone()),
+            root_causes: vec![symptom.clone()],
+            findings: vec![finding.clone()],
+            changes: Some(Changes { calls: vec![call], ..Changes::default() }),
+            ..Analysis::default()
+        };
+        blame_servers(&mut analysis, Some(&KnownLeaders::default()));
+        assert_eq!(analysis.findings[0].severity, expected, "{service}, {traces}, {severity:?}");
+    }
 }
 
 fn tallies(spans: &SpanStore, settings: &Settings, is_final: bool) -> Tallies {

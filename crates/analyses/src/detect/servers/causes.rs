@@ -4,7 +4,9 @@
 //! Neither is a cause.
 
 use super::KnownLeaders;
-use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity};
+use causet_report::outcome::{
+    Analysis, CallChange, ChangeKind, Changes, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity,
+};
 
 /// The maximum number of faults that are causes. All of them are findings.
 const MAX_CAUSES: usize = 5;
@@ -16,6 +18,9 @@ const NEAR: u64 = 5_000_000_000;
 #[doc(hidden)]
 pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) {
     let Some(account) = analysis.servers.take() else { return };
+
+    let is_usual_for_clients =
+        reference.is_none() || analysis.changes.as_ref().is_some_and(|changes| spares_clients(&account, changes));
 
     // A symptom that has failed a job still does, in the name of its cause.
     let mut severities = vec![None; account.faults.len()];
@@ -33,7 +38,7 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
 
         let severity = analysis.finding_of(&suspect).map(|at| analysis.findings.remove(at).severity);
         if let Some(fault) = fault {
-            let is_masked = reference.is_none() && is_masked(&account, &account.faults[fault], &suspect);
+            let is_masked = is_usual_for_clients && is_masked(&account, &account.faults[fault], &suspect);
             let severity = if is_masked { severity.min(Some(Severity::Medium)) } else { severity };
             severities[fault] = severity.max(severities[fault]);
             suspects.push(RootCause { confidence: Confidence::Low, ..suspect });
@@ -104,6 +109,16 @@ fn is_masked(account: &ServerAccount, fault: &ServerFault, symptom: &RootCause) 
         _ => is_own,
     };
     has_clients && fault.harmed == 0 && is_harmless
+}
+
+/// Whether the calls of the clients were compared with the reference, and none became worse.
+fn spares_clients(account: &ServerAccount, changes: &Changes) -> bool {
+    let is_of_client = |call: &&CallChange| account.clients.contains(call.caller.as_ref().unwrap_or(&call.service));
+    let calls = || changes.calls.iter().filter(is_of_client);
+    let is_compared = |call: &CallChange| {
+        [call.base, call.head].iter().all(|side| side.is_some_and(|side| side.traces >= Changes::MIN_TRACES))
+    };
+    calls().any(is_compared) && calls().all(|call| call.severity.is_none() && call.kind != ChangeKind::New)
 }
 
 fn is_named(server: &str, names: &str) -> bool {
