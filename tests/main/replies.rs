@@ -40,6 +40,8 @@ struct Served {
 struct Traffic {
     random: Random,
     is_grpc: bool,
+    /// If set, deadlines are round, both ends record this of a timeout, and other calls record nothing.
+    timeout: Option<Outcome>,
     spans: Vec<Sketch>,
     /// The server spans whose reply arrived, apart from those of hedged calls.
     answered: BTreeSet<u64>,
@@ -49,9 +51,14 @@ struct Traffic {
 
 impl Traffic {
     fn new(seed: u64) -> Self {
+        Self::generate(seed, None)
+    }
+
+    fn generate(seed: u64, timeout: Option<Outcome>) -> Self {
         let mut traffic = Self {
             random: Random::new(seed),
             is_grpc: seed.is_multiple_of(2),
+            timeout,
             spans: Vec::new(),
             answered: BTreeSet::new(),
             abandoned: BTreeSet::new(),
@@ -106,7 +113,7 @@ impl Traffic {
         let outcomes = [self.code(200, 0), self.code(200, 0), self.code(404, 5), self.code(500, 13), self.code(503, 8)];
         let outcome = self.random.choose(&outcomes);
         let served = Served { span: span.id, outcome, reply_arrival: span.end + self.delay() };
-        self.finish(outcome.on(span));
+        self.finish(if self.timeout.is_some() { span } else { outcome.on(span) });
         served
     }
 
@@ -118,7 +125,10 @@ impl Traffic {
         }
         self.spans.push(call.clone());
 
-        let deadline = start + 1 + self.random.below(800 * MS / tier as u64);
+        let deadline = match self.timeout {
+            Some(_) => start + self.random.choose(&[100, 250, 500]) * MS,
+            None => start + 1 + self.random.below(800 * MS / tier as u64),
+        };
         let requests = self.random.choose(&[0, 1, 1, 1, 1, 2, 3]);
         let served: Vec<Served> = (0..requests).map(|_| self.serve(&call, tier)).collect();
         let winner = served.iter().filter(|it| it.reply_arrival < deadline).min_by_key(|it| it.reply_arrival);
@@ -135,7 +145,14 @@ impl Traffic {
             self.code(504, 4),
             self.code(502, 14),
         ];
-        let outcome = winner.map_or_else(|| self.random.choose(&failures), |it| it.outcome);
+        let mut outcome = winner.map_or_else(|| self.random.choose(&failures), |it| it.outcome);
+        if let Some(timeout) = self.timeout {
+            outcome = if winner.is_some() { Outcome::Unstated } else { timeout };
+            for attempt in &served {
+                self.finish(outcome.on(self.spans[attempt.span as usize - 1].clone()));
+            }
+        }
+
         let end = winner.map_or(deadline, |it| it.reply_arrival);
         self.finish(outcome.on(Sketch { end, ..call }));
         end
@@ -193,6 +210,35 @@ fn no_edge_contradicts_the_true_order_and_no_reply_is_overlooked() {
 }
 
 #[test]
+fn an_ambiguous_timeout_is_not_taken_for_clock_skew() {
+    const TRUNCATION: u64 = 2 * MS;
+    let (mut late, mut corroborated) = (0, 0);
+    for seed in 0..crate::sized(200, 2000) {
+        let mut traffic = Traffic::generate(seed, Some(AMBIGUOUS[seed as usize / 2 % 2]));
+        let skews = traffic.skews();
+        let store = traffic.recorded(&skews);
+        let graph = CausalGraph::new(&store);
+
+        for span in store.iter().filter(|span| span.name_text() == "handle") {
+            let server = &traffic.spans[span.id() as usize - 1];
+            let client = &traffic.spans[server.parent as usize - 1];
+            // A clock that is behind can make a late server look punctual, which nothing exposes.
+            if server.end + skews[server.service] <= client.end + skews[client.service] + TRUNCATION {
+                continue;
+            }
+
+            let has_edge =
+                graph.successors(graph.end(span.index()).unwrap()).any(|(_, kind)| kind == EdgeKind::ChildEnd);
+            let is_late = server.end > client.end + TRUNCATION;
+            assert!(!(has_edge && is_late), "seed {seed}: from {server:?} to {client:?}");
+            late += usize::from(is_late);
+            corroborated += usize::from(has_edge);
+        }
+    }
+    assert!(late > 250 && corroborated > 100, "{late} late, {corroborated} corroborated");
+}
+
+#[test]
 fn measured_clock_offsets_contain_the_true_ones() {
     let mut bounded = 0;
     for seed in 0..crate::sized(20, 1000) {
@@ -241,10 +287,8 @@ fn assert_write_precedes_unlock(spans: &[Sketch], expected: bool) {
 fn order_and_the_gate_need_the_reply_of_the_server_itself() {
     use Outcome::{Code, Error, Unstated};
     for (client, server, is_answered) in [
-        (Unstated, Unstated, true),
         (Code(HTTP, 500), Code(HTTP, 500), true),
         (Code(HTTP, 409), Unstated, true),
-        (Code(HTTP, 504), Code(HTTP, 504), true),
         (Error("RemoteError: DiskFull"), Error("DiskFull"), true),
         (Code(HTTP, 504), Code(HTTP, 200), false),
         (Code(HTTP, 502), Unstated, false),
@@ -256,6 +300,49 @@ fn order_and_the_gate_need_the_reply_of_the_server_itself() {
     ] {
         assert_write_precedes_unlock(&late_write(client, server), is_answered);
     }
+}
+
+/// What both ends may record of a timeout and of a reply alike.
+const AMBIGUOUS: [Outcome; 2] = [Outcome::Unstated, Outcome::Code(HTTP, 504)];
+
+#[track_caller]
+fn assert_order_is_unknown(spans: &[Sketch]) {
+    let desk = Desk::new();
+    desk.record(spans);
+    desk.expect(r#"before("write", "unlock")"#).exits(3);
+    for pair in ["--from 3 --to 5", "--from 5 --to 3"] {
+        let report = desk.run(&format!("order spans.jsonl {pair} --report json")).json().to_string();
+        assert!(report.contains(r#""relation":"unknown""#) && report.contains("timed out"), "{report}");
+    }
+}
+
+#[test]
+fn a_presumed_reply_orders_nothing_until_another_call_shows_the_skew() {
+    for outcome in AMBIGUOUS {
+        let mut spans = late_write(outcome, outcome);
+        assert_order_is_unknown(&spans);
+
+        // A second timeout with the same delay is no evidence.
+        let again = Sketch::new(6, "call put", 5020 * MS, 6020 * MS).of("worker", CLIENT);
+        let put = Sketch::new(7, "put", 8000 * MS, 8005 * MS).of("store", SERVER).below(&again);
+        spans.extend([outcome.on(again), outcome.on(put)]);
+        assert_order_is_unknown(&spans);
+
+        let call = Sketch::new(8, "call get", 9000 * MS, 9010 * MS).of("worker", CLIENT);
+        spans.extend([Sketch::new(9, "get", 11_502 * MS, 11_507 * MS).of("store", SERVER).below(&call), call]);
+        assert_write_precedes_unlock(&spans, true);
+    }
+}
+
+#[test]
+fn ordinary_calls_without_a_status_corroborate_each_other() {
+    let mut spans = late_write(Outcome::Unstated, Outcome::Unstated);
+    spans[1].end = 30 * MS;
+    assert_order_is_unknown(&spans);
+
+    let call = Sketch::new(6, "call get", 5020 * MS, 5030 * MS).of("worker", CLIENT);
+    spans.extend([Sketch::new(7, "get", 8001 * MS, 8006 * MS).of("store", SERVER).below(&call), call]);
+    assert_write_precedes_unlock(&spans, true);
 }
 
 #[test]

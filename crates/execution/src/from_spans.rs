@@ -507,7 +507,7 @@ impl<'a> Reader<'a, '_> {
         let children = self.family.children(call.index()).iter().map(|child| spans.span(*child as usize));
         let mut served: Vec<StoredSpan<'a>> = children.filter(|child| self.place(*child).node != client).collect();
         served.order_by_key(|child| {
-            (self.place(*child).node, self.family.reply(*child) != Some(Reply::Received), child.start())
+            (self.place(*child).node, self.family.reply(*child) < Some(Reply::Presumed), child.start())
         });
         served.dedup_by_key(|child| self.place(*child).node);
         if let Some(address) = &served.is_empty().then(|| self.addressee(call)).flatten() {
@@ -524,15 +524,11 @@ impl<'a> Reader<'a, '_> {
             // Nothing shows that the call of this server arrived, whether it failed or not.
             self.draft.push(Event { is_presumed: true, ..self.event(call, Act::Send) });
         }
-        let is_only_server = served.len() == 1;
         for server in served {
             let waited = signed(call.duration()) - signed(server.duration());
-            let gave_up = match self.family.reply(server) {
-                Some(Reply::Received) => false,
+            let gave_up = match self.family.likely_reply(server) {
+                Some(Reply::Received | Reply::Presumed) => false,
                 Some(Reply::Missed) => true,
-                Some(Reply::Unknown) if call.has_failed() && !server.has_failed() => true,
-                // Other replies in doubt are presumed, except that of a rival attempt which started after the call.
-                Some(Reply::Unknown) if is_only_server || server.start() <= call.end() => false,
                 Some(Reply::Unknown) | None => continue,
             };
             if gave_up && waited < 0 {

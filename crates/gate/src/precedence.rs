@@ -30,6 +30,7 @@ impl<'a> TraceOrder<'a> {
         let ends: Vec<EventId> = firsts.iter().filter_map(|first| self.graph.end(*first)).collect();
         let starts: Vec<EventId> = seconds.iter().map(|&second| self.graph.start(second)).collect();
         let follows = self.graph.follow_any(&ends, &starts);
+        let may_follow = std::cell::LazyCell::new(|| self.graph.may_follow_any(&ends, &starts));
 
         let mut descendants = HashSet::default();
         let mut todo = firsts.to_vec();
@@ -40,10 +41,11 @@ impl<'a> TraceOrder<'a> {
 
         let ended = firsts.iter().map(|&first| self.store.span(first)).filter(|span| span.end() != 0);
         let earliest = FirstToFinish::among(ended.map(|span| (span.index(), self.times.of(span))));
-        let answers = seconds.iter().zip(follows).map(|(&second, follows)| {
+        let answers = seconds.iter().zip(follows).enumerate().map(|(place, (&second, follows))| {
             match earliest.before(second, &self.times.of(self.store.span(second)), &self.clocks) {
                 _ if descendants.contains(&second) => Preceded::Causally,
                 finished if follows && finished != Finished::WithinResolution => Preceded::Causally,
+                Finished::No if may_follow[place] => Preceded::ByClocks(Finished::Unknown),
                 finished => Preceded::ByClocks(finished),
             }
         });

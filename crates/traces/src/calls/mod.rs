@@ -32,6 +32,7 @@ mod identity;
 mod idle;
 mod inner_errors;
 mod intended;
+mod leads;
 mod links;
 mod operation;
 mod protocols;

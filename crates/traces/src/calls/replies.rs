@@ -15,7 +15,11 @@
 //! 1. The two ends must have recorded compatible responses (`responses.rs`).
 //! 2. Unless the client states a success, the trace must not suggest that it had stopped waiting.
 //! 3. A client span with several attempts needed only one reply, so the others must be ruled out.
+//!
+//! A reply that is not stated, and that only clock skew would make possible, is then *presumed*, unless other calls of the store
+//! corroborate the skew (`leads.rs`). Only questions of order tell these two apart.
 
+use super::leads::{Exchange, Leads, TRUNCATION_NS};
 use super::responses::{Code, Response, Responses};
 use super::timeouts::is_timer;
 use super::waiting::nearly_fits;
@@ -28,9 +32,6 @@ use std::sync::OnceLock;
 /// A client that states no outcome, waits this much longer than its server works, and then asks again, did not get the reply.
 const GIVEN_UP_NS: u64 = 50_000_000;
 
-/// Each of two clocks may truncate its times to milliseconds.
-const TRUNCATION_NS: i128 = 2_000_000;
-
 /// Whether a caller got a reply; the weakest answer first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[doc(hidden)]
@@ -39,6 +40,8 @@ pub enum Reply {
     Missed,
     /// The call may as well have ended with another attempt's reply, or with an error on the way.
     Unknown,
+    /// The best guess, which suffices to align spans and to divide time. An order that depends on it is unknown.
+    Presumed,
     /// A result or an error response. Only this orders events and bounds the offset of two clocks.
     Received,
 }
@@ -78,6 +81,19 @@ impl Family {
         self.replies.of_callees.get_or_init(decide)[callee.index()]
     }
 
+    /// The reply for a reconstruction that must say what became of each message: an unknown one is resolved to its likelier
+    /// outcome. It stays unknown for a rival attempt that started after the call.
+    #[doc(hidden)]
+    pub fn likely_reply(&self, callee: StoredSpan<'_>) -> Option<Reply> {
+        let call = callee.store().span(self.parent(callee.index())?);
+        let is_rival = |other: StoredSpan<'_>| ![call.process_id(), callee.process_id()].contains(&other.process_id());
+        Some(match self.reply(callee)? {
+            Reply::Unknown if call.has_failed() && !callee.has_failed() => Reply::Missed,
+            Reply::Unknown if callee.start() <= call.end() || !self.children_of(call).any(is_rival) => Reply::Presumed,
+            reply => reply,
+        })
+    }
+
     /// Whether a client span got a reply from a server that it called, even if no server recorded a span.
     #[doc(hidden)]
     pub fn response(&self, call: StoredSpan<'_>) -> Reply {
@@ -86,17 +102,17 @@ impl Family {
         served.or_else(|| self.replies.of_unserved_calls.get_or_init(decide)[call.index()]).unwrap_or(Reply::Unknown)
     }
 
-    /// Whether a span serves a call, and nothing shows that its reply arrived.
+    /// Whether a span serves a call, and its reply is not even presumed.
     #[inline]
     pub(super) fn lacks_reply(&self, callee: StoredSpan<'_>) -> bool {
-        self.reply(callee).is_some_and(|reply| reply != Reply::Received)
+        self.reply(callee).is_some_and(|reply| reply < Reply::Presumed)
     }
 
-    /// The client span that ended with the reply of this span.
+    /// The client span that ended with the reply of this span, or is presumed to have.
     #[inline]
     pub(crate) fn answered_client<'a>(&self, callee: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         let caller = callee.store().span(self.parent(callee.index())?);
-        (caller.kind() == SpanKind::Client && self.reply(callee) == Some(Reply::Received)).then_some(caller)
+        (caller.kind() == SpanKind::Client && self.reply(callee) >= Some(Reply::Presumed)).then_some(caller)
     }
 
     fn decide_traces(&self, store: &SpanStore, decide: fn(&Trace<'_>, &mut Vec<Decision>)) -> Vec<Option<Reply>> {
@@ -118,8 +134,46 @@ impl Family {
         for Decision { span, reply } in chunks.into_iter().flatten() {
             column[span as usize] = Some(reply);
         }
+        if column.contains(&Some(Reply::Presumed)) {
+            confirm_presumed(store, family, responses, &mut column);
+        }
         column
     }
+}
+
+/// Accepts the presumed replies whose clock skew other calls corroborate.
+fn confirm_presumed(store: &SpanStore, family: &Family, responses: &Responses<'_>, replies: &mut [Option<Reply>]) {
+    let calls: Vec<Exchange<'_>> = store
+        .iter()
+        .filter(|server| replies[server.index()].is_some() && server.start() != 0)
+        .filter_map(|server| Some(Exchange { client: store.span(family.parent(server.index())?), server }))
+        .filter(|call| call.client.kind() == SpanKind::Client && call.client.start() != 0)
+        .collect();
+    let leads = Leads::new(&calls, |call| {
+        replies[call.server.index()] >= Some(Reply::Presumed) && !looks_like_timeout(responses, call)
+    });
+
+    for call in calls {
+        let reply = &mut replies[call.server.index()];
+        if *reply == Some(Reply::Presumed)
+            && leads.corroborate(call, needed_lead(responses, call), looks_like_timeout(responses, call))
+        {
+            *reply = Some(Reply::Received);
+        }
+    }
+}
+
+fn looks_like_timeout(responses: &Responses<'_>, call: Exchange<'_>) -> bool {
+    match responses.of(call.client) {
+        Response::Unstated => is_timer(call.client) && !explains_wait(call.client, call.server),
+        response => response.code().is_some_and(Code::is_timeout),
+    }
+}
+
+/// How far the server's clock must be ahead for its reply to have arrived. A server span may end after its reply, but that does
+/// not excuse one whose call may have reached a deadline.
+fn needed_lead(responses: &Responses<'_>, call: Exchange<'_>) -> i128 {
+    if is_timer(call.client) || looks_like_timeout(responses, call) { call.lead_to_end() } else { call.lead_to_start() }
 }
 
 struct Decision {
@@ -228,6 +282,7 @@ impl<'a> Trace<'a> {
         match sent {
             _ if is_same && !code.may_replace_reply() => Reply::Received,
             _ if !nearly_fits(client, server) => Reply::Missed,
+            _ if is_same && code.is_timeout() => self.by_clocks(Exchange { client, server }),
             _ if is_same => Reply::Received,
             // Some servers record that they failed, but not with which code.
             Response::Error if lies_inside(client, server) => Reply::Received,
@@ -257,7 +312,19 @@ impl<'a> Trace<'a> {
         // Unlike a late start, a longer duration is nothing that clock skew could explain.
         let has_run_out = is_timer(client) && (may_be_timeout || !nearly_fits(client, server));
         let may_be_cut_off = follows_timeout || has_run_out || sent == Response::Abandoned;
-        received_if(!may_be_cut_off || lies_inside(client, server))
+        if may_be_cut_off {
+            received_if(lies_inside(client, server))
+        } else {
+            self.by_clocks(Exchange { client, server })
+        }
+    }
+
+    /// A reply that nothing states or refutes.
+    fn by_clocks(&self, call: Exchange<'a>) -> Reply {
+        let is_late = needed_lead(self.responses, call) > TRUNCATION_NS;
+        // A clock that is behind may hide any delay.
+        let may_be_late = call.max_lead() < -TRUNCATION_NS && looks_like_timeout(self.responses, call);
+        if is_late || may_be_late { Reply::Presumed } else { Reply::Received }
     }
 
     /// Without a client span, only timestamps suggest that the caller waited.
@@ -319,7 +386,7 @@ impl<'a> Trace<'a> {
         let mut leads: HashMap<_, i128> = HashMap::default();
         for client in self.calls().filter(|client| client.start() != 0) {
             for server in self.callees(client).filter(|server| server.start() != 0) {
-                let lead = i128::from(server.start()) - i128::from(client.start());
+                let lead = Exchange { client, server }.max_lead();
                 let known = leads.entry([client.process_id(), server.process_id()]).or_insert(lead);
                 *known = lead.min(*known);
             }

@@ -23,6 +23,11 @@ impl Code {
         matches!(self, Self::Http(499) | Self::Grpc(1 | 4))
     }
 
+    /// Whether the code reports a timeout. A deadline that is passed on makes a proxy and the server behind it each produce it.
+    pub(super) fn is_timeout(self) -> bool {
+        matches!(self, Self::Http(408 | 504))
+    }
+
     /// Whether a proxy or the client's library produces this code in place of a reply: a request timeout, the gateway errors with
     /// Cloudflare's variants, and `UNKNOWN`, `INTERNAL` or `UNAVAILABLE` for a broken stream.
     pub(super) fn may_replace_reply(self) -> bool {

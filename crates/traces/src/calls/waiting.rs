@@ -75,7 +75,7 @@ pub fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
         && parent.kind() != SpanKind::Producer
 }
 
-/// Whether the parent's end waited for the child's end.
+/// Whether the parent's end waited for the child's end, or is presumed to have.
 #[inline]
 #[doc(hidden)]
 pub fn ends_inside(family: &Family, parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {

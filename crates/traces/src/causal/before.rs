@@ -11,7 +11,7 @@
 //! The resulting [`ClockOrder`] compares moments of any traces.
 
 use super::resolution::{MILLISECOND, Resolutions};
-use crate::calls::{Call, Family};
+use crate::calls::{Call, Family, Reply};
 use crate::store::{ClockId, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -99,7 +99,7 @@ pub struct SpanMoments {
     pub trace_id: u128,
     pub start: Moment,
     pub end: Moment,
-    /// Of a server's span: when its client had the reply.
+    /// Of a server's span: when its client had the reply. A presumed reply has no latest time.
     pub reply: Option<Moment>,
     /// When that client sent the request; otherwise the start.
     pub request: Moment,
@@ -141,7 +141,9 @@ impl<'a> SpanTimes<'a> {
             trace_id: span.trace_id(),
             start: self.start(span),
             end: self.end(span),
-            reply: client.map(|client| self.end(client)),
+            reply: client
+                .map(|client| self.end(client))
+                .map(|end| if is_presumed(span, self.family) { Moment { latest: u64::MAX, ..end } } else { end }),
             request: self.start(client.unwrap_or(span)),
         }
     }
@@ -156,6 +158,7 @@ impl<'a> SpanTimes<'a> {
         (call.is_synchronous() && departure.is_recorded() && arrival.is_recorded()).then(|| CallOffset {
             most: Elapsed::between(departure, arrival, Elapsed::ZERO).most,
             least: reply.map(|reply| Elapsed::between(reply, arrival, Elapsed::ZERO).least),
+            is_presumed: is_presumed(call.callee, self.family),
         })
     }
 
@@ -170,9 +173,10 @@ impl<'a> SpanTimes<'a> {
             let caller = self.family.clock(call.caller);
             let callee = self.family.clock(call.callee);
             let Some(offset) = self.offset(call).filter(|_| caller != callee) else { continue };
-            evidence.bound(caller, callee, offset.most);
+            tighten(&mut evidence.leads, (caller, callee), offset.most);
             if let Some(least) = offset.least {
-                evidence.bound(callee, caller, -least);
+                let leads = if offset.is_presumed { &mut evidence.presumed_leads } else { &mut evidence.leads };
+                tighten(leads, (callee, caller), -least);
             }
         }
         evidence
@@ -183,9 +187,16 @@ impl<'a> SpanTimes<'a> {
 pub(super) struct CallOffset {
     pub least: Option<i128>,
     pub most: i128,
+    /// Whether `least` rests on a presumed reply.
+    pub is_presumed: bool,
 }
 
-/// The client span that ended with the reply of this server span. Other kinds of spans may be work that follows the reply.
+pub(super) fn is_presumed(server: StoredSpan<'_>, family: &Family) -> bool {
+    family.reply(server) == Some(Reply::Presumed)
+}
+
+/// The client span that ended with the reply of this server span, or is presumed to have. Other kinds of spans may be work that
+/// follows the reply.
 pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Option<StoredSpan<'a>> {
     family.answered_client(server).filter(|_| server.kind() == SpanKind::Server)
 }
@@ -193,26 +204,31 @@ pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Op
 /// By two clocks: how far the second is ahead of the first, at most.
 type Leads = BTreeMap<(ClockId, ClockId), i128>;
 
+fn tighten(leads: &mut Leads, clocks: (ClockId, ClockId), lead: i128) {
+    let known = leads.entry(clocks).or_insert(lead);
+    *known = lead.min(*known);
+}
+
 /// What some traces show about the offsets of clocks.
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]
 pub struct ClockEvidence {
     leads: Leads,
+    /// Further bounds, if the presumed replies arrived.
+    presumed_leads: Leads,
     /// The processes of one machine read one clock.
     hosts: HashMap<ClockId, ClockId>,
 }
 
 impl ClockEvidence {
-    fn bound(&mut self, from: ClockId, to: ClockId, lead: i128) {
-        let known = self.leads.entry((from, to)).or_insert(lead);
-        *known = lead.min(*known);
-    }
-
     /// Adds the evidence of other traces.
     pub fn merge(&mut self, other: Self) {
         self.hosts.extend(other.hosts);
-        for ((from, to), lead) in other.leads {
-            self.bound(from, to, lead);
+        for (clocks, lead) in other.leads {
+            tighten(&mut self.leads, clocks, lead);
+        }
+        for (clocks, lead) in other.presumed_leads {
+            tighten(&mut self.presumed_leads, clocks, lead);
         }
     }
 
@@ -243,7 +259,16 @@ impl ClockEvidence {
             tightest = chained(&consistent);
         }
 
+        let presuming = (!self.presumed_leads.is_empty()).then(|| {
+            let mut evidence = self.clone();
+            for (clocks, lead) in std::mem::take(&mut evidence.presumed_leads) {
+                tighten(&mut evidence.leads, clocks, lead);
+            }
+            Box::new(evidence.order(uncertainty))
+        });
+
         ClockOrder {
+            presuming,
             leads: tightest.into_iter().collect(),
             hosts: self.hosts.clone(),
             unsteady,
@@ -284,6 +309,8 @@ pub struct ClockOrder {
     /// The clocks without a constant offset, each with the largest one that was seen.
     unsteady: HashMap<ClockId, i128>,
     uncertainty: Option<i128>,
+    /// The order if the presumed replies arrived.
+    presuming: Option<Box<Self>>,
 }
 
 /// How far one clock is ahead of another.
@@ -294,7 +321,18 @@ struct Offset {
 }
 
 impl ClockOrder {
+    /// What is assumed must hold whether or not the presumed replies arrived.
     fn offset(&self, from: ClockId, to: ClockId) -> Offset {
+        let mut offset = self.offset_by_leads(from, to);
+        if let Some(presuming) = &self.presuming {
+            let other = presuming.offset_by_leads(from, to).assumed;
+            offset.assumed.least = offset.assumed.least.min(other.least);
+            offset.assumed.most = offset.assumed.most.max(other.most);
+        }
+        offset
+    }
+
+    fn offset_by_leads(&self, from: ClockId, to: ClockId) -> Offset {
         if from == to {
             return Offset { certain: Elapsed::ZERO, assumed: Elapsed::ZERO };
         }

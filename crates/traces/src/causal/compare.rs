@@ -1,6 +1,6 @@
 //! Compares spans by the causal order and builds the reports of the result.
 
-use super::before::{ClockOrder, Finished, SpanMoments, SpanTimes, answered_client};
+use super::before::{ClockOrder, Finished, SpanMoments, SpanTimes, answered_client, is_presumed};
 use super::exact::{ExactEdge, ExactEvent, ExactOrder};
 use super::extent::{Extent, Standing, Truth, stand};
 use super::graph::gaps::Gaps;
@@ -83,6 +83,10 @@ impl<'a> Comparer<'a> {
             Standing::Concurrent | Standing::Equal => Vec::new(),
         };
         let why = (relation == Standing::Unknown).then(|| match by_events {
+            _ if self.depends_on_presumed_reply(x, y) || self.depends_on_presumed_reply(y, x) => {
+                "a server span lies outside its call, and nothing shows whether the call timed out or the clocks differ"
+                    .to_owned()
+            }
             Standing::Unknown => self.why(x, y),
             _ => "their clock has whole milliseconds, and they are too close to tell".to_owned(),
         });
@@ -103,11 +107,26 @@ impl<'a> Comparer<'a> {
         Some(SpanTimes::new(self.store, graph.family()))
     }
 
-    /// Of a whole server span: the event at which its client had the reply.
+    /// Of a whole server span: the event at which its client had the reply, or is presumed to have.
     fn reply(&self, x: Extent) -> Option<u32> {
         let Order::Rebuilt(graph) = &self.order else { return None };
         let client = answered_client(self.store.span(x.span), graph.family()).filter(|_| x.first != x.last)?;
         graph.end(client.index()).map(|end| end.0)
+    }
+
+    fn has_presumed_reply(&self, x: Extent) -> bool {
+        matches!(&self.order, Order::Rebuilt(graph) if is_presumed(self.store.span(x.span), graph.family()))
+    }
+
+    /// Whether presumed replies would place more of `x` before `y`.
+    fn depends_on_presumed_reply(&self, x: Extent, y: Extent) -> bool {
+        let Order::Rebuilt(graph) = &self.order else { return false };
+        let later = [y.first, y.last].map(EventId);
+        let reply = self.reply(x).filter(|_| self.has_presumed_reply(x));
+        [x.first, x.last].into_iter().any(|event| {
+            let earlier = [event, reply.unwrap_or(event)].map(EventId);
+            graph.may_follow_any(&earlier, &later) != graph.follow_any(&[EventId(event)], &later)
+        })
     }
 
     fn is_ancestor(&self, ancestor: usize, span: usize) -> bool {
@@ -144,6 +163,7 @@ impl<'a> Comparer<'a> {
             let corrected = match finished {
                 Finished::Unknown => Standing::Unknown,
                 Finished::WithinResolution => ordered,
+                _ if has_replied && by_events != ordered && self.has_presumed_reply(first) => Standing::Unknown,
                 _ if has_replied => ordered,
                 _ => continue,
             };
@@ -163,8 +183,9 @@ impl<'a> Comparer<'a> {
 
     /// Evidence that `x` precedes `y` although no path leads from its end to the start of `y`.
     fn evidence_of_times(&self, x: Extent, y: Extent) -> Evidenced {
-        let end = self.reply(x).unwrap_or(x.last);
-        let reply = self.reply(x).map(|reply| self.assumed_step(EdgeKind::ChildEnd, reply));
+        let reply = self.reply(x).filter(|_| !self.has_presumed_reply(x));
+        let end = reply.unwrap_or(x.last);
+        let reply = reply.map(|reply| self.assumed_step(EdgeKind::ChildEnd, reply));
         let rest = self
             .evidence(end, y.first)
             .map_or_else(|| vec![self.assumed_step(EdgeKind::Local, y.first)], |rest| rest.path);
@@ -274,7 +295,10 @@ impl<'a> Comparer<'a> {
                 let around = |event: u32| {
                     let of = EventId(event);
                     let [past, future] = [graph.past(of), graph.future(of)];
-                    Around { event, past, future, may_precede: gaps.may_precede(of), may_follow: gaps.may_follow(of) }
+                    let mut may_precede = gaps.may_precede(of);
+                    let mut may_follow = gaps.may_follow(of);
+                    graph.mark_presumed(of, &mut may_precede, &mut may_follow);
+                    Around { event, past, future, may_precede, may_follow }
                 };
                 [Some(x.first), (x.first != x.last).then_some(x.last), self.reply(x)]
                     .into_iter()
@@ -401,8 +425,8 @@ struct Around {
     event: u32,
     past: Vec<bool>,
     future: Vec<bool>,
-    /// Whether a path through missing events may lead from the other event to this one.
+    /// Whether a path through missing events or presumed replies may lead from the other event to this one.
     may_precede: Vec<bool>,
-    /// Whether a path through missing events may lead from this event to the other one.
+    /// Whether such a path may lead from this event to the other one.
     may_follow: Vec<bool>,
 }

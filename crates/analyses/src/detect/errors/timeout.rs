@@ -73,7 +73,7 @@ pub(crate) fn given_up<'a>(view: &View<'a>) -> impl Iterator<Item = (StoredSpan<
     view.failed().flat_map(|caller| view.calls_by(caller)).filter_map(|Call { caller, callee }| {
         let waited = caller.duration() > 0 && callee.kind() != SpanKind::Consumer;
         let over = callee.duration().checked_sub(caller.duration()).filter(|over| waited && *over > 0)?;
-        (view.graph.family().reply(callee) != Some(Reply::Received)).then_some((caller, callee, over))
+        (view.graph.family().reply(callee) < Some(Reply::Presumed)).then_some((caller, callee, over))
     })
 }
 

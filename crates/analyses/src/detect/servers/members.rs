@@ -113,7 +113,7 @@ impl Members {
             let number = known.number(call);
             let address = &mut addresses[number];
             match family.response(call) {
-                Reply::Received => address.last_answered = address.last_answered.max(call.start()),
+                Reply::Received | Reply::Presumed => address.last_answered = address.last_answered.max(call.start()),
                 _ if family.has_failed(call) => address.unanswered.add(call.start()),
                 // A caller that cancels a call learns nothing about the server.
                 Reply::Missed | Reply::Unknown => {}

@@ -29,7 +29,7 @@ impl ClockOffsets {
             let (from, to) = (made.number(call.caller), made.number(call.callee));
             let Some(bounds) = times.offset(call).filter(|_| from != to) else { continue };
             made.bound(from, to, bounds.most);
-            if let Some(least) = bounds.least {
+            if let Some(least) = bounds.least.filter(|_| !bounds.is_presumed) {
                 made.bound(to, from, -least);
             }
         }

@@ -4,10 +4,11 @@
 //! doubt are removed, and the others stay. Cycles are found as strongly connected components.
 
 use super::outline::CausalOutline;
+use super::presumed::PresumedReplies;
 use super::stated::{Edge, Layout, Stated, local_events};
-use super::{CausalGraph, EdgeKind, ranks};
-use crate::calls::Family;
+use super::{CausalGraph, EdgeKind, Edges, ranks};
 use crate::calls::waiting::ends_inside;
+use crate::calls::{Family, Reply};
 use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::causal::resolution::Resolutions;
 use crate::store::{Lists, SpanStore};
@@ -36,10 +37,9 @@ impl CausalGraph {
         let vertices = local_edges(store, &layout, &process, processes, resolutions, &mut edges);
         drop_contradictions(store, &family, &layout, vertices, &mut edges, &mut problems);
 
-        let forward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (from, (to, kind))));
-        let backward = Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (to, (from, kind))));
+        let [forward, backward] = adjacency(vertices, &edges);
         let rank = ranks(&forward);
-        let graph = Self {
+        let mut graph = Self {
             outline: CausalOutline::of(store, family),
             first_event: layout.first_event,
             event_span: layout.event_span,
@@ -48,13 +48,42 @@ impl CausalGraph {
             vertices,
             forward,
             backward,
+            presumed: PresumedReplies::default(),
             rank,
             process,
         };
         let measured = (graph.measured(), problems.finish());
         graph.outline.order.set(measured).expect("nobody has asked yet");
+
+        // The size includes presumed replies, so that it does not depend on which traces share a store.
+        graph.set_aside_presumed(store, edges);
         graph
     }
+
+    fn set_aside_presumed(&mut self, store: &SpanStore, mut edges: Vec<Edge>) {
+        let count = edges.len();
+        edges.retain(|&(from, to, kind)| {
+            let is_presumed = kind == EdgeKind::ChildEnd
+                && self.outline.family().reply(store.span(self.event_span[from as usize] as usize))
+                    == Some(Reply::Presumed);
+            if is_presumed {
+                self.presumed.insert(from, to);
+            }
+            !is_presumed
+        });
+
+        if edges.len() < count {
+            [self.forward, self.backward] = adjacency(self.vertices, &edges);
+        }
+    }
+}
+
+/// The edges that leave each vertex, and those that enter it.
+fn adjacency(vertices: usize, edges: &[Edge]) -> [Edges; 2] {
+    [
+        Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (from, (to, kind)))),
+        Lists::new(vertices, edges.iter().map(|&(from, to, kind)| (to, (from, kind)))),
+    ]
 }
 
 /// Edges within spans, from parents, and from linked spans.

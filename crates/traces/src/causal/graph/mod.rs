@@ -5,6 +5,7 @@ pub(super) mod gaps;
 mod lamport;
 pub(super) mod outline;
 pub(super) mod path;
+mod presumed;
 mod problems;
 pub(super) mod relation;
 mod stated;
@@ -12,6 +13,7 @@ mod stated;
 use crate::store::{Lists, SpanStore};
 use lamport::OrderSize;
 use outline::CausalOutline;
+use presumed::PresumedReplies;
 
 /// Names an event of a [`CausalGraph`]: a vertex. Events of one span are consecutive, the start first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -108,6 +110,7 @@ pub struct CausalGraph {
     pub(super) vertices: usize,
     pub(super) forward: Edges,
     pub(super) backward: Edges,
+    presumed: PresumedReplies,
     /// By vertex: its position in a linear extension of the causal order.
     pub(super) rank: Vec<u32>,
     /// By span: its process.
