@@ -189,6 +189,13 @@ fn with_a_reference_a_fault_is_severe_unless_the_clients_fare_as_before() {
     }
 }
 
+#[test]
+fn proposers_that_compete_are_no_cause() {
+    let desk = crate::kit::Desk::new();
+    desk.run("simulate paxos --nodes 5 --seed 66201 --ops 300 --faults none --out run").exits(0);
+    desk.run("analyze run/traces.otlp.jsonl --fail-on high").exits(0).omits("its own time");
+}
+
 fn tallies(spans: &SpanStore, settings: &Settings, is_final: bool) -> Tallies {
     Tallies::new(&View::new(spans, &CausalOutline::new(spans), settings).of_all_traces(is_final), settings)
 }

@@ -97,7 +97,7 @@ pub use report::Report;
 pub use root_cause::{Comparison, Confidence, Impact, RootCause, TimeWindow};
 pub use ruling::{Leniency, Ruling};
 #[doc(hidden)]
-pub use servers::{ServerAccount, ServerFault, ServerLane, Tenure};
+pub use servers::{CoordinatedOperation, ServerAccount, ServerFault, ServerLane, Tenure};
 pub use simulation::{
     ExhaustiveRun, FaultSummary, LabReport, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
     Simulation, StoryLine, Sweep, SweepRow, Unjudged,

@@ -24,8 +24,22 @@ pub struct ServerAccount {
     pub clients: Vec<String>,
     /// The names of the root spans that servers begin on their own, as for a timer. Only traces with operations tell.
     pub background: Vec<String>,
+    /// The operations in which a server waits for others, if exact events show it.
+    #[serde(default)]
+    pub coordinated: Vec<CoordinatedOperation>,
     /// For equal parts of the run: the duration of the slowest operation that began in each; 0 if none did.
     pub slowest_ns: Vec<u64>,
+}
+
+/// An operation in which a server waits for others.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct CoordinatedOperation {
+    /// The service of the server.
+    pub service: String,
+    /// The name of the spans.
+    pub operation: String,
+    /// The longest time that one of them took apart from that wait.
+    pub longest_work_ns: u64,
 }
 
 /// A server and its role.

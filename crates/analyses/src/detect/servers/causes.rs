@@ -30,7 +30,8 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
         let fault = fault_behind(&account, &suspect.service, busy, suspect.onset_ns);
         let is_ordinary = is_role_or_clock(&account, &suspect, reference)
             || is_background(&account, &suspect)
-            || (reference.is_none() && is_callers_own_wait(&account, &suspect));
+            || (reference.is_none()
+                && (is_callers_own_wait(&account, &suspect) || is_coordination(&account, &suspect)));
         if fault.is_none() && !is_ordinary {
             suspects.push(suspect);
             continue;
@@ -180,6 +181,20 @@ fn is_callers_own_wait(account: &ServerAccount, suspect: &RootCause) -> bool {
         || account.lanes.iter().any(|lane| [&lane.service, &lane.instance].contains(&&suspect.service));
     let mut gaps = suspect.evidence.iter().filter(|number| number.name.starts_with("call-gap-"));
     is_of_cluster && suspect.fault.as_deref() == Some("network") && gaps.any(|gap| round_trip_ms < gap.value / 2.0)
+}
+
+/// Whether the slowest requests of a steady run only waited for more rounds of a protocol, as when two proposers compete.
+fn is_coordination(account: &ServerAccount, suspect: &RootCause) -> bool {
+    let Some(own_time) = suspect.evidence.iter().find(|number| number.name == "own-time-median") else { return false };
+    let is_steady = suspect.onset_ns.is_none() && suspect.instance.is_none();
+
+    is_steady
+        && suspect.fault.as_deref() == Some("cpu")
+        && account.coordinated.iter().any(|known| {
+            known.service == suspect.service
+                && Some(&known.operation) == suspect.operation.as_ref()
+                && known.longest_work_ns as f64 / 1e6 < own_time.value / 2.0
+        })
 }
 
 /// Whether only work that no client waits for became slower, such as a heartbeat.

@@ -46,6 +46,7 @@ fn merged(mut ours: ServerAccount, mut theirs: ServerAccount) -> ServerAccount {
     ours.start_ns = ours.start_ns.min(theirs.start_ns);
     ours.end_ns = ours.end_ns.max(theirs.end_ns);
     ours.longest_transit_ns = None;
+    ours.coordinated.clear();
     ours.clock_spread_ns = ours.clock_spread_ns.max(theirs.clock_spread_ns);
 
     // The downtimes of one server are disjoint, so this also orders their ends.

@@ -6,6 +6,7 @@
 //! If the traces are not those of a cluster, `members` finds the dead instances of services.
 
 mod causes;
+mod coordination;
 mod divided;
 mod harm;
 mod members;
@@ -134,6 +135,7 @@ pub(super) fn account(run: &Run<'_>, clusters: &[Cluster], stop: &Stop) -> Optio
         faults,
         clients: clients.into_iter().map(str::to_owned).collect(),
         background: run.background(),
+        coordinated: coordination::coordinated_operations(run),
         slowest_ns: operations.slowest(start, end),
     })
 }
