@@ -2,7 +2,8 @@
 //! Only the text and the page group findings. Gates, baselines and the other formats see each of them.
 
 use super::numbers::counted;
-use crate::outcome::{Analysis, Finding, RootCause};
+use crate::Look;
+use crate::outcome::{Analysis, Finding, RootCause, ServerFault};
 use crate::statistics::grouped;
 use std::collections::BTreeSet;
 
@@ -45,6 +46,15 @@ impl Group {
     pub(super) fn len(&self) -> usize {
         self.findings.len() + self.explained.iter().map(Self::len).sum::<usize>()
     }
+}
+
+/// The faults of servers with which the report begins. Its list of findings does not repeat them.
+pub(super) fn stated_faults<'a>(analysis: &'a Analysis, look: &Look) -> &'a [ServerFault] {
+    let faults = analysis.server_faults();
+    // Two lines for each, on a quarter of the screen.
+    let room = look.height.map_or(usize::MAX, |height| usize::from(height) / 8);
+    let most = look.limit.unwrap_or(usize::MAX).min(room).max(1);
+    &faults[..most.min(faults.len())]
 }
 
 /// What makes findings one group.

@@ -4,6 +4,7 @@ mod document;
 mod escape;
 
 use super::cases::{Case, by_severity, cases_beside, describe, is_passing_change};
+use super::grouping::stated_faults;
 use super::headline::{condition, coverage, headline, ignored_files, warnings};
 use super::markup::shorten;
 use super::printable::printable;
@@ -45,7 +46,7 @@ impl Topic {
 pub(super) fn summary(report: &Report) -> String {
     let report = &*printable(report);
     let cause = cause(report);
-    let stated = text::root_causes::stated_faults(&report.analysis, &Look::default());
+    let stated = stated_faults(&report.analysis, &Look::default());
     let all = cases_beside(report, if cause.is_empty() { &[] } else { stated });
     let changed = changes_that_pass(report);
     let open = by_severity(all.iter().filter(|case| case.is_open()).chain(&changed));

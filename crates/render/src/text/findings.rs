@@ -1,9 +1,8 @@
 //! The findings in the text report.
 
 use super::more;
-use super::root_causes::stated_faults;
 use crate::Look;
-use crate::grouping::{Group, groups};
+use crate::grouping::{Group, groups, stated_faults};
 use crate::markup::shorten;
 use crate::numbers::{counted, moment};
 use crate::outcome::{Analysis, Finding, ServerFault, Severity};

@@ -4,6 +4,7 @@ use super::distinctions::distinction;
 use super::overview::wrapped;
 use crate::Look;
 use crate::changes::what;
+use crate::grouping::stated_faults;
 use crate::markup::shorten;
 use crate::numbers::{clock, count, counted, moment};
 use crate::outcome::{
@@ -100,15 +101,6 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
 pub(crate) fn is_among_others(report: &Report) -> bool {
     let is_searched = report.analysis.compared.as_ref().is_none_or(|compared| compared.searched);
     report.selection_values.is_some() && !is_searched && report.diff.is_none() && report.analysis.changes.is_none()
-}
-
-/// The faults of servers with which the report begins. Its list of findings does not repeat them.
-pub(crate) fn stated_faults<'a>(analysis: &'a Analysis, look: &Look) -> &'a [ServerFault] {
-    let faults = analysis.server_faults();
-    // Two lines for each, on a quarter of the screen.
-    let room = look.height.map_or(usize::MAX, |height| usize::from(height) / 8);
-    let most = look.limit.unwrap_or(usize::MAX).min(room).max(1);
-    &faults[..most.min(faults.len())]
 }
 
 /// Each fault of a server with its findings and evidence, and what followed from the worst.
