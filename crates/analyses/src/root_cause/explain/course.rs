@@ -22,6 +22,8 @@ const FADING: f64 = 1.5;
 const GROWING: f64 = 1.1;
 /// Slow calls have settled at this share of their rate: the cache of a new instance that has warmed up still misses now and then.
 const SETTLED: f64 = 0.25;
+/// The spans after a period are compared with this many times as many at its end. More would add little power to the test.
+const ENDING_RATIO: usize = 4;
 
 /// The period in which more spans than usual show a change.
 #[derive(Clone, Copy, Debug)]
@@ -55,13 +57,16 @@ impl Course {
 
         let (before, inside, after) = (&seen[..period.start], &seen[period.clone()], &seen[period.end..]);
         let (first, last) = (inside.first()?.span, inside.last()?.span);
-        let (during, since) = (share(inside), share(after));
+
+        // A change may weaken and go on. Beside the average of its whole period, any lull would then look like its end.
+        let ending = &inside[inside.len().saturating_sub(ENDING_RATIO * after.len())..];
+        let (during, since) = (share(ending), share(after));
         // Bursts that come back are not over. But a change may take a while to die down.
         let late = &after[after.len() / 2..];
         let is_rare =
             is_usual(since, during.some as f64 / 10.0) || after.len() >= 2 * inside.len() && is_usual(share(late), 0.0);
         let has_slow_tail = shares_tail(after, inside, change) && shares_tail(late, inside, change);
-        let is_calm = is_rare && !has_slow_tail && !lingers(before, after) && stands_out(inside, after, seen.len());
+        let is_calm = is_rare && !has_slow_tail && !lingers(before, after) && stands_out(ending, after, seen.len());
         // A recording may end in one of the pauses of a fault that recurs.
         let longest_pause = inside.split(|of| of.shows).map(<[_]>::len).max().unwrap_or(0);
         let is_over = is_calm && after.len() > 2 * longest_pause && during.test(since).p_value <= CHANCE;
