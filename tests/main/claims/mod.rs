@@ -1,6 +1,7 @@
 //! "Rose", "since", "is over", a rate and a gain are claims about spans. A computation that shares no code with the product
 //! confirms each, on recordings and on steady random traffic.
 
+mod calibration;
 mod gains;
 mod oracle;
 mod processes;

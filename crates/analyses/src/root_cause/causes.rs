@@ -8,7 +8,7 @@ use super::evidence::{host, load, work};
 use super::measures::timing::{End, Place};
 use super::rules::Rule;
 use super::shift::MIN_EFFECT;
-use super::significance::MIN_REQUESTS;
+use super::significance::{MIN_REQUESTS, Test};
 use super::suspect::{Facts, Suspect};
 use super::{MAX_CAUSES, confidence, score};
 use crate::change::{HIGH_SLOWDOWN, MAX_WEIGHT, Slowdown};
@@ -18,6 +18,9 @@ use std::collections::BTreeMap;
 
 /// A node of a cluster is the cause if its clues weigh this many times as much as those of the others, on average.
 const NODE_LEAD: f64 = 1.5;
+
+/// Outliers are not mentioned if the reference is so small that it would lack them with a higher probability.
+const MAX_OUTLIER_P_VALUE: f64 = 0.05;
 
 /// The causes that a comparison proves, the most likely first.
 pub(super) fn find(contrast: Contrast<'_>) -> Vec<Cause<'_>> {
@@ -75,11 +78,16 @@ pub(super) fn outliers<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Optio
     let mut clues = all.iter().flat_map(|suspect| suspect.clues.iter().map(move |clue| (suspect, clue)));
     clues.find_map(|(suspect, clue)| {
         let Change::Timing(place, shift) = &clue.change else { return None };
-        let slowest_ms = *contrast.normal.timings.get(place)?.all.ascending_ms().last()?;
-        let is_far = |ms: &&f64| Slowdown::of_ms([slowest_ms.max(shift.request_ms), **ms]).reaches(HIGH_SLOWDOWN);
-        let calls = contrast.now.timings.get(place)?.all.ascending_ms().iter().rev().take_while(is_far).count();
+        let before = contrast.normal.timings.get(place)?.all.ascending_ms();
+        let now = contrast.now.timings.get(place)?.all.ascending_ms();
 
-        (calls >= MIN_REQUESTS && !clue.is_proven && shift.effect.ln() > MIN_EFFECT).then(|| {
+        let slowest_ms = *before.last()?;
+        let is_far = |ms: &&f64| Slowdown::of_ms([slowest_ms.max(shift.request_ms), **ms]).reaches(HIGH_SLOWDOWN);
+        let calls = now.iter().rev().take_while(is_far).count();
+        let test = Test::of_counts((0, before.len() as u64), (calls as u64, now.len() as u64));
+        let is_notable = calls >= MIN_REQUESTS && test.p_value <= MAX_OUTLIER_P_VALUE;
+
+        (is_notable && !clue.is_proven && shift.effect.ln() > MIN_EFFECT).then(|| {
             let mut cause = Cause { confidence: Confidence::Low, ..Cause::new(contrast, suspect, clue) };
             cause.story.remarks.push(Remark::Outliers(calls));
             cause

@@ -70,6 +70,7 @@ mod shift;
 mod significance;
 mod slowness;
 mod steps;
+mod stratified;
 mod suspect;
 mod symptoms;
 mod traffic;

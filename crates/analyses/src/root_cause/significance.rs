@@ -64,6 +64,21 @@ impl Test {
         }
     }
 
+    /// From the probabilities of the observed outcome and of each more extreme one, in that order.
+    pub(super) fn of_upper_tail(probabilities: &[f64]) -> Self {
+        Self { p_value: probabilities.iter().sum(), least_p_value: probabilities.last().copied().unwrap_or(0.0) }
+    }
+
+    /// Whether any of several changes is real (Bonferroni). Tests that could never be significant do not count.
+    pub(super) fn any(tests: impl Iterator<Item = Self>) -> Self {
+        let possible: Vec<Self> = tests.filter(|test| test.least_p_value <= WEIGHTED_RATE).collect();
+        let count = possible.len() as f64;
+        Self {
+            p_value: possible.iter().map(|test| test.p_value * count).fold(1.0, f64::min),
+            least_p_value: possible.iter().map(|test| test.least_p_value * count).fold(1.0, f64::min),
+        }
+    }
+
     /// Whether both changes are real (an intersection-union test).
     pub(super) fn and(self, other: Self) -> Self {
         Self { p_value: self.p_value.max(other.p_value), least_p_value: self.least_p_value.max(other.least_p_value) }

@@ -12,6 +12,7 @@ use crate::root_cause::rules::Rule;
 use crate::root_cause::samples::{Observation, Samples, ascending};
 use crate::root_cause::shift::{MIN_EFFECT, Shift, quantile_ms, rough_effect};
 use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};
+use crate::root_cause::stratified::{self, Stratum};
 use crate::statistics::grouped;
 use causet_checkers::order::Sort;
 use rayon::prelude::*;
@@ -77,7 +78,7 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     let shifts: Vec<Shift> = compared.par_iter().map(shift).collect();
     let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));
     let is_any_open = shifts.iter().zip(&are_real).any(|(shift, is_real)| !is_real && contrast.matters(shift));
-    let are_confirmed = if is_any_open { confirmed(&compared, &shifts, callees) } else { are_real.clone() };
+    let are_confirmed = if is_any_open { confirmed(&compared, &shifts, &are_real, callees) } else { are_real.clone() };
     let slowdown = |(at, shift): (usize, Shift)| {
         let is_pooled = || are_confirmed[at] && Rule::PooledPlaces.applies_to(compared[at].0.service(End::Worker));
         let is_proven = contrast.matters(&shift) && (are_real[at] || is_pooled());
@@ -129,10 +130,16 @@ fn is_enough(samples: &Samples) -> bool {
 fn confirmed<'a>(
     compared: &[(&'a Place<String>, [&Times<String>; 2])],
     shifts: &[Shift],
+    are_real: &[bool],
     callees: &Callees<'a>,
 ) -> Vec<bool> {
     let mut pools: BTreeMap<(&str, Side), Vec<usize>> = BTreeMap::new();
-    for (at, (place, _)) in compared.iter().enumerate().filter(|(_, (_, [normal, _]))| normal.all.spans > 0) {
+    for (at, (place, [normal, _])) in compared.iter().enumerate() {
+        // A place that is proven alone would vouch for all others, and one with hardly any past would only be vouched for.
+        if are_real[at] || !is_enough(&normal.all) {
+            continue;
+        }
+
         let side = if matches!(place, Place::Own { .. }) { Side::Own } else { Side::Outgoing };
         let called = callees.of(place).map(|callee| (callee, Side::Incoming));
         called.chain([(&**place.service(End::Caller), side)]).for_each(|pool| pools.entry(pool).or_default().push(at));
@@ -150,25 +157,39 @@ fn confirmed<'a>(
     confirmed
 }
 
-/// Whether requests spend more time than usual at some places, in sum.
+/// How much longer than usual the calls of a request take at one place of a pool, on average.
+struct Excess {
+    request: u64,
+    place: usize,
+    ms: f64,
+}
+
+/// Whether requests spend more time than usual at some places, in sum. Durations vary more at some places than at others, so a
+/// request is only compared with those that pass the same ones.
 fn pooled_test(places: &[[&Samples; 2]]) -> Test {
     let complete = places.iter().flatten().map(|samples| samples.complete_up_to()).min().unwrap_or(0);
-    let mut sides: [Vec<(u64, f64)>; 2] = Default::default();
-    for samples in places {
+    let mut sides: [Vec<Excess>; 2] = Default::default();
+    for (place, samples) in places.iter().enumerate() {
         // Both sides define what is usual, so that they stay exchangeable.
         let mut both = samples.map(Samples::ascending_ms).concat();
         let middle = (both.len() - 1) / 2;
         let usual = *both.select_nth_unstable_by(middle, f64::total_cmp).1;
         for (side, samples) in sides.iter_mut().zip(samples) {
-            let requests = samples.stays().into_iter().take_while(|request| request.key <= complete);
-            side.extend(requests.map(|request| (request.key, (request.ms() - usual) * f64::from(request.calls))));
+            let stays = samples.stays().into_iter().take_while(|stay| stay.key <= complete);
+            side.extend(stays.map(|stay| Excess { request: stay.key, place, ms: stay.ms() - usual }));
         }
     }
-    let [before, now] = sides.map(|mut side| {
-        side.order_by_number(|(key, _)| *key);
-        ascending(side.chunk_by(|a, b| a.0 == b.0).map(|request| request.iter().map(|(_, ms)| ms).sum()))
-    });
-    Test::of_ranks(&before, &now)
+
+    let mut strata: BTreeMap<Vec<usize>, Stratum> = BTreeMap::new();
+    for (mut side, is_now) in sides.into_iter().zip([false, true]) {
+        side.order_by_number(|excess| excess.request);
+        for request in side.chunk_by(|a, b| a.request == b.request) {
+            let stratum = strata.entry(request.iter().map(|excess| excess.place).collect()).or_default();
+            let values = if is_now { &mut stratum.now } else { &mut stratum.before };
+            values.push(request.iter().map(|excess| excess.ms).sum());
+        }
+    }
+    stratified::tail_test(strata.into_values().collect())
 }
 
 /// Some requests, without the kinds that their peers do not get: nobody knows how long those would take there.
