@@ -13,6 +13,8 @@ extern crate causet_report;
 pub mod bodies;
 #[doc(hidden)]
 pub mod durable;
+#[doc(hidden)]
+pub mod edited;
 mod export;
 mod histories;
 pub mod input;

@@ -311,7 +311,7 @@ pub fn is_run_file(text: &str) -> bool {
 /// # Errors
 /// A message with the problem, and the line if the syntax is wrong.
 pub fn read_run_file(text: &str, system: impl Fn(&str) -> Option<&'static dyn System>) -> Result<Experiment, String> {
-    let file: RunFile = toml::from_str(text).map_err(|error| error.to_string())?;
+    let file: RunFile = crate::formats::edited::parse_toml(text).map_err(|error| error.to_string())?;
     let found = system(&file.system).ok_or_else(|| format!("unknown system `{}`", file.system))?;
     let about = found.about();
     let mutant = file.mutant.as_deref().map(|id| mutant_of(found, id)).transpose()?;

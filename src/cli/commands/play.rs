@@ -7,9 +7,9 @@ use crate::lab::{Experiment, Script, files};
 use crate::node::Mutant;
 use crate::pipeline::{self, SimulateOptions};
 use crate::registry::no_such;
+use causet_formats::edited::read_text;
 use causet_report::outcome::{LabReport, Report};
 use causet_systems::algorithms;
-use std::fs;
 use std::io::{self, BufRead};
 use std::path::Path;
 
@@ -62,7 +62,7 @@ fn text(what: &str) -> Result<String, String> {
     match found[..] {
         [(_, mutant)] => Ok(mutant.witness.to_owned()),
         [] if Path::new(what).extension().is_some() => {
-            fs::read_to_string(what).map_err(|error| format!("{what}: {error}"))
+            read_text(Path::new(what)).map_err(|error| format!("{what}: {error}"))
         }
         [] => Err(no_such("known bug", what, all.iter().map(|(_, mutant)| mutant.id))),
         _ => {

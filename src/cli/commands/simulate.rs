@@ -9,9 +9,9 @@ use crate::pipeline::{self, Context, SimulateOptions, quoted};
 use crate::registry::no_such;
 use crate::sim::faults;
 use crate::units::duration;
+use causet_formats::edited::read_text;
 use causet_report::outcome::{LabReport, Report};
 use causet_systems::algorithms;
-use std::fs;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -195,7 +195,7 @@ pub(super) fn system(id: &str) -> Result<&'static dyn System, String> {
 
 fn experiment(args: &Arguments) -> Result<Experiment, String> {
     if let Some(path) = &args.replay {
-        let text = fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        let text = read_text(path).map_err(|error| format!("{}: {error}", path.display()))?;
         return files::read_run_file(&text, algorithms::by_id).map_err(|error| format!("{}: {error}", path.display()));
     }
     let found = system(args.system.as_deref().unwrap_or_default())?;

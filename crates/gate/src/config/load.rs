@@ -1,17 +1,18 @@
 //! Finds and reads causet.toml, and gives the position of each error.
 
-use super::{Check, Config, messages, words};
-use crate::formats::{ReadOptions, Source};
+use super::{Check, Config, words};
+use crate::formats::ReadOptions;
+use crate::formats::edited::{self, TomlDialect, TomlError};
 use crate::outcome::InputError;
-use serde::Deserialize;
-use std::io::Read;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
-use toml::de::{DeTable, Deserializer};
 
 /// The file's name.
 pub const FILE_NAME: &str = "causet.toml";
+
+const DIALECT: TomlDialect =
+    TomlDialect { repeatable: &["check", "expect", "suppress", "extract.rule", "rule"], normalize: words::normalize };
 
 /// A configuration, with its text to find the positions of errors.
 #[derive(Clone, Debug, Default)]
@@ -40,40 +41,21 @@ pub fn find(folder: &Path) -> Option<PathBuf> {
 
 /// Reads the file.
 pub fn load(path: &Path) -> Result<Loaded, InputError> {
-    let fail = |position, message| InputError { path: path.display().to_string(), position, message };
-    let mut bytes = Vec::new();
-    // It may be UTF-16, which PowerShell writes.
-    let read = Source::open(path).and_then(|mut source| source.read_to_end(&mut bytes));
-    read.map_err(|error| fail(None, error.to_string()))?;
-    let text = String::from_utf8(bytes).map_err(|error| {
-        let at = error.utf8_error().valid_up_to();
-        fail(Some(format!("byte {at}")), "invalid UTF-8; save the file as UTF-8".to_owned())
-    })?;
+    let text = edited::read_text(path).map_err(|error| error.in_file(path.display().to_string()))?;
     parse(path, text)
 }
 
 /// Parses the text of a configuration.
 pub fn parse(path: &Path, text: String) -> Result<Loaded, InputError> {
-    let text = if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text };
-    let loaded = Loaded { path: path.to_owned(), text, ..Loaded::default() };
-    match deserialize(&loaded.text) {
-        Ok(config) => Ok(Loaded { config, ..loaded }),
-        Err(error) => {
-            let span = error.span().unwrap_or(0..0);
-            let at = loaded.text.get(span.start..).unwrap_or_default();
-            let line = loaded.text.lines().nth(loaded.line(&span) as usize - 1).unwrap_or_default();
-            Err(loaded.error(&span, messages::explain(error.message(), line, at)))
-        }
-    }
-}
+    let text = edited::normalized(text);
+    let mut config: Config = DIALECT.parse(&text).map_err(|TomlError { position, message }| InputError {
+        path: path.display().to_string(),
+        position: Some(position),
+        message,
+    })?;
 
-fn deserialize(text: &str) -> Result<Config, toml::de::Error> {
-    let mut document = DeTable::parse(text)?;
-    words::normalize(document.get_mut());
-
-    let mut config = Config::deserialize(Deserializer::from(document))?;
     config.checks.iter_mut().for_each(Check::move_level_to_properties);
-    Ok(config)
+    Ok(Loaded { path: path.to_owned(), text, config, ..Loaded::default() })
 }
 
 impl Loaded {
@@ -102,10 +84,7 @@ impl Loaded {
 
     /// The start of a byte range of the file, as `line 3, column 9`.
     pub fn position(&self, span: &Range<usize>) -> String {
-        let before = &self.text[..self.text.floor_char_boundary(span.start)];
-        let line = before.matches('\n').count() + 1;
-        let column = before[before.rfind('\n').map_or(0, |at| at + 1)..].chars().count() + 1;
-        format!("line {line}, column {column}")
+        edited::position(&self.text, span.start)
     }
 
     /// The line of the start of a byte range, from 1.

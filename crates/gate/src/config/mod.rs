@@ -8,7 +8,6 @@
 
 pub mod lists;
 mod load;
-mod messages;
 mod private;
 mod races;
 mod run;

@@ -3,6 +3,7 @@
 use super::network::node_name;
 use super::roles::{Commands, DeclaredRole, RoleTable, assign_nodes};
 use crate::addresses;
+use crate::formats::edited::{TextFileError, parse_toml, read_text};
 use crate::registry::no_such;
 use crate::runner::FailoverPlan;
 use crate::units::duration;
@@ -92,17 +93,17 @@ pub(super) struct ClusterFile {
 impl ClusterFile {
     /// `nodes` replaces the number in the file.
     pub(super) fn read(path: &Path, nodes: Option<usize>) -> Result<Self, String> {
-        let text = std::fs::read_to_string(path).map_err(|error| super::namespaces::explained(&error))?;
+        let text = read_text(path).map_err(|error| match error {
+            TextFileError::Io(error) => super::namespaces::explained(&error),
+            TextFileError::Encoding { .. } => error.to_string(),
+        })?;
         Self::parse(&text, &std::path::absolute(path).map_err(|error| error.to_string())?, nodes)
     }
 
     fn parse(text: &str, path: &Path, nodes: Option<usize>) -> Result<Self, String> {
-        // The parser's own message quotes the line, which may have a password.
-        let located = |error: toml::de::Error| {
-            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-            format!("line {}: {}", before.matches('\n').count() + 1, error.message())
-        };
-        let Tables { cluster, role, node: overrides, client } = toml::from_str(text).map_err(located)?;
+        let Tables { cluster, role, node: overrides, mut client } =
+            parse_toml(text).map_err(|error| error.to_string())?;
+        client.isolation = client.isolation.map(|level| level.trim().to_lowercase());
 
         let roles = assign_nodes(role)?;
         if !roles.is_empty() && nodes.or(cluster.nodes).is_some() {
@@ -379,9 +380,9 @@ mod tests {
     #[test]
     fn each_mistake_is_named() {
         for (cluster, rest, expected) in [
-            ("port = 1\nstrat = 'a'", "", "line 3: unknown field `strat`"),
-            ("port = 0\nstart = 'a'", "", "line 2: "),
-            ("port = 1\nstart = 5", "", "line 3: expected a command, or a list"),
+            ("port = 1\nstrat = 'a'", "", "line 3, column 1: unknown key `strat`; did you mean `start`?"),
+            ("port = 0\nstart = 'a'", "", "line 2, column 8: "),
+            ("port = 1\nstart = 5", "", "line 3, column 9: expected a command, or a list"),
             ("port = 1\nstart = []", "", "n1 has no command"),
             ("port = 1", "[node.n1]\nstart = 'a'", "n2 has no command"),
             ("start = 'a'", "", "needs `port` or `ready`"),

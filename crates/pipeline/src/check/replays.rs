@@ -2,6 +2,7 @@
 
 use crate::Context;
 use causet_checkers::history::History;
+use causet_formats::edited::read_text;
 use causet_lab::diagnosis::DiagnosedRun;
 use causet_lab::{Experiment, breaches, files, truth};
 use causet_report::outcome::{FaultWindow, RunExcerpt, Why};
@@ -87,7 +88,7 @@ pub(crate) fn add_breaches(file: &Path, history: &History, whys: &mut [Why], con
 fn experiment_beside(file: &Path, context: &Context) -> Result<Option<Experiment>, String> {
     let path = file.with_file_name("run.toml");
     let is_run = file.file_name().is_some_and(|name| name == "history.jsonl") && path.is_file();
-    let text = is_run.then(|| std::fs::read_to_string(&path).ok()).flatten();
+    let text = is_run.then(|| read_text(&path).ok()).flatten();
     let Some(text) = text.filter(|text| files::is_run_file(text) && context.stopped().is_none()) else {
         return Ok(None);
     };

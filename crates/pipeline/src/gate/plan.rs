@@ -6,6 +6,7 @@ use crate::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
 use causet_analyses::detect::{self, Settings};
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink, models, properties};
+use causet_formats::edited::read_text;
 use causet_formats::input::{self, IgnoreRules};
 use causet_formats::{KeyMode, json_value};
 use causet_gate::baseline::{self, KnownIssues};
@@ -375,10 +376,10 @@ fn expectations(loaded: &Loaded, errors: &mut Vec<InputError>) -> Vec<PlannedExp
 fn read_baseline(loaded: &Loaded) -> Result<Option<KnownIssues>, InputError> {
     let path = loaded.folder().join(baseline::FILE_NAME);
     let name = path.display().to_string();
-    match std::fs::read_to_string(&path) {
+    match read_text(&path) {
         Ok(text) => baseline::parse(&name, &text).map(Some),
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(InputError { path: name, position: None, message: error.to_string() }),
+        Err(error) if error.is_not_found() => Ok(None),
+        Err(error) => Err(error.in_file(name)),
     }
 }
 

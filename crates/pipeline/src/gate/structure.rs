@@ -8,12 +8,12 @@ use causet_analyses::compare::structure::{
     HandlerDiff, SnapshotError, Structure, StructureFile, StructureSnapshot, TestRuns,
 };
 use causet_analyses::compare::structure::{HandlerRun, MergedFile, newly_visible};
+use causet_formats::edited::read_text;
 use causet_report::outcome::{Answer, Expectation, InputError, Severity, fingerprint};
 use causet_report::outcome::{Completeness, Coverage, ExpectationKind, Judge, OmissionEffect};
 use causet_report::units::counted;
 use causet_traces::calls::Family;
 use causet_traces::store::SpanStore;
-use std::io::ErrorKind;
 use std::path::PathBuf;
 
 /// The committed file, and what the traces so far show in its terms.
@@ -108,14 +108,14 @@ impl Plan {
     /// The committed structure, if there is one.
     pub fn structure(&self) -> Result<Option<MergedFile>, InputError> {
         let path = self.structure_path().display().to_string();
-        match std::fs::read_to_string(self.structure_path()) {
+        match read_text(&self.structure_path()) {
             Ok(text) => text.parse::<MergedFile>().map(Some).map_err(|SnapshotError { line, expected }| InputError {
                 path,
                 position: Some(format!("line {line}")),
                 message: format!("expected {expected}"),
             }),
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(InputError { path, position: None, message: error.to_string() }),
+            Err(error) if error.is_not_found() => Ok(None),
+            Err(error) => Err(error.in_file(path)),
         }
     }
 }

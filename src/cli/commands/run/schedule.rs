@@ -1,6 +1,7 @@
 //! `schedule.toml`: what `causet run --shrink` leaves, and `causet run --replay` reads.
 
 use crate::harness::{RunSchedule, ScheduledFault, ScheduledOperation};
+use causet_formats::edited::{parse_toml, read_text};
 use causet_report::outcome::ShrunkRun;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -47,15 +48,15 @@ impl ScheduleFile {
     }
 
     pub(super) fn read(path: &Path) -> Result<Self, String> {
-        let text = std::fs::read_to_string(path).map_err(|error| error.to_string())?;
-        let table: toml::Table = toml::from_str(&text).map_err(|error| error.to_string())?;
+        let text = read_text(path).map_err(|error| error.to_string())?;
+        let table: toml::Table = parse_toml(&text).map_err(|error| error.to_string())?;
         match table.get("format").and_then(toml::Value::as_integer) {
             Some(format) if format == i64::from(FORMAT) => {}
             Some(format) => return Err(format!("it has format {format}, and this release reads format {FORMAT}")),
             None if table.contains_key("seed") => return Err("it is for `causet simulate --replay`".to_owned()),
             None => return Err(format!("expected a {FILE_NAME} of `causet run --shrink`")),
         }
-        let file: Self = toml::from_str(&text).map_err(|error| error.to_string())?;
+        let file: Self = parse_toml(&text).map_err(|error| error.to_string())?;
         if file.runs == 0 { Err("runs = 0: expected at least 1".to_owned()) } else { Ok(file) }
     }
 

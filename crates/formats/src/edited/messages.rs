@@ -10,7 +10,7 @@ const PASTED: [(&[char], &str); 3] = [
 ];
 
 /// What the TOML library says it expects, and the terms that users of TOML know.
-const EXPECTED: [(&str, &str); 9] = [
+const EXPECTED: [(&str, &str); 11] = [
     ("a string or a list", "a text in quotes, or a list such as [\"traces\"]"),
     ("a table or a list of tables", "a table, or a list of tables such as [[check]]"),
     ("struct ", "a table, such as { name = 1 }"),
@@ -18,16 +18,15 @@ const EXPECTED: [(&str, &str); 9] = [
     ("a string", "a text in quotes"),
     ("a boolean", "true or false"),
     ("u64", "a whole number, 0 or more"),
+    ("u32", "a whole number, 0 or more"),
+    ("usize", "a whole number, 0 or more"),
     ("f64", "a number"),
     ("a map", "a table, such as { name = 1 }"),
 ];
 
-/// The sections that can be repeated, as they end in the file.
-const REPEATABLE: [&str; 5] = ["check]", "expect]", "suppress]", "extract.rule]", "rule]"];
-
 /// Explains an error in a `line`. `at` is the text from its position on.
-pub(super) fn explain(message: &str, line: &str, at: &str) -> String {
-    let message = reworded(message, at);
+pub(super) fn explain(message: &str, line: &str, at: &str, repeatable: &[&str]) -> String {
+    let message = reworded(message, at, repeatable);
     match PASTED.iter().find(|(chars, _)| line.contains(*chars)) {
         Some((_, advice)) => format!("{message}; {advice}"),
         None => message,
@@ -35,8 +34,9 @@ pub(super) fn explain(message: &str, line: &str, at: &str) -> String {
 }
 
 /// Rewrites a message of the TOML library about the text `at` a position, with a suggestion for a misspelled word.
-fn reworded(message: &str, at: &str) -> String {
-    if message.trim() == "duplicate key" && REPEATABLE.iter().any(|section| at.starts_with(section)) {
+fn reworded(message: &str, at: &str, repeatable: &[&str]) -> String {
+    if message.trim() == "duplicate key" && at.split_once(']').is_some_and(|(section, _)| repeatable.contains(&section))
+    {
         return "duplicate section; to repeat it, write it in double brackets, such as [[check]]".to_owned();
     }
     let wrong = message.strip_prefix("invalid type: ").or_else(|| message.strip_prefix("invalid value: "));
