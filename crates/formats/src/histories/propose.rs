@@ -149,7 +149,7 @@ pub(crate) fn section(records: &[Value]) -> String {
         ));
     }
     let describe = |field: &UnreadField| format!("{}: {}", quoted(&field.field), samples(records, &field.field));
-    choices.extend(UnreadField::choices(&Vec::from_iter(&unread), describe));
+    choices.extend(UnreadField::choices(&Vec::from_iter(&unread), unread.len(), describe));
     // A table may have each key only once.
     mapping.key.take_if(|_| choices.iter().any(|line| line.starts_with("key = ")));
     text += "[history]\n";

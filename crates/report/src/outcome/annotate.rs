@@ -2,6 +2,8 @@
 
 use super::{Answer, CheckResult, Remark, RemarkKind, Repair, Report, UnreadField, Why};
 
+const MAX_HINTED_FIELDS: usize = 3;
+
 impl Report {
     /// Adds remarks on an input, except those that it has already.
     pub fn remark(&mut self, input: &str, kind: RemarkKind, texts: impl IntoIterator<Item = String>) {
@@ -70,7 +72,7 @@ impl Report {
         if result.answer != Answer::Unknown || fields.iter().all(|field| field.settings.is_empty()) {
             return Vec::new();
         }
-        UnreadField::choices(&fields, |field| {
+        UnreadField::choices(&fields, MAX_HINTED_FIELDS, |field| {
             format!("`{}`, {}", field.field, field.position).trim_end_matches(", ").to_owned()
         })
     }

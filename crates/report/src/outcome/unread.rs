@@ -62,14 +62,26 @@ impl UnreadField {
         Some(format!("{} {verb} not matter", Self::names(fields.iter().copied())))
     }
 
-    /// The lines from which a user chooses those that are true of these fields, each under a comment by `describe`.
+    /// The lines from which a user chooses those that are true of these fields, each under a comment by `describe`. Only
+    /// `most` fields get lines of their own: those that are likeliest to matter.
     #[doc(hidden)]
-    pub fn choices(fields: &[&Self], describe: impl Fn(&Self) -> String) -> Vec<String> {
+    pub fn choices(fields: &[&Self], most: usize, describe: impl Fn(&Self) -> String) -> Vec<String> {
+        let mut ranked: Vec<&Self> = Vec::new();
+        for kind in [UnreadKind::Suspect, UnreadKind::Guessed, UnreadKind::Plain] {
+            ranked.extend(fields.iter().copied().filter(|field| field.kind == kind));
+        }
+        let (likeliest, others) = ranked.split_at(most.min(ranked.len()));
+
         let mut lines = Vec::new();
-        for field in fields {
+        for field in likeliest {
             lines.push(format!("# {}", describe(field)));
             lines.extend(field.settings.iter().cloned());
         }
+        if !others.is_empty() {
+            let names = Self::names(others.iter().copied());
+            lines.push(format!("# also {names}; `--report json` has the lines for every field"));
+        }
+
         let unread = fields.iter().filter(|field| field.kind != UnreadKind::Guessed);
         let quoted: Vec<String> = unread.map(|field| serde_json::Value::from(&*field.field).to_string()).collect();
         lines.extend(
