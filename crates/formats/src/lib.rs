@@ -11,6 +11,7 @@ extern crate causet_report;
 
 #[doc(hidden)]
 pub mod bodies;
+mod column_names;
 #[doc(hidden)]
 pub mod durable;
 #[doc(hidden)]

@@ -1,13 +1,14 @@
 //! Proposes the mapping of a history or of a table of spans.
 
-use crate::histories::is_operation;
+use crate::column_names::ColumnNames;
 use crate::histories::propose::section;
+use crate::histories::{csv, is_operation};
 use crate::syntax::records::{self, Notation, SAMPLE};
 use crate::syntax::{parquet_rows, table};
 use crate::text::embedded;
 use crate::text::names::{field, fields};
-use crate::traces::records::nested;
 use crate::traces::records::propose::{names_its_trace, proposed};
+use crate::traces::records::{is_span, nested};
 use crate::{HEAD, Source};
 use causet_checkers::history::Value;
 use std::io;
@@ -17,7 +18,10 @@ use std::path::Path;
 /// The section for a file, with comments on what is left to do.
 #[doc(hidden)]
 pub fn proposed_mapping(path: &Path) -> Result<String, String> {
-    let records = first_records(path).map_err(|error| error.to_string())?;
+    let records = match beginning(path).map_err(|error| error.to_string())? {
+        Beginning::Records(records) => records,
+        Beginning::Headerless { head, advice } => return proposed_columns(&head).ok_or(advice),
+    };
     if records.is_empty() {
         return Err("expected a history or spans in JSON, CSV or Parquet; other formats need no mapping, and `causet check --unknown-fields deny` names their further fields".to_owned());
     }
@@ -32,7 +36,7 @@ pub fn proposed_mapping(path: &Path) -> Result<String, String> {
 
 /// A record that can't be read as it is may have its fields as JSON in a text.
 fn with_json_parsed(record: &Value) -> Value {
-    if is_operation(record) || crate::traces::records::is_span(record) {
+    if is_operation(record) || is_span(record) {
         return record.clone();
     }
     embedded::opened(record, &fields(record).map(|(name, _)| name).collect::<Vec<_>>()).into_owned()
@@ -40,7 +44,7 @@ fn with_json_parsed(record: &Value) -> Value {
 
 /// The section for records that are traces, with their spans in a list.
 fn proposed_for_list(traces: &[Value]) -> Option<String> {
-    let first = traces.first().filter(|first| !crate::traces::records::is_span(first))?;
+    let first = traces.first().filter(|first| !is_span(first))?;
     fields(first).find_map(|(list, value)| {
         let spans: Vec<Value> = traces
             .iter()
@@ -62,14 +66,40 @@ fn is_trace(record: &Value) -> bool {
     names_its_trace(record) && !items.any(names_its_trace) && proposed_for_list(std::slice::from_ref(record)).is_some()
 }
 
-pub(super) fn first_records(path: &Path) -> io::Result<Vec<Value>> {
+/// The section for CSV without a header; `None` if its values resemble neither spans nor operations.
+fn proposed_columns(head: &[u8]) -> Option<String> {
+    const REVIEW: &str = "# To do: the table has no header, so these names are guesses from its values. Correct them";
+    let columns = ColumnNames::numbered(head, table::headerless_width(head)?)?;
+
+    if let Some(spans) = columns.clone().for_spans() {
+        let section = proposed(&csv::sample(head, &spans.names, &is_span))?;
+        let section = section.replacen("[spans]\n", &format!("[spans]\ncolumns = {:?}\n", spans.names), 1);
+        return Some(format!("{REVIEW}.\n{}{section}", spans.legend()));
+    }
+
+    // With the key and the value swapped, a violated history may hold. So a person has to confirm the names.
+    let history = columns.for_history()?;
+    Some(format!(
+        "{REVIEW}, and uncomment `columns`.\n{}[history]\n# columns = {:?}\n",
+        history.legend(),
+        history.names
+    ))
+}
+
+/// What a proposal is made from.
+enum Beginning {
+    Records(Vec<Value>),
+    Headerless { head: Vec<u8>, advice: String },
+}
+
+fn beginning(path: &Path) -> io::Result<Beginning> {
     let mut source = Source::open(path)?;
     if source.peek(4)? == b"PAR1" {
         let (mut bytes, mut first) = (Vec::new(), Vec::new());
         source.read_to_end(&mut bytes)?;
         let take = |_, rows: Result<Vec<Value>, _>| first.extend(rows.into_iter().flatten().take(SAMPLE - first.len()));
         parquet_rows::read(&bytes, take).map_err(io::Error::other)?;
-        return Ok(first);
+        return Ok(Beginning::Records(first));
     }
     let head = crate::input::first_text(&mut source, 16 * HEAD)?;
     let is_record = |record: &Value| {
@@ -80,11 +110,11 @@ pub(super) fn first_records(path: &Path) -> io::Result<Vec<Value>> {
     };
     let found = records::leading(&head, Notation::Json, 10 * SAMPLE, &is_record);
     if !found.is_empty() {
-        return Ok(found);
+        return Ok(Beginning::Records(found));
     }
 
     match table::missing_header(&head).filter(|_| crate::recognise(&head).is_none()) {
-        Some(advice) => Err(io::Error::other(advice)),
-        None => Ok(crate::histories::csv::sample(&head)),
+        Some(advice) => Ok(Beginning::Headerless { head, advice }),
+        None => Ok(Beginning::Records(csv::sample(&head, &[], &|row| is_operation(row) || is_span(row)))),
     }
 }

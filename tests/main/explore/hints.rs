@@ -26,7 +26,7 @@ fn history(change: &str, observe: &str, result: u64) -> Vec<Value> {
 #[test]
 fn a_history_without_a_header() {
     let desk = desk_with("a,write,1,1,2\na,write,2,3,4\nb,read,1,5,6\n");
-    desk.run("init --from input").exits(2).says("no header");
+    desk.run("init --from input").exits(0).says(r#"# columns = ["process", "f", "value", "call", "return"]"#);
     let hint = desk.run("check input").exits(2).says("no header").says("5 columns").text;
 
     desk.write("causet.toml", advised(&hint, "[history] columns", "]").replacen(' ', "\n", 1));

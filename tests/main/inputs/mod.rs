@@ -11,6 +11,7 @@ mod exporters;
 mod limits;
 mod logs;
 mod mapped;
+mod ordinary;
 mod outcomes;
 mod parts;
 mod recorders;

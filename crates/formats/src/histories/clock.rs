@@ -9,6 +9,7 @@ use super::jsonl_line::{Fields, is_endless};
 use super::kind::Kind;
 use crate::Reading;
 use crate::options::history::HistoryMapping;
+use crate::text::dates::order_advice;
 use crate::text::names::field;
 use crate::text::times::{self, TimeUnit};
 use causet_checkers::history::{OPEN, Value};
@@ -127,7 +128,9 @@ impl Clock {
             _ => unit.unwrap_or(TimeUnit::Nanoseconds).nanoseconds(value),
         };
         let nanos = nanos.ok_or_else(|| {
-            let expected = "times are numbers of at most 64 bits, or like 2026-01-31T12:00:00Z";
+            let advice = value.as_str().and_then(|text| order_advice(text, "history"));
+            let expected =
+                advice.as_deref().unwrap_or("times are numbers of at most 64 bits, or like 2026-01-31T12:00:00Z");
             format!("expected a time as `{name}`, found {}; {expected}", brief(value))
         })?;
         if own != "duration" && nanos > 0 && *self.has_dates.get_or_insert(is_text) != is_text {

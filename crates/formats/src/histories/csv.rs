@@ -1,7 +1,7 @@
 //! `history-csv`: a table with an event or a complete operation in each row, with the fields of `jsonl` as its columns.
 
 use super::assemble::Assembly;
-use super::infer::{is_name, is_operation, is_time};
+use super::infer::{is_duration, is_name, is_operation, is_time};
 use crate::options::history::Fractions;
 use crate::stream::at::At;
 use crate::syntax::records::SAMPLE;
@@ -28,9 +28,10 @@ pub(crate) fn is_described(head: &[u8], mapping: &HistoryMapping) -> bool {
         || Header::given(head, &mapping.columns).is_some() && crate::recognise(head).is_none()
 }
 
-/// The first rows of a table, with any columns.
-pub(crate) fn sample(head: &[u8]) -> Vec<Value> {
-    let Some(header) = Header::find(head, &is_operation)
+/// The first rows of a table, with any columns. `columns` are for a table without a header.
+pub(crate) fn sample(head: &[u8], columns: &[String], is_known: &dyn Fn(&Value) -> bool) -> Vec<Value> {
+    let Some(header) = Header::given(head, columns)
+        .or_else(|| Header::find(head, is_known))
         .or_else(|| Header::find(head, &|row| fields(row).count() > 2))
         .or_else(|| Header::find(head, &|row| fields(row).count() == 2).filter(|_| head.contains(&b'{')))
     else {
@@ -40,11 +41,11 @@ pub(crate) fn sample(head: &[u8]) -> Vec<Value> {
 }
 
 fn first_rows(table: &[u8], header: &Header, mapping: &HistoryMapping) -> Vec<Value> {
-    let Ok(mut rows) = TableRows::new(table, header, At::START) else { return Vec::new() };
+    let Ok(rows) = TableRows::new(table, header, At::START) else { return Vec::new() };
     // A column that is empty in these rows has a meaning too.
     let columns = rows.columns();
     let mut cells = Cells::new(header, mapping);
-    let rows = std::iter::from_fn(|| rows.next().ok()?).take(SAMPLE).filter_map(|(_, row)| cells.row(&row.ok()?).ok());
+    let rows = rows.first(SAMPLE).into_iter().filter_map(|row| cells.row(&row).ok());
     let with_columns = |row: Value| {
         let pairs = fields(&row).chain(fields(&columns)).map(|(name, value)| (Value::str(name), value.clone()));
         Value::Map(pairs.collect())
@@ -52,12 +53,19 @@ fn first_rows(table: &[u8], header: &Header, mapping: &HistoryMapping) -> Vec<Va
     rows.map(with_columns).collect()
 }
 
+#[derive(Clone, Copy)]
+enum CellKind {
+    Time,
+    Duration,
+    Data,
+}
+
 /// Gives the cells of a table their types.
 struct Cells<'a> {
     header: &'a Header,
     mapping: &'a HistoryMapping,
-    /// By column: whether it has times.
-    are_times: HashMap<String, bool>,
+    /// By column.
+    kinds: HashMap<String, CellKind>,
     /// How each value with a fraction was first written.
     spellings: HashMap<Value, String>,
     /// By column: how each number was first written, if with an exponent.
@@ -66,8 +74,8 @@ struct Cells<'a> {
 
 impl<'a> Cells<'a> {
     fn new(header: &'a Header, mapping: &'a HistoryMapping) -> Self {
-        let (are_times, spellings, exponents) = Default::default();
-        Self { header, mapping, are_times, spellings, exponents }
+        let (kinds, spellings, exponents) = Default::default();
+        Self { header, mapping, kinds, spellings, exponents }
     }
 
     fn row(&mut self, row: &Value) -> Result<Value, String> {
@@ -82,9 +90,14 @@ impl<'a> Cells<'a> {
 
     /// `1.10` and `1.1` are one number, or two versions; `1e3` and `1000` one number, or two ids.
     fn cell(&mut self, column: &str, text: &str) -> Result<Value, String> {
-        let value = self.header.typed(text)?;
+        let value = match self.kind(column) {
+            CellKind::Time => return self.header.time(text),
+            CellKind::Duration => return self.header.typed(text),
+            CellKind::Data => self.header.typed(text)?,
+        };
+
         let is_number = matches!(&value, Value::Float(number) if number.get().is_finite()) || value.as_int().is_some();
-        if !is_number || self.has_times(column) {
+        if !is_number {
             return Ok(value);
         }
         let has_exponent = text.contains(['e', 'E']);
@@ -107,9 +120,18 @@ impl<'a> Cells<'a> {
         }
     }
 
-    fn has_times(&mut self, column: &str) -> bool {
-        let known = self.are_times.get(column).copied();
-        known.unwrap_or_else(|| *self.are_times.entry(column.to_owned()).or_insert(is_time(column, self.mapping)))
+    fn kind(&mut self, column: &str) -> CellKind {
+        if let Some(kind) = self.kinds.get(column) {
+            return *kind;
+        }
+
+        let kind = match is_time(column, self.mapping) {
+            true if is_duration(column, self.mapping) => CellKind::Duration,
+            true => CellKind::Time,
+            false => CellKind::Data,
+        };
+        self.kinds.insert(column.to_owned(), kind);
+        kind
     }
 
     /// An earlier spelling of a number in its column, if only one of the two has an exponent or they have different ones. A
@@ -131,7 +153,8 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         into.skipped.push(source.at(), "expected a header with the columns process, f, and call or type");
         return Ok(());
     };
-    let header = header.with_decimal_mark(mapping.decimal_mark.map(|mark| char::from(mark as u8)));
+    let header =
+        header.with_decimal_mark(mapping.decimal_mark.map(|mark| char::from(mark as u8))).with_dates(mapping.dates);
     let (mut assembly, start) =
         (Assembly::new(source, &first_rows(&table, &header, &mapping), into.key_mode), source.at());
     let mut rows = TableRows::new(&mut *source, &header, start)?;

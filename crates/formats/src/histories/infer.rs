@@ -2,6 +2,7 @@
 
 use super::advice::quoted;
 use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
+use crate::text::dates::{LocalDate, RECENT_DAYS};
 use crate::text::names::{field, fields, plain_name, same_name, word, words_of};
 use crate::text::times::{TimeUnit, magnitude, moment};
 use causet_checkers::history::Value;
@@ -35,6 +36,11 @@ pub(super) fn is_time(field: &str, mapping: &HistoryMapping) -> bool {
     let named = [&mapping.time, &mapping.call, &mapping.ret, &mapping.duration];
     [TIME, CALL, RETURN, DURATION].iter().any(|known| is_among(field, known))
         || named.into_iter().flatten().any(|path| same_name(path, field))
+}
+
+/// Whether a field has durations, by its name or by a mapping.
+pub(super) fn is_duration(field: &str, mapping: &HistoryMapping) -> bool {
+    is_among(field, DURATION) || mapping.duration.as_ref().is_some_and(|path| same_name(path, field))
 }
 
 /// The word for 1 or 0 in a field that says whether an operation succeeded. In `status`, 0 may be an exit code.
@@ -143,9 +149,10 @@ pub(super) fn infer(given: &HistoryMapping, ignored: &[String], records: &[Value
     let given = if is_other { &HistoryMapping::default() } else { given };
     let mut mapping = given.clone();
     mapping.ignore.extend_from_slice(ignored);
-    let is_given = HistoryMapping { order: None, columns: Vec::new(), ignore: Vec::new(), ..mapping.clone() }
-        != HistoryMapping::default()
-        || mapping.ignore.iter().any(|path| is_among(path, OWN));
+    let is_given =
+        HistoryMapping { order: None, dates: None, columns: Vec::new(), ignore: Vec::new(), ..mapping.clone() }
+            != HistoryMapping::default()
+            || mapping.ignore.iter().any(|path| is_among(path, OWN));
     let mut sample = Sample { records, taken: mapping.paths().chain(&mapping.ignore).cloned().collect() };
     // The field of the results may also have the outcomes of changes.
     sample.taken.extend(
@@ -226,7 +233,12 @@ fn guesses(
     let matters = is_guessed && mapping.duration.as_ref().is_some_and(|path| has_unit || !is_bare(&path));
     let is_relative = |call: &&String| sample.values(call).filter_map(magnitude).any(|time| time < EPOCH_SECONDS);
     add(mapping.call.as_ref().filter(|_| matters).filter(is_relative), &|_| {
-        "time-unit = \"s\"  # if calls are in seconds; or ms, us, ns".to_owned()
+        let mut lines = "time-unit = \"s\"  # if calls are in seconds; or ms, us, ns".to_owned();
+        let calls = mapping.call.iter().flat_map(|call| sample.values(call));
+        if calls.filter_map(magnitude).all(|time| RECENT_DAYS.contains(&time)) {
+            lines += "\ndates = \"serial\"  # if this is CSV with a spreadsheet's numbers of days";
+        }
+        lines
     });
     guesses
 }
@@ -247,19 +259,24 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
             || !meanings.is_empty() && meanings.iter().all(Option::is_some)
     };
     let are_times = |sample: &Sample<'_>, path: &str| sample.values(path).any(|value| time_of(value).is_some());
+    // An ambiguous date is the time of the call too, so that the error names its setting.
+    let are_calls = |sample: &Sample<'_>, path: &str| {
+        are_times(sample, path)
+            || sample.values(path).filter_map(Value::as_str).any(|text| LocalDate::parse(text).is_some())
+    };
     fill(&mut mapping.process, PROCESS, &any);
     if mapping.call.is_none() {
         fill(&mut mapping.kind, TYPE, &has_calls);
     }
     if mapping.kind.is_none() {
         fill(&mut mapping.call, CALL, &|sample, path| {
-            path == "call" || are_times(sample, path) || path.eq_ignore_ascii_case("call")
+            path == "call" || are_calls(sample, path) || path.eq_ignore_ascii_case("call")
         });
     }
     if mapping.kind.is_none() && mapping.call.is_none() {
         fill(&mut mapping.duration, DURATION, &any);
         match mapping.duration {
-            Some(_) => fill(&mut mapping.call, TIME, &are_times),
+            Some(_) => fill(&mut mapping.call, TIME, &are_calls),
             None => fill(&mut mapping.kind, &TYPE[..2], &|sample, path| {
                 sample.values(path).all(|value| value.as_bool().is_some()) || plain_name(path) == "type"
             }),

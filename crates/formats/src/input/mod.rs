@@ -375,6 +375,9 @@ fn load_source(
     }
     let presumed = naming.presumed.map(|format| Detected { format, filter: LineFilter::default() });
     let Some(Detected { format, filter }) = layout::detect(source, &head, given).map_err(io)?.or(presumed) else {
+        if head.len() < HEAD && source.damage().is_none() && records::is_empty_export(&head) {
+            return Ok(InputAccount { skipped: std::mem::take(&mut reading.skipped), ..input }.into());
+        }
         let message = source.refusal().cloned().unwrap_or_else(|| unknown::message(&head, source.options()));
         if naming.is_named {
             return Err(fail(Some("byte 0".to_owned()), message));

@@ -1,8 +1,8 @@
 //! The message for an input of unknown format: what it resembles, and where it departs from that.
 
+use crate::ReadOptions;
 use crate::syntax::table::missing_header;
 use crate::traces::closest::closest;
-use crate::{ALL, ReadOptions};
 use memchr::memmem;
 use regex::bytes::Regex;
 use std::sync::LazyLock;
@@ -28,7 +28,7 @@ pub(super) fn diagnosis(head: &[u8], expects_traces: bool) -> Option<String> {
     let mistaken = MISTAKEN.iter().find(|(text, _)| memmem::find(head, text.as_bytes()).is_some());
     mistaken
         .map(|(_, advice)| (*advice).to_owned())
-        .or_else(|| missing_header(head))
+        .or_else(|| Some(missing_header(head)? + "; `causet init --from FILE` proposes names"))
         .or_else(|| closest(&field_names(head), expects_traces))
 }
 
@@ -38,15 +38,29 @@ pub(super) fn message(head: &[u8], options: &ReadOptions) -> String {
         return slip;
     }
     let start = String::from_utf8_lossy(&head[..head.len().min(24)]).into_owned();
-    let known: Vec<&str> = ALL.iter().filter(|format| format.is_read()).map(|format| format.entry.id).collect();
     match diagnosis(head, options.expects_traces) {
         Some(diagnosis) => format!("unknown format; {diagnosis}"),
         None => {
             format!(
-                "unknown format, the input begins with {start:?}; choose one with --input-format: {}",
-                known.join(", ")
+                "unknown format, the input begins with {start:?}; choose one with --input-format, such as {}; `causet list formats` has all",
+                likeliest_formats(head, options.expects_traces).join(", ")
             )
         }
+    }
+}
+
+/// The most common formats with the syntax of an input.
+fn likeliest_formats(head: &[u8], expects_traces: bool) -> &'static [&'static str] {
+    if !crate::stream::filter::is_text(head) {
+        return &["otlp-proto", "parquet"];
+    }
+
+    let has_brackets = matches!(head.trim_ascii_start().first(), Some(b'{' | b'['));
+    match (has_brackets, expects_traces) {
+        (true, true) => &["otlp-json", "jaeger-json", "zipkin-json"],
+        (true, false) => &["jsonl", "jepsen-edn", "otlp-json"],
+        (false, true) => &["span-csv", "collector-debug", "shiviz"],
+        (false, false) => &["history-csv", "jepsen-log", "span-csv"],
     }
 }
 

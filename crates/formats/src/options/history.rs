@@ -1,5 +1,6 @@
 //! `[history]` in causet.toml: the names and words that a recorder uses. What it omits is inferred (`infer.rs`).
 
+use crate::text::dates::DateStyle;
 use crate::text::embedded;
 use crate::text::names::{field, same_name};
 use crate::text::times::TimeUnit;
@@ -38,6 +39,7 @@ pub struct HistoryMapping {
     pub(crate) duration: Option<String>,
     pub(crate) time_unit: Option<TimeUnit>,
     pub(crate) duration_unit: Option<TimeUnit>,
+    pub(crate) dates: Option<DateStyle>,
     pub(crate) order: Option<EventOrder>,
     pub(crate) decimal_mark: Option<DecimalMark>,
     pub(crate) fractions: Option<Fractions>,

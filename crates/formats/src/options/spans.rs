@@ -1,6 +1,7 @@
 //! The names of a table of spans, and the traces that are wanted.
 
 use super::history::OneOrMore;
+use crate::text::dates::DateStyle;
 use crate::text::times::TimeUnit;
 use foldhash::HashSet;
 use serde::{Deserialize, Serialize};
@@ -41,6 +42,7 @@ pub struct SpanMapping {
     pub(crate) duration: Option<String>,
     pub(crate) time_unit: Option<TimeUnit>,
     pub(crate) duration_unit: Option<TimeUnit>,
+    pub(crate) dates: Option<DateStyle>,
     pub(crate) status: Option<String>,
     /// The values of the status that mean failure, and those that do not.
     pub(crate) failed: Option<OneOrMore>,

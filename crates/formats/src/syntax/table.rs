@@ -5,6 +5,8 @@ use super::literal;
 use super::records::Found;
 use crate::stream::at::{At, BOM};
 use crate::stream::lines::is_comment;
+use crate::text::dates::{DateStyle, LocalDate, serial_date};
+use crate::text::times::{instant, magnitude};
 use crate::{HEAD, Source};
 use causet_checkers::history::Value;
 use csv::{ByteRecord, ReaderBuilder, Trim};
@@ -23,6 +25,8 @@ pub(crate) struct Header {
     separator: u8,
     /// The character before a fraction, if the first rows show it.
     decimal_mark: Option<char>,
+    /// How dates are written, if the first rows show it.
+    dates: Option<DateStyle>,
     /// The names of the columns, if the text has no line with them.
     given_names: Option<Vec<Value>>,
 }
@@ -50,7 +54,8 @@ impl Header {
                 let names = cells.iter().map(|cell| (Value::str(&text(cell)), Value::Nil));
                 if cells.iter().all(|cell| cell.len() < 100) && is_header(&Value::Map(names.collect())) {
                     let decimal_mark = decimal_mark(&head[start..], separator);
-                    return Some(Self { start, separator, decimal_mark, given_names: None });
+                    let dates = date_style(&head[start..], separator);
+                    return Some(Self { start, separator, decimal_mark, dates, given_names: None });
                 }
             }
             start += line.len();
@@ -75,6 +80,7 @@ impl Header {
             start: head.len() - text.len(),
             separator,
             decimal_mark: decimal_mark(text, separator),
+            dates: date_style(text, separator),
             given_names: Some(columns.iter().map(|name| Value::str(name)).collect()),
         })
     }
@@ -97,6 +103,23 @@ impl Header {
         }
         let found = literal::scalar(&self.number(cell)?).or_else(|| literal::collection(cell));
         Ok(found.unwrap_or_else(|| Value::str(cell)))
+    }
+
+    /// A cell with a point in time. A local or serial date becomes ISO 8601. An ambiguous one stays as it is, because it is only an
+    /// error if the reader needs its column.
+    pub(crate) fn time(&self, cell: &str) -> Result<Value, String> {
+        if let Some(date) = local_date(cell).and_then(|date| date.resolved(self.dates)) {
+            return Ok(Value::str(&date.to_string()));
+        }
+
+        let value = self.typed(cell)?;
+        let days = magnitude(&value).filter(|_| self.dates == Some(DateStyle::Serial));
+        Ok(days.and_then(serial_date).map_or(value, |time| Value::str(&time.to_string())))
+    }
+
+    /// The same table with this style of dates, if one is given.
+    pub(crate) fn with_dates(self, style: Option<DateStyle>) -> Self {
+        Self { dates: style.or(self.dates), ..self }
     }
 
     /// The same table with this decimal mark, if one is given.
@@ -156,19 +179,29 @@ fn first_rows(text: &[u8], separator: u8) -> impl Iterator<Item = ByteRecord> {
     reader(text, separator).into_byte_records().map_while(Result::ok).take(3)
 }
 
-/// The advice for a text that seems to be a table without a header: its rows are equally long, and the first has a number.
-pub(crate) fn missing_header(head: &[u8]) -> Option<String> {
+/// The number of columns of what seems to be a table without a header: its rows are equally long, and the first has a number or a
+/// date.
+pub(crate) fn headerless_width(head: &[u8]) -> Option<usize> {
+    let head = head.strip_prefix(BOM).unwrap_or(head);
+    let comments = head.split_inclusive(|byte| *byte == b'\n').take_while(|line| line.starts_with(b"# "));
+    let head = &head[comments.map(<[u8]>::len).sum::<usize>()..];
     if begins_with_json(head) || head.contains(&0) {
         return None;
     }
 
-    let columns = SEPARATORS.into_iter().find_map(|separator| {
+    SEPARATORS.into_iter().find_map(|separator| {
         let mut rows = first_rows(head, separator);
         let first = rows.next().filter(|row| row.len() > 3)?;
-        let has_number = first.iter().any(|cell| text(cell).parse().is_ok_and(f64::is_finite));
+        let has_number = first.iter().map(text).any(|cell| {
+            cell.parse().is_ok_and(f64::is_finite) || instant(&cell).is_some() || local_date(&cell).is_some()
+        });
         (has_number && rows.all(|row| row.len() == first.len())).then_some(first.len())
-    })?;
+    })
+}
 
+/// The advice for a table without a header.
+pub(crate) fn missing_header(head: &[u8]) -> Option<String> {
+    let columns = headerless_width(head)?;
     Some(format!(
         "the table has no header; name its {columns} columns in causet.toml, as in \
          [spans] columns = [\"trace_id\", \"span_id\", \"name\", \"start\", \"end\"] or \
@@ -196,6 +229,22 @@ fn decimal_mark(text: &[u8], separator: u8) -> Option<char> {
         marks.extend(row.iter().filter(|cell| cell.contains(&b',') || cell.contains(&b'.')).filter_map(shown));
     }
     marks.pop_first().filter(|_| marks.is_empty())
+}
+
+/// Most tables have ISO 8601, which needs no translation and is much faster to parse.
+fn local_date(cell: &str) -> Option<LocalDate> {
+    let is_iso = matches!(cell.as_bytes(), [_, _, _, _, b'-', _, _, b'-', _, _, _, _, _, b':', ..])
+        && !cell.ends_with(['M', 'm']);
+    if is_iso { None } else { LocalDate::parse(cell) }
+}
+
+/// The order of day and month in the dates that have only one reading, if they agree.
+fn date_style(table: &[u8], separator: u8) -> Option<DateStyle> {
+    let mut styles = BTreeSet::new();
+    for row in reader(table, separator).into_byte_records().map_while(Result::ok) {
+        styles.extend(row.iter().filter_map(|cell| local_date(str::from_utf8(cell).ok()?)?.style()));
+    }
+    styles.pop_first().filter(|_| styles.is_empty())
 }
 
 /// The rows of a table, with their cells as text. Empty cells are omitted.
@@ -240,6 +289,11 @@ impl<R: Read> TableRows<R> {
     /// A record with all columns and no values.
     pub(crate) fn columns(&self) -> Value {
         Value::Map(self.names.iter().map(|name| (name.clone(), Value::Nil)).collect())
+    }
+
+    /// The readable ones among the first rows.
+    pub(crate) fn first(mut self, most: usize) -> Vec<Value> {
+        std::iter::from_fn(|| self.next().ok()?).take(most).filter_map(|(_, row)| row.ok()).collect()
     }
 
     /// Whether a later line of a cell has as many cells as the header, or more.

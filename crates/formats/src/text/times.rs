@@ -44,6 +44,11 @@ impl TimeUnit {
         units.into_iter().find(|unit| time.abs() < 9e18 / 10_f64.powi(*unit as i32)).unwrap_or(Self::Nanoseconds)
     }
 
+    /// The unit of a number that is a time since 1970. Every unit has its own magnitude, from 1973 on.
+    pub(crate) fn since_1970(time: &Value) -> Option<Self> {
+        magnitude(time).filter(|time| *time >= 1e8).map(Self::of_magnitude)
+    }
+
     /// Matches a [plain name](super::names::plain_name) with some known ones, and returns the unit that follows it, if any.
     pub(crate) fn after(name: &str, known: &[&str]) -> Option<Option<Self>> {
         if known.contains(&name) {

@@ -6,12 +6,12 @@ use toml::de::{DeTable, DeValue};
 /// The keys whose values are words of a fixed list, by their section.
 const WORDS: [(&str, &[&str]); 8] = [
     ("races", &["isolation"]),
-    ("spans", &["time-unit", "duration-unit", "trust"]),
+    ("spans", &["time-unit", "duration-unit", "dates", "trust"]),
     ("traces", &["incomplete"]),
     ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),
     ("analyze", &["fail-on", "severity"]),
     ("extract", &["rule-sets", "kind"]),
-    ("history", &["time-unit", "duration-unit", "order", "decimal-mark", "fractions"]),
+    ("history", &["time-unit", "duration-unit", "dates", "order", "decimal-mark", "fractions"]),
     ("collect", &["durability", "route", "consistency", "check", "model"]),
 ];
 

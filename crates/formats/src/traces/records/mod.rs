@@ -14,14 +14,16 @@ pub(crate) mod propose;
 mod responses;
 pub(crate) mod roles;
 pub(crate) mod span;
+mod timing;
 mod values;
 mod vendors;
 
 use crate::options::spans::SpanMapping;
 use crate::stream::hits::HitsPage;
-use crate::syntax::records::{self, Notation, Records};
+use crate::syntax::records::{self, Notation, Records, SAMPLE};
 use crate::syntax::table;
 use crate::syntax::table::{Header, TableRows};
+use crate::text::dates::DateStyle;
 use crate::text::names::field;
 use crate::{Format, HEAD, Layout, Reading, Source};
 use causet_checkers::history::Value;
@@ -32,6 +34,7 @@ use std::io;
 
 pub(crate) use collector_debug::FORMAT as COLLECTOR_DEBUG;
 pub(crate) use dotnet::FORMAT as DOTNET;
+pub(crate) use responses::is_empty_export;
 
 pub(crate) const JSON: Format = Format {
     layout: Layout::PrintedRecords,
@@ -165,7 +168,18 @@ fn read_csv(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         return Ok(());
     };
     let start = source.at();
-    let mut spans = SpanRecords::of_table(source, &TableRows::new(&*head, &header, start)?.columns(), into);
+    let first_rows = TableRows::new(&*head, &header, start)?;
+    let mut spans = SpanRecords::of_table(source, &first_rows.columns(), into);
+
+    let mut dates = options.spans.dates;
+    let sample =
+        first_rows.first(SAMPLE).into_iter().filter_map(|row| span::typed(&options.spans.apply(&row), &header).ok());
+    if dates.is_none() && timing::are_serial_dates(sample) {
+        source.assume("times are a spreadsheet's serial dates; `time-unit` in [spans] sets another unit".to_owned());
+        dates = Some(DateStyle::Serial);
+    }
+
+    let header = header.with_dates(dates);
     let mut rows = TableRows::new(&mut *source, &header, start)?;
     while let Some((at, row)) = rows.next()? {
         match row {

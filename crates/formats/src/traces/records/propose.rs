@@ -1,15 +1,18 @@
-//! Proposes `[spans]` for a table, for `causet init --from`. It guesses from names and values, because a person reviews the result.
+//! Proposes `[spans]` for a table, for `causet init --from`. It writes down the fields that the reader would choose. Only for the
+//! remaining roles does it guess from names and values, because a person reviews the result.
 
 use super::mapping::stated_unit;
 use super::outcome::{Indicator, is_clear, is_defined, is_error_like};
 use super::parents::is_parent_like;
-use super::roles::{Role, role_of};
+use super::roles::{Found, Role, role_of};
 use super::span::flattened;
+use super::timing::{TimeCheck, TimeFields};
 use super::vendors;
 use crate::options::history::OneOrMore;
 use crate::options::spans::SpanMapping;
+use crate::text::dates::{LocalDate, order_advice};
 use crate::text::names::{field, fields, leaves, words_of};
-use crate::text::times::magnitude;
+use crate::text::times::{TimeUnit, duration, magnitude, moment};
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 
@@ -48,13 +51,44 @@ impl<'r> Columns<'r> {
         Some(self.free.remove(at))
     }
 
-    /// The field with a usual name of the role, or else with the first of some words that any has.
-    fn named(&mut self, role: Role, words: &str) -> Option<String> {
-        self.take(|_, path| role_of(path) == Some(role)).or_else(|| {
-            let has = |path: &str, word: &str| words_of(path).iter().any(|own| own == word);
-            words.split(' ').find_map(|word| self.take(|_, path| has(path, word) && !is_parent_like(path)))
+    /// A record with the first value of each free field.
+    fn specimen(&self) -> Value {
+        let first = |path: &String| self.values(path).first().copied().cloned().unwrap_or_default();
+        Value::Map(self.free.iter().map(|path| (Value::str(path), first(path))).collect())
+    }
+
+    /// The field that the reader chooses for a role.
+    fn usual(&mut self, role: Role) -> Option<String> {
+        let specimen = self.specimen();
+        let (_, chosen, ..) = Found::of(&specimen).slots[role as usize]?;
+        self.take(|_, path| path == chosen)
+    }
+
+    /// The field with the first of some words that any has, among those that the reader has no use for.
+    fn guessed(&mut self, role: Role, words: &str) -> Option<String> {
+        let is_timed = matches!(role, Role::Start | Role::End | Role::Duration);
+        words.split(' ').find_map(|word| {
+            self.take(|columns, path| {
+                // A `resource` that is plain text names the operation, as in Datadog.
+                let is_unused = matches!(role_of(path), None | Some(Role::Resource)) && !is_parent_like(path);
+                is_unused
+                    && words_of(path).iter().any(|own| own == word)
+                    && (!is_timed || columns.values(path).into_iter().any(may_be_time))
+            })
         })
     }
+
+    fn named(&mut self, role: Role, words: &str) -> Option<String> {
+        self.usual(role).or_else(|| self.guessed(role, words))
+    }
+}
+
+fn may_be_time(value: &Value) -> bool {
+    let is_spelled = |text: &str| duration(text).is_some() || LocalDate::parse(text).is_some();
+    magnitude(value).is_some()
+        || moment(value).is_some()
+        || value.as_pair().is_some()
+        || value.as_str().is_some_and(is_spelled)
 }
 
 /// Whether a plain field of this record would be proposed as the id of its trace.
@@ -88,28 +122,95 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
     };
     let mut mapping = SpanMapping::with_ids(trace, own);
     mapping.parent = columns
-        .take(|_, path| role_of(path) == Some(Role::Parent))
+        .usual(Role::Parent)
         .or_else(|| columns.take(|columns, path| is_parent_like(path) && has_ids(columns, path)))
         .or_else(|| columns.take(has_ids))
         .or_else(|| columns.take(|_, path| is_parent_like(path)));
     mapping.service = columns.named(Role::Service, "service svc app application component role pod host");
     mapping.name = columns.named(Role::Name, "name operation op endpoint route url uri path api rpc method resource");
-    mapping.duration = columns.named(Role::Duration, "duration dur latency elapsed took rt cost");
-    mapping.end = columns.named(Role::End, "end ended finish finished stop");
-    mapping.start = columns.named(Role::Start, "start started begin began timestamp ts time");
-    mapping.kind = columns.take(|_, path| role_of(path) == Some(Role::Kind));
+    choose_times(&mut mapping, &mut columns);
+    let contradiction = check_times(&mut mapping, &columns);
+    mapping.kind = columns.usual(Role::Kind);
+
     let is_flag = |path: &str, kind: Indicator| Indicator::of(path) == Some(kind);
     let error = columns.take(|_, path| is_flag(path, Indicator::Error));
     mapping.error =
         error.or_else(|| columns.take(|_, path| role_of(path).is_none() && is_error_like(path))).map(OneOrMore::One);
     mapping.success = columns.take(|_, path| is_flag(path, Indicator::Success));
     columns.take(|_, path| role_of(path) == Some(Role::Message));
-    mapping.status = columns.named(Role::Status, "status outcome result verdict conclusion");
+
+    // The reader takes every field with a usual name of the status, and naming one would silence the others.
+    let mut statuses: Vec<String> =
+        std::iter::from_fn(|| columns.take(|_, path| role_of(path) == Some(Role::Status))).collect();
+    if statuses.is_empty() {
+        statuses.extend(columns.guessed(Role::Status, "status outcome result verdict conclusion"));
+    }
+    mapping.status = statuses.first().filter(|_| statuses.len() == 1).cloned();
+
     // With one of these missing, the fields are more likely those of a history.
     (mapping.start.is_some() && (mapping.name.is_some() || mapping.service.is_some())).then(|| {
-        let notes = to_do(&mapping, &columns).into_iter().map(|task| format!("# To do: {task}.\n"));
+        let notes = to_do(&mapping, &statuses, &columns)
+            .into_iter()
+            .chain(contradiction)
+            .map(|task| format!("# To do: {task}.\n"));
         notes.chain([mapping.to_toml(), unread(&columns)]).collect()
     })
+}
+
+fn choose_times(mapping: &mut SpanMapping, columns: &mut Columns<'_>) {
+    // A field that is named loses the unit that the reader knows from its usual name, as in `durationms`.
+    let specimen = columns.specimen();
+    let found = Found::of(&specimen);
+    let [time_unit, duration_unit] = [Role::Start, Role::Duration].map(|role| {
+        let (_, name, _, unit) = found.slots[role as usize]?;
+        unit.filter(|_| stated_unit(name).is_none())
+    });
+    let is_clickhouse = columns.records.first().is_some_and(|first| Found::of(first).has_clickhouse_duration());
+    mapping.time_unit = time_unit;
+    mapping.duration_unit = duration_unit.or(is_clickhouse.then_some(TimeUnit::Nanoseconds));
+
+    mapping.duration = columns.named(Role::Duration, "duration dur latency elapsed took rt cost");
+    mapping.end = columns.named(Role::End, "end ended finish finished stop");
+    mapping.start = columns.named(Role::Start, "start started begin began timestamp ts time");
+}
+
+/// Checks the start and the duration against the end. Drops a guess that contradicts the reader's fields, and returns any other
+/// contradiction.
+fn check_times(mapping: &mut SpanMapping, columns: &Columns<'_>) -> Option<String> {
+    let (start, end, duration) = (mapping.start.clone()?, mapping.end.clone()?, mapping.duration.clone());
+    let times = TimeFields { start: &start, end: &end, duration: duration.as_deref() };
+    let has_usual_duration = times.duration.and_then(role_of).is_some();
+    let has_usual_end = role_of(&end).is_some();
+
+    let problem = match times.check(columns.records) {
+        TimeCheck::Agrees(unit) => {
+            mapping.duration_unit = times.duration.filter(|path| is_bare(path, columns)).map(|_| unit);
+            return None;
+        }
+        _ if has_usual_duration && !has_usual_end => {
+            mapping.end = None;
+            return Some(format!(
+                "{end:?} was not taken for the end, since the start and the duration do not confirm it"
+            ));
+        }
+        TimeCheck::Untested => return None,
+        TimeCheck::EndsBeforeStart => format!("{end:?} is before {start:?} in most rows"),
+        TimeCheck::Disagrees => format!("{start:?} plus {:?} is not {end:?} in most rows", times.duration?),
+    };
+
+    let better = columns.free.iter().find(|other| {
+        let times = TimeFields { start: other.as_str(), ..times };
+        matches!(times.check(columns.records), TimeCheck::Agrees(_))
+    });
+    Some(match better {
+        Some(other) => format!("{problem}; {other:?} fits as `start`"),
+        None => format!("{problem}; correct `start`, or remove the wrong one of `end` and `duration`"),
+    })
+}
+
+/// Whether a field has numbers whose unit its name does not state.
+fn is_bare(path: &str, columns: &Columns<'_>) -> bool {
+    stated_unit(path).is_none() && columns.values(path).iter().any(|value| magnitude(value).is_some())
 }
 
 /// The fields that remain, with sample values. Only a person can say that they do not matter.
@@ -140,7 +241,7 @@ fn samples<'v>(values: impl Iterator<Item = &'v Value>) -> String {
     distinct.into_iter().take(MAX_SAMPLES).chain(more).collect::<Vec<_>>().join(", ")
 }
 
-fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
+fn to_do(mapping: &SpanMapping, statuses: &[String], columns: &Columns<'_>) -> Vec<String> {
     let needed = [
         ("`name`", mapping.name.is_some()),
         ("`parent`", mapping.parent.is_some()),
@@ -148,18 +249,25 @@ fn to_do(mapping: &SpanMapping, columns: &Columns<'_>) -> Vec<String> {
         ("`end` or `duration`", mapping.end.is_some() || mapping.duration.is_some()),
         (
             "`status`, `error` or `success`",
-            mapping.status.is_some() || mapping.error.is_some() || mapping.success.is_some(),
+            !statuses.is_empty() || mapping.error.is_some() || mapping.success.is_some(),
         ),
     ];
     let missing = needed.iter().filter(|(_, is_there)| !is_there);
     let mut tasks: Vec<String> = missing.map(|(key, _)| format!("no field looks like {key}; name it")).collect();
-    let is_bare = |path: &&String| {
-        stated_unit(path).is_none() && columns.values(path).iter().any(|value| magnitude(value).is_some())
-    };
-    if let Some(path) = mapping.duration.as_ref().filter(|_| mapping.end.is_none()).filter(is_bare) {
+    if let Some(path) = mapping
+        .duration
+        .as_ref()
+        .filter(|_| mapping.end.is_none() && mapping.duration_unit.is_none())
+        .filter(|path| is_bare(path, columns))
+    {
         tasks.push(format!("`{path}` does not state its unit; set `duration-unit` to s, ms, us or ns"));
     }
-    let statuses: Vec<&Value> = mapping.status.iter().flat_map(|path| columns.values(path)).collect();
+    let starts: Vec<&str> =
+        mapping.start.iter().flat_map(|path| columns.values(path)).filter_map(Value::as_str).collect();
+    if starts.iter().all(|start| LocalDate::parse(start).is_none_or(|date| date.style().is_none())) {
+        tasks.extend(starts.iter().find_map(|start| order_advice(start, "spans")));
+    }
+    let statuses: Vec<&Value> = statuses.iter().flat_map(|path| columns.values(path)).collect();
     if !statuses.iter().all(|status| is_clear(status)) {
         tasks.push(format!(
             "list the values of the status that mean success in `ok`, each in quotes; it has {}",

@@ -3,7 +3,8 @@
 use super::roles::{Found, Role, may_be_span};
 use super::values::is_raised;
 use super::{nested, vendors};
-use crate::stream::at::At;
+use crate::stream::at::{At, BOM};
+use crate::stream::hits::HitsPage;
 use crate::stream::source::PageShape;
 use crate::syntax::records::unwrapped;
 use crate::text::names::{field, fields, leaves};
@@ -108,6 +109,28 @@ impl PageShape {
         (contents.gaps.is_empty() && self.is_empty_page(&document) && !has_records(&document, &self.common))
             .then_some(contents.has_next_page)
     }
+}
+
+/// Whether a text is the response to a search that found nothing. Any message, flag or count in it may stand for an error or
+/// for omitted spans, so it must have none.
+pub(crate) fn is_empty_export(text: &[u8]) -> bool {
+    let text = text.strip_prefix(BOM).unwrap_or(text);
+    let Some(document) = str::from_utf8(text).ok().and_then(json_value) else { return false };
+    let is_empty_list = |value: &Value| value.as_list().is_some_and(<[Value]>::is_empty);
+
+    // Elasticsearch always adds statistics, and has its own fields for a partial result.
+    if let Some(page) = HitsPage::of(&document) {
+        let is_whole = !page.is_part() && Contents::of(&document, nested::USUAL_LIST, &|_| false).gaps.is_empty();
+        return is_whole && field(&document, "hits.hits").is_some_and(is_empty_list);
+    }
+
+    let parts = leaves(fields(&document).filter(|(name, _)| *name != "limit"));
+    let has_list = is_empty_list(&document) || parts.iter().any(|(_, value)| is_empty_list(value));
+    let is_blank = |value: &Value| {
+        value.is_nil() || is_empty_list(value) || value.as_int() == Some(0) || value.as_str() == Some("")
+    };
+    // Go writes an empty list as null.
+    (has_list || field(&document, "total").is_some()) && parts.iter().all(|(_, value)| is_blank(value))
 }
 
 /// Whether one of these fields has a list that is not empty, at any depth.

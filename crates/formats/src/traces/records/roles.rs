@@ -229,6 +229,12 @@ impl<'r> Found<'r> {
         self.is_of_sdk() || self.has_all(&["SpanName", "SpanKind", "SpanAttributes", "StatusCode"])
     }
 
+    /// Whether the duration is that of the Collector's table in ClickHouse, which counts nanoseconds.
+    pub(super) fn has_clickhouse_duration(&self) -> bool {
+        matches!(self.slots[Role::Duration as usize], Some((_, "Duration", ..)))
+            && field(self.record, "spanname").is_some()
+    }
+
     fn has_all(&self, names: &[&str]) -> bool {
         names.iter().all(|name| fields(self.record).any(|(own, _)| own == *name))
     }

@@ -13,6 +13,7 @@ use crate::options::spans::SpanMapping;
 use crate::stream::at::At;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
 use crate::syntax::table::Header;
+use crate::text::dates::{RECENT_DAYS, order_advice};
 use crate::text::hive::HivePartition;
 use crate::text::names::{field, fields, leaves, words_of};
 use crate::text::times::{self, TimeUnit};
@@ -275,20 +276,13 @@ impl SpanRecords {
     fn times(&mut self, found: &Found<'_>) -> Result<(u64, u64, Option<TimeUnit>), String> {
         let slot = |role: Role| found.slots[role as usize].filter(|_| found.get(role).is_some());
         let (_, name, value, stated) = slot(Role::Start).ok_or("no start time")?;
-        // Every unit of a time since 1970 has its own magnitude, from 1973 on.
-        let unit = stated.or_else(|| times::magnitude(value).filter(|time| *time >= 1e8).map(TimeUnit::of_magnitude));
-        let wrong = |name: &str, value: &Value| match times::magnitude(value) {
-            Some(_) => format!(
-                "the unit of `{name}` ({value}) is unknown; state it in the name, such as `{name}_ms`, or in [spans]"
-            ),
-            None => format!("`{name}` is {value}, expected a number or a time like 2026-01-31T12:00:00Z"),
-        };
-        let start = moment(value, unit).ok_or_else(|| wrong(name, value))?;
+        let unit = stated.or_else(|| TimeUnit::since_1970(value));
+        let start = moment(value, unit).ok_or_else(|| unreadable_time(name, value))?;
         if let Some((_, name, value, stated)) = slot(Role::End) {
-            return Ok((start, moment(value, stated.or(unit)).ok_or_else(|| wrong(name, value))?, unit));
+            return Ok((start, moment(value, stated.or(unit)).ok_or_else(|| unreadable_time(name, value))?, unit));
         }
         let Some((_, name, value, stated)) = slot(Role::Duration) else { return Ok((start, 0, unit)) };
-        let is_clickhouse = field(found.record, "spanname").is_some() && name == "Duration";
+        let is_clickhouse = found.has_clickhouse_duration();
         let has_fraction = times::magnitude(value).is_some_and(|number| number.fract() != 0.0);
         let like_start = unit.filter(|unit| *unit != TimeUnit::Seconds || has_fraction);
         let of_duration = stated.or(is_clickhouse.then_some(TimeUnit::Nanoseconds)).or(like_start);
@@ -305,13 +299,30 @@ impl SpanRecords {
             ));
         }
         // A duration below zero, which a clock that jumps causes, is unknown.
-        let nanos = nanos.or(matches!(value, Value::BigInt(_)).then_some(-1)).ok_or_else(|| wrong(name, value))?;
+        let nanos =
+            nanos.or(matches!(value, Value::BigInt(_)).then_some(-1)).ok_or_else(|| unreadable_time(name, value))?;
         Ok((start, u64::try_from(nanos).ok().and_then(|nanos| start.checked_add(nanos)).unwrap_or(0), unit))
     }
 }
 
+/// Why a time or a duration can't be read, and the setting that helps.
+fn unreadable_time(name: &str, value: &Value) -> String {
+    match times::magnitude(value) {
+        Some(days) if RECENT_DAYS.contains(&days) && role_of(name) == Some(Role::Start) => format!(
+            "the unit of `{name}` ({value}) is unknown; in [spans], set `time-unit`, or `dates = \"serial\"` for a spreadsheet's CSV"
+        ),
+        Some(_) => format!(
+            "the unit of `{name}` ({value}) is unknown; state it in the name, such as `{name}_ms`, or in [spans]"
+        ),
+        None => match value.as_str().and_then(|text| order_advice(text, "spans")) {
+            Some(advice) => format!("`{name}` is {value}: {advice}"),
+            None => format!("`{name}` is {value}, expected a number or a time like 2026-01-31T12:00:00Z"),
+        },
+    }
+}
+
 /// A number of some unit, a date, or Node's `[seconds, nanoseconds]`.
-fn moment(value: &Value, unit: Option<TimeUnit>) -> Option<u64> {
+pub(super) fn moment(value: &Value, unit: Option<TimeUnit>) -> Option<u64> {
     let nanos = match (value.as_pair(), times::magnitude(value)) {
         (Some((seconds, nanos)), _) => TimeUnit::Seconds.nanoseconds(seconds)?.checked_add(nanos.as_int()?),
         (None, Some(0.0)) => Some(0),
@@ -322,9 +333,12 @@ fn moment(value: &Value, unit: Option<TimeUnit>) -> Option<u64> {
 }
 
 /// A row with its cells as the values that they spell. Ids and names stay text, also if they look like numbers.
-fn typed(row: &Value, header: &Header) -> Result<Value, String> {
+pub(super) fn typed(row: &Value, header: &Header) -> Result<Value, String> {
     let cell = |(name, cell): (&str, &Value)| match cell.as_str().filter(|_| !is_text(name)) {
-        Some(text) if is_time(name) => Ok((Value::str(name), header.typed(text)?)),
+        Some(text) if is_time(name) => {
+            let is_duration = role_of(name) == Some(Role::Duration);
+            Ok((Value::str(name), if is_duration { header.typed(text)? } else { header.time(text)? }))
+        }
         Some(text) => Ok((Value::str(name), header.typed(text).unwrap_or_else(|_| cell.clone()))),
         None => Ok((Value::str(name), cell.clone())),
     };
