@@ -84,3 +84,25 @@ fn published_critical_paths_are_found() {
     let Some(folder) = public_data::path("public/critical-path") else { return };
     assert_eq!(["crisp.txt", "jaeger-ui.txt"].map(|file| check_cases(&folder.join(file))), [25, 9]);
 }
+
+#[test]
+fn a_poll_hides_no_work_whatever_kind_the_inner_spans_have() {
+    use crate::kit::{CLIENT, CONSUMER, Desk, MS, SERVER, Sketch};
+    const INTERNAL: u8 = 1;
+
+    for [outer, starter, inner] in
+        [[SERVER, INTERNAL, INTERNAL], [SERVER, SERVER, INTERNAL], [SERVER; 3], [CONSUMER, SERVER, SERVER]]
+    {
+        let request = Sketch::new(1, "talk", 0, 6004 * MS).of("app", outer);
+        let begin = Sketch::new(2, "begin", MS / 2, MS).of("app", starter).below(&request);
+        let task = Sketch::new(3, "task", MS, 6003 * MS).of("app", inner).below(&begin);
+        let work = Sketch::new(4, "ask", 3 * MS, 5997 * MS).of("app", CLIENT).below(&task);
+        let poll = |at: u64| Sketch::new(10 + at, "take", (2 + 500 * at) * MS, (501 + 500 * at) * MS);
+        let mut spans: Vec<Sketch> = (0..12).map(|at| poll(at).of("app", inner).below(&request)).collect();
+        spans.extend([request, begin, task, work]);
+
+        let desk = Desk::new();
+        desk.record(&spans);
+        desk.run("analyze spans.jsonl -v").says("% app ask").omits("% app take");
+    }
+}

@@ -64,7 +64,7 @@ impl<'a> Walk<'a> {
             // A wrong clock could explain the late start, but not the duration.
             _ if is_call && child.start() > parent.end() && outlasts() => self.hand_off(parent, child),
             (SpanKind::Internal, SpanKind::Internal) if !is_local && outlasts() => self.hand_off(parent, child),
-            (SpanKind::Internal, _) if is_local && child.start() + child.duration() / 2 > parent.end() => {
+            _ if is_local && child.start() + child.duration() / 2 > parent.end() && is_step(self.family, parent) => {
                 self.nested(parent, child);
             }
             _ => {}
@@ -109,16 +109,23 @@ impl<'a> Walk<'a> {
     }
 }
 
+/// Whether a span is a step within its process. Some libraries give all their spans the kind `server`, but such a span only serves
+/// a request if it comes from another process or from a call.
+fn is_step(family: &Family, span: StoredSpan<'_>) -> bool {
+    match span.kind() {
+        SpanKind::Internal => true,
+        SpanKind::Server => family.upwards(span).nth(1).is_some_and(|parent| {
+            parent.process_id() == span.process_id() && !matches!(parent.kind(), SpanKind::Client | SpanKind::Producer)
+        }),
+        _ => false,
+    }
+}
+
 /// The ancestors of a span up to its visit or call.
 pub(super) fn around<'a>(family: &Family, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
     let pairs = family.upwards(span).zip(family.upwards(span).skip(1)).take(FAR);
     let is_inside = move |(below, above): &(StoredSpan<'_>, StoredSpan<'_>)| {
-        let is_part = match below.kind() {
-            SpanKind::Internal | SpanKind::Producer => true,
-            // A framework and the server around it may both record the request.
-            SpanKind::Server => matches!(above.kind(), SpanKind::Server | SpanKind::Internal),
-            _ => false,
-        };
+        let is_part = below.kind() == SpanKind::Producer || is_step(family, *below);
         above.process_id() == span.process_id() && (is_part || below.index() == span.index())
     };
     pairs.take_while(is_inside).map(|(_, above)| above)
