@@ -347,3 +347,45 @@ fn the_counts_of_parts_merge_into_those_of_the_whole() {
     assert!(whole["handlers"].as_object().unwrap().len() > 3);
     assert_eq!(serde_json::json!(merged), whole);
 }
+
+/// A request to `POST /buy` with these calls in series, and one to another handler.
+fn purchase(calls: [&'static str; 2]) -> Vec<Sketch> {
+    let visit = Sketch::new(1, "POST /buy", 0, 50 * MS).of("shop", kit::SERVER);
+    let mut spans = vec![visit.clone(), Sketch::new(9, "GET /home", 0, MS).of("shop", kit::SERVER)];
+    for (id, name) in (2..).zip(calls) {
+        spans.push(Sketch::new(id, name, id * 10 * MS, (id * 10 + 5) * MS).of("shop", kit::CLIENT).below(&visit));
+    }
+    spans
+}
+
+#[test]
+fn no_typo_in_the_file_turns_a_violation_into_a_pass() {
+    for [first, second] in [["set", "get"], ["cart -> db", "mail"]] {
+        let desk = Desk::with(&[("causet.toml", ""), ("causet-structure.txt", "version 1\n")]);
+        desk.record(&purchase([first, second]));
+        desk.run("baseline structure spans.jsonl").exits(0);
+        desk.run("gate spans.jsonl").exits(0);
+        desk.record(&purchase([second, first]));
+        desk.run("gate spans.jsonl").exits(1);
+
+        let file = desk.read("causet-structure.txt");
+        for at in (file.find("handler shop POST").unwrap()..file.len()).step_by(crate::stride()) {
+            let mut mistyped = file.clone();
+            mistyped.replace_range(at..=at, ["", "s", "G"][at % 3]);
+            desk.write("causet-structure.txt", &mistyped);
+            assert_ne!(desk.run("gate spans.jsonl").code, 0, "{mistyped}");
+        }
+
+        for (route, code, hint) in
+            [("/byu\n", 3, "did you mean"), ("/buy # pays\n", 3, "did you mean"), ("/buy", 2, "line break")]
+        {
+            desk.write("causet-structure.txt", file.replace("/buy\n", route));
+            desk.run("gate spans.jsonl").exits(code).says(hint);
+        }
+
+        desk.write("causet-structure.txt", format!("{}t\n", file.trim_end()));
+        desk.run("gate spans.jsonl").exits(3).says("checks nothing");
+        desk.run("baseline structure spans.jsonl").exits(0).says_all(&["-   order", "+   order"]);
+        desk.run("gate spans.jsonl").exits(0);
+    }
+}

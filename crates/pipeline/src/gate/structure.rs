@@ -205,6 +205,9 @@ impl Run<'_> {
         for handler in snapshot.doubtful(run) {
             self.note_incomplete(&path, format!("many visits of {handler} differ, but their traces lack a span"));
         }
+        for message in snapshot.mistyped(run) {
+            self.gap(Answer::Unknown, path.clone(), message);
+        }
 
         let visited = snapshot.handlers() - unvisited.len() - incomplete.len();
         let unknown = snapshot.unknown(run);

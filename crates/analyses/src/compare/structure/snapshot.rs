@@ -7,6 +7,7 @@ use super::changes::MIN_VISITS_OF_TEST;
 use super::names::canonical;
 use super::{Handler, Structure, Visits};
 use crate::outcome::{Answer, SpanRef};
+use causet_traces::conditions::is_similar;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts about each handler.
@@ -127,6 +128,33 @@ impl StructureSnapshot {
         doubtful.map(|(name, _)| &**name).collect()
     }
 
+    /// The lines that check nothing because a name seems mistyped, each with the reason.
+    #[doc(hidden)]
+    pub fn mistyped(&self, run: &Structure) -> Vec<String> {
+        let mut messages = Vec::new();
+        for (name, known) in &self.handlers {
+            if let Some(handler) = run.handlers.get(name) {
+                let known = respelled(known, handler);
+                for fact in &known {
+                    let reason = fact.why_vacuous(&known, handler);
+                    messages.extend(reason.map(|reason| format!("`{fact}` of {name} checks nothing: {reason}")));
+                }
+                continue;
+            }
+
+            for (other, handler) in run.handlers.iter().filter(|(other, _)| !self.handlers.contains_key(*other)) {
+                if is_misspelling(name, other)
+                    && (handler.visits == 0 || deviation(known, handler) == Deviation::Contradiction)
+                {
+                    messages.push(format!(
+                        "`handler {name}` was not visited; did you mean `{other}`, which contradicts its lines?"
+                    ));
+                }
+            }
+        }
+        messages
+    }
+
     /// Whether the only change is that calls to other handlers are unanswered, and these begin no traces of their own.
     fn lacks_only_spans(&self, old: &BTreeSet<Fact>, new: &BTreeSet<Fact>, handler: &Handler, run: &Structure) -> bool {
         let mut has_lost_callee = false;
@@ -170,6 +198,13 @@ impl StructureSnapshot {
                 Some(known) => revised(&respelled(known, handler), handler).0,
                 None => call_facts(handler).chain(order_facts(handler)).collect(),
             };
+            // The order of this run replaces a mistyped line, so that accepting leaves no gap.
+            let all = facts.clone();
+            facts.retain(|fact| fact.why_vacuous(&all, handler).is_none());
+            if facts.len() < all.len() {
+                facts.extend(order_facts(handler));
+            }
+
             // A swap that is rare in all these traces may be all that one of their runs has.
             facts.retain(
                 |fact| !matches!(fact, Fact::Order { first, second } if handler.orders(first, second).after.some > 0),
@@ -182,6 +217,13 @@ impl StructureSnapshot {
         }
         lines
     }
+}
+
+/// Names that differ only in numbers, such as `/v1/cart` and `/v2/cart`, are different on purpose.
+fn is_misspelling(name: &str, other: &str) -> bool {
+    let has_trailing_comment = name.strip_prefix(other).is_some_and(|rest| rest.starts_with(" #"));
+    has_trailing_comment
+        || (is_similar(name, other) && name.replace(char::is_numeric, "") != other.replace(char::is_numeric, ""))
 }
 
 pub(super) fn deviation(known: &BTreeSet<Fact>, handler: &Handler) -> Deviation {
@@ -288,6 +330,25 @@ fn listed_calls(facts: &BTreeSet<Fact>) -> BTreeSet<String> {
 }
 
 impl Fact {
+    /// Why no visit can contradict an `order` or `parallel` line. Other lines need no such check: with a mistyped name, the real
+    /// call has no line, which is a deviation.
+    fn why_vacuous(&self, known: &BTreeSet<Self>, handler: &Handler) -> Option<String> {
+        let (Self::Order { first: one, second: other } | Self::Parallel { one, other }) = self else { return None };
+
+        // Accepting the removal of a loop leaves its `parallel A & A` in the file, so that is no typo.
+        let is_reflexive = one == other && matches!(self, Self::Order { .. });
+        let needed = if is_reflexive { 2 } else { 1 };
+        let is_possible = |name: &str| {
+            handler.above(name, needed - 1).some > 0
+                || known
+                    .iter()
+                    .any(|fact| matches!(fact, Self::Calls { call, max, .. } if call == name && *max >= needed))
+        };
+
+        let name = [one, other].into_iter().find(|name| !is_possible(name))?;
+        Some(format!("the handler does not call `{name}`{}", if is_reflexive { " twice" } else { "" }))
+    }
+
     fn deviation(&self, handler: &Handler) -> Deviation {
         let is_contradicted = match self {
             Self::Calls { call, presence, min, max } => {

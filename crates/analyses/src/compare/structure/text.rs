@@ -82,6 +82,10 @@ impl StructureFile {
         let mut facts: Option<&mut BTreeSet<Fact>> = None;
         for (text, line) in lines {
             if let Some(name) = text.strip_prefix("handler ") {
+                // With the next line joined to its name, the handler would merely seem unvisited.
+                if name.match_indices(' ').any(|(at, _)| matches!(fact(&name[at + 1..]), Ok(Fact::Calls { .. }))) {
+                    return Err(SnapshotError { line, expected: "a line break after `handler SERVICE ROUTE`" });
+                }
                 facts = Some(snapshot.handlers.entry(name.to_owned()).or_default());
                 continue;
             }
