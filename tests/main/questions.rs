@@ -326,3 +326,47 @@ fn diff_and_convert_have_the_filters_of_analyze() {
         .exits(2)
         .warns("filters select traces");
 }
+
+const USAGE: &str = "gen_ai.usage.input_tokens";
+
+fn using(span: Span, tokens: u64) -> Span {
+    span.with(USAGE, json!({"intValue": tokens})).with("bytes", json!({"intValue": 1}))
+}
+
+#[test]
+fn wrappers_of_model_calls_add_no_usage() {
+    // Random trees whose leaves are model calls. Most other spans state the total below them.
+    let mut spans = Vec::new();
+    let mut used = 0;
+    for trace in 1..=30 {
+        let mut totals = [0; 13];
+        for id in (1..=12).rev() {
+            let draw = mixed(100 * trace + id);
+            let parent = if id == 1 { 0 } else { 1 + draw % (id - 1) };
+            let below = totals[id as usize];
+            let own = if below == 0 { 100 + draw % 3 } else { 0 };
+            used += own;
+            totals[parent as usize] += below + own;
+
+            let plain = span(trace, id, parent, if id == 1 { "root" } else { "step" });
+            spans.push(if own > 0 || id == 1 || draw % 13 > 3 { using(plain, below + own) } else { plain });
+        }
+    }
+
+    let stating = spans.iter().filter(|span| span.attributes.len() > 1).count();
+    let sums = format!("{USAGE},bytes");
+    run(&["query", "-", "--sum", &sums, "--report", "csv"], &spans).prints(&format!(",{used},{stating}"));
+
+    let all = format!(r#"attribute.sum("{USAGE}") == {used}"#);
+    let roots = format!(r#"attribute.sum("{USAGE}", operation == "root") == {used}"#);
+    judge("fail", &spans, &[(all.as_str(), "holds"), (roots.as_str(), "holds")]);
+}
+
+#[test]
+fn usage_that_no_inner_span_explains_still_counts() {
+    for (operation, stated, used) in [("chat", 900, 1400), ("invoke_agent", 900, 900), ("invoke_agent", 300, 500)] {
+        let outer = span(1, 1, 0, "outer").with("gen_ai.operation.name", json!({"stringValue": operation}));
+        let spans = [using(outer, stated), using(span(1, 2, 1, "chat"), 200), using(span(1, 3, 1, "chat"), 300)];
+        judge("fail", &spans, &[(format!(r#"attribute.sum("{USAGE}") == {used}"#).as_str(), "holds")]);
+    }
+}

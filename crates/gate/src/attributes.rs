@@ -5,7 +5,7 @@ use super::subject::{Observed, arguments, selection};
 use super::tally::{Count, Examples, Numbers};
 use crate::calls::Sampling;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{AttributeNumbers, Condition, Names, attribute, number_in};
+use crate::conditions::{AttributeNumbers, Condition, Names, attribute, is_usage, number_in};
 use crate::store::{Any, StoredSpan};
 
 /// The first argument is the key; the others select spans. A span that is missing or lacks data may have any number.
@@ -35,7 +35,8 @@ pub(super) fn gather(
     });
     let unfinished = subject.count_open(unfinished);
     let unseen = unreadable + unfinished + subject.unseen(&Condition::All(vec![selected, Condition::Has(key)]));
-    let sum = numbers.sum().and_then(|sum| sum.as_f64());
+    let sum = if is_usage(text) { numbers.sum_of_usage(store, subject.family) } else { numbers.sum() };
+    let sum = sum.and_then(|sum| sum.as_f64());
     let sum = sum.unwrap_or_else(|| ascending.iter().map(|(number, _)| number).sum());
     let each = ascending.iter().zip(&numbers.ascending).map(|((number, _), (_, span))| (*number, *span));
     let examples = match name {

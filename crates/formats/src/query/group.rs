@@ -1,8 +1,8 @@
 //! Counts, errors and percentiles of groups of spans, and sums and percentiles of their attributes.
 
 use super::field::{FieldValues, SpanField, compare};
-use crate::calls::Sampling;
-use crate::conditions::{AttributeNumbers, sum_of_numbers};
+use crate::calls::{Family, Sampling};
+use crate::conditions::{AttributeNumbers, is_usage, sum_of_numbers};
 use crate::outcome::QueryRow;
 use crate::statistics::{Histogram, quantiles, weighted_quantile};
 use crate::store::{Lists, SpanStore};
@@ -42,9 +42,19 @@ impl AttributeMeasure {
         }
     }
 
-    fn measure(&self, numbers: &AttributeNumbers) -> Measured {
+    /// Whether it depends on how spans are nested.
+    #[doc(hidden)]
+    pub fn sums_usage(&self) -> bool {
+        matches!(self, Self::Sum(key) if is_usage(key))
+    }
+
+    fn measure(&self, numbers: &AttributeNumbers, store: &SpanStore, family: Option<&Family>) -> Measured {
         if matches!(self, Self::Sum(_)) {
-            return numbers.ascending.first().map(|_| (numbers.sum(), 1.0)).into_iter().collect();
+            let sum = match family {
+                Some(family) if self.sums_usage() => numbers.sum_of_usage(store, family),
+                _ => numbers.sum(),
+            };
+            return numbers.ascending.first().map(|_| (sum, 1.0)).into_iter().collect();
         }
         let weighted = numbers.ascending.iter().zip(numbers.weighted());
         let mut measured: Measured =
@@ -180,6 +190,7 @@ impl Groups {
         let fields: Vec<FieldValues> = self.by.par_iter().map(|(field, _)| field.values(store, spans)).collect();
         let sampling = Sampling::new(store);
         let keys: Vec<_> = self.measures.iter().map(|measure| store.key(measure.key())).collect();
+        let family = self.measures.iter().any(AttributeMeasure::sums_usage).then(|| Family::new(store));
         let summarize = |members: &[u32]| {
             let each = || members.iter().map(|member| store.span(spans[*member as usize] as usize));
             let mut group = Group { count: members.len() as u64, ..Group::default() };
@@ -191,7 +202,8 @@ impl Groups {
             }
             for (measure, key) in self.measures.iter().zip(&keys) {
                 let numbers = key.map(|key| AttributeNumbers::new(store, &sampling, key, each()));
-                group.measured.push(numbers.map(|numbers| measure.measure(&numbers)).unwrap_or_default());
+                let measured = numbers.map(|numbers| measure.measure(&numbers, store, family.as_ref()));
+                group.measured.push(measured.unwrap_or_default());
             }
             (members[0] as usize, group)
         };

@@ -203,13 +203,14 @@ impl<'a> QueryTally<'a> {
 
     /// `None` if the query needs whole spans. The synopsis is that of all inputs.
     pub(crate) fn outline_needs(&self, all: &Synopsis, context: &Context) -> Option<OutlineNeeds> {
-        let (conditions, ..) = &self.parsed;
+        let (conditions, _, measures) = &self.parsed;
         let needs_outcomes =
             conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
         let keys = self.keys().into_iter().map(str::to_owned).collect();
         let needs_whole_spans = self.options.conceals_groups
             || self.list.as_ref().is_some_and(TraceList::needs_roots)
             || !self.event_keys().is_empty()
+            || measures.iter().any(AttributeMeasure::sums_usage)
             || self.searches_whole_spans(all)
             || conditions.iter().any(concerns_relatives);
         (!needs_whole_spans).then_some(OutlineNeeds { keys, needs_outcomes })

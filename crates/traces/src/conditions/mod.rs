@@ -16,6 +16,7 @@ mod periods;
 mod relatives;
 mod shown;
 pub mod syntax;
+mod usage;
 mod words;
 
 #[doc(hidden)]
@@ -26,6 +27,8 @@ pub use exceptions::ExceptionField;
 pub use numbers::{AttributeNumbers, number_in, sum_of_numbers};
 #[doc(hidden)]
 pub use periods::trace_periods;
+#[doc(hidden)]
+pub use usage::{AGENT_MARKS, is_usage};
 
 use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};

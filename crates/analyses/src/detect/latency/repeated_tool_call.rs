@@ -3,6 +3,7 @@
 use crate::detect::prelude::*;
 use crate::statistics::{grouped, hashed, mixed};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use causet_traces::conditions::AGENT_MARKS;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -25,9 +26,6 @@ const TOOLS: [([&str; 2], Option<[&str; 2]>); 4] = [
     (["input.value", "tool.name"], Some(["tool.name", ""])),
     (["traceloop.entity.input", "traceloop.entity.name"], Some(["traceloop.span.kind", "tool"])),
 ];
-/// The attributes and values of the span around one run of an agent.
-const RUNS: [[&str; 2]; 3] =
-    [["gen_ai.operation.name", "invoke_agent"], ["openinference.span.kind", "AGENT"], ["traceloop.span.kind", "agent"]];
 
 /// Index in [`Counts::sums`] of the calls that repeat an earlier one.
 const REPEATS: usize = 0;
@@ -39,7 +37,8 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         Some((store.key(arguments)?, store.key(name), mark))
     };
     let tools: Vec<_> = TOOLS.into_iter().filter_map(keys).collect();
-    let runs: Vec<(Sym, &str)> = RUNS.iter().filter_map(|[key, value]| Some((store.key(key)?, *value))).collect();
+    let runs: Vec<(Sym, &str)> =
+        AGENT_MARKS.iter().filter_map(|[key, value]| Some((store.key(key)?, *value))).collect();
     let text =
         |span: StoredSpan<'_>, key: Sym| if let Some(Any::Str(text)) = span.attribute(key) { Some(text) } else { None };
     let tool = |span: StoredSpan<'_>| {
