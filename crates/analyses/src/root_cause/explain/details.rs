@@ -77,10 +77,11 @@ fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, ..
             None
         }
         Change::Timing(place, _) => {
-            let inner = matches!(place, Place::Own { .. }).then(|| quotes::inner_span(calls, bad, good)).flatten();
-            remarks.extend(
-                inner.iter().filter(|inner| inner.is_telling).map(|inner| Remark::InnerSpan(inner.name.to_owned())),
-            );
+            let is_own_time = matches!(place, Place::Own { .. });
+            let changed = is_own_time.then(|| quotes::changed_inner_span(calls, bad, good)).flatten();
+            remarks.extend(changed.map(|name| Remark::InnerSpan(name.to_owned())));
+
+            let inner = is_own_time.then(|| quotes::inner_span(calls, bad, good)).flatten();
             let [bad, good] = inner.as_ref().map_or([bad, good], |inner| inner.spans.each_ref());
             remarks.extend(quotes::event(bad, good));
 

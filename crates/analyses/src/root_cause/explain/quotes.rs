@@ -71,8 +71,6 @@ pub(super) fn prevailing<'a>(texts: impl Iterator<Item = (Option<&'a str>, u64)>
 /// The inner span that has most of the own time of slow visits.
 pub(super) struct InnerSpan<'a> {
     pub name: &'a str,
-    /// Whether it is more than a wrapper of the whole visit, as a handler is.
-    pub is_telling: bool,
     /// Those with that name, of the slow visits and of the others.
     pub spans: [Vec<StoredSpan<'a>>; 2],
 }
@@ -88,10 +86,43 @@ pub(super) fn inner_span<'a>(
     let named = |visit: &StoredSpan<'a>| {
         calls.with_inner_spans(*visit).into_iter().skip(1).find(|span| span.name_text() == name)
     };
-    let is_whole =
-        |visit: &&StoredSpan<'a>| named(visit).is_some_and(|span| span.duration() > visit.duration() / 10 * 9);
-    let is_telling = 2 * others.iter().filter(is_whole).count() <= others.len();
-    Some(InnerSpan { name, is_telling, spans: [slow, others].map(|visits| visits.iter().filter_map(named).collect()) })
+    Some(InnerSpan { name, spans: [slow, others].map(|visits| visits.iter().filter_map(named).collect()) })
+}
+
+/// The inner span whose self time accounts for most of what slow visits take longer than the others. It need not be the longest.
+pub(super) fn changed_inner_span<'a>(
+    calls: &Calls<'a>,
+    slow: &[StoredSpan<'a>],
+    others: &[StoredSpan<'a>],
+) -> Option<&'a str> {
+    let usual = mean_self_times(calls, others);
+    let growth = mean_self_times(calls, slow).into_iter().map(|(shape, time)| {
+        let usual_ns = usual.get(&shape).map_or(0, |usual| usual.ns);
+        (time.name, time.ns.saturating_sub(usual_ns))
+    });
+    let name = prevailing(growth)?;
+
+    // A framework's span for the handler only repeats the route.
+    let operation = calls.names.text(calls.names.work(*slow.first()?));
+    let route = operation.find('/').map_or(operation, |start| &operation[start..]);
+    (!name.ends_with(route)).then_some(name)
+}
+
+/// The self time, per visit, of spans with like names.
+struct SelfTime<'a> {
+    /// `None` for the visits themselves.
+    name: Option<&'a str>,
+    ns: u64,
+}
+
+fn mean_self_times<'a>(calls: &Calls<'a>, visits: &[StoredSpan<'a>]) -> BTreeMap<Option<String>, SelfTime<'a>> {
+    let mut times = BTreeMap::new();
+    for span in visits.iter().flat_map(|visit| calls.with_inner_spans(*visit)) {
+        let name = calls.family.is_inner(span).then(|| span.name_text());
+        let time = times.entry(name.map(shape)).or_insert(SelfTime { name, ns: 0 });
+        time.ns = time.ns.saturating_add(own_time(calls.all_spans, span, &mut Vec::new()) / visits.len() as u64);
+    }
+    times
 }
 
 /// The event that says why spans are slow: one beside the pause that takes most of their time, or one that the others lack.
