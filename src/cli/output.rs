@@ -195,7 +195,8 @@ impl Destinations {
     pub(super) fn show_tables(&self, command: &str) -> bool {
         self.reports.iter().any(|(renderer, _)| match renderer.entry.id {
             "text" => command != "gate" && self.look.verbosity >= 0,
-            "junit" | "sarif" | "github" | "markdown" => false,
+            "github" | "markdown" => command == "analyze",
+            "junit" | "sarif" => false,
             _ => true,
         })
     }

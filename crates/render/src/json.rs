@@ -6,6 +6,7 @@ use crate::outcome::{Answer, Coverage, Report};
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde::Serialize;
+use std::borrow::Cow;
 
 /// The version of the report format. It changes if a field is removed or its meaning changes.
 pub const SCHEMA_VERSION: &str = "1";
@@ -26,7 +27,7 @@ struct Document<'a> {
     /// The same for each judge.
     coverage: Vec<Coverage>,
     #[serde(flatten)]
-    report: &'a Report,
+    report: Cow<'a, Report>,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -46,8 +47,20 @@ pub(super) fn document(report: &Report) -> impl Serialize + '_ {
         headline: headline(report),
         ground: ruling.ground(),
         coverage: ruling.coverage().to_vec(),
-        report,
+        report: published(report),
     }
+}
+
+/// The report without what only the opening of other formats needs.
+fn published(report: &Report) -> Cow<'_, Report> {
+    let mut report = Cow::Borrowed(report);
+    if report.analysis.tables.is_some()
+        && let Some(tables) = &mut report.to_mut().analysis.tables
+    {
+        tables.requests.clear();
+        tables.only_trace = None;
+    }
+    report
 }
 
 /// The JSON Schema of the report.

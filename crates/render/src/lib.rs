@@ -24,6 +24,7 @@ mod markdown;
 mod markup;
 mod ndjson;
 mod numbers;
+mod opening;
 mod pairs;
 mod printable;
 mod races;
@@ -128,6 +129,16 @@ impl Default for Look {
 }
 
 impl Look {
+    /// Whether an analysis is cut down to its first screen: the user has asked for neither details nor a number of rows.
+    fn is_brief(&self, report: &Report) -> bool {
+        let usual = Self::default();
+        report.command == "analyze"
+            && report.analysis.trace.is_none()
+            && self.verbosity == 0
+            && self.limit == usual.limit
+            && self.waterfall == usual.waterfall
+    }
+
     /// Whether names are shortened to fit a line.
     fn is_terminal(&self) -> bool {
         self.width < usize::MAX

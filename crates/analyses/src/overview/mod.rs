@@ -18,7 +18,7 @@ pub use waterfall::{span_events, span_nodes};
 use crate::calls::waiting::aligned;
 use crate::calls::{Call, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph, Stretch};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
-use crate::latency::{PathSegment, bottlenecks, critical_path};
+use crate::latency::{Bottlenecks, PathSegment, critical_path};
 use crate::outcome::{
     Analysis, CausalSummary, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, Summary, Tables,
 };
@@ -48,9 +48,11 @@ pub fn overview(store: &SpanStore, graph: &CausalOutline) -> Analysis {
 /// the causal order are those of the whole store. O(n log n).
 pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> Analysis {
     let (summary, tables) = mergeable_overview(store, graph, asked);
+    let bottlenecks = Bottlenecks::new(store, graph.family());
     let tables = Tables {
         dependencies: dependencies(store, graph, asked),
-        critical_path: bottlenecks(store, graph.family()),
+        critical_path: bottlenecks.operations,
+        requests: bottlenecks.requests,
         timeline: timeline(store, graph.family()),
         ..tables
     };

@@ -22,6 +22,9 @@ use causet_traces::store::{SpanStore, StoredSpan};
 use foldhash::HashSet;
 use std::borrow::Cow;
 
+/// A larger trace gets a waterfall only with `--trace-id`, since all its rows are copied and redacted.
+const MAX_UNASKED_WATERFALL_SPANS: usize = 20_000;
+
 /// Options of an analysis.
 #[derive(Clone, Default)]
 pub struct AnalyzeOptions {
@@ -87,6 +90,7 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
     let repaired = data.spans.repaired().with_names(&renaming);
     report.repairs = crate::inputs::repair::repairs_of(&repaired);
     let (mut store, mut part) = (repaired.store, Part::default());
+    part.is_only_trace = store.traces().len() == 1 && !options.filter.selects_spans();
     let mut options = Cow::Borrowed(options);
     let selected = context.selected_traces(&data.spans)?;
     let (mut contrast, mut plotted) = (None, None);
@@ -142,9 +146,11 @@ pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Resu
     Ok(report)
 }
 
-/// Links that can only be found while the traces omitted by a filter are still there.
+/// What can only be found while the traces omitted by a filter are still there.
 #[derive(Default)]
 pub(crate) struct Part {
+    /// Whether the input is one trace, of which all spans are shown.
+    is_only_trace: bool,
     /// Links of the selected trace.
     links: Option<LinksOfTrace>,
     /// Links to spans that are not in the data.
@@ -208,6 +214,10 @@ fn overview(store: &SpanStore, graph: &CausalOutline, part: Part, filter: &Filte
     }
     if let Some(tables) = &mut analysis.tables {
         tables.distinctions = distinctions(store, graph.family());
+        if part.is_only_trace && context.shows_tables() && store.len() <= MAX_UNASKED_WATERFALL_SPANS {
+            tables.only_trace =
+                store.traces().first().map(|trace| waterfall(store, graph, links_of_trace(store, *trace)));
+        }
         if let Some(missing) = part.missing_links {
             let problems = &mut tables.causal.problems;
             problems.retain(|problem| problem.id != "missing-link");

@@ -1,12 +1,12 @@
 //! The findings in the text report.
 
-use super::more;
 use crate::Look;
 use crate::grouping::{Group, groups, stated_faults};
 use crate::markup::shorten;
-use crate::numbers::{counted, moment};
-use crate::outcome::{Analysis, Finding, ServerFault, Severity};
+use crate::numbers::{count, counted, moment};
+use crate::outcome::{Analysis, Finding, Report, ServerFault, Severity};
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
+use std::collections::BTreeSet;
 
 /// The findings of an analysis, in rows of one or two lines.
 pub(super) struct Findings<'a> {
@@ -14,14 +14,26 @@ pub(super) struct Findings<'a> {
     groups: Vec<Group>,
     /// The faults that stand at the top of the report. They have a row only to head their symptoms.
     stated: &'a [ServerFault],
+    /// The position of the finding whose title the report has opened with.
+    opened: Option<usize>,
 }
 
 impl<'a> Findings<'a> {
-    pub(super) fn new(analysis: &'a Analysis, look: &Look) -> Self {
+    pub(super) fn new(report: &'a Report, look: &Look) -> Self {
+        let analysis = &report.analysis;
         let stated = stated_faults(analysis, look);
         let mut groups = groups(analysis, look.limit.is_some() && look.verbosity <= 0);
         groups.retain(|group| !group.explained.is_empty() || !is_stated(analysis, stated, group));
-        Self { analysis, groups, stated }
+
+        let is_short = look.is_brief(report) || look.verbosity < 0;
+        let cause = analysis
+            .root_causes
+            .first()
+            .filter(|cause| is_short && analysis.compared.is_some() && analysis.fault_of(cause).is_none());
+        let opened = cause.and_then(|cause| {
+            analysis.finding_of(cause).filter(|at| analysis.findings[*at].title.ends_with(&cause.reason))
+        });
+        Self { analysis, groups, stated, opened }
     }
 
     pub(super) fn rows(&self) -> usize {
@@ -41,17 +53,33 @@ impl<'a> Findings<'a> {
             put!(out, " none");
         }
         let tops = self.groups.len().min(rows - (self.rows() - self.groups.len()).min(rows / 3));
-        let (mut symptoms, mut shown) = (rows - tops, 0);
+        let mut symptoms = rows - tops;
+        let mut omitted: Vec<&Group> = Vec::new();
         for group in &self.groups[..tops] {
             self.head(out, look, group);
-            shown += group.findings.len();
-            for symptom in group.explained.iter().take(symptoms) {
+            let (shown, others) = group.explained.split_at(symptoms.min(group.explained.len()));
+            for symptom in shown {
                 self.line(out, look, symptom, "   ↳ ");
-                shown += symptom.len();
-                symptoms -= 1;
             }
+            symptoms -= shown.len();
+            omitted.extend(others);
         }
-        more(out, (self.groups.iter().map(Group::len).sum::<usize>() - shown) as u64);
+        omitted.extend(&self.groups[tops..]);
+        self.count_omitted(out, look, &omitted);
+    }
+
+    /// Names their rules, so that no kind of problem goes unnoticed.
+    fn count_omitted(&self, out: &mut String, look: &Look, omitted: &[&Group]) {
+        let groups = omitted.iter().flat_map(|group| std::iter::once(*group).chain(&group.explained));
+        let findings = groups.flat_map(|group| &group.findings);
+        let rules: BTreeSet<&str> = findings.map(|at| &*self.analysis.findings[*at].rule).collect();
+        if rules.is_empty() {
+            return;
+        }
+
+        let number = count(omitted.iter().map(|group| group.len() as u64).sum());
+        let line = format!(" … and {number} more (--limit 0 shows all): {}", Vec::from_iter(rules).join(", "));
+        put!(out, "{DIM}{}{DIM:#}", shorten(&line, look.width));
     }
 
     fn head(&self, out: &mut String, look: &Look, group: &Group) {
@@ -74,6 +102,7 @@ impl<'a> Findings<'a> {
         let Finding { severity, rule, title, span, .. } = &self.analysis.findings[number - 1];
         let style = if *severity >= Severity::High { BAD } else { ODD };
         let others = group.others(self.analysis).map_or_else(String::new, |others| format!(" (and {others})"));
+        let title = if self.opened == Some(number - 1) { "see above" } else { title.as_str() };
         let text = format!("{rule}: {}: {title}", format!("{} {}", span.service, span.operation).trim());
         let room = look.width.saturating_sub(format!("{indent}F-{number} {severity} {others}").chars().count());
         let text = if look.height.is_some() { shorten(&text, room) } else { text };

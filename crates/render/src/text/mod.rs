@@ -26,6 +26,7 @@ use super::printable::printable;
 use super::style::{BAD, DIM, HEAD, ODD, mark};
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use super::{Look, Renderer, Syntax, headline, lattice};
+use crate::opening::{self, Kind, Opening};
 use crate::outcome::{
     Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, OperationValue, RemarkKind, Report, Severity,
     Skip, Summary, Unknown, Violation,
@@ -105,25 +106,38 @@ fn render(report: &Report, look: &Look) -> String {
     out
 }
 
-/// The cause and the findings in brief, then one trace or the overview.
+/// The opening and the findings in brief, then one trace or the overview.
 fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
+    let is_secondary = opening::is_secondary(report);
+    if !is_secondary {
+        time_spent(out, report, look);
+    }
     root_causes::text(out, report, look);
     distinctions::of_selection(out, report, look);
     if let Some(worst) = report.analysis.findings.iter().map(|finding| finding.severity).max() {
         let style = if worst >= Severity::High { BAD } else { ODD };
         put!(out, "{style}{}{style:#}", headline::findings(report).unwrap_or_default());
     }
+    if is_secondary {
+        time_spent(out, report, look);
+    }
+
     root_causes::not_searched(out, report, look);
     if report.results.is_empty() && report.diff.is_none() {
         headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
     }
     repairs(out, report, look);
-    match &report.analysis.trace {
+
+    let is_brief = look.is_brief(report);
+    match opening::waterfall(&report.analysis).filter(|_| is_brief || report.analysis.trace.is_some()) {
         Some(trace) => {
+            if is_brief {
+                overview::totals(out, summary);
+                overview::checkable(out, summary);
+            }
             let mut below = String::new();
             overview::beside(&mut below, report, look);
-            let taken = out.lines().count() + below.lines().count() + overview::next_lines(report, look) + 1;
-            let room = look.height.map(|height| usize::from(height).saturating_sub(taken));
+            let room = overview::room(report, look, out.lines().count() + below.lines().count());
             waterfall::text(out, report, trace, look, room);
             out.push_str(&below);
         }
@@ -133,6 +147,26 @@ fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     let closer = root_causes::closer(report);
     let next: Vec<String> = report.next.iter().filter(|command| Some(*command) != closer).cloned().collect();
     laboratory::afterwards(out, &[], &next, look);
+}
+
+/// The opening of one trace or of steady traffic. That of an incident is printed with its evidence.
+fn time_spent(out: &mut String, report: &Report, look: &Look) {
+    let Some(Opening { kind, sentences }) = opening::opening(report).filter(|_| report.command == "analyze") else {
+        return;
+    };
+    let shown = match (kind, look.height) {
+        _ if look.verbosity < 0 => 0,
+        (Kind::Incident, _) => 0,
+        // On a small screen, the opening would displace the spans that `--trace-id` asks for.
+        (_, Some(..overview::TALL)) if report.analysis.trace.is_some() => 0,
+        (_, Some(..overview::TALL)) => 1,
+        _ => sentences.len(),
+    };
+    for sentence in &sentences[..shown] {
+        // A name may be a whole statement, and a message a stack trace.
+        let sentence = super::markup::shorten(sentence, look.width.saturating_mul(3));
+        root_causes::headline(out, (anstyle::Style::new(), ""), &sentence, look);
+    }
 }
 
 fn repairs(out: &mut String, report: &Report, look: &Look) {

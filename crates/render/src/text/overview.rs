@@ -6,14 +6,22 @@ use super::{more, shortened};
 use crate::changes::{COLUMNS, numbers, what};
 use crate::markup::shorten;
 use crate::numbers::{count, counted, duration, moment, share};
+use crate::opening::{self, Kind};
 use crate::outcome::{CallChange, CausalSummary, Changes, ExactSummary, Report, SlowTrace, Summary, Tables};
 use crate::style::{DIM, HEAD, ODD};
 use crate::{Look, course, filtered};
 use std::fmt::Write;
 
+/// The lines that a brief report aims at, on a terminal or not.
+const BRIEF_LINES: usize = 40;
+/// The slowest traces in a brief report, and the findings below its waterfall.
+const BRIEF_ROWS: usize = 3;
+/// A terminal with fewer lines has no room for details.
+pub(super) const TALL: u16 = 36;
+
 pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     head(out, report, summary, look);
-    let findings = Findings::new(&report.analysis, look);
+    let findings = Findings::new(report, look);
     let Some(tables) = report.analysis.tables.as_ref().filter(|_| look.verbosity >= 0) else {
         // The title, the line about the omitted ones, and the prompt take four lines.
         let room = look.height.map(|height| (usize::from(height).saturating_sub(out.lines().count() + 4) / 2).max(1));
@@ -21,8 +29,9 @@ pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, loo
     };
     let timed = summary.timed;
     course::text(out, report, look);
+    let used = out.lines().count() + usize::from(look.is_brief(report));
     let [found, changed, rows, path, slow, alike, problems, calls] =
-        plan(report, tables, look, (timed, out.lines().count(), findings.rows()));
+        plan(&sections(report, tables, look, timed, findings.rows()), room(report, look, used));
     if let Some(changes) = &report.analysis.changes {
         table(out, "Changed since the reference", changes, look, changed);
     }
@@ -33,22 +42,38 @@ pub(crate) fn overview(out: &mut String, report: &Report, summary: &Summary, loo
     distinctions(out, &tables.distinctions, look, alike);
     causal(out, &tables.causal, look, problems.checked_sub(1));
     findings.print(out, look, found);
+    if look.is_brief(report) {
+        put!(out, "{DIM}-v shows all tables{DIM:#}");
+    }
 }
 
 /// Details of a single trace, beside its waterfall.
 pub(crate) fn beside(out: &mut String, report: &Report, look: &Look) {
     let (problems, most) = match look.height {
+        None if look.is_brief(report) => (Some(usize::MAX), BRIEF_ROWS),
         None => (Some(usize::MAX), look.limit.unwrap_or(usize::MAX)),
-        Some(..36) => (None, 1),
+        Some(..TALL) => (None, 1),
         Some(_) => (Some(2), 3),
     };
     if let Some(tables) = report.analysis.tables.as_ref().filter(|_| look.verbosity >= 0) {
-        causal(out, &tables.causal, look, problems);
+        causal(out, &tables.causal, look, problems.filter(|_| !look.is_brief(report) || is_notable(&tables.causal)));
     }
-    Findings::new(&report.analysis, look).print(out, look, most);
+    Findings::new(report, look).print(out, look, most);
 }
 
 fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
+    totals(out, summary);
+    if summary.timed {
+        let (from, to) = (moment(summary.start_ns), moment(summary.end_ns));
+        put!(out, "{from} to {to} UTC ({})", duration(summary.end_ns.saturating_sub(summary.start_ns)));
+    } else {
+        put!(out, "the traces have no wall-clock times, only an order within each process");
+    }
+    account(out, report, look);
+    checkable(out, summary);
+}
+
+pub(super) fn totals(out: &mut String, summary: &Summary) {
     put!(
         out,
         "{HEAD}{} in {} of {}{HEAD:#}, {} ({}) failed",
@@ -58,13 +83,9 @@ fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
         count(summary.errors),
         share(summary.errors, summary.spans),
     );
-    if summary.timed {
-        let (from, to) = (moment(summary.start_ns), moment(summary.end_ns));
-        put!(out, "{from} to {to} UTC ({})", duration(summary.end_ns.saturating_sub(summary.start_ns)));
-    } else {
-        put!(out, "the traces have no wall-clock times, only an order within each process");
-    }
-    account(out, report, look);
+}
+
+pub(super) fn checkable(out: &mut String, summary: &Summary) {
     if summary.operations > 0 {
         let number = counted(summary.operations, "operation");
         put!(out, "the spans carry {number}, which `causet check` can check");
@@ -99,41 +120,103 @@ pub(crate) fn wrapped(text: &str, width: usize) -> Vec<String> {
 
 // ---- the screen ------------------------------------------------------------------------------------------------
 
-/// Distributes the lines of the terminal: findings, changes, operations, the critical path, slow traces, their attributes,
-/// the causal order and dependencies get rows in turn as long as everything fits. A section without rows is omitted with
-/// its title. The first row of the causal order is its summary.
-fn plan(report: &Report, tables: &Tables, look: &Look, (timed, used, findings): (bool, usize, usize)) -> [usize; 8] {
-    let limit = look.limit.unwrap_or(usize::MAX);
-    let (findings, exact) = (findings.max(1), if tables.causal.exact.is_some() { 2 } else { 0 });
-    let changed = report.analysis.changes.as_ref().map_or(0, |changes| changes.significant as usize);
-    // For each section: available rows, maximum rows, lines of the title, lines per row, and minimum rows.
-    let parts = [
-        (findings, findings.min(limit), 2, 2, 1),
-        (changed, changed.min(limit).min(MINOR), 4, 1, 2),
-        (tables.operations.len(), tables.operations.len().min(limit), 3, 1, 3),
-        (tables.critical_path.len(), if timed { tables.critical_path.len().min(limit).min(MINOR) } else { 0 }, 3, 1, 2),
-        (tables.slowest.len(), if timed { tables.slowest.len() } else { 0 }, 2, 1, 1),
-        (tables.distinctions.len(), tables.distinctions.len(), 2, 1, 1),
-        (tables.causal.problems.len() + 1, tables.causal.problems.len() + 1, 2 + exact, 1, 1),
-        (tables.dependencies.len(), tables.dependencies.len().min(limit), 3, 1, 3),
-    ];
-    let Some(height) = look.height else { return parts.map(|(_, most, ..)| most) };
-    // Lines for the suggested commands and the shell prompt.
-    let budget = usize::from(height).saturating_sub(used + next_lines(report, look) + 1);
-    let lines = |rows: &[usize; 8]| -> usize {
-        let lines = rows.iter().zip(parts).map(|(&rows, (all, _, title, each, _))| match rows {
+/// The lines that remain after those `used`, the suggested commands and the shell prompt; `None` if there is no limit.
+pub(super) fn room(report: &Report, look: &Look, used: usize) -> Option<usize> {
+    let brief = look.is_brief(report).then_some(BRIEF_LINES + 1);
+    let height = look.height.map(usize::from).into_iter().chain(brief).min()?;
+    Some(height.saturating_sub(used + next_lines(report, look) + 1))
+}
+
+/// Whether the causal order says more than its size.
+fn is_notable(causal: &CausalSummary) -> bool {
+    !causal.problems.is_empty() || causal.exact.is_some()
+}
+
+/// The space that a part of the overview needs.
+#[derive(Clone, Copy)]
+struct Section {
+    available_rows: usize,
+    max_rows: usize,
+    /// Fewer rows are not worth a title.
+    min_rows: usize,
+    /// These are shown even if they don't fit.
+    required_rows: usize,
+    title_lines: usize,
+    lines_per_row: usize,
+}
+
+impl Section {
+    fn list(available_rows: usize, limit: usize) -> Self {
+        let max_rows = available_rows.min(limit);
+        Self { available_rows, max_rows, min_rows: 1, required_rows: 0, title_lines: 2, lines_per_row: 1 }
+    }
+
+    fn table(available_rows: usize, limit: usize) -> Self {
+        Self { min_rows: 2, title_lines: 3, ..Self::list(available_rows, limit) }
+    }
+
+    fn shown_if(self, is_shown: bool) -> Self {
+        if is_shown { self } else { Self { max_rows: 0, ..self } }
+    }
+
+    fn lines(&self, rows: usize) -> usize {
+        match rows {
             0 => 0,
-            _ => title + each * rows + usize::from(rows < all),
-        });
-        lines.sum()
-    };
-    let mut rows = [1, 0, 3.min(parts[2].1), 0, 1.min(parts[4].1), 0, 0, 0];
+            _ => self.title_lines + self.lines_per_row * rows + usize::from(rows < self.available_rows),
+        }
+    }
+}
+
+/// Findings, changes, operations, the critical path, slow traces, their attributes, the causal order and dependencies. The first
+/// row of the causal order is its summary.
+fn sections(report: &Report, tables: &Tables, look: &Look, timed: bool, findings: usize) -> [Section; 8] {
+    let limit = look.limit.unwrap_or(usize::MAX);
+    let is_full = !look.is_brief(report);
+    let changed = report.analysis.changes.as_ref().map_or(0, |changes| changes.significant as usize);
+    let slowest = tables.slowest.len().min(if is_full { usize::MAX } else { BRIEF_ROWS });
+    let exact_lines = if tables.causal.exact.is_some() { 2 } else { 0 };
+
+    // Critical paths are those of whole traces, so only the other tables answer a question about a service or an operation.
+    let mut filters = report.filtered.iter().flat_map(|filtered| &filtered.asked);
+    let selects_spans = filters.any(|filter| ["service", "operation"].contains(&&*filter.flag));
+    let lists_calls = is_full || selects_spans || !timed || tables.critical_path.is_empty();
+    let has_percentiles = is_full || opening::kind(&report.analysis) != Kind::Trace;
+
+    // Without a terminal, a few more lines do less harm than a missing section.
+    let unless_terminal = |rows: usize| if look.height.is_some() { 0 } else { rows };
+    [
+        Section {
+            lines_per_row: 2,
+            required_rows: unless_terminal(BRIEF_ROWS).max(1),
+            ..Section::list(findings.max(1), limit)
+        },
+        Section { title_lines: 4, required_rows: unless_terminal(2), ..Section::table(changed, limit.min(MINOR)) },
+        Section { required_rows: 3, ..Section::table(tables.operations.len(), limit) }.shown_if(lists_calls),
+        Section { required_rows: unless_terminal(2), ..Section::table(tables.critical_path.len(), limit.min(MINOR)) }
+            .shown_if(timed && has_percentiles),
+        Section { required_rows: 1, ..Section::list(slowest, usize::MAX) }.shown_if(timed),
+        Section::list(tables.distinctions.len(), usize::MAX),
+        Section {
+            title_lines: 2 + exact_lines,
+            required_rows: unless_terminal(usize::MAX),
+            ..Section::list(tables.causal.problems.len() + 1, usize::MAX)
+        }
+        .shown_if(is_full || is_notable(&tables.causal)),
+        Section::table(tables.dependencies.len(), limit).shown_if(lists_calls),
+    ]
+}
+
+/// The sections get rows in turn as long as everything fits. A section without rows is omitted with its title.
+fn plan(sections: &[Section; 8], room: Option<usize>) -> [usize; 8] {
+    let Some(room) = room else { return sections.map(|section| section.max_rows) };
+
+    let mut rows = sections.map(|section| section.required_rows.min(section.max_rows));
     loop {
         let before = rows;
-        for (at, (_, most, _, _, first)) in parts.into_iter().enumerate() {
+        for (at, section) in sections.iter().enumerate() {
             let mut more = rows;
-            more[at] = (rows[at] + 1).max(first).min(most);
-            if lines(&more) <= budget {
+            more[at] = (rows[at] + 1).max(section.min_rows).min(section.max_rows);
+            if sections.iter().zip(more).map(|(section, rows)| section.lines(rows)).sum::<usize>() <= room {
                 rows = more;
             }
         }

@@ -7,6 +7,8 @@ use crate::changes::what;
 use crate::grouping::stated_faults;
 use crate::markup::shorten;
 use crate::numbers::{clock, count, counted, moment};
+use crate::opening::{Claim, service};
+pub(crate) use crate::opening::{name, verdict};
 use crate::outcome::{
     Analysis, Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, ServerFault, Severity, TimeWindow,
     TraceGroup,
@@ -108,8 +110,8 @@ fn faulty_servers(out: &mut String, report: &Report, look: &Look) {
     let analysis = &report.analysis;
     let stated = stated_faults(analysis, look);
     for (at, fault) in stated.iter().enumerate() {
-        let rest = format!(", since {} (confidence {})", clock(fault.start_ns), fault.confidence.id());
-        headline(out, (if fault.harmed > 0 { BAD } else { ODD }, &fault.title), &rest, look);
+        let Claim { subject, rest } = Claim::of_fault(fault);
+        headline(out, (if fault.harmed > 0 { BAD } else { ODD }, &subject), &rest, look);
 
         let evidence = evidence_of(analysis, fault);
         let room = width(look).saturating_sub(2);
@@ -252,35 +254,13 @@ fn width(look: &Look) -> usize {
 }
 
 /// A sentence whose beginning stands out, with its further lines indented.
-fn headline(out: &mut String, (style, start): (Style, &str), rest: &str, look: &Look) {
+pub(super) fn headline(out: &mut String, (style, start): (Style, &str), rest: &str, look: &Look) {
     for (at, line) in wrapped(&format!("{start}{rest}"), width(look).saturating_sub(2)).into_iter().enumerate() {
         match line.strip_prefix(start) {
             Some(rest) if at == 0 => put!(out, "{style}{start}{style:#}{rest}"),
             _ => put!(out, "{}{line}", if at == 0 { "" } else { "  " }),
         }
     }
-}
-
-/// What a suspect is said to be; the subject is its name.
-pub(crate) fn verdict(report: &Report, cause: &RootCause) -> String {
-    let mut better = report.analysis.root_causes.iter().filter(|other| other.confidence > Confidence::Low);
-    if cause.confidence == Confidence::Low
-        && let Some(origin) = better.find(|other| other.waiting.contains(&cause.service))
-    {
-        return match origin.impact.as_ref().is_some_and(|impact| impact.failed) {
-            true => format!("fails because {} does", origin.service),
-            false => format!("is slow because {} is", origin.service),
-        };
-    }
-
-    let verdict = match cause.confidence {
-        _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
-        _ if cause.evidence.iter().any(|number| number.name == RootCause::OUTLIERS) => "has some very slow calls",
-        Confidence::High => "is the likely cause",
-        Confidence::Medium => "is the possible cause",
-        Confidence::Low => "changed, but is probably not the cause",
-    };
-    verdict.to_owned()
 }
 
 /// When some traces started. The end has a date only if it is on another day.
@@ -290,36 +270,10 @@ fn period(TimeWindow { start_ns, end_ns, .. }: TimeWindow) -> String {
     format!("{} to {end}", moment(start_ns))
 }
 
-/// The suspect, as the subject of a sentence.
-pub(crate) fn name(cause: &RootCause) -> String {
-    match (&cause.connection, &cause.instance) {
-        _ if let Some(host) = &cause.host => format!("host {host}"),
-        (_, Some(zone)) if cause.is_zone() => zone.clone(),
-        (Some(other), None) => format!("the connection between {} and {other}", cause.service),
-        (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
-        (None, Some(instance)) => format!("{} on {instance}", service(cause)),
-        (None, None) => service(cause).to_owned(),
-    }
-}
-
-/// Tables of spans may name no service.
-fn service(cause: &RootCause) -> &str {
-    if cause.service.is_empty() { "the service" } else { &cause.service }
-}
-
 fn suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
     let style = if cause.confidence == Confidence::High { BAD } else { ODD };
-    let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
-    let lasted = cause.evidence.iter().find(|number| number.name == RootCause::LASTED);
-    let when = match (cause.onset_ns.filter(|_| timed), lasted) {
-        (Some(onset), Some(lasted)) => {
-            format!(" ({} to {})", clock(onset), clock(onset.saturating_add((lasted.value * 1e9) as u64)))
-        }
-        (Some(onset), None) => format!(", since {}", clock(onset)),
-        (None, _) => String::new(),
-    };
-    let rest = format!(" (confidence {}): {}{when}", cause.confidence.id(), cause.reason);
-    headline(out, (style, &format!("{} {}", name(cause), verdict(report, cause))), &rest, look);
+    let Claim { subject, rest } = Claim::of_cause(report, cause);
+    headline(out, (style, &subject), &rest, look);
     for line in shared(report, Some(cause)).into_iter().chain(effects(cause)) {
         put!(out, "  {}", if look.height.is_some() { shorten(&line, look.width - 2) } else { line });
     }

@@ -168,6 +168,39 @@ pub struct Tables {
     pub slowest: Vec<SlowTrace>,
     /// The causal order in numbers.
     pub causal: CausalSummary,
+    /// The costliest root operations, the greatest first. Redaction needs them serialized, but the JSON report omits them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub requests: Vec<RequestCost>,
+    /// The trace of an input that has only one. The JSON report omits it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
+    pub only_trace: Option<Waterfall>,
+}
+
+/// The time that the requests with one root operation take. It has no counts, since it may be computed from a sample.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct RequestCost {
+    pub service: String,
+    pub operation: String,
+    /// Of the critical paths of all requests, from 0 to 1.
+    pub time_share: f64,
+    /// Of the number of all requests, from 0 to 1.
+    pub request_share: f64,
+    pub mean_ns: u64,
+    /// The longest parts of their critical paths, the greatest first.
+    pub waits: Vec<RequestWait>,
+}
+
+/// An operation on the critical paths of one kind of request.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct RequestWait {
+    pub service: String,
+    pub operation: String,
+    /// Of those paths, from 0 to 1.
+    pub share: f64,
 }
 
 /// One operation of one service.

@@ -48,8 +48,8 @@ mod waterfall;
 mod why;
 
 pub use analysis::{
-    Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, SlowTrace, Speedup,
-    Summary, Tables, WaitKind,
+    Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, RequestCost,
+    RequestWait, SlowTrace, Speedup, Summary, Tables, WaitKind,
 };
 pub(crate) use analysis::{Numbered, numbered};
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};

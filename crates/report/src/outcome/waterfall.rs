@@ -42,19 +42,37 @@ pub struct Waterfall {
 }
 
 impl Waterfall {
+    /// By row: the row of its parent.
+    fn parents(&self) -> Vec<Option<usize>> {
+        let mut parents = Vec::with_capacity(self.rows.len());
+        let mut path = Vec::<usize>::new();
+        for (at, row) in self.rows.iter().enumerate() {
+            path.truncate(usize::try_from(row.depth).unwrap_or(usize::MAX));
+            parents.push(path.last().copied());
+            path.push(at);
+        }
+        parents
+    }
+
+    /// By row: whether it failed although none of its children did.
+    #[doc(hidden)]
+    pub fn error_origins(&self) -> Vec<bool> {
+        let mut is_origin: Vec<bool> = self.rows.iter().map(|row| row.error).collect();
+        for (row, parent) in self.rows.iter().zip(self.parents()) {
+            if let Some(parent) = parent.filter(|_| row.error) {
+                is_origin[parent] = false;
+            }
+        }
+        is_origin
+    }
+
     /// By row: whether it is among `limit` rows that tell most. These are the spans in which errors began and those that take
     /// a tenth of the critical path, with their ancestors; then the first ones.
     #[doc(hidden)]
     pub fn telling_rows(&self, limit: usize) -> Vec<bool> {
         let rows = &self.rows;
-        let (mut parents, mut path) = (Vec::with_capacity(rows.len()), Vec::<usize>::new());
-        let mut is_origin: Vec<bool> = rows.iter().map(|row| row.error).collect();
-        for (at, row) in rows.iter().enumerate() {
-            path.truncate(usize::try_from(row.depth).unwrap_or(usize::MAX));
-            parents.push(path.last().copied());
-            path.last().filter(|_| row.error).into_iter().for_each(|parent| is_origin[*parent] = false);
-            path.push(at);
-        }
+        let parents = self.parents();
+        let is_origin = self.error_origins();
         let is_long = |at: usize| rows[at].critical_ns > self.root_ns / 10;
         let mut wanted: Vec<usize> = (0..rows.len()).filter(|at| is_origin[*at] || is_long(*at)).collect();
         // The longest error, then the longest spans, then other errors.

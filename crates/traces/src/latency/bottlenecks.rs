@@ -1,9 +1,10 @@
 //! Which operations the critical paths of all traces consist of, and what it would bring to make them faster.
 
 use super::profile::{Activity, CriticalPaths};
+use super::requests::request_costs;
 use super::what_if::Schedule;
 use crate::calls::{Family, Gap};
-use crate::outcome::{Bottleneck, Speedup};
+use crate::outcome::{Bottleneck, RequestCost, Speedup};
 use crate::statistics::{collected, grouped, quantiles};
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
@@ -19,9 +20,23 @@ const SPANS: usize = 50_000;
 /// The traces of one root operation that are scheduled again.
 type Sample = Vec<Schedule>;
 
-/// By share of the critical paths, the greatest first. O(n log n).
+/// The critical paths of all traces, summed up in two ways.
 #[doc(hidden)]
-pub fn bottlenecks(store: &SpanStore, family: &Family) -> Vec<Bottleneck> {
+pub struct Bottlenecks {
+    pub operations: Vec<Bottleneck>,
+    pub requests: Vec<RequestCost>,
+}
+
+impl Bottlenecks {
+    /// O(n log n).
+    pub fn new(store: &SpanStore, family: &Family) -> Self {
+        let paths = CriticalPaths::flat(store, family);
+        Self { operations: by_operation(store, family, &paths), requests: request_costs(store, family, &paths) }
+    }
+}
+
+/// By share of the critical paths, the greatest first.
+fn by_operation(store: &SpanStore, family: &Family, paths: &CriticalPaths) -> Vec<Bottleneck> {
     let table = family.table(store);
     let operation_of = |span: u32| table.operation(store.span(span as usize));
     let samples = samples(store, family);
@@ -35,7 +50,6 @@ pub fn bottlenecks(store: &SpanStore, family: &Family) -> Vec<Bottleneck> {
         waited_for.push((Activity { operation, gap: None }, operation, 0));
     }
 
-    let paths = CriticalPaths::flat(store, family);
     let times = paths.times().chain(waited_for).map(|(activity, root, ns)| ((activity, root), ns));
     let by_root = collected(times, |sum: &mut u64, ns| *sum = sum.saturating_add(ns)).into_iter();
     let mut rows = collected(by_root.map(|((activity, root), ns)| (activity, (root, ns))), CriticalTime::add);

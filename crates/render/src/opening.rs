@@ -1,0 +1,237 @@
+//! The sentences with which a report on traces begins, in every format.
+//!
+//! An input brings its own question. Of one trace, the reader asks where its time went; of steady traffic, which requests cost
+//! most; of an incident, what caused it.
+
+use crate::numbers::{clock, counted, duration};
+use crate::outcome::{
+    Analysis, Confidence, PathStep, Report, RequestCost, RootCause, ServerFault, Severity, SlowTrace, Tables,
+    Waterfall, WaterfallRow,
+};
+
+/// The most requests, or parts of a critical path, that are named.
+const MAX_NAMED: usize = 3;
+/// Only the first is named with a smaller share.
+const MIN_SHARE: f64 = 0.1;
+
+/// What the input can tell.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Kind {
+    Trace,
+    Steady,
+    Incident,
+}
+
+pub(crate) struct Opening {
+    pub kind: Kind,
+    /// Unescaped text without final periods. There is at least one, which can serve as a title.
+    pub sentences: Vec<String>,
+}
+
+pub(crate) fn kind(analysis: &Analysis) -> Kind {
+    let has_cause = analysis.root_causes.first().is_some_and(|cause| cause.confidence > Confidence::Low);
+    if analysis.trace.is_some() {
+        Kind::Trace
+    } else if has_cause || !analysis.server_faults().is_empty() {
+        Kind::Incident
+    } else if analysis.summary.is_some_and(|summary| summary.traces == 1) {
+        Kind::Trace
+    } else {
+        Kind::Steady
+    }
+}
+
+/// `None` if there is nothing to say: no traces were analyzed, or they have no durations.
+pub(crate) fn opening(report: &Report) -> Option<Opening> {
+    let analysis = &report.analysis;
+    let is_timed = analysis.summary?.timed;
+
+    let kind = kind(analysis);
+    let sentences = match kind {
+        Kind::Trace => {
+            let time = time_of_trace(analysis).filter(|_| is_timed);
+            let error = waterfall(analysis).and_then(|trace| first_error(trace, is_timed));
+            time.into_iter().chain(error).collect()
+        }
+        Kind::Steady => costliest_requests(analysis.tables.as_ref().filter(|_| is_timed)?),
+        Kind::Incident => {
+            let Claim { subject, rest } = match analysis.server_faults().first() {
+                Some(fault) => Claim::of_fault(fault),
+                None => Claim::of_cause(report, analysis.root_causes.first()?),
+            };
+            vec![subject + &rest]
+        }
+    };
+    (!sentences.is_empty()).then_some(Opening { kind, sentences })
+}
+
+/// Whether something matters more than the cost of steady traffic: a comparison that the user asked for, or severe errors.
+pub(crate) fn is_secondary(report: &Report) -> bool {
+    let analysis = &report.analysis;
+    let is_comparison = analysis.changes.is_some() || report.selection_values.is_some();
+    let mut errors = analysis.findings.iter().filter(|finding| finding.rule == "error-status");
+    kind(analysis) == Kind::Steady && (is_comparison || errors.any(|finding| finding.severity >= Severity::High))
+}
+
+fn label(service: &str, operation: &str) -> String {
+    format!("{service} {operation}").trim().to_owned()
+}
+
+fn quoted_label(service: &str, operation: &str) -> String {
+    format!("{service} `{operation}`").trim_start().to_owned()
+}
+
+fn percent(share: f64) -> String {
+    if share < 0.005 { "under 1 %".to_owned() } else { format!("{:.0} %", share * 100.0) }
+}
+
+/// The first items of a list that is ordered by share.
+fn greatest<T>(items: &[T], share: impl Fn(&T) -> f64) -> &[T] {
+    let notable = items.iter().take_while(|item| share(item) >= MIN_SHARE).count();
+    &items[..notable.clamp(1, MAX_NAMED).min(items.len())]
+}
+
+// ---- one trace -------------------------------------------------------------------------------------------------
+
+/// The trace that was selected, or the only one of the input.
+pub(crate) fn waterfall(analysis: &Analysis) -> Option<&Waterfall> {
+    analysis.trace.as_ref().or_else(|| analysis.tables.as_ref()?.only_trace.as_ref())
+}
+
+fn time_of_trace(analysis: &Analysis) -> Option<String> {
+    let SlowTrace { root, root_ns, duration_ns, critical_path, .. } = analysis.tables.as_ref()?.slowest.first()?;
+    let path_ns = critical_path.iter().map(|step| step.self_ns).fold(0, u64::saturating_add);
+    if path_ns == 0 {
+        return None;
+    }
+
+    let other_duration = match duration(*duration_ns) {
+        _ if duration_ns.abs_diff(*root_ns) <= duration_ns / 20 => String::new(),
+        whole if duration_ns > root_ns => format!(", and its whole trace {whole}"),
+        busy => format!(", or {busy} without its waits for work"),
+    };
+    let rows = waterfall(analysis).map_or(&[][..], |trace| &trace.rows);
+    let is_unended = rows.iter().any(|row| row.span.span_id == root.span_id && row.end_ns.is_none());
+    let verb = if is_unended { "has not ended after" } else { "took" };
+
+    // The path follows asynchronous work that far outlasts the root span.
+    let path = if path_ns > *root_ns { "critical path of its longest span" } else { "critical path" };
+    let steps: Vec<String> = greatest(critical_path, |step| step.share).iter().map(path_step).collect();
+    let request = quoted_label(&root.service, &root.operation);
+    Some(format!("{request} {verb} {}{other_duration}; {path}: {}", duration(*root_ns), steps.join(", ")))
+}
+
+fn path_step(PathStep { span, self_ns, share }: &PathStep) -> String {
+    format!("{} {} ({})", percent(*share), label(&span.service, &span.operation), duration(*self_ns))
+}
+
+/// Of the failed spans without a failed child, the one that ended first.
+fn first_error(trace: &Waterfall, is_timed: bool) -> Option<String> {
+    let origins = trace.rows.iter().zip(trace.error_origins()).filter_map(|(row, is_origin)| is_origin.then_some(row));
+    let first = origins.min_by_key(|row| aligned_end(row).unwrap_or(u64::MAX))?;
+
+    // `--limit` may have removed an earlier one.
+    let has_all = trace.rows.iter().filter(|row| row.error).count() as u64 == trace.errors;
+    let which = match aligned_end(first).filter(|_| is_timed && has_all) {
+        Some(end_ns) => format!("first error, after {}", duration(end_ns.saturating_sub(trace.start_ns))),
+        None if trace.errors == 1 => "error".to_owned(),
+        None => format!("one of {}", counted(trace.errors, "error")),
+    };
+
+    let span = quoted_label(&first.span.service, &first.span.operation);
+    let colon = if first.message.is_empty() { "" } else { ": " };
+    Some(format!("{which}: {span}{colon}{}", first.message))
+}
+
+fn aligned_end(row: &WaterfallRow) -> Option<u64> {
+    Some(row.end_ns?.saturating_add_signed(row.offset_ns))
+}
+
+// ---- steady traffic --------------------------------------------------------------------------------------------
+
+fn costliest_requests(tables: &Tables) -> Vec<String> {
+    greatest(&tables.requests, |request| request.time_share).iter().map(request_cost).collect()
+}
+
+fn request_cost(request: &RequestCost) -> String {
+    let waits = greatest(&request.waits, |wait| wait.share).iter();
+    let waits: Vec<String> =
+        waits.map(|wait| format!("{} {}", percent(wait.share), label(&wait.service, &wait.operation))).collect();
+
+    format!(
+        "{} takes {} of all request time ({} of requests, mean {}); critical path: {}",
+        quoted_label(&request.service, &request.operation),
+        percent(request.time_share),
+        percent(request.request_share),
+        duration(request.mean_ns),
+        waits.join(", "),
+    )
+}
+
+// ---- an incident -----------------------------------------------------------------------------------------------
+
+/// A sentence about a cause, divided after the part that is emphasized.
+pub(crate) struct Claim {
+    pub subject: String,
+    pub rest: String,
+}
+
+impl Claim {
+    pub(crate) fn of_fault(fault: &ServerFault) -> Self {
+        let rest = format!(", since {} (confidence {})", clock(fault.start_ns), fault.confidence.id());
+        Self { subject: fault.title.clone(), rest }
+    }
+
+    pub(crate) fn of_cause(report: &Report, cause: &RootCause) -> Self {
+        let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
+        let lasted = cause.evidence.iter().find(|number| number.name == RootCause::LASTED);
+        let when = match (cause.onset_ns.filter(|_| timed), lasted) {
+            (Some(onset), Some(lasted)) => {
+                format!(" ({} to {})", clock(onset), clock(onset.saturating_add((lasted.value * 1e9) as u64)))
+            }
+            (Some(onset), None) => format!(", since {}", clock(onset)),
+            (None, _) => String::new(),
+        };
+        let rest = format!(" (confidence {}): {}{when}", cause.confidence.id(), cause.reason);
+        Self { subject: format!("{} {}", name(cause), verdict(report, cause)), rest }
+    }
+}
+
+/// What a suspect is said to be; the subject is its name.
+pub(crate) fn verdict(report: &Report, cause: &RootCause) -> String {
+    let mut better = report.analysis.root_causes.iter().filter(|other| other.confidence > Confidence::Low);
+    if cause.confidence == Confidence::Low
+        && let Some(origin) = better.find(|other| other.waiting.contains(&cause.service))
+    {
+        return match origin.impact.as_ref().is_some_and(|impact| impact.failed) {
+            true => format!("fails because {} does", origin.service),
+            false => format!("is slow because {} is", origin.service),
+        };
+    }
+
+    let verdict = match cause.confidence {
+        _ if cause.fault.as_deref() == Some(RootCause::MORE_WORK) => "has more work, not slower work",
+        _ if cause.evidence.iter().any(|number| number.name == RootCause::OUTLIERS) => "has some very slow calls",
+        Confidence::High => "is the likely cause",
+        Confidence::Medium => "is the possible cause",
+        Confidence::Low => "changed, but is probably not the cause",
+    };
+    verdict.to_owned()
+}
+
+/// The suspect, as the subject of a sentence.
+pub(crate) fn name(cause: &RootCause) -> String {
+    match (&cause.connection, &cause.instance) {
+        _ if let Some(host) = &cause.host => format!("host {host}"),
+        (_, Some(zone)) if cause.is_zone() => zone.clone(),
+        (Some(other), None) => format!("the connection between {} and {other}", cause.service),
+        (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
+        (None, Some(instance)) => format!("{} on {instance}", service(cause)),
+        (None, None) => service(cause).to_owned(),
+    }
+}
+
+/// Tables of spans may name no service.
+pub(crate) fn service(cause: &RootCause) -> &str {
+    if cause.service.is_empty() { "the service" } else { &cause.service }
+}
