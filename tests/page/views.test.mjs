@@ -367,3 +367,37 @@ scenario("text of histories stays text", report(["check", input("markup.jsonl", 
   assert.equal(await text(page, ".inspector dd"), literal);
   assert.equal(await number(page, "img"), 0);
 });
+
+/** @param {Page} page @param {string} selector */
+async function assertOnFirstScreen(page, selector) {
+  const { y, height } = await box(page, selector);
+  assert.ok(y >= 0 && y + height <= 800, `${selector} ends at ${y + height}`);
+}
+
+const oneOrder = report(["analyze", input("order.jsonl", [order(1)])]);
+for (const [javaScriptEnabled, waterfall] of /** @type {const} */ ([[true, ".spans"], [false, ".fall"]])) {
+  scenario(`the first screen of one trace has its time, its error and its waterfall (scripts: ${javaScriptEnabled})`, oneOrder, async (page) => {
+    assert.match(await text(page, "h1"), /took 100 ms.*60 % bank authorize/);
+    assert.match(await text(page, "#top"), /first error.*card declined/);
+    await assertOnFirstScreen(page, waterfall);
+    assert.doesNotMatch((await texts(page, "th")).join(), /p\d\d/);
+  }, { javaScriptEnabled });
+}
+
+scenario("the first screen of a history has its timeline", PAGES.history, (page) => assertOnFirstScreen(page, "canvas.lanes"));
+
+const steady = report(["analyze", "testdata/normal/rides.jsonl.zst"]);
+scenario("the first screen of steady traffic has the costliest requests", steady, async (page) => {
+  assert.match(await text(page, "h1"), /of all request time.*critical path/);
+  await assertOnFirstScreen(page, ".plot");
+});
+
+scenario("a saved report calls no trace matching if it can't run the search", steady, async (page) => {
+  await page.getByRole("searchbox").fill("failed and not child(failed)");
+  for (const note of ["#bar output", "#durations .note", ".side .note"]) assert.match(await text(page, note), /can't run this search/);
+  assert.doesNotMatch(await text(page, "body"), /matching/);
+
+  await page.getByRole("searchbox").fill("payments");
+  assert.match(await text(page, "#durations .note"), /matching/);
+  assert.doesNotMatch(await text(page, "body"), /can't run/);
+});

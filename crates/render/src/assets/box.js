@@ -7,6 +7,8 @@ export const isServed = servedForm !== null;
 export const searchField = /** @type {HTMLInputElement} */ (one("#filter") ?? html("input", { type: "search", id: "filter", "aria-label": "Search" }));
 export const searchForm = servedForm ?? html("div", { id: "search", role: "search" }, searchField);
 
+export const DECLINED = "A saved report can't run this search.";
+
 /** The terms that a drag in the plot writes. */
 export const REGION_TERM = /(?<!\S|\b(?:and|or|not) )trace\.(start|duration)(>=|<)([\w:.-]+)(?!\S| (?:and|or)\b)/g;
 

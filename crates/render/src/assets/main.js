@@ -6,8 +6,8 @@
 import { all, button, counted, html, onKeys, one } from "./dom.js";
 import { unpack } from "./data.js";
 import { spanTest } from "./lookup.js";
-import { isAnswered, isServed, linkTerms, searchField, searchFor, searchForm, searchWith, watchSearch } from "./box.js";
-import { showRegion, watchPlot } from "./region.js";
+import { DECLINED, isAnswered, isServed, linkTerms, searchField, searchFor, searchForm, searchWith, watchSearch } from "./box.js";
+import { captionPlot, showRegion, watchPlot } from "./region.js";
 import { watchDots } from "./dots.js";
 import { HistoryView } from "./history.js";
 import { drawCycles } from "./cycle.js";
@@ -34,7 +34,7 @@ function filterPage() {
   const { shown, total } = applyFilter(typed);
   matchCount.value = shown < total ? `${shown} of ${total}` : "";
   showRegion();
-  if (!traceView) return;
+  if (!traceView) return captionPlot(false);
 
   // What a search has found is known from whoever made the page. Only what is typed after that is looked up here.
   const { data } = traceView;
@@ -42,9 +42,12 @@ function filterPage() {
   traceView.isSelected = !typed;
   if (!typed && data.matches) traceView.test = (span) => span.isMatch;
   else traceView.test = text ? spanTest(text, data) : null;
+  traceView.isDeclined = !isServed && typed !== "" && !traceView.test;
+  captionPlot(!traceView.isDeclined);
+  matchCount.classList.toggle("declined", traceView.isDeclined);
 
   if (typed && traceView.test) matchCount.value = `${counted(traceView.matching().length, "trace")} in this page${isServed ? "; Enter searches all" : ""}`;
-  else if (typed) matchCount.value = isServed ? "Enter searches all traces" : 'A saved page finds words, "phrases", key=value, failed and >200ms; causet view takes any search';
+  else if (typed) matchCount.value = isServed ? "Enter searches all traces" : `${DECLINED} It finds words, "phrases", key=value, failed and >200ms; causet view takes any search.`;
   traceView.refresh();
 }
 

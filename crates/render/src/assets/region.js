@@ -1,7 +1,7 @@
 // Dragging a region in the plot of durations. The region is terms in the search box, so it can also be typed, and passed to `--where`.
 
 import { UNITS, clamp, duration, fill, html, one, svg } from "./dom.js";
-import { REGION_TERM, isServed, narrowed, searchFor, searchField } from "./box.js";
+import { DECLINED, REGION_TERM, isServed, narrowed, searchFor, searchField } from "./box.js";
 
 /** A shorter drag is a click, and a thinner region is open in that direction. */
 const MIN_DRAG_PIXELS = 8;
@@ -41,16 +41,23 @@ function drawRegion(plot, { start: [left, right], duration: [low, high] }) {
 
 /** Draws the region that the search box has. */
 export function showRegion() {
-  const [plot, note] = [one("#durations .plot"), one("#durations .note")];
-  if (!plot || !note) return;
+  const plot = one("#durations .plot");
+  if (!plot) return;
 
   /** @type {Record<string, number[]>} */
   const region = { start: [0, 1], duration: [0, 1] };
   for (const [, axis, sign, text] of searchField.value.matchAll(REGION_TERM)) region[axis][Number(sign === "<")] = clamp(axesOf(plot)[axis].share(text), 0, 1);
   drawRegion(plot, region);
+}
+
+/** Writes the note below the plot. @param {boolean} isApplied Whether the page has run the search. */
+export function captionPlot(isApplied) {
+  const note = one("#durations .note");
+  if (!note) return;
 
   if (isServed) fill(note, ["Click a dot to open its trace. Drag a region to compare its traces with the others."]);
   else if (!searchField.value) fill(note, ["Click a dot to open its trace. Drag a region to list its traces."]);
+  else if (!isApplied) fill(note, [`${DECLINED} Give it to `, html("code", {}, "causet view"), " or ", html("code", {}, "causet analyze --where"), "."]);
   else fill(note, [html("a", { href: "#traces" }, "The matching traces"), " are below. For their cause, give this search to ", html("code", {}, "causet view"), " or ", html("code", {}, "causet analyze --where"), "."]);
 }
 

@@ -1,6 +1,7 @@
 // The traces of a page: their list, and the waterfall of one of them.
 
 import { button, count, counted, duration, fill, html, menu, onKeys, one, orderOf, remember, rememberOrder } from "./dom.js";
+import { DECLINED } from "./box.js";
 import { traceDiagram } from "./spacetime.js";
 import { Waterfall, hue } from "./waterfall.js";
 
@@ -18,6 +19,8 @@ export class TraceView {
   test = null;
   /** Whether the traces were selected before the page was made, so that the search only marks spans. */
   isSelected = false;
+  /** Whether the search needs a server that the page lacks. */
+  isDeclined = false;
   listed = LISTED;
   /** @type {Waterfall | undefined} */
   waterfall;
@@ -57,6 +60,7 @@ export class TraceView {
   }
 
   nextMatch() {
+    if (this.isDeclined) return;
     if (!this.waterfall?.matches.size) this.open(this.matching()[0]);
     this.waterfall?.nextMatch();
     this.element.scrollIntoView({ block: "nearest" });
@@ -77,7 +81,8 @@ export class TraceView {
     this.list.scrollTop = scrollTop;
     items.find(({ value }) => value === focused)?.focus({ preventScroll: true });
     const part = traces.length < allTraces ? ` The page has ${count(traces.length)} of ${count(allTraces)}: those that the report names, slow and failed ones, and a sample.` : "";
-    this.note.textContent = `${found.length < traces.length ? `${count(found.length)} of ` : ""}${counted(traces.length, "trace")}.${part}`;
+    const warning = this.isDeclined ? `${DECLINED} The list is not filtered: ` : "";
+    this.note.textContent = `${warning}${found.length < traces.length ? `${count(found.length)} of ` : ""}${counted(traces.length, "trace")}.${part}`;
     waterfall?.mark(test ? (span) => test(span, waterfall.trace) : null);
   }
 

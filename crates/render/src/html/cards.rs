@@ -7,6 +7,7 @@ use crate::grouping::groups;
 use crate::lattice;
 use crate::markup::{escape, shorten};
 use crate::numbers::counted;
+use crate::opening;
 use crate::outcome::{CheckResult, Confidence, Evidence, Report, RootCause, Violation, Why};
 use crate::text::root_causes;
 use crate::timeline::{MAX_OPERATIONS, sources};
@@ -182,8 +183,8 @@ pub(super) fn causes(out: &mut String, report: &Report, is_headline: bool, links
     for (at, cause) in report.analysis.root_causes.iter().take(SUSPECTS).enumerate() {
         let class = if cause.confidence == Confidence::High { "error" } else { "warning" };
         let title = match at == 0 && is_headline {
-            true => format!("Evidence for {}", root_causes::name(cause)),
-            false => format!("{} {}", root_causes::name(cause), root_causes::verdict(report, cause)),
+            true => format!("Evidence for {}", opening::name(cause)),
+            false => format!("{} {}", opening::name(cause), opening::verdict(report, cause)),
         };
         let anchor = replaced_finding(report, cause).map(|id| format!(" id=\"f-{}\"", escape(id))).unwrap_or_default();
         put!(

@@ -41,11 +41,12 @@ use super::cases::{Case, Level, cases, describe};
 use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, counted, share};
-use super::text::{distinctions, root_causes};
+use super::opening::{self, Kind};
+use super::text::distinctions;
 use super::{Look, Renderer, Syntax, filtered, lattice};
 use crate::outcome::{Answer, Confidence, Problem, Report, Severity, Source, Summary, Weight};
 use cards::Card;
-use parts::{Fold, NAME, Page};
+use parts::{Fold, NAME, Page, prose};
 
 pub(super) const RENDERER: Renderer = Renderer::new("html", include_str!("../docs/html.md"), Syntax::Markup, render);
 
@@ -70,6 +71,37 @@ struct Setting<'a> {
     lead: &'a str,
     traces: &'a str,
     links: Links<'a>,
+}
+
+/// What follows the headline.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Lead {
+    Waterfall,
+    Timeline,
+    Cards,
+}
+
+impl Lead {
+    fn of(report: &Report, setting: &Setting<'_>) -> Self {
+        // A gate has many subjects, an explanation has its own diagram, and the live page must not jump as traces arrive.
+        let has_other_subject = report.gate.is_some() || !report.why.is_empty() || setting.headline.is_some();
+        if report.analysis.trace.is_some() {
+            Self::Waterfall
+        } else if has_other_subject {
+            Self::Cards
+        } else if !report.results.is_empty() {
+            Self::Timeline
+        } else if is_analysis(report) && opening::kind(&report.analysis) == Kind::Trace {
+            Self::Waterfall
+        } else {
+            Self::Cards
+        }
+    }
+}
+
+/// Other commands also summarize their traces, but answer another question.
+fn is_analysis(report: &Report) -> bool {
+    report.command == "analyze"
 }
 
 fn render(report: &Report, _: &Look) -> String {
@@ -107,6 +139,13 @@ fn main(report: &Report, setting: &Setting<'_>) -> String {
 
 fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
     let (mut page, links) = (Page::default(), setting.links);
+    let lead = Lead::of(report, setting);
+    match lead {
+        Lead::Waterfall => traces(&mut page, report, setting, most),
+        Lead::Timeline => history(&mut page, report),
+        Lead::Cards => {}
+    }
+
     page.part("why", "Why", Fold::Never, |out| why::explanations(out, report, cards, links, most));
     let races = |page: &mut Page| {
         page.part("races", "Races", Fold::Never, |out| {
@@ -154,20 +193,11 @@ fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &S
         page.part("servers", "Files and logs", Fold::Open, |out| live_run::servers(out, run));
         page.part("run", "Latency and rate", Fold::Open, |out| live_run::section(out, run));
     }
-    page.view("history", "History", !report.exhibits.histories.is_empty(), |_| {});
-    let traces = |page: &mut Page| {
-        page.view("traces", "Traces", !report.exhibits.traces.is_empty(), |out| match &report.analysis.trace {
-            Some(trace) => waterfall::waterfall(out, report, trace, most.rows),
-            None if setting.traces.is_empty() => tables::slowest(out, &report.analysis),
-            None => out.push_str(setting.traces),
-        });
-    };
-    // A trace that was asked for comes before the overview.
-    if report.analysis.trace.is_some() {
-        traces(&mut page);
+    if lead != Lead::Timeline {
+        history(&mut page, report);
     }
     let calls = data::calls(report);
-    page.view("services", "Services", !calls.is_empty(), |out| tables::calls(out, &calls, most.rows));
+    page.view("services", "Services", !calls.is_empty(), |out| tables::calls(out, &report.analysis, &calls, most.rows));
     if let Some(diff) = report.diff.as_ref().or(report.analysis.changes.as_ref()) {
         page.part("changes", "Against the reference", Fold::Open, |out| diff::page(out, diff, most.rows));
     }
@@ -175,11 +205,34 @@ fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &S
     if !is_investigation {
         durations(&mut page);
     }
-    if report.analysis.trace.is_none() {
-        traces(&mut page);
+    if lead != Lead::Waterfall {
+        traces(&mut page, report, setting, most);
     }
     tables::all(&mut page, report, all, most.rows);
     page.finish(&top(report, (all, cards), setting))
+}
+
+fn history(page: &mut Page, report: &Report) {
+    page.view("history", "History", !report.exhibits.histories.is_empty(), |_| {});
+}
+
+fn traces(page: &mut Page, report: &Report, setting: &Setting<'_>, most: Most) {
+    page.view("traces", "Traces", !report.exhibits.traces.is_empty(), |out| {
+        match opening::waterfall(&report.analysis) {
+            _ if !setting.traces.is_empty() => out.push_str(setting.traces),
+            Some(trace) => waterfall::waterfall(out, report, trace, most.rows),
+            None => tables::slowest(out, &report.analysis),
+        }
+    });
+}
+
+/// The first sentences of the text report. An incident has none here, because the headline and a card state its cause.
+fn opening_sentences(report: &Report, setting: &Setting<'_>) -> Vec<String> {
+    if !is_analysis(report) || setting.headline.is_some() {
+        return Vec::new();
+    }
+    let opening = opening::opening(report).filter(|opening| opening.kind != Kind::Incident);
+    opening.map(|opening| opening.sentences).unwrap_or_default()
 }
 
 /// The headline and the most important numbers.
@@ -201,12 +254,24 @@ fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Sett
     let command = escape(&format!("{config}causet {}", report.command));
     put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
     let summary = setting.headline.map_or_else(|| summary(report), str::to_owned);
-    match what_is_wrong(report, cards, setting) {
-        Some(wrong) => {
-            put!(out, "<h1 class=\"{class}\">{}</h1>\n<p>{}</p>", escape(&shorten(&wrong, NAME)), escape(&summary));
+
+    // A verdict, also an unknown one, matters more than where the time went.
+    let mut sentences = opening_sentences(report, setting).into_iter();
+    let wrong = what_is_wrong(report, cards, setting);
+    let title = if wrong.is_none() && report.answer().is_none() { sentences.next() } else { None };
+    let further: String = sentences.map(|sentence| format!("\n<p>{}</p>", prose(&sentence))).collect();
+    match (wrong, title) {
+        (Some(wrong), _) => {
+            let wrong = escape(&shorten(&wrong, NAME));
+            put!(out, "<h1 class=\"{class}\">{wrong}</h1>\n<p>{}</p>{further}", escape(&summary));
         }
-        None => put!(out, "<h1 class=\"{class}\">{}</h1>", escape(&summary)),
+        (None, Some(title)) => {
+            put!(out, "<h1 class=\"opening\">{}</h1>{further}", prose(&title));
+            put!(out, "<p class=\"{class}\">{}</p>", escape(&summary));
+        }
+        (None, None) => put!(out, "<h1 class=\"{class}\">{}</h1>{further}", escape(&summary)),
     }
+
     counts(&mut out, report);
     if let Some(text) = coverage(report) {
         put!(out, "<p>Covered: {}</p>", escape(&shorten(&text, NAME * 4)));
@@ -233,7 +298,7 @@ fn cause(report: &Report) -> Option<String> {
     if let Some(fault) = report.analysis.fault_of(cause) {
         return Some(fault.title.clone());
     }
-    Some(format!("{} {}", root_causes::name(cause), root_causes::verdict(report, cause)))
+    Some(format!("{} {}", opening::name(cause), opening::verdict(report, cause)))
 }
 
 /// The first violation of a property or an expectation, or else the cause.

@@ -4,8 +4,8 @@ use super::parts::{name, term};
 use super::ticks;
 use crate::course::onset_ns;
 use crate::numbers::{clock, count, counted};
+use crate::opening;
 use crate::outcome::{DurationPlot, PlotCell, Report};
-use crate::text::root_causes;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -46,7 +46,7 @@ fn legend(out: &mut String, report: &Report, plot: &DurationPlot, onset: Option<
 
     let affected: u64 = plot.traces.iter().filter(|(cell, _)| cell.is_affected).map(|(_, dot)| dot.traces).sum();
     if let Some(cause) = report.analysis.root_causes.first().filter(|_| affected > 0) {
-        entries.push(("affected", format!("{} affected by {}", counted(affected, "trace"), root_causes::name(cause))));
+        entries.push(("affected", format!("{} affected by {}", counted(affected, "trace"), opening::name(cause))));
     }
     entries.extend(onset.map(|onset| ("onset", format!("onset at {}", clock(onset)))));
 

@@ -5,6 +5,7 @@ use crate::cases::Case;
 use crate::headline::repairs;
 use crate::markup::{escape, shorten};
 use crate::numbers::{count, duration, moment};
+use crate::opening::{self, Kind};
 use crate::outcome::{
     Analysis, Bottleneck, Dependency, InputAccount, OperationStats, RemarkKind, Report, SlowTrace, WaitKind,
 };
@@ -93,10 +94,16 @@ fn inputs(out: &mut String, report: &Report, most: usize) {
     table(out, &columns, 3, most, report.inputs.iter().map(row).collect());
 }
 
+/// Percentiles of one request say nothing. A table omits the columns that stay empty.
+fn percentile(analysis: &Analysis, nanos: u64) -> String {
+    if opening::kind(analysis) == Kind::Trace { String::new() } else { duration(nanos) }
+}
+
 /// The calls between services.
-pub(super) fn calls(out: &mut String, calls: &[Dependency], most: usize) {
+pub(super) fn calls(out: &mut String, analysis: &Analysis, calls: &[Dependency], most: usize) {
     let row = |call: &Dependency| {
-        let times = [call.p50_ns, call.p99_ns].map(|ns| if call.p99_ns == 0 { String::new() } else { duration(ns) });
+        let times = [call.p50_ns, call.p99_ns]
+            .map(|ns| if call.p99_ns == 0 { String::new() } else { percentile(analysis, ns) });
         [name(&call.caller), name(&call.callee), count(call.calls), count(call.errors)]
             .into_iter()
             .chain(times)
@@ -119,7 +126,7 @@ pub(super) fn slowest(out: &mut String, analysis: &Analysis) {
 /// What all traces waited for, and what it would bring to make it faster.
 fn critical_path(out: &mut String, analysis: &Analysis, most: usize) {
     // The waterfall of a single trace shows its critical path.
-    let is_timed = analysis.summary.is_some_and(|summary| summary.timed) && analysis.trace.is_none();
+    let is_timed = analysis.summary.is_some_and(|summary| summary.timed) && opening::waterfall(analysis).is_none();
     let Some(tables) = analysis.tables.as_ref().filter(|_| is_timed) else { return };
     let row = |row: &Bottleneck| {
         let slack = row.slack_ns.filter(|slack| *slack > 0).map_or_else(String::new, duration);
@@ -149,7 +156,7 @@ fn operations(out: &mut String, analysis: &Analysis, most: usize) {
         put!(out, "<p class=\"dim\">{} to {} UTC</p>", moment(summary.start_ns), moment(summary.end_ns));
     }
     let row = |row: &OperationStats| {
-        let times = [row.p50_ns, row.p99_ns, row.max_ns].map(duration);
+        let times = [percentile(analysis, row.p50_ns), percentile(analysis, row.p99_ns), duration(row.max_ns)];
         let texts =
             [term("service", &row.service), term("operation", &row.operation), count(row.count), count(row.errors)];
         texts.into_iter().chain(times).collect()

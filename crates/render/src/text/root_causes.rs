@@ -7,8 +7,7 @@ use crate::changes::what;
 use crate::grouping::stated_faults;
 use crate::markup::shorten;
 use crate::numbers::{clock, count, counted, moment};
-use crate::opening::{Claim, service};
-pub(crate) use crate::opening::{name, verdict};
+use crate::opening::{Claim, name, service};
 use crate::outcome::{
     Analysis, Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, ServerFault, Severity, TimeWindow,
     TraceGroup,
