@@ -7,6 +7,7 @@ mod gaps;
 mod headlines;
 mod incidents;
 mod lost_spans;
+mod openings;
 mod properties;
 pub mod rewrites;
 mod scopes;
