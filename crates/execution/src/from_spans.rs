@@ -542,7 +542,8 @@ impl<'a> Reader<'a, '_> {
                 slack,
                 to,
                 label: "",
-                is_presumed: self.family.reply(server) != Some(Reply::Received),
+                // A reply that only needs clock skew must still align the clocks, or the skew would look like a slow link.
+                is_presumed: self.family.reply(server) < Some(Reply::Presumed),
                 ..self.event(server, Act::Send)
             });
             // A refusal arrived before the client turned to another server.
