@@ -31,7 +31,7 @@ pub(in crate::cli) struct Arguments {
     /// Where the servers n1, n2, … listen for each other [default: this server alone]
     #[arg(long, value_name = "ID=HOST:PORT", value_delimiter = ',', requires = "id")]
     cluster: Vec<String>,
-    /// For raft: only n1 to nN are members at first, and the command MEMBERS adds others [default: all of --cluster]
+    /// For raft and cache: only n1 to nN are members at first, and the command MEMBERS adds others [default: all of --cluster]
     #[arg(long, value_name = "N", requires = "cluster")]
     initial_members: Option<usize>,
     /// If the folder is empty, it replaces a lost one: get the data from the other servers

@@ -130,6 +130,12 @@ pub enum Allowed {
 }
 
 impl SystemInfo {
+    /// Whether real servers of this system can join and leave.
+    #[doc(hidden)]
+    pub fn serves_membership_changes(&self) -> bool {
+        matches!(self.entry.id, "raft" | "cache")
+    }
+
     /// Checks that servers can have this role: `leader`, or `shard 2` if `shard` is one.
     ///
     /// # Errors

@@ -4,7 +4,7 @@ use super::clients::Session;
 use super::pipelined::{Get, LONGEST_KEY, MOST_KEYS};
 use super::resp::Frame;
 use crate::algorithms::ResolvingKv;
-use crate::algorithms::cache::{interface::GET_MANY, is_cache};
+use crate::algorithms::cache::{interface::EVENTUAL, interface::GET_MANY, is_cache};
 use crate::algorithms::common::multi_key::{MAX_READ_BYTES, MULTI_GET, MULTI_PUT, SMALL_MULTI_GET, TOO_LARGE};
 use crate::algorithms::common::{bytes_of, text_of};
 use crate::formats::{json_text, json_value};
@@ -184,6 +184,7 @@ impl Session {
             text += &format!("\r\n# Replication\r\nroles:{}\r\n", standing.roles.join(","));
             text.extend(standing.leader.map(|leader| format!("leader:n{leader}\r\n")));
             text.extend(standing.log.map(super::metrics::info_fields));
+            text.extend(standing.hits.map(super::metrics::info_stats));
         }
         Frame::text(&text)
     }
@@ -205,6 +206,9 @@ impl Session {
             ("LEVEL", [level]) => {
                 let mut levels: Vec<&str> = about.promises.iter().filter_map(|promise| promise.level).collect();
                 levels.dedup();
+                if is_cache(about) {
+                    levels = vec!["linearizable", EVENTUAL];
+                }
                 let known = if levels.is_empty() { "only one".to_owned() } else { levels.join(", ") };
                 let found = levels.into_iter().find(|known| is(level, known));
                 self.level = Some(
@@ -227,7 +231,7 @@ impl Session {
         };
         let operation = ClientOperation::new(shown(function), Some(json(0)?).filter(|key| !key.is_nil()), json(1)?);
         if operation.function == "members" || operation.function == "transfer" && operation.input.as_int().is_some() {
-            return Err("ERR CALL can't change the servers of a cluster; in raft, MEMBERS can".to_owned());
+            return Err("ERR CALL can't change the servers of a cluster; in raft and cache, MEMBERS can".to_owned());
         }
         // No model has this operation, so it must not get into a recorded history.
         if operation.function == GET_MANY && is_cache(self.gateway.about) {
@@ -264,6 +268,15 @@ impl Session {
         Ok(self.on("cas", key, Value::list([old, new])).await? == Value::Bool(true))
     }
 
+    /// The read on which a write depends. If it were stale, `DEL` could skip a key that exists.
+    async fn get_for_update(&mut self, key: &[u8]) -> Result<Value, String> {
+        let level = self.level;
+        self.level = level.filter(|_| !is_cache(self.gateway.about));
+        let found = self.on("get", key, Value::Nil).await;
+        self.level = level;
+        found
+    }
+
     /// Replaces a value by a function of it, atomically. Returns both.
     async fn update(
         &mut self,
@@ -273,7 +286,7 @@ impl Session {
         let gateway = self.gateway.clone();
         let _turn = gateway.turns[crc32c::crc32c(key) as usize % gateway.turns.len()].lock().await;
         for _ in 0..MOST_CONFLICTS {
-            let old = self.on("get", key, Value::Nil).await?;
+            let old = self.get_for_update(key).await?;
             let new = change(&old)?;
             if old == new || self.cas(key, old.clone(), new.clone()).await? {
                 return Ok((old, new));

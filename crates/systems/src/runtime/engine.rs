@@ -11,7 +11,7 @@ use super::tasks::Workshop;
 use super::tracer::{Tracer, wall_clock};
 use super::{ServeOptions, Tell, secret};
 use crate::algorithms::common::{Kv, StateMachine, multi_key::MultiKv};
-use crate::algorithms::raft;
+use crate::algorithms::{cache, raft};
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
 use crate::node::record::Recording;
 use crate::node::{MILLISECOND, NodeId, Response, Setup, System};
@@ -152,6 +152,7 @@ impl<'a> Engine<'a> {
                                 leader: server.known_leader(),
                                 log: server.log_status(),
                                 members,
+                                hits: self.cache().map(|cache| cache.hits),
                             });
                         }
                     }
@@ -161,11 +162,21 @@ impl<'a> Engine<'a> {
     }
 
     fn members(&self) -> Option<Vec<NodeId>> {
+        if let Some(cache) = self.cache() {
+            return Some(cache.raft.members());
+        }
         self.raft::<MultiKv>().map(raft::Server::members).or_else(|| self.raft::<Kv>().map(raft::Server::members))
     }
 
     fn member_view(&self) -> Option<raft::MemberView> {
+        if let Some(cache) = self.cache() {
+            return cache.raft.member_view();
+        }
         self.raft::<MultiKv>().map_or_else(|| self.raft::<Kv>()?.member_view(), raft::Server::member_view)
+    }
+
+    fn cache(&self) -> Option<&cache::Server> {
+        self.host.process(self.env.layout.me)?.process().downcast_ref()
     }
 
     /// The server, if the system is Raft with this state machine.

@@ -1,5 +1,6 @@
 //! What the threads of a server send to its engine.
 
+use crate::algorithms::cache::hits::Hits;
 use crate::node::host::Parcel;
 use crate::node::{ClientOperation, LogStatus, NodeId, Response};
 use crate::trace_context::TraceParent;
@@ -17,8 +18,9 @@ pub(super) struct Standing {
     pub(super) roles: Vec<String>,
     pub(super) leader: Option<NodeId>,
     pub(super) log: Option<LogStatus>,
-    /// The voters in its latest configuration, if the system is Raft.
+    /// The voters in its latest configuration, if they can change.
     pub(super) members: Option<Vec<NodeId>>,
+    pub(super) hits: Option<Hits>,
 }
 
 /// An operation for a client of this process, which has no other.

@@ -15,8 +15,8 @@ impl Session {
     pub(super) async fn members(&mut self, names: &[&[u8]]) -> Replied {
         let (system, cluster) = (self.gateway.about.entry.id, self.gateway.layout.cluster());
         let present = self.gateway.standing().await.and_then(|standing| standing.members);
-        let present =
-            present.ok_or_else(|| format!("ERR the servers of {system} can't be changed; those of raft can"))?;
+        let present = present
+            .ok_or_else(|| format!("ERR the servers of {system} can't be changed; those of raft and cache can"))?;
         if names.is_empty() {
             return Ok(Frame::List(present.iter().map(|node| Frame::text(&format!("n{node}"))).collect()));
         }

@@ -2,6 +2,7 @@
 
 use super::clients::Gateway;
 use super::input::Standing;
+use crate::algorithms::cache::hits::Hits;
 use crate::node::{LogRole, LogStatus};
 use hyper::body::Incoming;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, WWW_AUTHENTICATE};
@@ -23,6 +24,33 @@ const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) fn info_fields(LogStatus { term, role, commit_index, applied_index }: LogStatus) -> String {
     let role: &str = role.into();
     format!("term:{term}\r\nrole:{role}\r\ncommit_index:{commit_index}\r\napplied_index:{applied_index}\r\n")
+}
+
+struct Counter {
+    name: &'static str,
+    help: &'static str,
+    value: u64,
+}
+
+fn counters(hits: Hits) -> [Counter; 4] {
+    [
+        Counter { name: "keyspace_hits", help: "Reads of a key that had a value.", value: hits.keyspace_hits },
+        Counter { name: "keyspace_misses", help: "Reads of a key that had no value.", value: hits.keyspace_misses },
+        Counter { name: "hot_hits", help: "Reads that the hot keys answered.", value: hits.hot_hits },
+        Counter { name: "hot_misses", help: "Reads that went to the table.", value: hits.hot_misses },
+    ]
+}
+
+/// The section `Stats` of `INFO`. There is no hit rate before the first read.
+pub(super) fn info_stats(hits: Hits) -> String {
+    let mut text = "\r\n# Stats\r\n".to_owned();
+    text.extend(counters(hits).map(|Counter { name, value, .. }| format!("{name}:{value}\r\n")));
+
+    let reads = hits.keyspace_hits + hits.keyspace_misses;
+    if reads > 0 {
+        text += &format!("hit_rate:{:.4}\r\n", hits.keyspace_hits as f64 / reads as f64);
+    }
+    text
 }
 
 pub(super) async fn accept(listener: TcpListener, gateway: Arc<Gateway>) {
@@ -65,6 +93,10 @@ fn exposition(gateway: &Gateway, standing: &Standing) -> String {
     let labels = format!("system={:?},server=\"n{}\"", gateway.about.entry.id, gateway.layout.me);
     let mut text = gauge_header("info", "The release of Causet.");
     text += &format!("causet_server_info{{{labels},version=\"{}\"}} 1\n", env!("CARGO_PKG_VERSION"));
+    for Counter { name, help, value } in standing.hits.into_iter().flat_map(counters) {
+        let name = format!("causet_server_{name}_total");
+        text += &format!("# HELP {name} {help}\n# TYPE {name} counter\n{name}{{{labels}}} {value}\n");
+    }
     let Some(log) = standing.log else { return text };
 
     for (name, help, value) in [

@@ -140,8 +140,8 @@ impl ServeOptions {
             return Err(format!("{} is not a folder", files.display()));
         }
         self.options.iter().try_for_each(|(name, value)| about.check_option(name, value))?;
-        if self.initial_members.is_some() && about.entry.id != "raft" {
-            return Err("--initial-members: only raft can change its members".to_owned());
+        if self.initial_members.is_some() && !about.serves_membership_changes() {
+            return Err("--initial-members: only raft and cache can change their members".to_owned());
         }
         let members = self.initial_members.unwrap_or(servers);
         if !(1..=servers).contains(&members) {

@@ -66,8 +66,9 @@ async fn inquire(
                  be on none of them; restore all folders from one backup, or empty them all"
             ));
         }
-        let is_raft = about.entry.id == "raft";
-        if has_quorum || !is_raft && silent.is_empty() {
+        // In 0.1.5, servers of `cache` show no members, and all of them are needed.
+        let needs_all = !about.serves_membership_changes() || about.entry.id == "cache" && views.len() < heard.len();
+        if has_quorum || needs_all && silent.is_empty() {
             let mut union = unite(heard.iter().map(|(node, (roster, _))| (*node, roster)))?;
             if let Some(own) = union.0.get_mut(&layout.me).filter(|_| !silent.is_empty()) {
                 own.last_number = own.last_number.saturating_add(UNHEARD_STARTS);
@@ -80,7 +81,7 @@ async fn inquire(
         }
         if warns_at.take_if(|time| *time <= Instant::now()).is_some() {
             let (needed, missing) = match MemberView::latest(&views) {
-                _ if !is_raft => ("all other servers", silent),
+                _ if needs_all => ("all other servers", silent),
                 config => {
                     let is_member = |node: &NodeId| config.is_none_or(|config| config.contains(*node));
                     let missing = others().filter(is_member).filter(|node| !views.contains_key(node));

@@ -52,7 +52,7 @@ pub(in crate::cli) struct Arguments {
     /// Number of servers [default: 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     nodes: Option<u16>,
-    /// Faults to inject: crash, pause, partition, delay; all of these; power-loss, one-way, bridge, drop, clock-jump, membership (raft); none.
+    /// Faults to inject: crash, pause, partition, delay; all of these; power-loss, one-way, bridge, drop, clock-jump, membership (raft, cache); none.
     /// With a cluster file also restart, bit-rot, truncate, and FAULT:ROLE [default: none]
     #[arg(long, value_name = "IDS")]
     faults: Option<String>,
@@ -161,10 +161,12 @@ fn setup_of_system(args: &Arguments) -> Result<Setup, String> {
 #[cfg(feature = "serve")]
 fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Disruption>, String> {
     let mut faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
-    if faults.contains(&Disruption::Membership) && about.entry.id != "raft" {
-        return Err("of the real servers, only those of raft can change their members".to_owned());
+    if faults.contains(&Disruption::Membership) && !about.serves_membership_changes() {
+        return Err("of the real servers, only those of raft and cache can change their members".to_owned());
     }
-    let is_allowed = |fault: &Disruption| args.beyond || about.tolerates.contains(&fault.simulated_id());
+    let is_allowed = |fault: &Disruption| {
+        args.beyond || *fault == Disruption::Membership || about.tolerates.contains(&fault.simulated_id())
+    };
     if args.faults.as_deref() == Some("all") {
         faults.retain(is_allowed);
     }

@@ -2,7 +2,8 @@
 
 use super::mutants;
 use crate::algorithms::common::{
-    APPEND, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS,
+    APPEND, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
+    TOLERATED_WITH_BLOBS, reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -44,6 +45,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     tolerates: TOLERATED_WITH_BLOBS,
     triggers: &["invalidate", "fill", "miss", "commit", "elected", "installed"],
     settles: &["elected"],
-    milestones: &["elected", "step-down", "installed", "repair"],
+    milestones: &["elected", "step-down", "installed", "repair", "members"],
+    // `tolerates` omits the fault `membership`, because that list decides which faults a released seed draws.
+    reconfigure,
     ..SystemInfo::EMPTY
 };

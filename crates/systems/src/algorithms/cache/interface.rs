@@ -10,6 +10,16 @@ use serde::{Deserialize, Serialize};
 /// keys, at least one; the caller asks again for the rest.
 pub(crate) const GET_MANY: &str = "get-many";
 
+/// The level at which a read may be stale. Writes are the same at all levels.
+pub(crate) const EVENTUAL: &str = "eventual";
+
+/// A read at a consistency level.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Lookup {
+    Linearizable(Keys),
+    Stale(Keys),
+}
+
 /// The keys of a read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Keys {
@@ -52,14 +62,15 @@ pub struct Interface(MultiKv);
 
 impl StateMachine for Interface {
     type Command = (String, Update);
-    type Query = Keys;
+    type Query = Lookup;
     type Answer = Answer;
 
     fn apply(&mut self, command: &Self::Command) -> Answer {
         self.0.apply(command)
     }
 
-    fn query(&self, keys: &Keys) -> Answer {
+    fn query(&self, lookup: &Lookup) -> Answer {
+        let (Lookup::Linearizable(keys) | Lookup::Stale(keys)) = lookup;
         keys.answer(keys.as_slice().iter().map(|key| self.0.0.get(key)).collect())
     }
 
@@ -68,13 +79,14 @@ impl StateMachine for Interface {
     }
 
     fn request(operation: &ClientOperation) -> Option<Request<Self>> {
+        let lookup = if operation.level.as_deref() == Some(EVENTUAL) { Lookup::Stale } else { Lookup::Linearizable };
         if operation.function == GET_MANY {
             let keys = operation.input.as_list()?.iter().map(|key| key.as_str().map(str::to_owned));
-            return Some(Request::Read(Keys::Many(keys.collect::<Option<_>>()?)));
+            return Some(Request::Read(lookup(Keys::Many(keys.collect::<Option<_>>()?))));
         }
 
         match MultiKv::request(operation)? {
-            Request::Read(query) => Some(Request::Read(query.into())),
+            Request::Read(query) => Some(Request::Read(lookup(query.into()))),
             Request::Write(change) => Some(Request::Write(change)),
             Request::Members(_) | Request::Transfer(_) => None,
         }

@@ -1,9 +1,9 @@
 //! The messages between the nodes of the cache, and the records of its servers.
 
 use super::Table;
-use super::interface::{Interface, Keys};
+use super::interface::{Interface, Keys, Lookup};
 use crate::algorithms::common::multi_key::{Answer, MultiKv, Query};
-use crate::algorithms::common::{Ask, ClientMessage, Datum, Reply, Request, Result};
+use crate::algorithms::common::{Ask, ClientMessage, Datum, Reply, Request, Result, StateMachine};
 use crate::algorithms::raft;
 use crate::node::carries;
 use serde::{Deserialize, Serialize};
@@ -28,6 +28,11 @@ pub enum Message {
         sequence: u64,
         values: Vec<Datum>,
     },
+    /// A client's read that does not wait for the read index.
+    ReadStale {
+        sequence: u64,
+        keys: Keys,
+    },
 }
 
 /// A record of the replicated log; there are no others.
@@ -40,9 +45,10 @@ impl ClientMessage for Message {
 
     fn ask(Ask { sequence, request }: Ask<Interface>, _: u64) -> Self {
         let request = match request {
-            Request::Read(Keys::Many(keys)) => return Self::ReadMany { sequence, keys },
-            Request::Read(Keys::One(key)) => Request::Read(Query::Get(key)),
-            Request::Read(Keys::Atomic(read)) => Request::Read(Query::MultiGet(read)),
+            Request::Read(Lookup::Stale(keys)) => return Self::ReadStale { sequence, keys },
+            Request::Read(Lookup::Linearizable(Keys::Many(keys))) => return Self::ReadMany { sequence, keys },
+            Request::Read(Lookup::Linearizable(Keys::One(key))) => Request::Read(Query::Get(key)),
+            Request::Read(Lookup::Linearizable(Keys::Atomic(read))) => Request::Read(Query::MultiGet(read)),
             Request::Write(change) => Request::Write(change),
             Request::Members(voters) => Request::Members(voters),
             Request::Transfer(leader) => Request::Transfer(leader),
@@ -64,15 +70,9 @@ impl ClientMessage for Message {
     fn into_reply(self) -> Option<(Reply<Interface>, u64)> {
         let reply = match self {
             Self::Values { sequence, values } => Reply { sequence, result: Result::Done(Answer::Values(values)) },
-            Self::Reply(Reply { sequence, result }) => {
-                let result = match result {
-                    Result::Done(value) => Result::Done(value),
-                    Result::Redirect(leader) => Result::Redirect(leader),
-                    Result::Busy => Result::Busy,
-                    Result::Refused => Result::Refused,
-                };
-                Reply { sequence, result }
-            }
+            Self::Reply(reply) => for_client(reply, |answer| answer),
+            // The log replies only to the administrator, whose requests return nothing.
+            Self::Raft(raft::Message::Reply(reply)) => for_client(reply, |_| Answer::Nil),
             _ => return None,
         };
         Some((reply, 0))
@@ -85,4 +85,14 @@ impl ClientMessage for Message {
             other => other.into(),
         }
     }
+}
+
+fn for_client<S: StateMachine>(reply: Reply<S>, convert: fn(S::Answer) -> Answer) -> Reply<Interface> {
+    let result = match reply.result {
+        Result::Done(answer) => Result::Done(convert(answer)),
+        Result::Redirect(leader) => Result::Redirect(leader),
+        Result::Busy => Result::Busy,
+        Result::Refused => Result::Refused,
+    };
+    Reply { sequence: reply.sequence, result }
 }

@@ -4,13 +4,13 @@
 //! linearizable at any server: it asks the leader for the read index (Ongaro's thesis, 2014, §6.4), waits until it has
 //! applied the log up to there, and only then looks into its cache. A write that is applied removes its key from the
 //! cache. Modules: `reads`, `hot` (which keys are in memory), `table` (the state machine), `interface` (what clients can
-//! ask), `message`; the replicated log is [`raft`], nested in each server.
+//! ask), `hits`, `message`; the replicated log is [`raft`], nested in each server.
 //!
 //! Deviations from a production system: the state machine keeps all rows in memory too, so that Raft can take snapshots
-//! of them; hence a restarted server writes its rows again, and a damaged row is replaced from there. The membership
-//! does not change.
+//! of them; hence a restarted server writes its rows again, and a damaged row is replaced from there.
 
 mod about;
+pub(crate) mod hits;
 mod hot;
 pub(crate) mod interface;
 mod invariants;
@@ -26,6 +26,7 @@ use super::common::{
 use super::raft;
 use crate::node::{Algorithm, Effects, LogStatus, MILLISECOND, NodeId, NodeInput, Part, Process, Setup, Timer, codec};
 use about::ABOUT;
+use hits::Hits;
 use hot::Hot;
 use interface::Keys;
 use message::{Message, Record};
@@ -46,8 +47,9 @@ type Out<'a> = Effects<'a, Message, Record>;
 pub struct Server {
     setup: Setup,
     most_uncommitted: usize,
-    raft: raft::Server<Table>,
+    pub(crate) raft: raft::Server<Table>,
     hot: Hot,
+    pub(crate) hits: Hits,
     /// Reads that wait for the read index, by their number.
     reads: BTreeMap<u64, Read>,
     last_read: u64,
@@ -83,10 +85,15 @@ impl Server {
         match ask.request {
             Request::Read(query) => self.read(client, sequence, query.into(), out),
             Request::Write(change) => self.write(Command { client: client.0, sequence, change }, out),
-            Request::Members(_) | Request::Transfer(_) => {
-                answer(Waiting::new(client, sequence, out), Result::Refused, out);
-            }
+            Request::Members(voters) => self.ask_log(client, Ask { sequence, request: Request::Members(voters) }, out),
+            Request::Transfer(to) => self.ask_log(client, Ask { sequence, request: Request::Transfer(to) }, out),
         }
+    }
+
+    /// Passes an administrator's request on to the log, which replies itself.
+    fn ask_log(&mut self, from: NodeId, ask: Ask<Table>, out: &mut Out<'_>) {
+        let input = NodeInput::Message { from, message: raft::Message::Ask(ask) };
+        out.nested(LOG, |out| self.raft.step(input, out));
     }
 
     /// A client's write: it becomes part of the next batch, unless it was performed before or too much is waiting.
@@ -238,6 +245,9 @@ impl Process for Server {
             NodeInput::Message { from, message: Message::ReadMany { sequence, keys } } => {
                 self.read(from, sequence, Keys::Many(keys), out);
             }
+            NodeInput::Message { from, message: Message::ReadStale { sequence, keys } } => {
+                self.read_stale(from, sequence, keys, out);
+            }
             NodeInput::Timer(Timer { name: "batch", part: Part::OWN, .. }) => self.propose(out),
             NodeInput::Blob { name, bytes } => {
                 if let Some(key) = name.strip_prefix("row/") {
@@ -280,6 +290,7 @@ pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants:
         most_uncommitted: setup.number(&ABOUT, "most-uncommitted") as usize,
         raft: raft::Server::group(setup, setup.cluster.members()),
         hot: Hot::new(setup.number(&ABOUT, "capacity") as usize),
+        hits: Hits::default(),
         reads: BTreeMap::new(),
         last_read: 0,
         rows: BTreeMap::new(),

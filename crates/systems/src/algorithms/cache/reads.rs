@@ -6,7 +6,10 @@
 //!
 //! An atomic read can't wait for a row, since writes would be applied meanwhile. It takes all its values in one step, and
 //! those that are not cached from the state machine.
+//!
+//! A stale read skips the read index, so a server can answer it without a majority.
 
+use super::hits::Source;
 use super::interface::Keys;
 use super::{LOG, Out, Server, mutants, row};
 use crate::algorithms::common::{Datum, Index, Result, Waiting, answer, redirect};
@@ -30,6 +33,11 @@ pub(super) struct Read {
 }
 
 impl Read {
+    fn new(client: NodeId, sequence: u64, keys: Keys, out: &mut Out<'_>) -> Self {
+        let values = Vec::with_capacity(keys.as_slice().len());
+        Self { waiting: Waiting::new(client, sequence, out), arrived: out.elapsed(), keys, values, bytes: 0 }
+    }
+
     /// `None` if the reply is complete.
     fn next_key(&self) -> Option<&String> {
         self.keys.as_slice().get(self.values.len()).filter(|_| self.bytes < FULL_REPLY || self.is_atomic())
@@ -61,9 +69,7 @@ impl Server {
             return redirect(client, sequence, None, out);
         }
 
-        let waiting = Waiting::new(client, sequence, out);
-        let values = Vec::with_capacity(keys.as_slice().len());
-        let mut read = Read { waiting, arrived: out.elapsed(), keys, values, bytes: 0 };
+        let mut read = Read::new(client, sequence, keys, out);
         if !read.is_atomic() && self.setup.has(&mutants::NO_READ_INDEX) {
             self.take_hits(&mut read);
             if !read.values.is_empty() {
@@ -79,12 +85,26 @@ impl Server {
         out.nested(LOG, |out| self.raft.await_read(id, out));
     }
 
+    /// A client's read of whatever this server has applied.
+    pub(super) fn read_stale(&mut self, client: NodeId, sequence: u64, keys: Keys, out: &mut Out<'_>) {
+        // A server that gets no entries would never converge.
+        if self.raft.is_rebuilding() || !self.raft.members().contains(&self.setup.me) {
+            return redirect(client, sequence, None, out);
+        }
+        self.look_up(Read::new(client, sequence, keys, out), out);
+    }
+
     /// The server has applied everything that a read must see.
     pub(super) fn readable(&mut self, id: u64, out: &mut Out<'_>) {
-        let Some(read) = self.reads.remove(&id) else { return };
+        if let Some(read) = self.reads.remove(&id) {
+            self.look_up(read, out);
+        }
+    }
+
+    fn look_up(&mut self, read: Read, out: &mut Out<'_>) {
         match &read.keys {
             Keys::Atomic(keys) if !self.setup.has(&mutants::TORN_MULTI_GET) => {
-                let values = keys.answer(|key| self.hot.get(key).unwrap_or_else(|| self.raft.state().get(key)));
+                let values = keys.answer(|key| self.value_now(key));
                 self.step.answered.push((read.waiting.client.0, read.waiting.sequence));
                 answer(read.waiting, Result::Done(values), out);
             }
@@ -92,9 +112,20 @@ impl Server {
         }
     }
 
+    /// The value of a key, without waiting for the disk.
+    fn value_now(&mut self, key: &str) -> Datum {
+        let (value, source) = match self.hot.get(key) {
+            Some(value) => (value, Source::HotKeys),
+            None => (self.raft.state().get(key), Source::Table),
+        };
+        self.hits.count(&value, source);
+        value
+    }
+
     /// Adds values from memory, up to the first key that is not there.
     fn take_hits(&mut self, read: &mut Read) {
         while let Some(value) = read.next_key().and_then(|key| self.hot.get(key)) {
+            self.hits.count(&value, Source::HotKeys);
             read.push(value);
         }
     }
@@ -141,6 +172,7 @@ impl Server {
         let evicted = self.hot.offer(key, value.clone());
         out.note("fill", [("evicts", u64::from(evicted.is_some()).into())]);
         for mut read in load.readers {
+            self.hits.count(&value, Source::Table);
             read.push(value.clone());
             self.continue_read(read, out);
         }

@@ -17,7 +17,6 @@ const CLOSE: u64 = 16;
 
 impl<S: StateMachine> Server<S> {
     /// The voters in the latest configuration that this server has; during a change, the old and the new ones.
-    #[cfg(feature = "serve")]
     pub(crate) fn members(&self) -> Vec<NodeId> {
         self.log.config().1.members().collect()
     }
