@@ -51,6 +51,15 @@ impl SampledColumn {
             && self.numbers.iter().flatten().all(|time| TimeUnit::since_1970(&Value::float(*time)).is_some())
     }
 
+    /// Durations in nanoseconds can be as large as dates in seconds, but not as dates in finer units.
+    fn has_fine_dates(&self) -> bool {
+        self.has_dates() && self.date_unit() != Some(TimeUnit::Seconds)
+    }
+
+    fn date_unit(&self) -> Option<TimeUnit> {
+        TimeUnit::since_1970(&Value::float(*self.numbers.iter().flatten().next()?))
+    }
+
     fn has_ids(&self) -> bool {
         !self.is_numeric()
             && self.mostly(|cell| {
@@ -60,14 +69,19 @@ impl SampledColumn {
     }
 
     fn has_names(&self) -> bool {
-        let is_name = |cell: &str| cell.contains(char::is_alphabetic) && !cell.starts_with(['{', '[']);
+        let is_name = |cell: &str| {
+            cell.contains(char::is_alphabetic)
+                && !cell.starts_with(['{', '['])
+                && cell.to_lowercase().parse::<bool>().is_err()
+        };
         !self.is_numeric() && !self.has_ids() && self.mostly(is_name)
     }
 
-    /// Whether both columns are numeric, and this one is never the greater.
+    /// Whether both columns are numeric, and this one is never the greater. The same date in a finer unit is no later time.
     fn precedes(&self, other: &Self) -> bool {
         let mut pairs = self.numbers.iter().zip(&other.numbers).filter_map(|(own, other)| own.zip(*other));
-        self.is_numeric() && other.is_numeric() && pairs.all(|(own, other)| own <= other)
+        let is_finer = self.date_unit().is_some() && self.date_unit() != other.date_unit();
+        self.is_numeric() && other.is_numeric() && pairs.all(|(own, other)| own <= other) && !is_finer
     }
 }
 
@@ -117,7 +131,8 @@ impl ColumnNames {
         if self.name_interval(["start", "end"], SampledColumn::has_dates).is_none() {
             self.name_first("start", SampledColumn::has_dates)?;
             self.name_best("duration", |column| {
-                column.is_numeric().then(|| (column.distinct().len(), column.cells[0].len()))
+                (column.is_numeric() && !column.has_fine_dates())
+                    .then(|| (column.distinct().len(), column.cells[0].len()))
             });
         }
 

@@ -34,13 +34,13 @@ fn formatted(format: &'static str) -> impl Fn(DateTime) -> String {
 
 fn serial(time: DateTime) -> String {
     let since = time.duration_since(date(1899, 12, 30).at(0, 0, 0, 0));
-    since.div_duration_f64(SignedDuration::from_hours(24)).to_string()
+    format!("{:.10}", since.div_duration_f64(SignedDuration::from_hours(24)))
 }
 
 fn converted(desk: &Desk, table: &str) -> String {
     desk.write("table", table);
     let format = if table.starts_with("process") { "jsonl" } else { "otlp-json" };
-    let text = desk.run(&*format!("convert table --to {format}")).exits(0).says("{").text;
+    let text = desk.run(&format!("convert table --to {format}")).exits(0).says("{").text;
     text.lines().filter(|line| line.starts_with('{')).collect()
 }
 
@@ -127,6 +127,15 @@ fn init_does_not_change_how_a_table_is_read() {
 }
 
 #[test]
+fn init_keeps_grpc_codes_and_leaves_no_second_start_unread() {
+    let columns = [("time", "14:13"), ("start_ms", "1777896000123"), ("duration_ms", "40"), ("statusCode", "14")];
+    let desk = Desk::with(&[("table", table_of(&columns))]);
+
+    desk.run("init --from table").exits(0);
+    desk.run("convert table --to zipkin-json").exits(0).says("\"ERROR\"").omits("causet.unread");
+}
+
+#[test]
 fn init_checks_start_and_duration_against_the_end() {
     for (start, expected) in [
         ("1777896000123", "duration-unit = \"us\""),
@@ -193,7 +202,7 @@ fn as_editors_save(text: &str) -> [Vec<u8>; 3] {
 #[test]
 fn snapshots_are_read_in_any_encoding() {
     let desk = Desk::with(&[("table", spans(4, &formatted(ISO)))]);
-    desk.write("causet.toml", "[traces]\ninputs = ['table']");
+    desk.write("causet.toml", "[traces]\ninputs = ['table']\n[analyze]");
     desk.run("baseline structure").exits(0);
 
     for bytes in as_editors_save(&desk.read("causet-structure.txt")) {

@@ -424,6 +424,10 @@ fn time_unit(sample: &Sample<'_>, mapping: &mut HistoryMapping, assumptions: &mu
     if mapping.time_unit.is_none() && !has_dates && !is_stated && numbers().any(|time| time.fract() != 0.0) {
         let unit = TimeUnit::of_magnitude(numbers().fold(0.0, |most, time| time.abs().max(most)));
         assumptions.push(format!("times with a fraction are {}; `time-unit` in [history] sets the unit", unit.name()));
+        if numbers().all(|time| RECENT_DAYS.contains(&time)) {
+            assumptions
+                .push("times are not a spreadsheet's serial dates; `dates = \"serial\"` reads those in CSV".to_owned());
+        }
         mapping.time_unit = Some(unit);
     }
     are_integers

@@ -25,13 +25,19 @@ pub(crate) const RECENT_DAYS: Range<f64> = 36_526.0..54_789.0;
 /// The serial number of 2200-01-01.
 const LAST_DAY: f64 = 109_575.0;
 const MICROSECONDS_PER_DAY: f64 = 86_400e6;
+/// Spreadsheets write 15 digits, so the last one stands for 8.64 µs. This is half of that, plus the error of a double.
+const ROUNDING_MICROSECONDS: f64 = 6.0;
 
-/// The time of a serial date. A double resolves it to about a microsecond.
+/// The time of a serial date. Spreadsheets count milliseconds, so a whole one is restored if rounding explains the difference.
 pub(crate) fn serial_date(days: f64) -> Option<Timestamp> {
     if !(UNIX_EPOCH_DAY..LAST_DAY).contains(&days) {
         return None;
     }
-    Timestamp::from_microsecond(((days - UNIX_EPOCH_DAY) * MICROSECONDS_PER_DAY).round() as i64).ok()
+
+    let micros = (days - UNIX_EPOCH_DAY) * MICROSECONDS_PER_DAY;
+    let whole = (micros / 1e3).round() * 1e3;
+    let micros = if (micros - whole).abs() <= ROUNDING_MICROSECONDS { whole } else { micros.round() };
+    Timestamp::from_microsecond(micros as i64).ok()
 }
 
 /// A local date with a time, in both readings. They are equal if its spelling leaves no choice.

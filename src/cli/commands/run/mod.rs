@@ -129,7 +129,7 @@ fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, 
 }
 
 fn is_cluster_file(system: &str) -> bool {
-    Path::new(system).extension().is_some_and(|extension| extension == "toml")
+    Path::new(system).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"))
 }
 
 fn setup(args: &Arguments) -> Result<Setup, String> {

@@ -93,6 +93,11 @@ impl SpanMapping {
         self.roles().iter().any(|(path, ..)| path.is_some())
     }
 
+    /// Whether it names a field for this role.
+    pub(super) fn names(&self, role: Role) -> bool {
+        self.roles().iter().any(|(path, own, _)| *own == role && path.is_some())
+    }
+
     /// The paths of all fields that have a meaning.
     pub(super) fn paths(&self) -> impl Iterator<Item = &String> {
         let flags = self.error.iter().flat_map(OneOrMore::all).chain(&self.success);

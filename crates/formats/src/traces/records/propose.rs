@@ -11,7 +11,7 @@ use super::vendors;
 use crate::options::history::OneOrMore;
 use crate::options::spans::SpanMapping;
 use crate::text::dates::{LocalDate, order_advice};
-use crate::text::names::{field, fields, leaves, words_of};
+use crate::text::names::{field, fields, leaves, same_name, words_of};
 use crate::text::times::{TimeUnit, duration, magnitude, moment};
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
@@ -139,13 +139,18 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
     mapping.success = columns.take(|_, path| is_flag(path, Indicator::Success));
     columns.take(|_, path| role_of(path) == Some(Role::Message));
 
-    // The reader takes every field with a usual name of the status, and naming one would silence the others.
+    // The reader takes every field with a usual name of the status. Naming one would silence the others, and lose what a name
+    // such as `status_code` says about its numbers.
     let mut statuses: Vec<String> =
         std::iter::from_fn(|| columns.take(|_, path| role_of(path) == Some(Role::Status))).collect();
     if statuses.is_empty() {
         statuses.extend(columns.guessed(Role::Status, "status outcome result verdict conclusion"));
     }
-    mapping.status = statuses.first().filter(|_| statuses.len() == 1).cloned();
+    if let [only] = &statuses[..]
+        && (role_of(only).is_none() || same_name(only, "status"))
+    {
+        mapping.status = Some(only.clone());
+    }
 
     // With one of these missing, the fields are more likely those of a history.
     (mapping.start.is_some() && (mapping.name.is_some() || mapping.service.is_some())).then(|| {
@@ -153,7 +158,9 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
             .into_iter()
             .chain(contradiction)
             .map(|task| format!("# To do: {task}.\n"));
-        notes.chain([mapping.to_toml(), unread(&columns)]).collect()
+        let unnamed = (mapping.status.is_none() && !statuses.is_empty())
+            .then(|| format!("# The status is read from {statuses:?}.\n"));
+        notes.chain([mapping.to_toml(), unnamed.unwrap_or_default(), unread(&mapping, &columns)]).collect()
     })
 }
 
@@ -214,7 +221,7 @@ fn is_bare(path: &str, columns: &Columns<'_>) -> bool {
 }
 
 /// The fields that remain, with sample values. Only a person can say that they do not matter.
-fn unread(columns: &Columns<'_>) -> String {
+fn unread(mapping: &SpanMapping, columns: &Columns<'_>) -> String {
     let has_role = |path: &str| {
         let role = role_of(path).or_else(|| role_of(path.split('.').next()?));
         role.is_some_and(|role| role != Role::Status && role != Role::Attributes)
@@ -223,13 +230,22 @@ fn unread(columns: &Columns<'_>) -> String {
         |path: &str| has_role(path) || Indicator::of(path).is_some() || is_defined(flattened(path).unwrap_or(path));
     let is_unread = |path: &&String| !is_read(path);
     let fields: Vec<&str> = columns.free.iter().filter(is_unread).map(String::as_str).collect();
-    if fields.is_empty() {
+
+    // The reader passes over a second start or name, but reports it as unread once the first one is named.
+    let is_outranked = |path: &&str| role_of(path).is_some_and(|role| mapping.names(role));
+    let outranked: Vec<&str> = columns.free.iter().map(String::as_str).filter(is_outranked).collect();
+    let ignored = [fields.as_slice(), outranked.as_slice()].concat();
+    if ignored.is_empty() {
         return String::new();
     }
+    if fields.is_empty() {
+        return format!("ignore = {ignored:?}  # other fields have their roles\n");
+    }
+
     let line = |path: &&str| format!("#   {}: {}\n", path.escape_debug(), samples(columns.values(path).into_iter()));
     format!(
         "# To do: nothing reads these fields. Name one that marks failures as `status`, `error` or `success`, and ignore the others.\n\
-         {}# ignore = {fields:?}\n",
+         {}# ignore = {ignored:?}\n",
         fields.iter().map(line).collect::<String>()
     )
 }
