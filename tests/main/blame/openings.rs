@@ -26,6 +26,7 @@ fn one_trace_opens_with_its_time_and_its_first_error() {
     assert_eq!(Vec::from_iter(ran.stdout.lines().take(2)), [time, error]);
     ran.omits("p50").omits("p95").omits("per s");
 
+    desk.run(&format!("analyze spans.json --trace-id 0x{:032x}", mixed(1))).exits(0).says(time).says(error);
     desk.run("analyze spans.json -v").says(time).says("Operations by self time");
     desk.run("analyze spans.json --report markdown").says("took 1.00 s").says("first error");
     desk.run("analyze spans.json --json").exits(0).omits("only_trace").omits("time_share");

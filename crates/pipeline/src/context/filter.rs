@@ -54,8 +54,11 @@ impl FromStr for TracePrefix {
         if let Ok(header) = TraceParent::parse(text) {
             return Ok(Self(format!("{:032x}", header.trace_id)));
         }
-        if (1..=32).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
-            return Ok(Self(text.to_lowercase()));
+
+        // Python's console exporter writes ids with this prefix.
+        let digits = text.strip_prefix("0x").unwrap_or(text);
+        if (1..=32).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return Ok(Self(digits.to_lowercase()));
         }
 
         // Any other text may be a typo, which should not look like a trace that is missing.
