@@ -12,6 +12,10 @@ fn any_server_of_a_key_value_system_takes_any_command() {
         let servers = cluster(system, &data, &[]);
         let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
         let invalid = format!("-ERR {system} takes no `put` with this key and input; see `causet explain {system}`");
+        let with_expiry = match system {
+            "raft" | "cache" => "+OK",
+            _ => "-ERR wrong arguments: expected SET key value [NX | IFEQ old]",
+        };
         let talk = [
             ("PING", "+PONG"),
             ("GET a", NIL),
@@ -32,7 +36,7 @@ fn any_server_of_a_key_value_system_takes_any_command() {
             ("DECRBY n 9223372036854775807", "-ERR increment or decrement would overflow"),
             ("SET n 07", "+OK"),
             ("INCR n", "-ERR value is not an integer or out of range"),
-            ("SET a 1 EX 5", "-ERR wrong arguments: expected SET key value [NX | IFEQ old]"),
+            ("SET a 1 EX 5", with_expiry),
             ("CALL put \"a\" [1]", &invalid),
             ("FLUSHALL", "-ERR unknown command 'FLUSHALL'"),
         ];
@@ -138,7 +142,7 @@ fn a_client_that_does_not_read_gets_an_error_and_the_others_go_on() {
 #[test]
 fn no_command_of_a_refused_transaction_takes_effect() {
     let data = Desk::new();
-    let server = Server::start(&mut serve("raft", &data, &[]));
+    let server = Server::start(&mut serve("zab", &data, &[]));
     let mut client = server.connect().ready();
     for (end, reply) in [("EXEC", "-EXECABORT"), ("DISCARD", "+OK")] {
         assert!(["MULTI", "SET k v"].iter().all(|command| client.say(command).starts_with("-ERR there are no trans")));
@@ -195,7 +199,7 @@ fn a_bad_request_ends_only_its_connection() {
     let endless = "x".repeat(70_000);
     for (request, why) in [
         ("*1\r\n$99999999999\r\n", "more than 2113536 bytes"),
-        ("*99999999\r\n", "more than 1024 words"),
+        ("*99999999\r\n", "more than 65536 words"),
         ("*1\r\n$-5\r\n", "expected `$` and a length"),
         ("*1\r\n$1\r\nabc\r\n", "longer than its length"),
         (endless.as_str(), "a line is longer"),

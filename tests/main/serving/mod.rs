@@ -4,6 +4,7 @@ mod amnesia;
 mod commands;
 #[cfg(feature = "collect")]
 mod compose;
+mod deadlines;
 mod disks;
 mod files;
 mod folders;

@@ -42,3 +42,9 @@ pub static ALL: &[&dyn System] = &[
 pub fn by_id(id: &str) -> Option<&'static dyn System> {
     ALL.iter().copied().find(|system| system.about().entry.id == id)
 }
+
+/// Whether an operation leads to messages, log entries or snapshots that servers of the previous release can't read.
+#[cfg(feature = "serve")]
+pub(crate) fn needs_upgrade(about: &crate::node::SystemInfo, operation: &crate::node::ClientOperation) -> bool {
+    matches!(about.entry.id, "raft" | "cache") && operation.function == common::multi_key::EXEC
+}

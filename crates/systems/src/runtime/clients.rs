@@ -2,13 +2,16 @@
 
 use super::ServeOptions;
 use super::input::{Call, Input, Standing};
+use super::multi::{MAX_QUEUED_BYTES, Multi};
 use super::options::Layout;
 use super::pipelined;
 use super::replies::{Outbox, ReplyBudget};
 use super::resp::{self, Frame};
 use super::secret::Secret;
+use super::upgrade::Upgrade;
 use crate::algorithms::cache::{interface::GET_MANY, is_cache};
 use crate::algorithms::common::multi_key::SMALL_MULTI_GET;
+use crate::algorithms::common::transaction::MAX_VALUE_BYTES;
 use crate::algorithms::raft;
 use crate::node::{ClientOperation, Response, SystemInfo};
 use crate::trace_context::TraceParent;
@@ -21,8 +24,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::{sleep, timeout};
 
-/// The largest value, and the largest part of a file in one request.
-const LARGEST_VALUE: usize = 1 << 20;
+/// The largest part of a file in one request.
 const LARGEST_FILE: usize = 64 << 20;
 /// What a request may have besides two values, and all that it may have before the secret was given.
 const SMALL: usize = 16 << 10;
@@ -47,6 +49,11 @@ pub(super) struct Gateway {
     pub(super) joins_reads: bool,
     /// Whether the system reads and writes several keys atomically.
     pub(super) is_multi_key: bool,
+    /// Whether all operations are recorded, so that the spans can be checked.
+    pub(super) records_history: bool,
+    pub(super) upgrade: Arc<Upgrade>,
+    /// One permit for each byte of the commands that wait for `EXEC`.
+    pub(super) queued_bytes: Arc<Semaphore>,
     /// A key of no meaning, and its signature of the secret: so the comparison takes constant time.
     password: Option<(Secret, Vec<u8>)>,
     /// The slots without a connection. The last one is used first, so that servers see few different clients.
@@ -66,16 +73,21 @@ impl Gateway {
         about: &'static SystemInfo,
         options: &ServeOptions,
         layout: Layout,
+        upgrade: Arc<Upgrade>,
         inbox: mpsc::Sender<Input>,
     ) -> Self {
         let key = Secret::new(Some(&super::secret::random_bytes::<32>()));
+        let records_history = !options.spans.is_empty() && options.sample >= 1.0;
         Self {
             about,
             layout,
-            largest: if about.entry.id == "filestore" { LARGEST_FILE } else { LARGEST_VALUE },
+            largest: if about.entry.id == "filestore" { LARGEST_FILE } else { MAX_VALUE_BYTES },
             files: options.files.clone(),
-            joins_reads: is_cache(about) && (options.spans.is_empty() || options.sample < 1.0),
+            joins_reads: is_cache(about) && !records_history,
             is_multi_key: is_cache(about) || std::ptr::eq(about, raft::MULTI_KEY_SYSTEM.about),
+            records_history,
+            upgrade,
+            queued_bytes: Arc::new(Semaphore::new(MAX_QUEUED_BYTES)),
             password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),
             free: Mutex::new((0..layout.each).rev().collect()),
             large: Semaphore::new(MOST_LARGE),
@@ -121,7 +133,7 @@ pub(super) async fn accept(listener: TcpListener, gateway: Arc<Gateway>) {
             slot,
             is_new: true,
             is_admitted,
-            is_in_transaction: false,
+            multi: None,
             version: 2,
             level: None,
             parent: None,
@@ -139,8 +151,8 @@ pub(super) struct Session {
     pub(super) is_new: bool,
     /// Whether it has given the secret, or needs none.
     pub(super) is_admitted: bool,
-    /// Whether it is between MULTI and EXEC.
-    pub(super) is_in_transaction: bool,
+    /// The transaction that it has begun.
+    pub(super) multi: Option<Multi>,
     /// The version of RESP.
     pub(super) version: u8,
     pub(super) level: Option<&'static str>,
@@ -241,7 +253,7 @@ impl Session {
     /// of that input are done.
     async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], output: &mut Vec<u8>) -> usize {
         // A caller's span is the parent of one command only.
-        let may_join = self.gateway.joins_reads && self.is_admitted && !self.is_in_transaction && self.parent.is_none();
+        let may_join = self.gateway.joins_reads && self.is_admitted && self.multi.is_none() && self.parent.is_none();
         if may_join && let Some(run) = pipelined::gets(words, after) {
             let mut done = 0;
             for (reply, get) in self.get_together(&run).await.into_iter().zip(&run) {

@@ -6,7 +6,9 @@ use super::resp::Frame;
 use crate::algorithms::ResolvingKv;
 use crate::algorithms::cache::{interface::EVENTUAL, interface::GET_MANY, is_cache};
 use crate::algorithms::common::multi_key::{MAX_READ_BYTES, MULTI_GET, MULTI_PUT, SMALL_MULTI_GET, TOO_LARGE};
+use crate::algorithms::common::transaction::{StepError, parse_integer};
 use crate::algorithms::common::{bytes_of, text_of};
+use crate::algorithms::needs_upgrade;
 use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Response};
 use crate::trace_context::TraceParent;
@@ -15,11 +17,9 @@ use causet_checkers::history::Value;
 /// A reply, or the text of an error.
 pub(super) type Replied = Result<Frame, String>;
 
-const OK: Frame = Frame::Status("OK");
+pub(super) const OK: Frame = Frame::Status("OK");
 const FAILED: &str = "FAILED the operation did not take effect";
 const UNKNOWN: &str = "UNKNOWN the operation may or may not take effect";
-const NO_TRANSACTIONS: &str = "ERR there are no transactions: all commands from MULTI to EXEC or DISCARD are refused";
-const NO_INTEGER: &str = "ERR value is not an integer or out of range";
 /// How many bytes an `MGET` may collect key by key without waiting for its turn.
 const FEW_BYTES: usize = 16 << 10;
 /// How often a command that reads and then writes begins again because another was faster.
@@ -49,6 +49,21 @@ const USAGE: &[&str] = &[
     "CALL function [key [input]]",
     "TRACEPARENT header",
     "MAPREDUCE input output",
+    "MULTI",
+    "DISCARD",
+];
+
+/// The commands and options that only systems with transactions have.
+const TRANSACTIONAL_USAGE: &[&str] = &[
+    "SET key value [NX | XX | IFEQ old] [GET] [EX seconds | PX ms | EXAT time | PXAT time | KEEPTTL]",
+    "SETEX key seconds value",
+    "PSETEX key ms value",
+    "EXPIRE key seconds [NX | XX | GT | LT]",
+    "PEXPIRE key ms [NX | XX | GT | LT]",
+    "TTL key",
+    "PTTL key",
+    "PERSIST key",
+    "DBSIZE",
 ];
 
 fn value(bytes: &[u8]) -> Value {
@@ -56,7 +71,7 @@ fn value(bytes: &[u8]) -> Value {
 }
 
 /// What a value is for a client of Redis, which knows only strings.
-fn bytes(value: &Value) -> Option<Vec<u8>> {
+pub(super) fn bytes(value: &Value) -> Option<Vec<u8>> {
     match value {
         Value::Nil => None,
         Value::Str(text) => Some(bytes_of(text).unwrap_or(text.as_bytes().into()).into_owned()),
@@ -64,21 +79,12 @@ fn bytes(value: &Value) -> Option<Vec<u8>> {
     }
 }
 
-/// As in Redis, a number has only one spelling: no `+`, no spaces, no leading zeros.
 fn integer(word: &[u8]) -> Result<i64, String> {
-    let number = std::str::from_utf8(word).ok().and_then(|text| text.parse::<i64>().ok());
-    number.filter(|number| number.to_string().as_bytes() == word).ok_or_else(|| NO_INTEGER.to_owned())
+    parse_integer(&text_of(word)).ok_or_else(|| StepError::NotAnInteger.to_string())
 }
 
 fn shown(word: &[u8]) -> String {
     String::from_utf8_lossy(&word[..word.len().min(64)]).into_owned()
-}
-
-fn misused(name: &str) -> String {
-    match USAGE.iter().find(|usage| usage.split(' ').next() == Some(name)) {
-        Some(usage) => format!("ERR wrong arguments: expected {usage}"),
-        None => format!("ERR unknown command '{name}'"),
-    }
 }
 
 fn too_large() -> String {
@@ -110,15 +116,10 @@ impl Session {
             ("AUTH", [secret] | [_, secret]) => self.admit(secret).map(|()| OK),
             ("HELLO", arguments) => self.hello(arguments),
             _ if !self.is_admitted => Err("NOAUTH Authentication required.".to_owned()),
-            // Clients send the commands of a transaction without waiting for the reply to MULTI.
-            ("EXEC" | "DISCARD", _) if self.is_in_transaction => {
-                self.is_in_transaction = false;
-                if name == "EXEC" { Err("EXECABORT none of the commands took effect".to_owned()) } else { Ok(OK) }
-            }
-            _ if self.is_in_transaction || name == "MULTI" => {
-                self.is_in_transaction = true;
-                Err(NO_TRANSACTIONS.to_owned())
-            }
+            _ if self.multi.is_some() => self.in_multi(&name, &arguments).await,
+            ("MULTI", []) => self.begin().await,
+            ("EXEC" | "DISCARD", _) => Err(format!("ERR {name} without MULTI")),
+            _ if self.is_transactional(&name, &arguments) => self.transact(&name, &arguments).await,
             ("TRACEPARENT", [header]) => {
                 self.parent = TraceParent::parse(&shown(header)).ok();
                 return self.parent.map(|_| OK).ok_or_else(|| "ERR expected a W3C traceparent".to_owned());
@@ -134,12 +135,23 @@ impl Session {
             ) => self.of_keys(&name, &arguments).await,
             _ => self.of_connection(&name, &arguments),
         };
-        self.parent = None;
+
+        // A caller's span before MULTI is the parent of the transaction.
+        if self.multi.is_none() {
+            self.parent = None;
+        }
         replied
     }
 
     /// Returns the output of an operation, or the text of an error.
-    pub(super) async fn perform(&mut self, operation: ClientOperation) -> Result<Value, String> {
+    pub(super) async fn perform(&mut self, mut operation: ClientOperation) -> Result<Value, String> {
+        if !self.gateway.upgrade.is_complete() {
+            operation.level = self.level.map(Into::into);
+            if needs_upgrade(self.gateway.about, &operation) {
+                self.gateway.upgrade.require().await?;
+            }
+        }
+
         let (system, function) = (self.gateway.about.entry.id, operation.function.clone());
         let invalid =
             || format!("ERR {system} takes no `{function}` with this key and input; see `causet explain {system}`");
@@ -190,7 +202,7 @@ impl Session {
     }
 
     /// The commands without an operation.
-    fn of_connection(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
+    pub(super) fn of_connection(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
         let about = self.gateway.about;
         let is = |word: &[u8], known: &str| word.eq_ignore_ascii_case(known.as_bytes());
         Ok(match (name, arguments) {
@@ -216,7 +228,7 @@ impl Session {
                 );
                 OK
             }
-            _ => return Err(misused(name)),
+            _ => return Err(self.misused(name)),
         })
     }
 
@@ -326,7 +338,7 @@ impl Session {
         let number = |value: &Value| bytes(value).map_or(Ok(0), |digits| integer(&digits));
         let add = |old: &Value| match number(old)?.checked_add(amount) {
             Some(sum) => Ok(Value::str(&sum.to_string())),
-            None => Err("ERR increment or decrement would overflow".to_owned()),
+            None => Err(StepError::Overflow.to_string()),
         };
         number(&self.update(key, add).await?.1).map(Frame::Int)
     }
@@ -400,11 +412,16 @@ impl Session {
         Ok(Frame::List(values))
     }
 
-    async fn of_keys(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
-        let (about, largest) = (self.gateway.about, self.gateway.largest);
-        if about.promises.first().is_none_or(|promise| promise.model != "kv") {
-            return Err(format!("ERR {} is no key-value store: use CALL", about.entry.id));
+    pub(super) fn misused(&self, name: &str) -> String {
+        let transactional = if self.gateway.is_multi_key { TRANSACTIONAL_USAGE } else { &[] };
+        match transactional.iter().chain(USAGE).find(|usage| usage.split(' ').next() == Some(name)) {
+            Some(usage) => format!("ERR wrong arguments: expected {usage}"),
+            None => format!("ERR unknown command '{name}'"),
         }
+    }
+
+    pub(super) fn check_sizes(&self, name: &str, arguments: &[&[u8]]) -> Result<(), String> {
+        let largest = self.gateway.largest;
         let keys = if matches!(name, "MGET" | "MSET" | "DEL" | "EXISTS") { arguments.len() } else { 1 };
         let stride = if name == "MSET" { 2 } else { 1 };
         if arguments.iter().take(keys).step_by(stride).any(|key| key.len() > LONGEST_KEY)
@@ -412,6 +429,15 @@ impl Session {
         {
             return Err(format!("ERR a key has at most {LONGEST_KEY} bytes, and a value {largest}"));
         }
+        Ok(())
+    }
+
+    async fn of_keys(&mut self, name: &str, arguments: &[&[u8]]) -> Replied {
+        let about = self.gateway.about;
+        if about.promises.first().is_none_or(|promise| promise.model != "kv") {
+            return Err(format!("ERR {} is no key-value store: use CALL", about.entry.id));
+        }
+        self.check_sizes(name, arguments)?;
         let done = |is_set: bool| if is_set { OK } else { Frame::Nil };
         Ok(match (name, arguments) {
             ("GET", [key]) => bytes(&self.on("get", key, Value::Nil).await?).map_or(Frame::Nil, Frame::Bytes),
@@ -453,7 +479,7 @@ impl Session {
                 }
                 Frame::Int(found)
             }
-            _ => return Err(misused(name)),
+            _ => return Err(self.misused(name)),
         })
     }
 }

@@ -22,6 +22,7 @@ mod input;
 mod jobs;
 mod members;
 mod metrics;
+mod multi;
 mod options;
 mod peers;
 mod pipelined;
@@ -35,6 +36,8 @@ mod startup;
 mod surroundings;
 mod tasks;
 mod tracer;
+mod transactions;
+mod upgrade;
 mod wal;
 
 pub use options::{ServeOptions, SpanTarget};
@@ -106,7 +109,7 @@ pub fn serve(
         // A server with the wrong folder should find that out before it serves a client.
         let _ = tokio::time::timeout(FIRST_HANDSHAKES, tried.acquire_many(u32::from(layout.servers) - 1)).await;
         if handshake.expulsion().is_none() {
-            let gateway = Arc::new(clients::Gateway::new(about, options, layout, inbox));
+            let gateway = Arc::new(clients::Gateway::new(about, options, layout, handshake.upgrade.clone(), inbox));
             tokio::spawn(clients::accept(for_clients, gateway.clone()));
             tell(ServerNews::Ready { clients, servers });
             if let Some((listener, address)) = for_metrics {

@@ -2,11 +2,12 @@
 //!
 //! After the [handshake](super::handshake), a message is its sender and receiver (u16), the lengths of its context and its
 //! frame (u32), and these two. Messages are lost while there is no connection or too much waits for it: all systems expect
-//! that of a network.
+//! that of a network. A message without a frame announces that the [upgrade](super::upgrade) is complete.
 
 use super::handshake::{Handshake, refused};
 use super::input::Input;
 use super::options::Layout;
+use super::upgrade::Release;
 use super::{ServeOptions, ServerNews, Tell};
 use crate::node::host::Parcel;
 use crate::node::{Bytes, NodeId};
@@ -63,6 +64,18 @@ impl Link {
         self.buffer.extend((frame.len() as u32).to_le_bytes());
         self.buffer.extend_from_slice(context);
         self.buffer.extend_from_slice(frame);
+    }
+
+    pub(super) fn announce_upgrade(&mut self, from: NodeId, to: NodeId) {
+        self.push(&Parcel {
+            from,
+            to,
+            name: "",
+            context: Bytes::default(),
+            frame: Bytes::default(),
+            sent_ns: 0,
+            sent: 0,
+        });
     }
 
     pub(super) fn flush(&mut self) {
@@ -142,7 +155,7 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>, inbox: mpsc::Sender<
             drop(permit);
             let of_reader = shared.clone();
             let reader = tokio::spawn(async move {
-                if let Err(error) = read(stream, peer, of_reader.layout, &inbox).await {
+                if let Err(error) = read(stream, peer, &of_reader, &inbox).await {
                     of_reader.warn(&format!("closed the connection from n{peer}"), &error);
                 }
             });
@@ -173,16 +186,21 @@ pub(super) fn parcel(bytes: &[u8], peer: NodeId, layout: Layout) -> io::Result<O
     Ok(Some((Parcel { from, to, name: "", context, frame: frame.into(), sent_ns: 0, sent: 0 }, HEADER + both.len())))
 }
 
-async fn read(mut stream: TcpStream, peer: NodeId, layout: Layout, inbox: &mpsc::Sender<Input>) -> io::Result<()> {
+async fn read(mut stream: TcpStream, peer: NodeId, shared: &Shared, inbox: &mpsc::Sender<Input>) -> io::Result<()> {
+    let upgrade = &shared.handshake.upgrade;
     let mut buffer = Vec::new();
     loop {
         buffer.reserve(READ);
-        if stream.read_buf(&mut buffer).await? == 0 {
+        if stream.read_buf(&mut buffer).await? == 0 || upgrade.excludes(peer) {
             return Ok(());
         }
         let (mut parcels, mut used) = (Vec::new(), 0);
-        while let Some((parcel, length)) = parcel(&buffer[used..], peer, layout)? {
-            parcels.push(parcel);
+        while let Some((parcel, length)) = parcel(&buffer[used..], peer, shared.layout)? {
+            if parcel.frame.is_empty() {
+                upgrade.meet(peer, Release::Upgraded);
+            } else {
+                parcels.push(parcel);
+            }
             used += length;
         }
         if used > 0 {

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-const MOST_WORDS: usize = 1024;
+const MOST_WORDS: usize = 64 << 10;
 const LONGEST_LINE: usize = 64 << 10;
 
 /// The words of a request, and the number of its bytes.
@@ -79,7 +79,7 @@ pub(super) fn request(bytes: &[u8], most: usize) -> Result<Option<Parsed>, Strin
     if number > MOST_WORDS {
         return Err(format!("a request has more than {MOST_WORDS} words"));
     }
-    let mut words = Vec::with_capacity(number);
+    let mut words = Vec::with_capacity(number.min(bytes.len()));
     for _ in 0..number {
         let Some((head, start)) = line(bytes, at)? else { return Ok(None) };
         let end = start.saturating_add(count(head, b'$')?);

@@ -19,7 +19,7 @@ mod mutants;
 mod reads;
 mod table;
 
-use super::common::multi_key::{Answer, MultiKv, written_keys};
+use super::common::multi_key::MultiKv;
 use super::common::{
     Applied, Ask, ClientMessage, Datum, Executed, Index, Request, Result, SessionClient, Waiting, answer, redirect,
 };
@@ -32,7 +32,7 @@ use interface::Keys;
 use message::{Message, Record};
 use reads::{Load, Read};
 use std::collections::{BTreeMap, BTreeSet};
-use table::Table;
+use table::{Table, Written};
 
 /// The part of a server that replicates the log.
 const LOG: u8 = 1;
@@ -190,10 +190,13 @@ impl Server {
     }
 
     /// A write was applied: its keys leave the cache.
-    fn applied(&mut self, index: Index, command: &Command, result: Applied<Answer>, out: &mut Out<'_>) {
+    fn applied(&mut self, index: Index, command: &Command, Written { result, keys }: Written, out: &mut Out<'_>) {
         if let Applied::Now(_) = result {
-            self.step.executed.push((index, command.client, command.sequence));
-            for key in written_keys(&command.change) {
+            // An expiry is no request of a client.
+            if command.sequence > 0 {
+                self.step.executed.push((index, command.client, command.sequence));
+            }
+            for key in &keys {
                 self.write_row(key, out);
                 if !self.setup.has(&mutants::NOT_INVALIDATED) && self.hot.remove(key) {
                     out.note("invalidate", [("index", index.into())]);

@@ -39,6 +39,8 @@ pub use log::{Index, Log, LogEntry, Payload, Term};
 pub use machine::kv::{Datum, Kv, Write};
 pub(crate) use machine::multi_key;
 pub use machine::{Applied, Command, Request, StateMachine, Store, Wire};
+#[cfg(feature = "serve")]
+pub(crate) use machine::{syntax, transaction};
 pub use proposals::Proposals;
 pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
 pub use transfer::{Incoming, Outgoing, Piece, Reassembled};

@@ -21,6 +21,7 @@ impl<S: StateMachine> Server<S> {
 
     fn apply(&mut self, out: &mut Out<'_, S>) {
         let early = self.setup.has(&mutants::SNAPSHOT_OFF_BY_ONE);
+        let before = self.applied;
         while self.applied < self.commit {
             let index = self.applied + 1;
             if early {
@@ -55,6 +56,7 @@ impl<S: StateMachine> Server<S> {
                 self.snapshot_if_due(index, out);
             }
         }
+        self.continue_expiry(before, out);
         self.answer_reads(out);
     }
 

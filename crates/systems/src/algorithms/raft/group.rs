@@ -9,7 +9,7 @@
 use super::reads::Reader;
 use super::{Index, Out, Payload, Performed, Role, Server, Term};
 use crate::algorithms::common::{Command, StateMachine};
-use crate::node::{Broken, NodeId, Quorum, Setup};
+use crate::node::{Broken, MILLISECOND, NodeId, Quorum, Setup};
 
 /// The violation of an invariant of a group, as one of the system that contains it.
 pub fn of_the_log(Broken { invariant, detail }: Broken) -> Broken {
@@ -55,7 +55,10 @@ impl<S: StateMachine> Server<S> {
 
     /// Proposes a command. Returns its index in the log, where another leader's command may replace it; `None` if this
     /// server does not lead or has too many uncommitted commands.
-    pub fn submit(&mut self, change: S::Command, out: &mut Out<'_, S>) -> Option<Index> {
+    pub fn submit(&mut self, mut change: S::Command, out: &mut Out<'_, S>) -> Option<Index> {
+        self.expire(out);
+        S::stamp(&mut change, out.now() / MILLISECOND);
+
         let index = self.log.last().0 + 1;
         let command = Command { client: self.setup.me.0, sequence: 0, change };
         let most = self.options.most_uncommitted;

@@ -5,7 +5,7 @@
 //! Modules: `election` (§5.2, §5.4.1, pre-vote T§9.6, stickiness T§4.2.3), `replication` (§5.3, the commit rule of
 //! §5.4.2), `apply` (the state machine, sessions T§6.3), `reads` (T§6.4), `snapshots` (§7), `members` (§6, T§4,
 //! leadership transfer T§3.10), `rebuild` (after the loss of a disk), `group` (Raft inside the nodes of another system).
-//! Parts that other systems share are in `common`.
+//! `expiry` deletes overdue keys through the log. Parts that other systems share are in `common`.
 //!
 //! Deviations: servers that join catch up as learners before the configuration changes, without the rounds of T§4.2.1;
 //! a leader sends entries before they are on its own disk, and counts itself only when they are (T§10.2.1); a leader
@@ -16,6 +16,7 @@
 mod about;
 mod apply;
 mod election;
+mod expiry;
 mod group;
 mod invariants;
 mod members;

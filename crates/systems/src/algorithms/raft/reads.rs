@@ -23,6 +23,7 @@ pub enum Reader<S: StateMachine> {
 impl<S: StateMachine> Server<S> {
     /// A read arrives.
     pub(super) fn read(&mut self, reader: Reader<S>, out: &mut Out<'_, S>) {
+        let expired_at = self.expire(out);
         let Role::Leader(leader) = &mut self.role else { return self.read_at_follower(reader, out) };
         if self.setup.has(&mutants::LOCAL_READ) || self.setup.has(&mutants::FOLLOWER_READ) {
             return self.answer_read(reader, out);
@@ -31,7 +32,7 @@ impl<S: StateMachine> Server<S> {
         let index = if self.setup.has(&mutants::READ_INDEX_BEFORE_COMMIT) {
             self.commit
         } else {
-            self.commit.max(leader.first)
+            self.commit.max(leader.first).max(expired_at)
         };
         if self.options.reads == Reads::Lease
             && let Some(from) = leader.lease_from

@@ -1,9 +1,10 @@
 //! Replication: the leader copies its log to the followers (§5.3) and commits what a majority has (§5.4.2).
 
+use super::expiry::PendingExpiry;
 use super::reads::Reader;
 use super::{Entry, Index, Message, Out, Payload, Record, Result, Role, Server, Waiting, mutants};
 use crate::algorithms::common::{Outgoing, Proposals, StateMachine, answer};
-use crate::node::{NodeId, Timer};
+use crate::node::{MILLISECOND, NodeId, Timer};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// A membership change that a client requested.
@@ -50,6 +51,7 @@ pub struct Leader<S: StateMachine> {
     pub reads: Vec<(u64, Index, Reader<S>)>,
     pub change: Option<Change>,
     pub transfer: Option<Transfer>,
+    pub expiry: Option<PendingExpiry>,
 }
 
 /// What the leader knows about a follower.
@@ -89,12 +91,16 @@ impl<S: StateMachine> Server<S> {
         let once = !self.setup.has(&mutants::NO_DEDUP);
         let limited = !self.setup.has(&mutants::UNLIMITED_PROPOSALS);
         let most = if limited { self.options.most_uncommitted } else { usize::MAX };
+        self.expire(out);
         let Role::Leader(leader) = &mut self.role else { return };
-        let Some(command) = leader.proposals.admit(&self.store, waiting, request, (once, most), out) else { return };
+        let Some(mut command) = leader.proposals.admit(&self.store, waiting, request, (once, most), out) else {
+            return;
+        };
         if leader.transfer.is_some() {
             return answer(waiting, Result::Busy, out);
         }
         let index = self.log.last().0 + 1;
+        S::stamp(&mut command.change, out.now() / MILLISECOND);
         leader.proposals.add(index, &command);
         if self.setup.has(&mutants::ACK_BEFORE_COMMIT) {
             answer(waiting, Result::Done(self.store.clone().perform(&command)), out);
@@ -194,6 +200,7 @@ impl<S: StateMachine> Server<S> {
                 Mode::Replicate { .. } => {}
             }
         }
+        self.expire(out);
         self.begin_round(out);
     }
 

@@ -92,6 +92,14 @@ impl Kv {
         self.0.get(key).cloned().unwrap_or_default()
     }
 
+    pub(super) fn find(&self, key: &str) -> Option<&Datum> {
+        self.0.get(key)
+    }
+
+    pub(super) fn key_count(&self) -> usize {
+        self.0.size()
+    }
+
     pub(super) fn put(&mut self, key: &str, value: &Datum) {
         self.0.insert_mut(key.to_owned(), value.clone());
     }

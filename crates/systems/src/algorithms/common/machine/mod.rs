@@ -4,8 +4,11 @@
 //! sufficient to store the last result of each client. Sessions begin with the first request and never expire, unlike
 //! in a real system.
 
+mod keyspace;
 pub(super) mod kv;
 pub(crate) mod multi_key;
+pub(crate) mod syntax;
+pub(crate) mod transaction;
 
 use crate::node::{ClientOperation, NodeId};
 use causet_checkers::history::Value;
@@ -14,6 +17,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::ops::Range;
 
 /// A type that messages and records can contain.
 pub trait Wire: Clone + Debug + PartialEq + Eq + Serialize + DeserializeOwned + Send + 'static {}
@@ -58,6 +62,16 @@ pub trait StateMachine: Wire + Default {
     /// The result of a client's operation as it appears in a history.
     fn output(_answer: &Self::Answer) -> Value {
         Value::Nil
+    }
+
+    /// Gives a command the time at which a Raft leader proposes it, in milliseconds since 1970.
+    #[doc(hidden)]
+    fn stamp(_command: &mut Self::Command, _now_ms: u64) {}
+
+    /// If a deadline of the state is in this period, the command that deletes all that is overdue at its end.
+    #[doc(hidden)]
+    fn expiry(&self, _period_ms: Range<u64>) -> Option<Self::Command> {
+        None
     }
 }
 

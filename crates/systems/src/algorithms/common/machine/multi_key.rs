@@ -1,22 +1,29 @@
-//! A [`Kv`] that also reads and writes several keys atomically: the state machine of `raft` and `cache`.
+//! A [`Kv`] with atomic operations on several keys, and with expiry: the state machine of `raft` and `cache`.
 //!
 //! The types of `Kv` are released and can't gain variants, so these stand beside them. Whatever `Kv` can express has the same
 //! bytes and the same `Debug` text here: stored logs contain the bytes, simulated runs depend on their number, and stored
 //! scripts quote the text.
 
+use super::keyspace::Keyspace;
 use super::kv::{Datum, Kv, Write, key_of};
+use super::syntax::parse_step;
+use super::transaction::{StepResult, Transaction};
 use super::{Request, StateMachine};
 use crate::node::ClientOperation;
 use causet_checkers::history::Value;
 use serde::de::{Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
+use std::ops::Range;
 
 /// The operations of the model `kv` on several keys.
 pub(crate) const MULTI_GET: &str = "multi-get";
 pub(crate) const MULTI_PUT: &str = "multi-put";
 /// A `multi-get` with the lower limit. A real server allows many of these at a time, but only a few with the higher one.
 pub(crate) const SMALL_MULTI_GET: &str = "small-multi-get";
+/// A transaction. Its input is a list of Redis commands, such as `[["INCR", "n"], ["EXPIRE", "n", 60]]`, and its output the
+/// list of their results.
+pub(crate) const EXEC: &str = "exec";
 
 /// The limits for the values of one read.
 pub(crate) const MAX_READ_BYTES: usize = 16 << 20;
@@ -33,6 +40,8 @@ pub enum Update {
     Cas(Datum, Datum),
     /// Sets these keys, in their order. The key of the command is empty and unused.
     MultiPut(Vec<(String, Datum)>),
+    /// The key of the command is empty and unused.
+    Exec(Transaction),
 }
 
 impl From<Write> for Update {
@@ -43,14 +52,6 @@ impl From<Write> for Update {
             Write::Delete => Self::Delete,
             Write::Cas(old, new) => Self::Cas(old, new),
         }
-    }
-}
-
-/// The keys that a command may change.
-pub(crate) fn written_keys((key, update): &(String, Update)) -> Vec<&str> {
-    match update {
-        Update::MultiPut(pairs) => pairs.iter().map(|(key, _)| key.as_str()).collect(),
-        _ => vec![key],
     }
 }
 
@@ -134,7 +135,7 @@ impl<'de> Visitor<'de> for QueryVisitor {
     }
 }
 
-/// A [`Datum`], or the result of a read of several keys.
+/// A [`Datum`], or the result of a read of several keys or of a transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
     #[default]
@@ -144,6 +145,7 @@ pub enum Answer {
     Text(String),
     Values(Vec<Datum>),
     TooLarge,
+    Results(Vec<StepResult>),
 }
 
 impl From<Datum> for Answer {
@@ -159,7 +161,18 @@ impl From<Datum> for Answer {
 
 /// The state machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MultiKv(pub(crate) Kv);
+pub struct MultiKv(pub(crate) Keyspace);
+
+impl MultiKv {
+    /// The keys whose values a command may change if it is applied next.
+    pub(crate) fn written_keys(&self, (key, update): &(String, Update)) -> Vec<String> {
+        match update {
+            Update::MultiPut(pairs) => pairs.iter().map(|(key, _)| key.clone()).collect(),
+            Update::Exec(transaction) => transaction.written_keys(&self.0),
+            _ => vec![key.clone()],
+        }
+    }
+}
 
 impl StateMachine for MultiKv {
     type Command = (String, Update);
@@ -173,6 +186,7 @@ impl StateMachine for MultiKv {
             Update::Delete => self.0.delete(key),
             Update::Cas(old, new) => return Answer::Bool(self.0.cas(key, old, new)),
             Update::MultiPut(pairs) => pairs.iter().for_each(|(key, value)| self.0.put(key, value)),
+            Update::Exec(transaction) => return Answer::Results(transaction.apply(&mut self.0)),
         }
         Answer::Nil
     }
@@ -192,6 +206,7 @@ impl StateMachine for MultiKv {
             Update::Cas(old, new) => old.size() + new.size(),
             // Even a pair of empty texts has two lengths and a tag.
             Update::MultiPut(pairs) => pairs.iter().map(|(key, value)| 3 + key.len() + value.size()).sum(),
+            Update::Exec(transaction) => transaction.size(),
         };
         key.len() + content
     }
@@ -208,6 +223,7 @@ impl StateMachine for MultiKv {
             (MULTI_GET, None) => multi_get(&operation.input, MAX_READ_BYTES),
             (SMALL_MULTI_GET, None) => multi_get(&operation.input, MAX_SMALL_READ_BYTES),
             (MULTI_PUT, None) => multi_put(&operation.input),
+            (EXEC, None) => exec(&operation.input),
             _ => match Kv::request(operation)? {
                 Request::Read(key) => Some(Request::Read(Query::Get(key))),
                 Request::Write((key, write)) => Some(Request::Write((key, write.into()))),
@@ -224,7 +240,19 @@ impl StateMachine for MultiKv {
             Answer::Text(text) => Value::str(text),
             Answer::Values(values) => Value::list(values.iter().map(Datum::to_value)),
             Answer::TooLarge => TOO_LARGE,
+            Answer::Results(results) => Value::list(results.iter().map(StepResult::to_value)),
         }
+    }
+
+    fn stamp((_, update): &mut Self::Command, now_ms: u64) {
+        if let Update::Exec(transaction) = update {
+            transaction.now_ms = now_ms;
+        }
+    }
+
+    fn expiry(&self, period_ms: Range<u64>) -> Option<Self::Command> {
+        let is_due = self.0.next_deadline(period_ms.start)? < period_ms.end;
+        is_due.then(|| (String::new(), Update::Exec(Transaction { now_ms: period_ms.end, steps: Vec::new() })))
     }
 }
 
@@ -240,4 +268,13 @@ fn multi_put(input: &Value) -> Option<Request<MultiKv>> {
         pairs.push((key_of(key), Datum::exactly(value)?));
     }
     Some(Request::Write((String::new(), Update::MultiPut(pairs))))
+}
+
+fn exec(commands: &Value) -> Option<Request<MultiKv>> {
+    let mut steps = Vec::new();
+    for command in commands.as_list()? {
+        let words: Vec<String> = command.as_list()?.iter().map(key_of).collect();
+        steps.push(parse_step(&words).ok()?);
+    }
+    Some(Request::Write((String::new(), Update::Exec(Transaction { now_ms: 0, steps }))))
 }

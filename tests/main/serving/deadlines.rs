@@ -1,0 +1,109 @@
+//! Deadlines survive snapshots and restarts, transactions have limits, and both wait for a rolling upgrade.
+
+use super::team::Team;
+use super::{Client, Server, serve};
+use crate::kit::Desk;
+use std::io::Read;
+use std::net::TcpListener;
+use std::thread::sleep;
+use std::time::Duration;
+
+const SYSTEMS: [&str; 2] = ["raft", "cache"];
+
+#[track_caller]
+fn expect(client: &mut Client, dialog: &[(&str, &str)]) {
+    for (command, reply) in dialog {
+        assert_eq!(client.say(command), *reply, "{command}");
+    }
+}
+
+#[test]
+fn the_first_read_after_a_restart_misses_what_expired_meanwhile() {
+    for (system, snapshots) in [("raft", "1000"), ("raft", "5"), ("cache", "1000"), ("cache", "5")] {
+        let data = Desk::new();
+        let mut command = serve(system, &data, &["--option", &format!("snapshot-after={snapshots}")]);
+        let server = Server::start(&mut command);
+        let mut client = server.connect().ready();
+        assert_eq!(client.say("SET long 0 EX 1000"), "+OK");
+        for count in 1..=10 {
+            assert_eq!(client.say("INCR long"), format!(":{count}"));
+        }
+        assert_eq!(client.say("SET short v PX 50"), "+OK");
+        drop(server);
+        sleep(Duration::from_millis(55));
+
+        let server = Server::start(&mut command);
+        expect(&mut server.connect(), &[("MGET short long", "$-1 10"), ("DBSIZE", ":1"), ("PERSIST long", ":1")]);
+    }
+}
+
+#[test]
+fn no_server_reads_a_key_after_its_deadline() {
+    for system in SYSTEMS {
+        let team = Team::with_value(system, "v");
+        for server in 1..=3 {
+            let mut client = team.client(server);
+            expect(&mut client, &[("SET key v", "+OK"), ("GET key", "v"), ("PEXPIRE key 5", ":1")]);
+            sleep(Duration::from_millis(7));
+            assert_eq!(client.say("GET key"), "$-1", "{system} n{server}");
+        }
+    }
+}
+
+#[test]
+fn a_transaction_is_limited_in_both_directions() {
+    let data = Desk::new();
+    let server = Server::start(&mut serve("raft", &data, &[]));
+    let mut client = server.connect().ready();
+    let set = format!("SET k {}", "v".repeat(1 << 20));
+
+    expect(&mut client, &[("MULTI", "+OK"), (&set, "+QUEUED"), (&set, "-ERR a transaction has at most 2097152 bytes")]);
+    assert!(client.say("EXEC").starts_with("-EXECABORT"));
+    expect(&mut client, &[("DBSIZE", ":0"), (&set, "+OK")]);
+
+    expect(&mut client, &[("MULTI", "+OK"), ("MGET k k k k k", "+QUEUED"), ("DEL k", "+QUEUED")]);
+    assert_eq!(client.say("EXEC"), "-ERR a transaction returns at most 4194304 bytes of values :1");
+}
+
+#[test]
+fn new_commands_wait_until_all_members_were_seen_once() {
+    let mut team = Team::new("cache");
+    (1..=2).for_each(|server| team.start(server, &[]));
+    let mut client = team.client(1);
+    for command in ["SET n 1 EX 100", "MULTI", "SET n 5"] {
+        assert!(client.say(command).ends_with("on all members; upgrade or start n3"), "{command}");
+    }
+    expect(&mut client, &[("DISCARD", "+OK"), ("INCR n", ":1"), ("MSET a 1 b 2", "+OK"), ("DEL a", ":1")]);
+
+    team.start(3, &[]);
+    assert_eq!(client.say("EXPIRE n 1000"), ":1");
+
+    (1..=3).for_each(|server| team.kill(server));
+    (1..=2).for_each(|server| team.start(server, &[]));
+    assert_eq!(team.client(2).say("PERSIST n"), ":1");
+}
+
+#[test]
+fn spare_servers_do_not_hold_back_the_upgrade() {
+    let mut team = Team::new("raft");
+    team.listed = 4;
+    (1..=3).for_each(|server| team.start(server, &["--initial-members", "3"]));
+    (1..=3).for_each(|server| assert_eq!(team.client(server).say("DBSIZE"), ":0"));
+}
+
+#[test]
+fn a_server_greets_as_the_previous_release_until_the_upgrade() {
+    for is_upgraded in [false, true] {
+        let data = Desk::new();
+        if is_upgraded {
+            std::fs::write(data.join("upgraded"), "").unwrap();
+        }
+        let peer = TcpListener::bind("127.0.0.1:0").unwrap();
+        let cluster = format!("n1=127.0.0.1:0,n2={}", peer.local_addr().unwrap());
+        let _server = Server::start(&mut serve("raft", &data, &["--id", "n1", "--cluster", &cluster]));
+
+        let mut greeting = [0; 40];
+        peer.accept().unwrap().0.read_exact(&mut greeting).unwrap();
+        assert_eq!(String::from_utf8_lossy(&greeting).contains("causet 0.1.5, handshake 2"), !is_upgraded);
+    }
+}
