@@ -9,6 +9,8 @@ mod disks;
 mod files;
 mod folders;
 mod joined_reads;
+#[cfg(feature = "probe")]
+mod like_redis;
 mod members;
 mod metrics;
 mod multi_key;
