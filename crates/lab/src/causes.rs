@@ -3,6 +3,7 @@
 
 use super::Experiment;
 use super::labels::mechanism_of;
+use super::restate::restate;
 use crate::node::record::{RecordedId, RecordedKind, Recorder};
 use crate::node::{NodeId, Performed, Response};
 use crate::outcome::Mechanism;
@@ -42,7 +43,9 @@ pub(super) fn write(experiment: &Experiment, run: &Run, to: &mut dyn Write) -> i
         })
     });
     list("effects", effects, to)?;
-    let (performed, replicas) = (&run.observed.performed, answering_servers(record));
+    let performed =
+        &restate(experiment.system.about().promises(&experiment.options), &run.observed.performed).performed;
+    let replicas = answering_servers(record);
     let results = observed_writes(performed).into_iter().map(|(reader, writers)| {
         let writes: Vec<String> = writers.into_iter().map(|writer| hex(performed[writer].span_id)).collect();
         let span = performed[reader].span_id;

@@ -3,6 +3,7 @@
 use crate::node::host::Observed;
 use crate::node::{Broken, Performed, Promise, Response, System};
 use crate::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
+use crate::restate::{Restated, restate};
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
 use causet_checkers::models::{self, Call};
@@ -167,7 +168,7 @@ const MOST_BYTES: u64 = 1 << 30;
 pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgement {
     let Observed { options, performed, liveness, .. } = observed;
     let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
-    let promises = system.about().promises(options);
+    let Restated { promises, performed } = &restate(system.about().promises(options), performed);
     for promise in promises.iter().filter(|promise| is_asked(promise, promises, performed)) {
         if properties::find(promise.property).is_some() {
             judge_history(promise, promises, performed, shrink, &mut judgement);
@@ -196,7 +197,7 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
 /// The history that a violated result of [`judge`] is about: the indexes in its counterexamples refer to it.
 pub fn judged_history(system: &dyn System, observed: &Observed, result: &CheckResult) -> Option<History> {
     let operations = &result.counterexamples.first()?.operations;
-    let promises = system.about().promises(&observed.options);
+    let Restated { promises, performed } = restate(system.about().promises(&observed.options), &observed.performed);
     let is_same = |history: &History| {
         let is_there = |of: &ViolatingOperation| {
             let index = of.index as usize;
@@ -206,7 +207,7 @@ pub fn judged_history(system: &dyn System, observed: &Observed, result: &CheckRe
             && operations.iter().all(is_there)
     };
     let alike = promises.iter().filter(|promise| promise.property == result.property && promise.model == result.model);
-    alike.filter_map(|promise| history_of(promise, promises, &observed.performed).ok()).find(is_same)
+    alike.filter_map(|promise| history_of(promise, promises, &performed).ok()).find(is_same)
 }
 
 fn history_of(promise: &Promise, promises: &[Promise], performed: &[Performed]) -> Result<History, String> {

@@ -12,9 +12,10 @@ const LABELS: [(Mechanism, &str); 8] = [
         Mechanism::UnconfirmedRead,
         "local-read follower-read read-index-before-commit read-index-stale-ack lease-without-stickiness lease-no-margin \
          lease-during-transfer lease-before-recovery no-read-index read-before-tail removed-tail-serves shadow-master \
-         one-is-strong dependencies-ignored token-lost learn-joins-round read-goes-back safe-by-clock read-at-earliest",
+         one-is-strong dependencies-ignored token-lost learn-joins-round read-goes-back safe-by-clock read-at-earliest \
+         local-transaction",
     ),
-    (Mechanism::UncommittedRead, "dirty-read no-write-back read-not-completed"),
+    (Mechanism::UncommittedRead, "dirty-read no-write-back read-not-completed expiry-not-logged"),
     (
         Mechanism::EarlyAck,
         "ack-at-head sloppy-counted next-does-not-wait ack-before-chosen ack-before-commit commit-without-quorum \
@@ -46,7 +47,8 @@ const LABELS: [(Mechanism, &str); 8] = [
         "not-invalidated stale-fill kept-over-snapshot no-sequence-check checksum-ignored stale-length copy-unverified \
          collected-early wall-clock hint-overwrites no-tombstone last-cart-wins late-attempt partial-output \
          straggler-skipped counts-pairs unstable-partition apply-over-holes learn-any-ballot ignore-prev-term \
-         truncate-always commit-to-leader-index snapshot-off-by-one trunc-skipped",
+         truncate-always commit-to-leader-index snapshot-off-by-one trunc-skipped expiry-not-invalidated \
+         first-key-invalidated",
     ),
 ];
 

@@ -23,6 +23,7 @@ pub mod known_bug;
 mod labels;
 pub mod locate;
 mod mutants;
+mod restate;
 mod script;
 mod search;
 mod shrink;

@@ -172,7 +172,7 @@ fn next(experiment: &Experiment, report: &Report) -> Vec<String> {
         _ => &[],
     };
     let command = |path: &String| match path.rsplit(['/', '\\']).next() {
-        Some("history.jsonl") => {
+        Some("history.jsonl") if !algorithms::common::sends_commands(experiment.workload) => {
             // The levels of a history can't be told apart later.
             let [promise] = experiment.system.about().promises(&experiment.options) else { return None };
             let property = match promise.property {

@@ -17,6 +17,7 @@ mod multi_key;
 mod pipelines;
 mod resolver;
 mod runs;
+mod simulated_commands;
 mod snapshots;
 mod spans;
 mod team;

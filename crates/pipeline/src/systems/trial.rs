@@ -93,7 +93,10 @@ impl ClusterTest {
                 manifest.options.clone_from(options);
                 let promises = system.about().promises(options);
                 let model = promises.first().map(|first| first.model);
-                if promises.iter().all(|promise| promise.level.is_none() && Some(promise.model) == model) {
+                let workload = system.about().workloads.iter().find(|workload| workload.id == self.workload);
+                if !workload.is_some_and(causet_systems::algorithms::common::sends_commands)
+                    && promises.iter().all(|promise| promise.level.is_none() && Some(promise.model) == model)
+                {
                     manifest.model = model.map(str::to_owned);
                     manifest.properties = promises.iter().map(|promise| promise.property.to_owned()).collect();
                 }

@@ -2,8 +2,8 @@
 
 use super::mutants;
 use crate::algorithms::common::{
-    APPEND, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
-    TOLERATED_WITH_BLOBS, reconfigure,
+    APPEND, EXPIRY, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
+    TOLERATED_WITH_BLOBS, TRANSACTIONS, reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -38,7 +38,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         PIECE,
         MOST_UNCOMMITTED,
     ],
-    workloads: &[READS, MIXED, APPEND, MULTI_KEY],
+    workloads: &[READS, MIXED, APPEND, MULTI_KEY, EXPIRY, TRANSACTIONS],
     invariants: INVARIANTS,
     mutants: mutants::ALL,
     roles: &[LEADER],

@@ -198,7 +198,10 @@ impl Server {
             }
             for key in &keys {
                 self.write_row(key, out);
-                if !self.setup.has(&mutants::NOT_INVALIDATED) && self.hot.remove(key) {
+                let stays_cached = self.setup.has(&mutants::NOT_INVALIDATED)
+                    || command.sequence == 0 && self.setup.has(&mutants::EXPIRY_NOT_INVALIDATED)
+                    || *key != keys[0] && self.setup.has(&mutants::FIRST_KEY_INVALIDATED);
+                if !stays_cached && self.hot.remove(key) {
                     out.note("invalidate", [("index", index.into())]);
                 }
                 if let Some(load) = self.loads.get_mut(key) {

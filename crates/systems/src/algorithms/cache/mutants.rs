@@ -39,4 +39,16 @@ known_bugs! { "cache"
         anomaly: "fractured read: a multi-get sees only a part of a multi-put",
         source: "a classic of caches that look up each key by itself",
     }
+    EXPIRY_NOT_INVALIDATED = "expiry-not-invalidated.toml" {
+        summary: "the leader's entry for overdue keys deletes their rows, but leaves them in the cache",
+        rule: "an expiry invalidates a key, as a client's write does",
+        anomaly: "an expired key comes back at a replica that has cached it",
+        source: "a classic of caches in front of a store that deletes by itself",
+    }
+    FIRST_KEY_INVALIDATED = "first-key-invalidated.toml" {
+        summary: "a transaction removes only the first of its keys from the cache",
+        rule: "all keys of a transaction leave the cache in the step that applies it",
+        anomaly: "reads see only a part of a transaction",
+        source: "a classic of caches that expect one key in each command",
+    }
 }

@@ -44,7 +44,7 @@ pub(crate) use machine::{syntax, transaction};
 pub use proposals::Proposals;
 pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
 pub use transfer::{Incoming, Outgoing, Piece, Reassembled};
-pub(crate) use workloads::MULTI_KEY;
-#[doc(hidden)]
-pub use workloads::is_optional;
 pub use workloads::{APPEND, MIXED, READS};
+pub(crate) use workloads::{EXPIRY, MULTI_KEY, TRANSACTIONS};
+#[doc(hidden)]
+pub use workloads::{is_optional, sends_commands};

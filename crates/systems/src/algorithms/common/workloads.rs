@@ -1,6 +1,6 @@
 //! Workloads for key-value stores.
 
-use super::multi_key::{MULTI_GET, MULTI_PUT};
+use super::multi_key::{EXEC, MULTI_GET, MULTI_PUT};
 use crate::node::{ClientOperation, Draw, Workload};
 use causet_checkers::history::Value;
 
@@ -25,9 +25,74 @@ pub(crate) const MULTI_KEY: Workload = Workload {
     next: multi_key,
 };
 
+/// Shows a key that comes back after it has expired, or that vanishes without a deadline.
+pub(crate) const EXPIRY: Workload = Workload {
+    id: "expiry",
+    summary: "keys that expire (SET with PX, PEXPIRE, PERSIST), among gets and puts",
+    next: expiry,
+};
+
+/// Shows a transaction that is not isolated, or not performed exactly once.
+pub(crate) const TRANSACTIONS: Workload = Workload {
+    id: "transactions",
+    summary: "appends and reads of several keys between MULTI and EXEC, among gets",
+    next: transactions,
+};
+
 /// Whether a workload runs only on request. If seeds could choose it, those of earlier releases would give other runs.
 pub fn is_optional(workload: &Workload) -> bool {
-    workload.id == MULTI_KEY.id && workload.summary == MULTI_KEY.summary
+    is_same(workload, &MULTI_KEY) || sends_commands(workload)
+}
+
+/// Whether a workload sends commands of Redis. No model has these, so only the lab can judge its history.
+pub fn sends_commands(workload: &Workload) -> bool {
+    is_same(workload, &EXPIRY) || is_same(workload, &TRANSACTIONS)
+}
+
+fn is_same(one: &Workload, other: &Workload) -> bool {
+    one.id == other.id && one.summary == other.summary
+}
+
+fn command(words: &[&str]) -> Value {
+    Value::list(words.iter().copied().map(Value::str))
+}
+
+fn exec(commands: Vec<Value>) -> ClientOperation {
+    ClientOperation::new(EXEC, None, Value::list(commands))
+}
+
+fn expiry(draw: &mut Draw<'_>) -> ClientOperation {
+    let key = draw.key();
+    let value = draw.unique.to_string();
+    // From less than a round trip to more than an election.
+    let milliseconds = (1u64 << draw.random.below(11)).to_string();
+
+    // A `GET` in the same transaction tells the checker whose deadline has changed.
+    match draw.random.below(20) {
+        0..4 => exec(vec![command(&["SET", &key, &value, "PX", &milliseconds])]),
+        4 => exec(vec![command(&["GET", &key]), command(&["PEXPIRE", &key, &milliseconds])]),
+        5 => exec(vec![command(&["GET", &key]), command(&["PERSIST", &key])]),
+        6 => ClientOperation::new("put", Value::str(&key), Value::str(&value)),
+        _ => ClientOperation::new("get", Value::str(&key), Value::Nil),
+    }
+}
+
+fn transactions(draw: &mut Draw<'_>) -> ClientOperation {
+    if draw.random.chance(0.4) {
+        return ClientOperation::new("get", Value::str(&draw.key()), Value::Nil);
+    }
+
+    let mut commands = Vec::new();
+    for step in 0..draw.random.between(2, 4) {
+        let key = draw.key();
+        let word = format!("{}.{step} ", draw.unique);
+        commands.push(if draw.random.chance(0.5) {
+            command(&["GET", &key])
+        } else {
+            command(&["APPEND", &key, &word])
+        });
+    }
+    exec(commands)
 }
 
 fn multi_key(draw: &mut Draw<'_>) -> ClientOperation {

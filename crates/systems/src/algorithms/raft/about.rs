@@ -2,8 +2,8 @@
 
 use super::{invariants, mutants};
 use crate::algorithms::common::{
-    APPEND, CLOCK_RATIO, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
-    TOLERATED_WITH_MEMBERSHIP, reconfigure,
+    APPEND, CLOCK_RATIO, EXPIRY, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
+    TOLERATED_WITH_MEMBERSHIP, TRANSACTIONS, reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -54,7 +54,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     ],
     workloads: &[MIXED, APPEND, READS],
     invariants: invariants::ALL,
-    mutants: mutants::ALL,
+    mutants: mutants::OF_ANY_MACHINE,
     roles: &[LEADER],
     tolerates: TOLERATED_WITH_MEMBERSHIP,
     triggers: &["vote", "elected", "append", "ack", "commit", "snapshot", "installed", "members"],
@@ -64,4 +64,5 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     ..SystemInfo::EMPTY
 };
 
-pub(super) static MULTI_KEY_ABOUT: SystemInfo = SystemInfo { workloads: &[MIXED, APPEND, READS, MULTI_KEY], ..ABOUT };
+pub(super) static MULTI_KEY_ABOUT: SystemInfo =
+    SystemInfo { workloads: &[MIXED, APPEND, READS, MULTI_KEY, EXPIRY, TRANSACTIONS], mutants: mutants::ALL, ..ABOUT };

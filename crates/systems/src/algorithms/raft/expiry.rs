@@ -4,7 +4,7 @@
 //! A read never judges a deadline itself, since the next leader's clock may be behind, and the key would come back. It
 //! waits for that entry instead. The leader looks for deadlines before each read and write, and with each heartbeat.
 
-use super::{Index, Out, Payload, Role, Server};
+use super::{Index, Out, Payload, Role, Server, mutants};
 use crate::algorithms::common::{Command, StateMachine};
 use crate::node::MILLISECOND;
 
@@ -25,6 +25,9 @@ impl<S: StateMachine> Server<S> {
         let Some(change) = self.store.data.expiry(covered_ms..now_ms) else {
             return leader.expiry.map_or(0, |pending| pending.index);
         };
+        if self.setup.has(&mutants::EXPIRY_NOT_LOGGED) {
+            return 0;
+        }
 
         let index = self.log.last().0 + 1;
         leader.expiry = Some(PendingExpiry { index, until_ms: now_ms });

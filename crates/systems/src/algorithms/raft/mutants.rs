@@ -207,4 +207,19 @@ known_bugs! { "raft"
         anomaly: "after a crash between the two writes, entries count as applied that are missing in the state",
         source: "etcd 3.5, postmortem of the data inconsistency (etcd-io/etcd#13766)",
     }
+    EXPIRY_NOT_LOGGED = "expiry-not-logged.toml" {
+        summary: "a read hides the keys that are overdue by its server's clock, and no entry deletes them",
+        rule: "a key has expired only when an entry that deletes it is committed",
+        anomaly: "an expired key comes back after a failover, or when a clock is set back",
+        source: "a classic: the result of a replicated state machine must not depend on a local clock",
+    }
+    LOCAL_TRANSACTION = "local-transaction.toml" {
+        summary: "a leader answers a transaction at once if it would not change the leader's state",
+        rule: "a transaction that only reads is ordered by the log too",
+        anomaly: "a transaction misses one that was acknowledged before it began",
+        source: "thesis §6.4",
+    }
 }
+
+/// Without the last two bugs, which need a state machine with expiry and transactions.
+pub(super) static OF_ANY_MACHINE: &[&crate::node::Mutant] = ALL.split_at(ALL.len() - 2).0;

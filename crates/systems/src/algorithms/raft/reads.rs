@@ -7,7 +7,7 @@
 
 use super::{Index, Message, Out, Reads, Result, Role, Server, Waiting, mutants};
 use crate::algorithms::common::{StateMachine, answer};
-use crate::node::NodeId;
+use crate::node::{MILLISECOND, NodeId};
 
 /// Who waits for a read.
 #[derive(Clone, Debug)]
@@ -125,6 +125,13 @@ impl<S: StateMachine> Server<S> {
             Reader::Inside(id) => self.step.readable.push(id),
             Reader::Client(waiting, query) => {
                 self.step.answered.push((waiting.client.0, waiting.sequence, self.applied));
+                if self.setup.has(&mutants::EXPIRY_NOT_LOGGED)
+                    && let Some(expiry) = self.store.data.expiry(0..out.now() / MILLISECOND)
+                {
+                    let mut view = self.store.data.clone();
+                    view.apply(&expiry);
+                    return answer(waiting, Result::Done(view.query(&query)), out);
+                }
                 answer(waiting, Result::Done(self.store.read(&query)), out);
             }
             Reader::Follower(node, id) => {
