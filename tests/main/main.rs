@@ -78,6 +78,7 @@ mod sample;
 mod scripts;
 #[cfg(all(unix, feature = "serve"))]
 mod serving;
+mod simulated_values;
 mod simulation;
 mod spellings;
 mod structure;

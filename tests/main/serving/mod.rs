@@ -1,6 +1,7 @@
 //! `causet serve` as its users see it: processes on loopback, and a client of RESP.
 
 mod amnesia;
+mod cache;
 mod commands;
 #[cfg(feature = "collect")]
 mod compose;
@@ -21,6 +22,7 @@ mod simulated_commands;
 mod snapshots;
 mod spans;
 mod team;
+mod values;
 mod wipes;
 
 use crate::kit::{Launch, causet};

@@ -6,7 +6,7 @@ pub(crate) mod cache;
 mod chain;
 mod clocks;
 pub mod common;
-mod filestore;
+pub(crate) mod filestore;
 mod kv;
 pub(crate) mod mapreduce;
 mod multi_paxos;

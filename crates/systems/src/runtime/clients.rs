@@ -272,7 +272,7 @@ impl Session {
     /// Has the system's client perform an operation; `None` if it has no such operation.
     pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
         operation.level = self.level.map(Into::into);
-        let is_read = matches!(&*operation.function, "get" | "read" | GET_MANY | SMALL_MULTI_GET);
+        let is_read = matches!(&*operation.function, "get" | "read" | "stat" | GET_MANY | SMALL_MULTI_GET);
         let _permit = if is_read { self.gateway.reads.acquire().await.ok() } else { None };
         let (reply, response) = oneshot::channel();
         let call =

@@ -126,6 +126,7 @@ impl Session {
             }
             ("CALL", [function, rest @ ..]) if rest.len() <= 2 => self.call(function, rest).await,
             ("MEMBERS", names) => self.members(names).await,
+            ("STAT", name) if self.gateway.about.entry.id == "filestore" => self.stat(name).await,
             ("MAPREDUCE", [input, output]) => self.map_reduce(input, output).await,
             ("INFO", _) => Ok(self.info().await),
             (

@@ -33,6 +33,7 @@ mod roster;
 mod secret;
 mod span;
 mod startup;
+mod stat;
 mod surroundings;
 mod tasks;
 mod tracer;

@@ -217,8 +217,9 @@ impl Tracer {
         let function =
             if operation.function == SMALL_MULTI_GET { MULTI_GET.into() } else { operation.function.clone() };
         let operation = ClientOperation { function, ..operation.clone() };
-        // A change of the members is no operation on the data.
-        let recorded = (self.is_complete() && parent.is_none() && operation.function != "members").then(|| {
+        // No model has these operations, and they change no data.
+        let is_modeled = !matches!(&*operation.function, "members" | "stat");
+        let recorded = (self.is_complete() && parent.is_none() && is_modeled).then(|| {
             let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
             let process = format!("c{}.{incarnation}/{unknown}", client.0 - self.servers + 1);
             Box::new((operation.clone(), process, Response::Unknown))

@@ -3,6 +3,7 @@
 //! Whatever is missing when it reads (a server that does not answer, a damaged copy, a chunk that was deleted with its
 //! version), it opens the file again.
 
+use super::stat::{STAT, describe};
 use super::{
     Answer, Change, Checksum, Chunk, ChunkId, File, Message, Names, Out, Record, Server, copies, fewest, mutants, raft,
 };
@@ -114,7 +115,7 @@ impl Client {
         self.task =
             Some(Task { function: function.clone(), name: name.clone(), text, since: out.elapsed(), stage, large });
         match &*function {
-            "get" | "append" => self.open(out),
+            "get" | STAT | "append" => self.open(out),
             "put" => self.store(None, Vec::new(), &[], out),
             "delete" => self.ask(Request::Write(Change::File { name, base: None, chunks: None }), out),
             _ => self.complete(Response::Fail, out),
@@ -213,7 +214,7 @@ impl Client {
     }
 
     fn opened(&mut self, file: File, out: &mut Out<'_>) {
-        let reads = self.task.as_ref().is_some_and(|task| task.function == "get");
+        let reads = self.task.as_ref().is_some_and(|task| matches!(&*task.function, "get" | STAT));
         if reads && file.version == 0 {
             return self.complete(Response::Ok(Value::Nil), out);
         }
@@ -260,6 +261,9 @@ impl Client {
         let Some(Task { function, stage: Stage::Reading { file, wanted, found }, .. }) = &self.task else { return };
         if found.len() < wanted.len() {
             return;
+        }
+        if function == STAT {
+            return self.complete(Response::Ok(describe(file, found)), out);
         }
         let content = wanted.iter().map(|chunk| &found[&chunk.id][..]).collect::<Vec<_>>().concat();
         if function == "get" {

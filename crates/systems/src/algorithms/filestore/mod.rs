@@ -16,6 +16,7 @@ mod client;
 mod invariants;
 mod mutants;
 mod names;
+pub(crate) mod stat;
 
 use super::common::{Reply, Request, Result};
 use super::raft;

@@ -6,9 +6,10 @@
 
 use super::contexts::Contexts;
 use super::level::{Keyspace, Level};
+use super::namespace::Namespace;
 use super::version::{Content, Past, Seen, Stamp, Vector, Version, Versions};
 use super::{Message, Mode, Need, Out, Record, Server, mutants};
-use crate::algorithms::common::Datum;
+use crate::algorithms::common::{Datum, Item};
 use crate::node::{ClientOperation, MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use std::collections::BTreeMap;
@@ -88,17 +89,7 @@ impl Client {
             self.since = out.elapsed();
             return self.call(Call::Members { servers: servers.map(|server| NodeId(server as u16)).collect() }, out);
         }
-        let key = operation.key.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned();
-        let cart = Keyspace::of(&key) == Keyspace::Carts;
-        let known = if cart { ["add", "read", ""] } else { ["get", "put", "delete"] };
-        let storable = if operation.function == "add" {
-            operation.input.as_int().is_some()
-        } else {
-            Datum::exactly(&operation.input).is_some()
-        };
-        let Some(level) =
-            Level::of(operation.level.as_deref()).filter(|_| storable && known.contains(&&*operation.function))
-        else {
+        let (Some(key), Some(level)) = (stored_key(operation), Level::of(operation.level.as_deref())) else {
             return out.complete(Response::Fail);
         };
         // Siblings have no order that all clients agree on.
@@ -106,7 +97,8 @@ impl Client {
         if is_resolved && operation.level.is_some() && level < Level::Session {
             return out.complete(Response::Fail);
         }
-        let level = if cart || is_resolved { level.max(Level::Session) } else { level };
+        let is_set = Namespace::of(&operation.function) == Some(Namespace::Sets);
+        let level = if is_set || is_resolved { level.max(Level::Session) } else { level };
         let (function, input) = (operation.function.clone().into_owned(), operation.input.clone());
         self.task = Some(Task { function, key, level, input });
         self.since = out.elapsed();
@@ -172,7 +164,7 @@ impl Client {
             let mut found = found.clone();
             self.carts.get(&key).map(|own| found.add(own));
             let mut items = found.items();
-            items.extend(input.as_int());
+            items.insert(Item::of(&input));
             let mut vector = found.seen().vector;
             vector.insert(stamp.client, stamp.request);
             (Content::Cart(items), vector)
@@ -204,7 +196,7 @@ impl Client {
                 Some(contexts) => contexts.resolve(&key, versions).to_value(),
                 None => versions.register().to_value(),
             },
-            "read" => Value::list(versions.items().into_iter().map(Value::Int)),
+            "read" => Value::list(versions.items().iter().map(Item::to_value)),
             _ => return self.write(versions, out),
         };
         if level != Level::Eventual {
@@ -261,6 +253,17 @@ impl Client {
         let sent = matches!(self.call, Some((_, Call::Put { .. })));
         self.complete(if sent { Response::Unknown } else { Response::Fail }, out);
     }
+}
+
+/// The key that servers know; `None` if the operation, its key or its input is invalid.
+fn stored_key(operation: &ClientOperation) -> Option<String> {
+    let namespace = Namespace::of(&operation.function)?;
+    let name = operation.key.as_ref().and_then(Value::as_str);
+    let is_valid = match namespace {
+        Namespace::Registers => Datum::exactly(&operation.input).is_some(),
+        Namespace::Sets => name.is_some() && (operation.function == "read" || !operation.input.is_nil()),
+    };
+    namespace.stored_key(name.unwrap_or_default()).filter(|_| is_valid)
 }
 
 impl Process for Client {

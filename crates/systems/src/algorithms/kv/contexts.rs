@@ -1,5 +1,6 @@
 //! What a client with a resolver of the user's remembers of each key.
 
+use super::namespace::register_name;
 use super::version::{Content, Vector, Version, Versions};
 use crate::algorithms::common::Datum;
 use std::collections::BTreeMap;
@@ -36,7 +37,11 @@ impl Contexts {
             Content::Cart(_) => None,
         });
         let mut siblings: Vec<Datum> = values.collect();
-        if siblings.len() > 1 { (self.resolver)(key, &siblings) } else { siblings.pop().unwrap_or_default() }
+        if siblings.len() > 1 {
+            (self.resolver)(register_name(key), &siblings)
+        } else {
+            siblings.pop().unwrap_or_default()
+        }
     }
 
     /// Gives a new version the vector clock that replaces the context and the versions found.

@@ -51,12 +51,12 @@ pub const PROMISES: &[Promise] = &[
     Promise::at("eventual", "g-set", "eventual"),
 ];
 
-/// A group of keys with the same policy. The first letters of a key determine its keyspace.
+/// A group of keys with the same policy. The first letters of a stored key determine its keyspace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keyspace {
     /// Registers. Weak levels stay available in a partition: replicas diverge, and converge afterwards (AP).
     Available,
-    /// `cp…`: registers. Without a majority of the replicas, all levels refuse operations (CP).
+    /// `cp…`: registers and sets. Without a majority of the replicas, all levels refuse operations (CP).
     Consistent,
     /// `cart…`: sets of items. Concurrent versions are kept as siblings, which clients merge (AP).
     Carts,

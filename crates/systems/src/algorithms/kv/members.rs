@@ -138,7 +138,7 @@ impl Server {
         if let Some(input) = input.nested(RINGS) {
             out.nested(RINGS, |out| crate::node::Process::step(&mut self.members.rings, input, out));
         }
-        while let Some(mask) = self.members.rings.chosen(self.members.number + 1) {
+        while let Some(paxos::Choice::Int(mask)) = self.members.rings.chosen(self.members.number + 1) {
             self.adopt(self.members.number + 1, mask, out);
         }
     }
@@ -156,7 +156,7 @@ impl Server {
         }
         let next = members.number + 1;
         members.asked = Some((from, request, next));
-        let propose = paxos::Message::Request { request, key: next, value: Some(mask) };
+        let propose = paxos::Message::Request { request, key: next, value: Some(paxos::Choice::Int(mask)) };
         out.send(self.setup.me, Message::carry(RINGS, propose));
     }
 

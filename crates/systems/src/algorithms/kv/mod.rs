@@ -22,6 +22,7 @@ mod invariants;
 mod level;
 mod members;
 mod mutants;
+mod namespace;
 mod rebuild;
 mod replica;
 pub(super) mod resolver;

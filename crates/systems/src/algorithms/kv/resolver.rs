@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// The system `kv` with a resolver of your own in place of "the last write wins".
 ///
-/// It applies to all keys except `cp…` and `cart…`. They have the levels `session`, which is the default, and `eventual`; an
+/// It applies to all registers except `cp…`. They have the levels `session`, which is the default, and `eventual`; an
 /// operation with a stronger level fails. A write replaces what its client has read or written of the key. If that is nothing
 /// yet, the client reads the key first.
 pub struct ResolvingKv(Resolver);

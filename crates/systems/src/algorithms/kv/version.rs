@@ -1,6 +1,6 @@
 //! Versions of a key: which one is newer, which ones are concurrent, and what a client has seen.
 
-use crate::algorithms::common::Datum;
+use crate::algorithms::common::{Datum, Item};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ pub enum Content {
     /// The value of a register; nil is a tombstone, which says that the key was deleted.
     Register(Datum),
     /// The items of a cart.
-    Cart(BTreeSet<i64>),
+    Cart(BTreeSet<Item>),
 }
 
 /// A version of a key.
@@ -120,7 +120,7 @@ impl Versions {
     }
 
     /// The items of a cart: the custom merge of its siblings is their union.
-    pub fn items(&self) -> BTreeSet<i64> {
+    pub fn items(&self) -> BTreeSet<Item> {
         let of = |version: &Version| match &version.content {
             Content::Cart(items) => items.clone(),
             Content::Register(_) => BTreeSet::new(),
@@ -138,7 +138,7 @@ mod tests {
         let mut vector = seen.seen().vector;
         vector.insert(client, request);
         let mut items = seen.items();
-        items.insert(item);
+        items.insert(Item::Int(item));
         let clock = seen.seen().stamp.clock + 1;
         Version { stamp: Stamp { clock, client, request }, vector, after: Past::new(), content: Content::Cart(items) }
     }
@@ -170,7 +170,7 @@ mod tests {
             }
             assert_eq!(replicas[0], replicas[1], "seed {seed}");
             assert_eq!(replicas[1], replicas[2], "seed {seed}");
-            assert_eq!(replicas[0].items(), (1..=12).collect(), "seed {seed}");
+            assert_eq!(replicas[0].items(), (1..=12).map(Item::Int).collect(), "seed {seed}");
         }
     }
 

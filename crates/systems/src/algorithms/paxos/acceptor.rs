@@ -4,7 +4,7 @@ use super::{Ballot, Choice, Key, Message, Out, Record, mutants};
 use crate::node::{NodeId, Setup};
 use std::collections::BTreeMap;
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Memory {
     promised: Ballot,
     accepted: Option<(Ballot, Choice)>,
@@ -30,9 +30,9 @@ impl Acceptor {
                 let memory = self.of.entry(key).or_default();
                 memory.promised = memory.promised.max(ballot);
             }
-            Record::Accepted { key, ballot, value } if !self.setup.has(&mutants::FORGET_VALUE) => {
+            Record::Accepted { key, ballot, ref value } if !self.setup.has(&mutants::FORGET_VALUE) => {
                 let memory = self.of.entry(key).or_default();
-                memory.accepted = Some((ballot, value));
+                memory.accepted = Some((ballot, value.clone()));
                 if !self.setup.has(&mutants::FORGET_PROMISE) {
                     memory.promised = memory.promised.max(ballot);
                 }
@@ -55,7 +55,7 @@ impl Acceptor {
     /// The fewest records from which it recovers its present state.
     pub(super) fn records(&self) -> impl Iterator<Item = Record> {
         let of_keys = self.of.iter().flat_map(|(&key, memory)| {
-            let accepted = memory.accepted.map(|(ballot, value)| Record::Accepted { key, ballot, value });
+            let accepted = memory.accepted.clone().map(|(ballot, value)| Record::Accepted { key, ballot, value });
             accepted.into_iter().chain([Record::Promised { key, ballot: memory.promised }])
         });
         of_keys.chain((self.floor > 0).then_some(Record::Floor(self.floor)))
@@ -68,11 +68,11 @@ impl Acceptor {
         if ballot < memory.promised {
             return out.send(from, Message::Refused { key, ballot, promised: memory.promised });
         }
-        let earlier = memory.accepted.is_none_or(|(accepted, _)| accepted <= ballot);
+        let earlier = memory.accepted.as_ref().is_none_or(|(accepted, _)| *accepted <= ballot);
         self.setup.assert(earlier, "what was accepted is of no later ballot than what is promised");
         memory.promised = ballot;
         out.note("promise", [("key", key.into()), ("round", ballot.round.into()), ("to", from.into())]);
-        let reply = Message::Promised { key, ballot, accepted: memory.accepted };
+        let reply = Message::Promised { key, ballot, accepted: memory.accepted.clone() };
         let barrier = out.persist(vec![Record::Promised { key, ballot }]);
         out.send_after(self.setup.after(barrier, &mutants::PROMISE_BEFORE_FSYNC), from, reply);
     }
@@ -85,14 +85,19 @@ impl Acceptor {
             return out.send(from, Message::Refused { key, ballot, promised: memory.promised });
         }
         self.setup.assert(ballot >= memory.promised, "nothing is accepted below a promise");
-        let other = memory.accepted.is_some_and(|(of, known)| of == ballot && known != value);
+        let other = memory.accepted.as_ref().is_some_and(|(of, known)| *of == ballot && *known != value);
         self.setup.assert(!other, "a ballot has one value");
         memory.promised = memory.promised.max(ballot);
-        memory.accepted = Some((ballot, value));
+        memory.accepted = Some((ballot, value.clone()));
         let by = NodeId(ballot.proposer);
         out.note(
             "accept",
-            [("key", key.into()), ("round", ballot.round.into()), ("by", by.into()), ("value", (value as u64).into())],
+            [
+                ("key", key.into()),
+                ("round", ballot.round.into()),
+                ("by", by.into()),
+                ("value", value.fingerprint().into()),
+            ],
         );
         let barrier = out.persist(vec![Record::Accepted { key, ballot, value }]);
         let reply = Message::Accepted { key, ballot };

@@ -1,6 +1,6 @@
 //! The client: sends a request to a server, and to another one if there is no response.
 
-use super::{Message, Record};
+use super::{Choice, Message, Record};
 use crate::node::{ClientOperation, Effects, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use std::fmt::{self, Write};
@@ -16,7 +16,7 @@ pub struct Client {
     setup: Setup,
     /// The number of the present attempt. Responses to earlier ones are ignored.
     request: u64,
-    current: Option<(u64, Option<i64>)>,
+    current: Option<(u64, Option<Choice>)>,
     attempts: u32,
 }
 
@@ -26,7 +26,7 @@ impl Client {
     }
 
     fn attempt(&mut self, effects: &mut Effects<'_, Message, Record>) {
-        let Some((key, value)) = self.current else { return };
+        let Some((key, value)) = self.current.clone() else { return };
         self.attempts += 1;
         self.request += 1;
         let server = NodeId(effects.random().below(self.setup.cluster.members.into()) as u16);
@@ -45,6 +45,16 @@ fn instance(operation: &ClientOperation) -> u64 {
     name.trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(0)
 }
 
+/// Whether the key is `7` or `"k7"`. Other names share instances, so that `"color"` would return the value of `"size"`. They
+/// remain valid for integers, because stored decisions have them.
+fn has_own_instance(operation: &ClientOperation) -> bool {
+    match &operation.key {
+        None | Some(Value::Int(_)) => true,
+        Some(Value::Str(name)) => name.strip_prefix('k').unwrap_or(name) == instance(operation).to_string(),
+        Some(_) => false,
+    }
+}
+
 impl Process for Client {
     type Message = Message;
     type Record = Record;
@@ -52,8 +62,10 @@ impl Process for Client {
     fn step(&mut self, input: NodeInput<Message, Record>, effects: &mut Effects<'_, Message, Record>) {
         match input {
             NodeInput::Invoke(operation) => {
-                let value = match (&*operation.function, operation.input.as_int()) {
-                    ("propose", Some(value)) => Some(value),
+                let value = match (&*operation.function, &operation.input) {
+                    ("propose", Value::Int(number)) => Some(Choice::Int(*number)),
+                    // Null is the result if nothing is chosen.
+                    ("propose", value) if !value.is_nil() && has_own_instance(&operation) => Some(Choice::of(value)),
                     ("learn", _) => None,
                     _ => return effects.complete(Response::Fail),
                 };
@@ -65,7 +77,7 @@ impl Process for Client {
                 if request == self.request && self.current.take().is_some() =>
             {
                 effects.cancel_timer(TIMER);
-                effects.complete(Response::Ok(chosen.map_or(Value::Nil, Value::Int)));
+                effects.complete(Response::Ok(chosen.map_or(Value::Nil, |value| value.to_value())));
             }
             NodeInput::Timer(_) if self.attempts < ATTEMPTS => self.attempt(effects),
             NodeInput::Timer(_) => {
@@ -79,7 +91,7 @@ impl Process for Client {
     }
 
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result> {
-        Some(write!(to, "{:?}", (self.request, self.current, self.attempts)))
+        Some(write!(to, "{:?}", (self.request, &self.current, self.attempts)))
     }
 
     fn message_name(message: &Message) -> &'static str {

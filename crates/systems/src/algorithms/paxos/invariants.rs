@@ -45,10 +45,10 @@ impl Watch<Server> for Invariants {
                 format_args!("received the promise of server {acceptor} for ballot {}", ballot.round),
             );
         }
-        let Some((key, value)) = server.touched.and_then(|key| Some((key, *server.chosen.get(&key)?))) else {
+        let Some((key, value)) = server.touched.and_then(|key| Some((key, server.chosen.get(&key)?))) else {
             return Ok(());
         };
-        let first = *self.learned.entry(key).or_insert(value);
+        let first = &*self.learned.entry(key).or_insert_with(|| value.clone());
         self.precedents.first(("chosen", key), format_args!("learned that {value} was chosen for k{key}"));
         if first != value {
             let detail = format!("k{key} was decided as {first} and as {value}");
@@ -56,7 +56,7 @@ impl Watch<Server> for Invariants {
             return broken("agreement", detail);
         }
         let of_key = self.ballots.range((key, 0, NodeId(0))..=(key, u64::MAX, NodeId(u16::MAX)));
-        let same = of_key.filter(|(_, (of, _))| *of == value as u64);
+        let same = of_key.filter(|(_, (of, _))| *of == value.fingerprint());
         let by = same.map(|(_, (_, acceptors))| acceptors.len()).max().unwrap_or(0);
         if by < self.majority {
             let detail = format!(

@@ -37,7 +37,7 @@ const SPARE_RECORDS: u64 = 50_000;
 const PIECE_BYTES: usize = 256 << 10;
 
 /// A value to agree on.
-pub type Choice = i64;
+pub type Choice = common::Item;
 
 /// The number of an instance.
 pub type Key = u64;
@@ -122,28 +122,27 @@ impl Server {
 
     /// The value that was chosen for a key, if this server knows it.
     pub(super) fn chosen(&self, key: Key) -> Option<Choice> {
-        self.chosen.get(&key).copied()
+        self.chosen.get(&key).cloned()
     }
 
     /// A value was chosen: answers the clients that wait for it, and tells the other servers.
-    fn learn(&mut self, key: Key, value: Choice, tell: bool, out: &mut Out<'_>) {
+    fn learn(&mut self, key: Key, value: &Choice, tell: bool, out: &mut Out<'_>) {
         self.touched = Some(key);
-        if self.chosen.insert(key, value).is_none() {
-            out.note("chosen", [("key", key.into()), ("value", (value as u64).into())]);
+        if self.chosen.insert(key, value.clone()).is_none() {
+            out.note("chosen", [("key", key.into()), ("value", value.fingerprint().into())]);
         }
         self.proposer.decided(key, value, out);
         if tell {
             for peer in self.quorum.members().filter(|peer| *peer != self.setup.me) {
-                out.send(peer, Message::Chosen { key, value });
+                out.send(peer, Message::Chosen { key, value: value.clone() });
             }
         }
     }
 
-    #[expect(clippy::needless_pass_by_value, reason = "like the other systems, which move parts out of a message")]
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
         match message {
             Message::Request { request, key, value } => match self.chosen.get(&key) {
-                Some(chosen) => out.send(from, Message::Reply { request, chosen: Some(*chosen) }),
+                Some(chosen) => out.send(from, Message::Reply { request, chosen: Some(chosen.clone()) }),
                 None => self.proposer.request(key, (from, request, value), out),
             },
             Message::Prepare { key, ballot } => self.acceptor.prepare(from, key, ballot, out),
@@ -154,11 +153,11 @@ impl Server {
             }
             Message::Accepted { key, ballot } => {
                 if let Some(value) = self.proposer.accepted(from, key, ballot) {
-                    self.learn(key, value, true, out);
+                    self.learn(key, &value, true, out);
                 }
             }
             Message::Refused { key, ballot, promised } => self.proposer.refused(key, ballot, promised, out),
-            Message::Chosen { key, value } => self.learn(key, value, false, out),
+            Message::Chosen { key, value } => self.learn(key, &value, false, out),
             Message::Reply { .. } | Message::Rebuild(_) => {}
         }
     }

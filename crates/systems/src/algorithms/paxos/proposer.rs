@@ -121,18 +121,18 @@ impl Proposer {
     ) {
         let Some(instance) = self.of.get_mut(&key).filter(|instance| instance.ballot == ballot) else { return };
         let Phase::Preparing { promises, best } = &mut instance.phase else { return };
-        let earlier = accepted.is_none_or(|(of, _)| of < ballot);
+        let earlier = accepted.as_ref().is_none_or(|(of, _)| *of < ballot);
         self.setup.assert(earlier, "a promise contains only earlier ballots");
         promises.insert(from);
         *best = if self.setup.has(&mutants::LOWEST_ACCEPTED) {
-            match (*best, accepted) {
+            match (best.take(), accepted) {
                 (Some(old), Some(new)) => Some(old.min(new)),
                 (old, new) => old.or(new),
             }
         } else {
-            (*best).max(accepted)
+            best.take().max(accepted)
         };
-        let (promises, best) = (promises.clone(), *best);
+        let (promises, best) = (promises.clone(), best.clone());
         if !self.enough(&promises) {
             return;
         }
@@ -143,17 +143,17 @@ impl Proposer {
             && instance.waiting.iter().all(|of| of.value.is_none())
         {
             // The known bug: an accepted value is considered chosen.
-            answer(instance, found, |_| true, out);
+            answer(instance, found.as_ref(), |_| true, out);
             instance.phase = Phase::Idle;
             return out.cancel_timer(Timer::keyed("round", key));
         }
-        let own = instance.waiting.iter().find_map(|waiting| waiting.value);
+        let own = instance.waiting.iter().find_map(|waiting| waiting.value.clone());
         let value = if self.setup.has(&mutants::IGNORE_ACCEPTED) { own.or(found) } else { found.or(own) };
         match value {
             Some(value) => {
-                instance.phase = Phase::Accepting { value, accepted: BTreeSet::new() };
+                instance.phase = Phase::Accepting { value: value.clone(), accepted: BTreeSet::new() };
                 for peer in self.quorum.members() {
-                    out.send(peer, Message::Accept { key, ballot, value });
+                    out.send(peer, Message::Accept { key, ballot, value: value.clone() });
                 }
             }
             None => {
@@ -177,7 +177,7 @@ impl Proposer {
         let instance = self.of.get_mut(&key).filter(|instance| instance.ballot == ballot || stale)?;
         let Phase::Accepting { value, accepted } = &mut instance.phase else { return None };
         accepted.insert(from);
-        let (value, accepted) = (*value, accepted.clone());
+        let (value, accepted) = (value.clone(), accepted.clone());
         self.enough(&accepted).then_some(value)
     }
 
@@ -205,7 +205,7 @@ impl Proposer {
     }
 
     /// A value was chosen: answers the clients that wait.
-    pub(super) fn decided(&mut self, key: Key, value: Choice, out: &mut Out<'_>) {
+    pub(super) fn decided(&mut self, key: Key, value: &Choice, out: &mut Out<'_>) {
         if let Some(mut instance) = self.of.remove(&key) {
             answer(&mut instance, Some(value), |_| true, out);
             out.cancel_timer(Timer::keyed("round", key));
@@ -214,9 +214,9 @@ impl Proposer {
 }
 
 /// Answers some of the clients that wait.
-fn answer(instance: &mut Instance, chosen: Option<Choice>, whom: impl Fn(&Waiting) -> bool, out: &mut Out<'_>) {
+fn answer(instance: &mut Instance, chosen: Option<&Choice>, whom: impl Fn(&Waiting) -> bool, out: &mut Out<'_>) {
     for waiting in instance.waiting.extract_if(.., |waiting| whom(waiting)) {
         out.resume(waiting.span);
-        out.send(waiting.client, Message::Reply { request: waiting.request, chosen });
+        out.send(waiting.client, Message::Reply { request: waiting.request, chosen: chosen.cloned() });
     }
 }

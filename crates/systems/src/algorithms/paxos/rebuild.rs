@@ -43,8 +43,8 @@ impl Rebuildable for Server {
         let mut latest: BTreeMap<Key, (Ballot, Choice)> = BTreeMap::new();
         for record in copies.into_iter().flatten() {
             if let Record::Accepted { key, ballot, value } = record {
-                let known = latest.entry(key).or_insert((ballot, value));
-                *known = (ballot, value).max(*known);
+                let known = latest.entry(key).or_insert((ballot, value.clone()));
+                *known = (ballot, value).max(known.clone());
             }
         }
         let accepted = latest.into_iter().map(|(key, (ballot, value))| Record::Accepted { key, ballot, value });

@@ -2,7 +2,7 @@
 
 use super::message::{Message, Reply};
 use super::tablet::{Change, Commit};
-use super::transaction::{Lists, Locks, Outcome, Part, Step, Timestamp, Tx, locks};
+use super::transaction::{Lists, Locks, MAX_READ_BYTES, Outcome, Part, Step, Timestamp, Tx, locks, size_of_lists};
 use super::{Out, Server, mutants};
 use crate::algorithms::common::Waiting;
 use std::collections::{BTreeMap, BTreeSet};
@@ -78,6 +78,9 @@ impl Server {
             active.votes.values().map(|(at, _)| *at).max().filter(|_| !self.setup.has(&mutants::BELOW_PREPARE));
         let at = latest.max(promised.unwrap_or(0));
         let lists = active.votes.values().flat_map(|(_, lists)| lists.clone()).collect();
+        if size_of_lists(&lists) > MAX_READ_BYTES {
+            return self.wounded(tx, out);
+        }
         self.propose(tx.home, Change::Decide(tx, Some(Commit { at, lists, participants })), out);
     }
 

@@ -3,6 +3,7 @@
 use super::tablet::{Change, Prepared, Tablet};
 use super::transaction::{Outcome, Step, Timestamp, Tx, excludes, locks};
 use super::{Server, shards};
+use crate::algorithms::common::Item;
 use crate::algorithms::raft;
 use crate::node::{Broken, NodeId, Note, Precedents, Setup, Watch, broken};
 use std::collections::BTreeMap;
@@ -26,7 +27,7 @@ pub struct Invariants {
     /// By key: the latest timestamp at which it was read.
     reads: BTreeMap<String, Timestamp>,
     /// By key and element: the transaction that appended it.
-    appended: BTreeMap<(String, i64), Tx>,
+    appended: BTreeMap<(String, Item), Tx>,
     precedents: Precedents,
 }
 
@@ -82,14 +83,15 @@ impl Invariants {
 
     /// A transaction was committed in a shard.
     fn committed(&mut self, tx: Tx, at: Timestamp, steps: &[Step]) -> Result<(), Broken> {
-        for step in steps {
-            let Step::Append(key, element) = step else { continue };
+        for step in steps.iter().filter(|step| step.writes()) {
+            let key = step.key();
             if let Some(read) = self.reads.get(key).filter(|read| **read >= at) {
                 let detail = format!("{tx} changes {key} at {at}, after a read at {read}");
                 self.precedents.cite(("read", key, read));
                 return broken("repeatable-snapshots", detail);
             }
-            let first = *self.appended.entry((key.clone(), *element)).or_insert(tx);
+            let Step::Append(_, element) = step else { continue };
+            let first = *self.appended.entry((key.clone(), element.clone())).or_insert(tx);
             self.precedents.first(("append", key, element), format_args!("appended {element} to {key} in {tx}"));
             if first != tx {
                 self.precedents.cite(("append", key, element));

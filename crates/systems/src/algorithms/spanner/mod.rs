@@ -17,7 +17,7 @@
 //! - There are no leader leases (§4.1.1). The promise that no later transaction gets a lower timestamp is an entry in the
 //!   log of the shard, written when a read needs it, so that it binds the next leader as well (instead of §4.2.3's
 //!   `MinNextTS`).
-//! - Old versions are never removed, and there are no schema changes.
+//! - Only an overwrite removes old [`versions`] of its key, and there are no schema changes.
 
 mod about;
 mod client;
@@ -29,6 +29,7 @@ mod participant;
 mod snapshots;
 mod tablet;
 mod transaction;
+mod versions;
 
 use super::common::Waiting;
 use super::raft;

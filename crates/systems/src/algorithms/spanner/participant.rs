@@ -6,7 +6,7 @@
 
 use super::message::Message;
 use super::tablet::{Change, Prepared};
-use super::transaction::{Outcome, Part, Step, Timestamp, Tx};
+use super::transaction::{MAX_READ_BYTES, Outcome, Part, Step, Timestamp, Tx, size_of_lists};
 use super::{Out, Replica, Server, mutants};
 use crate::node::SpanToken;
 
@@ -86,7 +86,12 @@ impl Server {
     fn vote(&mut self, tx: Tx, shard: u8, out: &mut Out<'_>) {
         let tablet = self.tablet(shard);
         let Some(Prepared { part, at }) = tablet.prepared().get(&tx) else { return };
-        let lists = tablet.read(part.steps.iter().map(Step::key), Timestamp::MAX);
+        // Only reads need a value. A simulated vote has all of them, since its size affects the run of a released seed.
+        let needed = part.steps.iter().filter(|step| !step.writes() || !self.setup.is_served());
+        let lists = tablet.read(needed.map(Step::key), Timestamp::MAX);
+        if size_of_lists(&lists) > MAX_READ_BYTES {
+            return self.tell(tx.home, Message::Wound { tx }, out);
+        }
         self.tell(tx.home, Message::Vote { tx, shard, at: *at, lists }, out);
     }
 

@@ -60,6 +60,10 @@ impl Server {
         let reads: Vec<_> = reads.extract_if(.., |read| ready.contains(&read.waiting.client)).collect();
         for read in reads {
             out.resume(read.waiting.span);
+            if self.tablet(shard).may_have_dropped(&read.keys, read.at) {
+                // The read fails when its client gives up, if that has not happened yet.
+                continue;
+            }
             out.note("snapshot-read", [("at", read.at.into())]);
             let lists = self.tablet(shard).read(&read.keys, read.at);
             out.send(read.waiting.client, Message::Lists { number: read.waiting.sequence, shard, lists });

@@ -1,7 +1,8 @@
 //! The state machine of a shard: its data with their timestamps, and everything about transactions that must survive the
 //! loss of a leader: locks, prepared transactions, and decisions.
 
-use super::transaction::{Lists, Locks, Outcome, Part, Step, Timestamp, Tx, excludes};
+use super::transaction::{Lists, Locks, Outcome, Part, Step, Timestamp, Tx, excludes, size_of_lists};
+use super::versions::Versions;
 use crate::algorithms::common::StateMachine;
 use crate::node::NodeId;
 use serde::{Deserialize, Serialize};
@@ -45,8 +46,7 @@ pub struct Prepared {
 /// The state of a shard.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tablet {
-    /// By key: the elements in order, each with the timestamp of the transaction that appended it.
-    lists: BTreeMap<String, Vec<(Timestamp, i64)>>,
+    lists: BTreeMap<String, Versions>,
     /// No transaction that is prepared from now on gets a timestamp up to this one.
     closed: Timestamp,
     prepared: BTreeMap<Tx, Prepared>,
@@ -61,8 +61,13 @@ pub struct Tablet {
 impl Tablet {
     /// The lists of these keys as of a timestamp.
     pub fn read<'a>(&self, keys: impl IntoIterator<Item = &'a String>, at: Timestamp) -> Lists {
-        let elements = |key| self.lists.get(key).into_iter().flatten().filter(|(time, _)| *time <= at);
-        keys.into_iter().map(|key| (key.clone(), elements(key).map(|(_, element)| *element).collect())).collect()
+        let edits = |key| self.lists.get(key).map(|versions| versions.read(at)).unwrap_or_default();
+        keys.into_iter().map(|key| (key.clone(), edits(key))).collect()
+    }
+
+    /// Whether a read at this timestamp is too old for one of its keys.
+    pub fn may_have_dropped(&self, keys: &BTreeSet<String>, at: Timestamp) -> bool {
+        keys.iter().filter_map(|key| self.lists.get(key)).any(|versions| versions.may_have_dropped(at))
     }
 
     /// See [`Change::Close`].
@@ -77,7 +82,7 @@ impl Tablet {
 
     /// The prepared transactions that may write one of these keys at or before a timestamp.
     pub fn pending<'a>(&'a self, keys: &'a BTreeSet<String>, at: Timestamp) -> impl Iterator<Item = Tx> + 'a {
-        let writes = |step: &Step| matches!(step, Step::Append(key, _) if keys.contains(key));
+        let writes = |step: &Step| step.writes() && keys.contains(step.key());
         let pending = self.prepared.iter().filter(move |(_, of)| of.at <= at && of.part.steps.iter().any(writes));
         pending.map(|(tx, _)| *tx)
     }
@@ -118,10 +123,8 @@ impl Tablet {
 
     fn commit(&mut self, part: &Part, at: Timestamp) {
         for step in &part.steps {
-            if let Step::Append(key, element) = step {
-                let list = self.lists.entry(key.clone()).or_default();
-                let place = list.partition_point(|(time, _)| *time <= at);
-                list.insert(place, (at, *element));
+            if let Some(edit) = step.edit() {
+                self.lists.entry(step.key().clone()).or_default().insert(at, edit);
             }
         }
         self.closed = self.closed.max(at);
@@ -172,10 +175,10 @@ impl StateMachine for Tablet {
     }
 
     fn size(change: &Change) -> usize {
-        let lists = |lists: &Lists| lists.values().map(|list| 16 + 8 * list.len()).sum::<usize>();
+        let size = |step: &Step| 24 + step.edit().map_or(8, |edit| edit.size());
         match change {
-            Change::Prepare(_, part, _) => 32 + 32 * part.steps.len(),
-            Change::Decide(_, Some(commit)) => 32 + lists(&commit.lists),
+            Change::Prepare(_, part, _) => 32 + part.steps.iter().map(size).sum::<usize>(),
+            Change::Decide(_, Some(commit)) => 32 + size_of_lists(&commit.lists),
             _ => 32,
         }
     }

@@ -1,16 +1,25 @@
-//! Transactions: lists that clients append to and read, spread over the shards by key.
+//! Transactions: reads, appends and overwrites, spread over the shards by key.
 
+pub use super::versions::Timestamp;
+use super::versions::{Edit, value_after};
+use crate::algorithms::common::Item;
 use crate::node::{Field, NodeId, Timer};
 use causet_checkers::history::Value;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// Nanoseconds of true time, as far as the clocks know it.
-pub type Timestamp = u64;
+/// By key: the edits that make up its value.
+pub type Lists = BTreeMap<String, Vec<Edit>>;
 
-/// Lists by key.
-pub type Lists = BTreeMap<String, Vec<i64>>;
+/// A transaction that writes is aborted if it reads more than this. Its decision contains what it read; if the log did not admit
+/// that, the transaction would keep its locks forever.
+pub const MAX_READ_BYTES: usize = 15 << 20;
+
+/// The approximate size in bytes, for limits.
+pub fn size_of_lists(lists: &Lists) -> usize {
+    lists.values().map(|list| 16 + list.iter().map(Edit::size).sum::<usize>()).sum()
+}
 
 /// Locked keys; `true` if the lock excludes all others, `false` if it excludes only writers.
 pub type Locks = BTreeMap<String, bool>;
@@ -53,16 +62,32 @@ impl fmt::Display for Tx {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Step {
     /// Appends an element to the list of a key.
-    Append(String, i64),
-    /// Reads the list of a key.
+    Append(String, Item),
+    /// Reads the value of a key.
     Read(String),
+    /// Replaces the value of a key.
+    Write(String, Item),
 }
 
 impl Step {
     /// The key.
     pub fn key(&self) -> &String {
-        let (Self::Append(key, _) | Self::Read(key)) = self;
+        let (Self::Append(key, _) | Self::Read(key) | Self::Write(key, _)) = self;
         key
+    }
+
+    /// How it changes its key; `None` for a read.
+    pub fn edit(&self) -> Option<Edit> {
+        match self {
+            Self::Append(_, element) => Some(Edit::Append(element.clone())),
+            Self::Write(_, value) => Some(Edit::Overwrite(value.clone())),
+            Self::Read(_) => None,
+        }
+    }
+
+    /// Whether it changes its key.
+    pub fn writes(&self) -> bool {
+        !matches!(self, Self::Read(_))
     }
 
     /// The shard that has the key: the number in its name decides.
@@ -85,7 +110,7 @@ pub struct Part {
 pub fn locks(steps: &[Step]) -> Locks {
     let mut locks = Locks::new();
     for step in steps {
-        *locks.entry(step.key().clone()).or_default() |= matches!(step, Step::Append(..));
+        *locks.entry(step.key().clone()).or_default() |= step.writes();
     }
     locks
 }
@@ -104,13 +129,14 @@ pub enum Outcome {
     Aborted,
 }
 
-/// The steps of a client's operation: `[["append", key, element], ["r", key, null], …]`.
+/// The steps of a client's operation: `[["append", key, element], ["w", key, value], ["r", key, null], …]`.
 pub fn parse(input: &Value) -> Option<Vec<Step>> {
     let step = |step: &Value| {
         let [name, key, rest @ ..] = step.as_list()? else { return None };
         let key = key.as_str()?.to_owned();
         match (name.as_str()?, rest) {
-            ("append", [element]) => Some(Step::Append(key, element.as_int()?)),
+            ("append", [element]) => Some(Step::Append(key, Item::of(element))),
+            ("w", [value]) => Some(Step::Write(key, Item::of(value))),
             ("r", _) => Some(Step::Read(key)),
             _ => None,
         }
@@ -120,16 +146,14 @@ pub fn parse(input: &Value) -> Option<Vec<Step>> {
 
 /// The steps with what they read, if these were the lists before the transaction.
 pub fn results(steps: &[Step], mut lists: Lists) -> Value {
-    let triple = |name, key: &String, value| Value::list([Value::str(name), Value::str(key), value]);
-    let mut result = |step: &Step| match step {
-        Step::Append(key, element) => {
-            lists.entry(key.clone()).or_default().push(*element);
-            triple("append", key, Value::Int(*element))
-        }
-        Step::Read(key) => {
-            let list = lists.get(key).into_iter().flatten();
-            triple("r", key, Value::list(list.map(|element| Value::Int(*element))))
-        }
-    };
-    Value::list(steps.iter().map(&mut result))
+    Value::list(steps.iter().map(|step| {
+        let edits = lists.entry(step.key().clone()).or_default();
+        edits.extend(step.edit());
+        let (name, value) = match step {
+            Step::Append(_, element) => ("append", element.to_value()),
+            Step::Write(_, value) => ("w", value.to_value()),
+            Step::Read(_) => ("r", value_after(edits)),
+        };
+        Value::list([Value::str(name), Value::str(step.key()), value])
+    }))
 }
