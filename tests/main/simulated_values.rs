@@ -72,7 +72,7 @@ fn verdict(experiment: &Experiment, model: &'static str, property: &'static str)
 fn the_promises_hold() {
     for (system, workload, model, property) in [
         ("paxos", &PROPOSALS, "consensus", "linearizable"),
-        ("spanner", &OVERWRITES, "rw-register", "strict-serializable"),
+        ("spanner", &OVERWRITES, "multi-register", "strict-serializable"),
         ("kv", &SETS, "g-set", "read-your-writes"),
     ] {
         for seed in 1..=crate::sized(2, 40) {
@@ -86,6 +86,6 @@ fn a_snapshot_that_ignores_a_prepared_overwrite_is_caught() {
     assert!((1..=20).any(|seed| {
         let mut experiment = experiment("spanner", &OVERWRITES, seed);
         experiment.mutant = experiment.system.about().mutants.iter().copied().find(|bug| bug.id == "prepared-ignored");
-        verdict(&experiment, "rw-register", "strict-serializable") == "violated"
+        verdict(&experiment, "multi-register", "strict-serializable") == "violated"
     }));
 }

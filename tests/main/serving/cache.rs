@@ -2,15 +2,17 @@
 
 use super::team::Team;
 use super::{Server, serve};
-use crate::kit::Desk;
+use crate::kit::{Desk, until};
 
 #[test]
 fn a_minority_answers_only_reads_that_may_be_stale() {
     let mut team = Team::with_value("cache", "old");
     let [mut stale, mut strict, mut writer] = [(); 3].map(|()| team.connect(3));
     assert_eq!([stale.say("LEVEL eventual"), writer.say("LEVEL eventual")], ["+OK", "+OK"]);
+    assert_eq!([strict.say("SET brief 1 EX 2"), strict.say("GET key")], ["+OK", "old"]);
     (1..=2).for_each(|server| team.kill(server));
 
+    assert_eq!([strict.say("LEVEL eventual"), strict.say("LEVEL linearizable")], ["+OK", "+OK"]);
     strict.send(&[b"GET", b"key"]);
     // The majority may have this key, so a stale read must not decide that there is nothing to delete.
     writer.send(&[b"DEL", b"absent"]);
@@ -19,8 +21,7 @@ fn a_minority_answers_only_reads_that_may_be_stale() {
     {
         assert_eq!(stale.say(command), reply);
     }
-    assert_eq!(stale.say("LEVEL linearizable"), "+OK");
-    assert!(stale.say("GET key").starts_with("-FAILED"));
+    until("the key expires", || stale.say("GET brief") == "$-1");
     assert!(strict.reply().starts_with(b"-FAILED"));
     assert!(writer.reply().starts_with(b"-"));
 }

@@ -46,5 +46,10 @@ pub fn by_id(id: &str) -> Option<&'static dyn System> {
 /// Whether an operation leads to messages, log entries or snapshots that servers of the previous release can't read.
 #[cfg(feature = "serve")]
 pub(crate) fn needs_upgrade(about: &crate::node::SystemInfo, operation: &crate::node::ClientOperation) -> bool {
-    matches!(about.entry.id, "raft" | "cache") && operation.function == common::multi_key::EXEC
+    match (about.entry.id, &*operation.function) {
+        ("raft" | "cache", common::multi_key::EXEC) | ("cache", "members") => true,
+        ("paxos", "propose") | ("kv", "add") => operation.input.as_int().is_none(),
+        ("spanner", _) => spanner::needs_upgrade(&operation.input),
+        _ => false,
+    }
 }

@@ -28,7 +28,8 @@ impl Session {
         let input = Value::list(wanted.iter().map(|node| Value::Int(node.0.into())));
         // With `membership=single`, each request adds or removes one server. Once the change is complete, it does nothing.
         for _ in cluster.servers() {
-            self.perform(ClientOperation::new("members", None, input.clone())).await.map_err(|_| UNFINISHED)?;
+            let changed = self.perform(ClientOperation::new("members", None, input.clone())).await;
+            changed.map_err(|why| if why.starts_with("ERR") { why } else { UNFINISHED.to_owned() })?;
         }
         Ok(Frame::Status("OK"))
     }

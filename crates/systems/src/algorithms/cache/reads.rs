@@ -7,7 +7,8 @@
 //! An atomic read can't wait for a row, since writes would be applied meanwhile. It takes all its values in one step, and
 //! those that are not cached from the state machine.
 //!
-//! A stale read skips the read index, so a server can answer it without a majority.
+//! A stale read skips the read index, so a server can answer it without a majority. It too takes its values in one step. No
+//! entry deletes an expired key in a minority, so such a read goes by the server's own clock.
 
 use super::hits::Source;
 use super::interface::Keys;
@@ -91,17 +92,31 @@ impl Server {
         if self.raft.is_rebuilding() || !self.raft.members().contains(&self.setup.me) {
             return redirect(client, sequence, None, out);
         }
-        self.look_up(Read::new(client, sequence, keys, out), out);
+
+        let now_ms = out.now() / MILLISECOND;
+        let mut read = Read::new(client, sequence, keys, out);
+        if let Keys::Atomic(keys) = &read.keys {
+            let values = keys.answer(|key| self.unexpired_value(key, now_ms));
+            return answer(read.waiting, Result::Done(values), out);
+        }
+
+        while let Some(value) = read.next_key().map(|key| self.unexpired_value(key, now_ms)) {
+            read.push(value);
+        }
+        self.answer_read(read, out);
+    }
+
+    fn unexpired_value(&mut self, key: &str, now_ms: u64) -> Datum {
+        if self.raft.state().is_due(key, now_ms) {
+            self.hits.count(&Datum::Nil, Source::Table);
+            return Datum::Nil;
+        }
+        self.value_now(key)
     }
 
     /// The server has applied everything that a read must see.
     pub(super) fn readable(&mut self, id: u64, out: &mut Out<'_>) {
-        if let Some(read) = self.reads.remove(&id) {
-            self.look_up(read, out);
-        }
-    }
-
-    fn look_up(&mut self, read: Read, out: &mut Out<'_>) {
+        let Some(read) = self.reads.remove(&id) else { return };
         match &read.keys {
             Keys::Atomic(keys) if !self.setup.has(&mutants::TORN_MULTI_GET) => {
                 let values = keys.answer(|key| self.value_now(key));

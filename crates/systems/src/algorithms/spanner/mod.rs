@@ -190,6 +190,15 @@ fn shards(setup: &Setup) -> u8 {
     setup.number(&ABOUT, "shards") as u8
 }
 
+/// Whether a transaction has a step that 0.1.5 lacks, which only reads and appends integers.
+#[cfg(feature = "serve")]
+pub(super) fn needs_upgrade(input: &causet_checkers::history::Value) -> bool {
+    use transaction::Step;
+
+    let steps = transaction::parse(input).unwrap_or_default();
+    !steps.iter().all(|step| matches!(step, Step::Read(_) | Step::Append(_, super::common::Item::Int(_))))
+}
+
 impl Process for Server {
     type Message = Message;
     type Record = Record;
