@@ -93,7 +93,11 @@ impl<'a> Findings<'a> {
         let since = since_ns.map_or_else(String::new, |since| format!("since {} UTC; ", moment(since)));
         // A node that is down has no span.
         if !span.span_id.is_empty() {
-            put!(out, "     {DIM}{since}for example span {} of trace {}{DIM:#}", span.span_id, span.trace_id);
+            let mut example = format!("     {since}for example span {} of trace {}", span.span_id, span.trace_id);
+            if look.height.is_some() && example.len() > look.width {
+                example = format!("     {since}trace {}", span.trace_id);
+            }
+            put!(out, "{DIM}{example}{DIM:#}");
         }
     }
 
