@@ -359,7 +359,7 @@ fn purchase(calls: [&'static str; 2]) -> Vec<Sketch> {
 }
 
 #[test]
-fn no_typo_in_the_file_turns_a_violation_into_a_pass() {
+fn no_typo_in_the_lines_of_a_handler_turns_a_violation_into_a_pass() {
     for [first, second] in [["set", "get"], ["cart -> db", "mail"]] {
         let desk = Desk::with(&[("causet.toml", ""), ("causet-structure.txt", "version 1\n")]);
         desk.record(&purchase([first, second]));
@@ -369,16 +369,14 @@ fn no_typo_in_the_file_turns_a_violation_into_a_pass() {
         desk.run("gate spans.jsonl").exits(1);
 
         let file = desk.read("causet-structure.txt");
-        for at in (file.find("handler shop POST").unwrap()..file.len()).step_by(crate::stride()) {
+        for at in (file.find("/buy\n").unwrap() + "/buy".len()..file.len()).step_by(crate::stride()) {
             let mut mistyped = file.clone();
             mistyped.replace_range(at..=at, ["", "s", "G"][at % 3]);
             desk.write("causet-structure.txt", &mistyped);
             assert_ne!(desk.run("gate spans.jsonl").code, 0, "{mistyped}");
         }
 
-        for (route, code, hint) in
-            [("/byu\n", 3, "did you mean"), ("/buy # pays\n", 3, "did you mean"), ("/buy", 2, "line break")]
-        {
+        for (route, code, hint) in [("/buy # pays\n", 3, "a line of its own"), ("/buy", 2, "line break")] {
             desk.write("causet-structure.txt", file.replace("/buy\n", route));
             desk.run("gate spans.jsonl").exits(code).says(hint);
         }
@@ -388,4 +386,16 @@ fn no_typo_in_the_file_turns_a_violation_into_a_pass() {
         desk.run("baseline structure spans.jsonl").exits(0).says_all(&["-   order", "+   order"]);
         desk.run("gate spans.jsonl").exits(0);
     }
+}
+
+#[test]
+fn a_renamed_handler_is_named_and_fails_no_job() {
+    let desk = Desk::with(&[("causet.toml", ""), ("causet-structure.txt", "version 1\n")]);
+    desk.record(&purchase(["set", "get"]));
+    desk.run("baseline structure spans.jsonl").exits(0);
+
+    let mut renamed = purchase(["get", "mail"]);
+    renamed[0] = Sketch::new(1, "POST /buys", 0, 50 * MS).of("shop", kit::SERVER);
+    desk.record(&renamed);
+    desk.run("gate spans.jsonl").exits(0).says_all(&["not visited", "not in the file", "shop POST /buys"]);
 }

@@ -7,7 +7,6 @@ use super::changes::MIN_VISITS_OF_TEST;
 use super::names::canonical;
 use super::{Handler, Structure, Visits};
 use crate::outcome::{Answer, SpanRef};
-use causet_traces::conditions::is_similar;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts about each handler.
@@ -128,7 +127,8 @@ impl StructureSnapshot {
         doubtful.map(|(name, _)| &**name).collect()
     }
 
-    /// The lines that check nothing because a name seems mistyped, each with the reason.
+    /// The lines that check nothing because they are mistyped, each with the reason. A misspelled handler is not among them:
+    /// it can't be told from one that was renamed.
     #[doc(hidden)]
     pub fn mistyped(&self, run: &Structure) -> Vec<String> {
         let mut messages = Vec::new();
@@ -139,17 +139,12 @@ impl StructureSnapshot {
                     let reason = fact.why_vacuous(&known, handler);
                     messages.extend(reason.map(|reason| format!("`{fact}` of {name} checks nothing: {reason}")));
                 }
-                continue;
-            }
-
-            for (other, handler) in run.handlers.iter().filter(|(other, _)| !self.handlers.contains_key(*other)) {
-                if is_misspelling(name, other)
-                    && (handler.visits == 0 || deviation(known, handler) == Deviation::Contradiction)
-                {
-                    messages.push(format!(
-                        "`handler {name}` was not visited; did you mean `{other}`, which contradicts its lines?"
-                    ));
-                }
+            } else if let Some((meant, _)) = name.split_once(" #")
+                && !self.handlers.contains_key(meant)
+                && let Some(handler) = run.handlers.get(meant)
+                && (handler.visits == 0 || deviation(known, handler) == Deviation::Contradiction)
+            {
+                messages.push(format!("`handler {name}` checks nothing: a comment needs a line of its own"));
             }
         }
         messages
@@ -217,13 +212,6 @@ impl StructureSnapshot {
         }
         lines
     }
-}
-
-/// Names that differ only in numbers, such as `/v1/cart` and `/v2/cart`, are different on purpose.
-fn is_misspelling(name: &str, other: &str) -> bool {
-    let has_trailing_comment = name.strip_prefix(other).is_some_and(|rest| rest.starts_with(" #"));
-    has_trailing_comment
-        || (is_similar(name, other) && name.replace(char::is_numeric, "") != other.replace(char::is_numeric, ""))
 }
 
 pub(super) fn deviation(known: &BTreeSet<Fact>, handler: &Handler) -> Deviation {
