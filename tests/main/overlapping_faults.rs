@@ -197,6 +197,16 @@ fn a_fault_that_harms_no_client_is_listed_once_and_is_not_severe() {
 }
 
 #[test]
+fn the_page_has_the_evidence_of_each_fault_once() {
+    let ran = crate::kit::run("analyze testdata/field/cluster/backup-killed.json.zst --report html");
+    // The first fault has a card, and the second has none.
+    for words in ["80 messages to it got no answer", "5 of 5 messages on the affected links"] {
+        assert_eq!(ran.stdout.matches(words).count(), 1, "{words}");
+    }
+    ran.says(r##"<p id="fault-1"><a href="#cause-1">kv-3 (down)</a>"##);
+}
+
+#[test]
 fn a_fault_that_is_a_cause_is_printed_once_with_its_rule() {
     for format in ["text", "markdown", "sarif"] {
         let ran = crate::kit::run(&format!("analyze testdata/why/traces.otlp.jsonl.zst --report {format}"));

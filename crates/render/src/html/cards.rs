@@ -8,7 +8,7 @@ use crate::lattice;
 use crate::markup::{escape, shorten};
 use crate::numbers::counted;
 use crate::opening;
-use crate::outcome::{CheckResult, Confidence, Evidence, Report, RootCause, Violation, Why};
+use crate::outcome::{CheckResult, Confidence, Evidence, Report, RootCause, ServerFault, Violation, Why};
 use crate::text::root_causes;
 use crate::timeline::{MAX_OPERATIONS, sources};
 use causet_checkers::order::Sort;
@@ -90,10 +90,7 @@ pub(super) fn open(out: &mut String, report: &Report, cards: &[Card<'_>], links:
         }
     }
     let hidden: BTreeSet<&str> = folded.iter().flat_map(|(_, cards)| cards).map(|card| &*card.id).collect();
-    let stated: Vec<&str> =
-        analysis.root_causes.iter().take(SUSPECTS).filter_map(|cause| replaced_finding(report, cause)).collect();
-    let listed =
-        open.iter().copied().filter(|card| !hidden.contains(&*card.id) && !stated.contains(&&*card.case.fingerprint));
+    let listed = open.iter().copied().filter(|card| !hidden.contains(&*card.id) && !is_replaced(report, card));
     list(out, &listed.collect::<Vec<_>>(), links, most);
     let most = Most { cases: most.cases / folded.len().max(1), ..most };
     for (title, cards) in folded.iter().filter(|_| most.cases > 0) {
@@ -178,6 +175,23 @@ fn replaced_finding<'a>(report: &'a Report, cause: &RootCause) -> Option<&'a str
     report.gate.is_none().then_some(&*finding.fingerprint)
 }
 
+fn is_replaced(report: &Report, card: &Card<'_>) -> bool {
+    let mut causes = report.analysis.root_causes.iter().take(SUSPECTS);
+    causes.any(|cause| replaced_finding(report, cause) == Some(&*card.case.fingerprint))
+}
+
+/// The id of the card that states the fault of a server, as a cause or as a finding.
+pub(super) fn of_fault(report: &Report, cards: &[Card<'_>], fault: &ServerFault, most: Most) -> Option<String> {
+    let mut causes = report.analysis.root_causes.iter().take(SUSPECTS);
+    if let Some(at) = causes.position(|cause| report.analysis.fault_of(cause) == Some(fault)) {
+        return Some(format!("cause-{}", at + 1));
+    }
+
+    let statement = fault.statement();
+    let card = cards.iter().take(most.cases).find(|card| card.case.why.starts_with(&statement))?;
+    (card.case.is_open() && !is_replaced(report, card)).then(|| card.id.clone())
+}
+
 /// Suspected root causes, the most likely first. With `is_headline`, the page has stated the first one already.
 pub(super) fn causes(out: &mut String, report: &Report, is_headline: bool, links: Links<'_>) {
     for (at, cause) in report.analysis.root_causes.iter().take(SUSPECTS).enumerate() {
@@ -186,6 +200,11 @@ pub(super) fn causes(out: &mut String, report: &Report, is_headline: bool, links
             true => format!("Evidence for {}", opening::name(cause)),
             false => format!("{} {}", opening::name(cause), opening::verdict(report, cause)),
         };
+        let reason = match report.analysis.fault_of(cause) {
+            Some(fault) if at == 0 && is_headline => &fault.observation,
+            _ => &cause.reason,
+        };
+
         let anchor = replaced_finding(report, cause).map(|id| format!(" id=\"f-{}\"", escape(id))).unwrap_or_default();
         put!(
             out,
@@ -195,7 +214,7 @@ pub(super) fn causes(out: &mut String, report: &Report, is_headline: bool, links
             if at == 0 { " open" } else { "" },
             name(&title),
             cause.confidence.id(),
-            prose(&cause.reason)
+            prose(reason)
         );
         let shared = root_causes::shared(report, Some(cause)).filter(|_| at == 0);
         shared.into_iter().chain(root_causes::effects(cause)).for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));

@@ -7,7 +7,13 @@ use causet_report::outcome::{ServerAccount, ServerFault, ServerLane};
 
 const TICKS: u64 = 4;
 
-pub(super) fn section(out: &mut String, account: &ServerAccount, most: usize) {
+/// `card_of` gives the id of the card that states a fault.
+pub(super) fn section(
+    out: &mut String,
+    account: &ServerAccount,
+    most: usize,
+    card_of: impl Fn(&ServerFault) -> Option<String>,
+) {
     let faults = &account.faults[..account.faults.len().min(most)];
     let lanes: String = account.lanes.iter().take(most).map(|server| lane(account, server, faults, most)).collect();
 
@@ -32,15 +38,21 @@ pub(super) fn section(out: &mut String, account: &ServerAccount, most: usize) {
     );
 
     for (fault, number) in faults.iter().zip(1..) {
-        let details = [&*fault.observation, &*fault.consequence].join("; ");
-        put!(
-            out,
-            "<p id=\"fault-{number}\"><b>{}</b>, since {}: {}.</p>",
-            escape(&fault.title),
-            clock(fault.start_ns),
-            escape(details.trim_end_matches("; "))
-        );
+        put!(out, "<p id=\"fault-{number}\">{}.</p>", caption(fault, card_of(fault)));
     }
+}
+
+/// When a fault began and what followed. It links to the fault's card, and states the fault only if there is none.
+fn caption(fault: &ServerFault, card: Option<String>) -> String {
+    let since = clock(fault.start_ns);
+    let start = match card {
+        Some(id) => {
+            let servers = fault.instance.clone().unwrap_or_else(|| fault.peers.join(", "));
+            format!("<a href=\"#{id}\">{} ({})</a>, since {since}", escape(&servers), escape(&fault.fault))
+        }
+        None => format!("<b>{}</b>, since {since}: {}", escape(&fault.title), escape(&fault.observation)),
+    };
+    if fault.consequence.is_empty() { start } else { format!("{start}; {}", escape(&fault.consequence)) }
 }
 
 fn lane(account: &ServerAccount, server: &ServerLane, faults: &[ServerFault], most: usize) -> String {

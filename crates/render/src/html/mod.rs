@@ -168,7 +168,9 @@ fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &S
     let is_headline = cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
     if let Some(account) = &report.analysis.servers {
-        page.part("cluster", "Servers", Fold::Never, |out| lanes::section(out, account, most.rows));
+        page.part("cluster", "Servers", Fold::Never, |out| {
+            lanes::section(out, account, most.rows, |fault| cards::of_fault(report, cards, fault, most));
+        });
     }
     if is_investigation {
         durations(&mut page);
