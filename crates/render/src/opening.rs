@@ -22,12 +22,6 @@ pub(crate) enum Kind {
     Incident,
 }
 
-pub(crate) struct Opening {
-    pub kind: Kind,
-    /// Unescaped text without final periods. There is at least one, which can serve as a title.
-    pub sentences: Vec<String>,
-}
-
 pub(crate) fn kind(analysis: &Analysis) -> Kind {
     let has_cause = analysis.root_causes.first().is_some_and(|cause| cause.confidence > Confidence::Low);
     if analysis.trace.is_some() {
@@ -41,28 +35,26 @@ pub(crate) fn kind(analysis: &Analysis) -> Kind {
     }
 }
 
-/// `None` if there is nothing to say: no traces were analyzed, or they have no durations.
-pub(crate) fn opening(report: &Report) -> Option<Opening> {
-    let analysis = &report.analysis;
-    let is_timed = analysis.summary?.timed;
+/// Other commands also summarize their traces, but answer another question.
+pub(crate) fn is_analysis(report: &Report) -> bool {
+    report.command == "analyze"
+}
 
-    let kind = kind(analysis);
-    let sentences = match kind {
+/// The opening of one trace or of steady traffic, unescaped and without final periods. The first sentence can serve as a title.
+/// An incident has none, since each format prints the cause with its evidence.
+pub(crate) fn sentences(report: &Report) -> Vec<String> {
+    let analysis = &report.analysis;
+    let Some(summary) = analysis.summary.filter(|_| is_analysis(report)) else { return Vec::new() };
+
+    match kind(analysis) {
         Kind::Trace => {
-            let time = time_of_trace(analysis).filter(|_| is_timed);
-            let error = waterfall(analysis).and_then(|trace| first_error(trace, is_timed));
+            let time = time_of_trace(analysis).filter(|_| summary.timed);
+            let error = waterfall(analysis).and_then(|trace| first_error(trace, summary.timed));
             time.into_iter().chain(error).collect()
         }
-        Kind::Steady => costliest_requests(analysis.tables.as_ref().filter(|_| is_timed)?),
-        Kind::Incident => {
-            let Claim { subject, rest } = match analysis.server_faults().first() {
-                Some(fault) => Claim::of_fault(fault),
-                None => Claim::of_cause(report, analysis.root_causes.first()?),
-            };
-            vec![subject + &rest]
-        }
-    };
-    (!sentences.is_empty()).then_some(Opening { kind, sentences })
+        Kind::Steady if summary.timed => analysis.tables.as_ref().map(costliest_requests).unwrap_or_default(),
+        Kind::Steady | Kind::Incident => Vec::new(),
+    }
 }
 
 /// Whether something matters more than the cost of steady traffic: a comparison that the user asked for, or severe errors.

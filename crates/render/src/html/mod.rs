@@ -91,17 +91,12 @@ impl Lead {
             Self::Cards
         } else if !report.results.is_empty() {
             Self::Timeline
-        } else if is_analysis(report) && opening::kind(&report.analysis) == Kind::Trace {
+        } else if opening::is_analysis(report) && opening::kind(&report.analysis) == Kind::Trace {
             Self::Waterfall
         } else {
             Self::Cards
         }
     }
-}
-
-/// Other commands also summarize their traces, but answer another question.
-fn is_analysis(report: &Report) -> bool {
-    report.command == "analyze"
 }
 
 fn render(report: &Report, _: &Look) -> String {
@@ -228,15 +223,6 @@ fn traces(page: &mut Page, report: &Report, setting: &Setting<'_>, most: Most) {
     });
 }
 
-/// The first sentences of the text report. An incident has none here, because the headline and a card state its cause.
-fn opening_sentences(report: &Report, setting: &Setting<'_>) -> Vec<String> {
-    if !is_analysis(report) || setting.headline.is_some() {
-        return Vec::new();
-    }
-    let opening = opening::opening(report).filter(|opening| opening.kind != Kind::Incident);
-    opening.map(|opening| opening.sentences).unwrap_or_default()
-}
-
 /// The headline and the most important numbers.
 fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
     let mut out = String::new();
@@ -258,7 +244,7 @@ fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Sett
     let summary = setting.headline.map_or_else(|| summary(report), str::to_owned);
 
     // A verdict, also an unknown one, matters more than where the time went.
-    let mut sentences = opening_sentences(report, setting).into_iter();
+    let mut sentences = opening::sentences(report).into_iter().filter(|_| setting.headline.is_none());
     let wrong = what_is_wrong(report, cards, setting);
     let title = if wrong.is_none() && report.answer().is_none() { sentences.next() } else { None };
     let further: String = sentences.map(|sentence| format!("\n<p>{}</p>", prose(&sentence))).collect();

@@ -9,7 +9,7 @@ use super::headline::{condition, coverage, headline, ignored_files, warnings};
 use super::markup::shorten;
 use super::printable::printable;
 use super::{Look, Renderer, Syntax, filtered, text};
-use crate::opening::{Kind, is_secondary, opening};
+use crate::opening::{self, is_secondary};
 use crate::outcome::{Answer, Finding, Report};
 use document::Comment;
 use escape::{fenced, inline};
@@ -52,7 +52,7 @@ pub(super) fn summary(report: &Report) -> String {
     let changed = changes_that_pass(report);
     let open = by_severity(all.iter().filter(|case| case.is_open()).chain(&changed));
 
-    let mut sentences = time_spent(report).into_iter();
+    let mut sentences = opening::sentences(report).into_iter();
     // "No findings" would be a misleading title for a slow trace.
     let lacks_title = report.answer().is_none() && report.analysis.findings.is_empty();
     let title = if lacks_title && !is_secondary(report) { sentences.next() } else { None };
@@ -76,12 +76,6 @@ pub(super) fn summary(report: &Report) -> String {
     let covered =
         coverage(report).map(|text| format!("\n{}\n", inline(&shorten(&format!("Covered: {text}"), MAX_GROUND_CHARS))));
     comment.finish() + &covered.unwrap_or_default()
-}
-
-/// The opening of one trace or of steady traffic. An incident has the list of its cause.
-fn time_spent(report: &Report) -> Vec<String> {
-    let opening = opening(report).filter(|opening| report.command == "analyze" && opening.kind != Kind::Incident);
-    opening.map(|opening| opening.sentences).unwrap_or_default()
 }
 
 fn verdict(report: &Report) -> String {

@@ -26,7 +26,7 @@ use super::printable::printable;
 use super::style::{BAD, DIM, HEAD, ODD, mark};
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use super::{Look, Renderer, Syntax, headline, lattice};
-use crate::opening::{self, Kind, Opening};
+use crate::opening;
 use crate::outcome::{
     Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, OperationValue, RemarkKind, Report, Severity,
     Skip, Summary, Unknown, Violation,
@@ -151,18 +151,14 @@ fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
 
 /// The opening of one trace or of steady traffic. That of an incident is printed with its evidence.
 fn time_spent(out: &mut String, report: &Report, look: &Look) {
-    let Some(Opening { kind, sentences }) = opening::opening(report).filter(|_| report.command == "analyze") else {
-        return;
-    };
-    let shown = match (kind, look.height) {
+    let shown = match look.height {
         _ if look.verbosity < 0 => 0,
-        (Kind::Incident, _) => 0,
         // On a small screen, the opening would displace the spans that `--trace-id` asks for.
-        (_, Some(..overview::TALL)) if report.analysis.trace.is_some() => 0,
-        (_, Some(..overview::TALL)) => 1,
-        _ => sentences.len(),
+        Some(..overview::TALL) if report.analysis.trace.is_some() => 0,
+        Some(..overview::TALL) => 1,
+        _ => usize::MAX,
     };
-    for sentence in &sentences[..shown] {
+    for sentence in opening::sentences(report).iter().take(shown) {
         // A name may be a whole statement, and a message a stack trace.
         let sentence = super::markup::shorten(sentence, look.width.saturating_mul(3));
         root_causes::headline(out, (anstyle::Style::new(), ""), &sentence, look);

@@ -326,7 +326,7 @@ fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{Analysis, Aspect, CallChange, ServerFault};
+    use crate::outcome::{Aspect, CallChange};
 
     #[test]
     fn the_tick_is_only_for_good_news() {
