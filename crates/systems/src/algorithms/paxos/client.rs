@@ -1,6 +1,6 @@
 //! The client: sends a request to a server, and to another one if there is no response.
 
-use super::{Choice, Message, Record};
+use super::{Choice, Message, Record, allowance};
 use crate::node::{ClientOperation, Effects, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use std::fmt::{self, Write};
@@ -14,7 +14,7 @@ const TIMER: Timer = Timer::new("attempt");
 /// A client.
 pub struct Client {
     setup: Setup,
-    /// The number of the present attempt. Responses to earlier ones are ignored.
+    /// The number of the present attempt.
     request: u64,
     current: Option<(u64, Option<Choice>)>,
     attempts: u32,
@@ -27,12 +27,19 @@ impl Client {
 
     fn attempt(&mut self, effects: &mut Effects<'_, Message, Record>) {
         let Some((key, value)) = self.current.clone() else { return };
+        let timeout = ATTEMPT + value.as_ref().map_or(0, allowance);
         self.attempts += 1;
         self.request += 1;
         let server = NodeId(effects.random().below(self.setup.cluster.members.into()) as u16);
         effects.attempt(server);
         effects.send(server, Message::Request { request: self.request, key, value });
-        effects.set_timer(TIMER, ATTEMPT);
+        effects.set_timer(TIMER, timeout);
+    }
+
+    /// In a real process, the reply to any attempt of this operation counts: a large value may take longer than each attempt.
+    fn awaits(&self, request: u64) -> bool {
+        let attempts = if self.setup.is_served() { self.attempts.into() } else { 1 };
+        self.request.checked_sub(request).is_some_and(|age| age < attempts)
     }
 }
 
@@ -74,7 +81,7 @@ impl Process for Client {
                 self.attempt(effects);
             }
             NodeInput::Message { message: Message::Reply { request, chosen }, .. }
-                if request == self.request && self.current.take().is_some() =>
+                if self.awaits(request) && self.current.take().is_some() =>
             {
                 effects.cancel_timer(TIMER);
                 effects.complete(Response::Ok(chosen.map_or(Value::Nil, |value| value.to_value())));

@@ -17,8 +17,8 @@ mod rebuild;
 use super::common::rebuild::{Rebuild, RebuildMessage};
 use super::common::{self, Ballot, TOLERATED};
 use crate::node::{
-    Algorithm, ClientOperation, Draw, Effects, NodeId, NodeInput, Process, Promise, Quorum, Setup, SystemInfo, Timer,
-    Workload,
+    Algorithm, ClientOperation, Draw, Effects, MILLISECOND, NodeId, NodeInput, Process, Promise, Quorum, Setup,
+    SystemInfo, Timer, Workload,
 };
 use crate::registry::Entry;
 use acceptor::Acceptor;
@@ -38,6 +38,12 @@ const PIECE_BYTES: usize = 256 << 10;
 
 /// A value to agree on.
 pub type Choice = common::Item;
+
+/// The additional time that a value gets to travel and reach the disks: 100 ms for each full 64 KiB. A retry before that
+/// would only interrupt the round, and send the value again.
+fn allowance(value: &Choice) -> u64 {
+    (value.size() >> 16) as u64 * 100 * MILLISECOND
+}
 
 /// The number of an instance.
 pub type Key = u64;

@@ -1,12 +1,13 @@
 //! The proposer: gets a value chosen for each key, its own or another one.
 
-use super::{Ballot, Choice, Key, Message, Out, Record, mutants};
+use super::{Ballot, Choice, Key, Message, Out, Record, allowance, mutants};
 use crate::algorithms::common::enough;
 use crate::node::{NodeId, Quorum, Setup, SpanToken, Timer};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A round that takes longer than this is given up for a higher one.
 const PATIENCE: u64 = 20_000_000;
+const MAX_DOUBLINGS: u32 = 5;
 
 /// A client that waits for a decision.
 #[derive(Debug)]
@@ -105,7 +106,7 @@ impl Proposer {
         }
         // The timeout doubles with each failure, up to 32 times, and is random. Otherwise two proposers could interrupt
         // each other forever.
-        let longest = PATIENCE << instance.failures.min(5);
+        let longest = PATIENCE << instance.failures.min(MAX_DOUBLINGS);
         let patience = PATIENCE + out.random().below(longest);
         out.set_timer(Timer::keyed("round", key), patience);
     }
@@ -124,6 +125,9 @@ impl Proposer {
         let earlier = accepted.as_ref().is_none_or(|(of, _)| *of < ballot);
         self.setup.assert(earlier, "a promise contains only earlier ballots");
         promises.insert(from);
+        if let Some((_, value)) = &accepted {
+            extend_round(key, value, out);
+        }
         *best = if self.setup.has(&mutants::LOWEST_ACCEPTED) {
             match (best.take(), accepted) {
                 (Some(old), Some(new)) => Some(old.min(new)),
@@ -151,6 +155,7 @@ impl Proposer {
         let value = if self.setup.has(&mutants::IGNORE_ACCEPTED) { own.or(found) } else { found.or(own) };
         match value {
             Some(value) => {
+                extend_round(key, &value, out);
                 instance.phase = Phase::Accepting { value: value.clone(), accepted: BTreeSet::new() };
                 for peer in self.quorum.members() {
                     out.send(peer, Message::Accept { key, ballot, value: value.clone() });
@@ -188,7 +193,7 @@ impl Proposer {
         if !matches!(instance.phase, Phase::Idle) {
             instance.phase = Phase::Idle;
             instance.failures += 1;
-            let pause = out.random().below(PATIENCE << instance.failures.min(5));
+            let pause = out.random().below(PATIENCE << instance.failures.min(MAX_DOUBLINGS));
             out.set_timer(Timer::keyed("round", key), pause);
         }
     }
@@ -210,6 +215,14 @@ impl Proposer {
             answer(&mut instance, Some(value), |_| true, out);
             out.cancel_timer(Timer::keyed("round", key));
         }
+    }
+}
+
+/// Gives a round more time if it carries a large value.
+fn extend_round(key: Key, value: &Choice, out: &mut Out<'_>) {
+    let allowance = allowance(value);
+    if allowance > 0 {
+        out.set_timer(Timer::keyed("round", key), (PATIENCE << MAX_DOUBLINGS) + allowance);
     }
 }
 
