@@ -51,6 +51,23 @@ fn no_server_reads_a_key_after_its_deadline() {
 }
 
 #[test]
+fn recording_a_history_changes_no_deadline() {
+    for sample in ["0.5", "1"] {
+        let data = Desk::new();
+        let spans = data.join("spans.jsonl");
+        let server = Server::start(serve("cache", &data.join("n1"), &["--sample", sample, "--traces"]).arg(&spans));
+        let mut client = server.connect().ready();
+
+        let keeping = ["INCR k", "APPEND k 1", "CAS k 1 2", "SET k 2 NX", "SET k 2 IFEQ 3"];
+        for command in keeping.into_iter().chain(["SET k 2", "MSET k 2", "SET k 2 IFEQ 1", "DEL k"]) {
+            assert_eq!(client.say("SET k 1 EX 1000"), "+OK");
+            assert!(!client.say(command).starts_with('-'));
+            assert_eq!(client.say("PERSIST k") == ":1", keeping.contains(&command), "{command}, sample {sample}");
+        }
+    }
+}
+
+#[test]
 fn a_transaction_is_limited_in_both_directions() {
     let data = Desk::new();
     let server = Server::start(&mut serve("raft", &data, &[]));

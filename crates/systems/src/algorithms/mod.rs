@@ -47,7 +47,7 @@ pub fn by_id(id: &str) -> Option<&'static dyn System> {
 #[cfg(feature = "serve")]
 pub(crate) fn needs_upgrade(about: &crate::node::SystemInfo, operation: &crate::node::ClientOperation) -> bool {
     match (about.entry.id, &*operation.function) {
-        ("raft" | "cache", common::multi_key::EXEC) | ("cache", "members") => true,
+        ("raft" | "cache", common::multi_key::EXEC | common::multi_key::CAS_AND_PERSIST) | ("cache", "members") => true,
         ("paxos", "propose") | ("kv", "add") => operation.input.as_int().is_none(),
         ("spanner", _) => spanner::needs_upgrade(&operation.input),
         _ => false,

@@ -5,7 +5,9 @@ use super::pipelined::{Get, LONGEST_KEY, MOST_KEYS};
 use super::resp::Frame;
 use crate::algorithms::ResolvingKv;
 use crate::algorithms::cache::{interface::EVENTUAL, interface::GET_MANY, is_cache};
-use crate::algorithms::common::multi_key::{MAX_READ_BYTES, MULTI_GET, MULTI_PUT, SMALL_MULTI_GET, TOO_LARGE};
+use crate::algorithms::common::multi_key::{
+    CAS_AND_PERSIST, MAX_READ_BYTES, MULTI_GET, MULTI_PUT, SMALL_MULTI_GET, TOO_LARGE,
+};
 use crate::algorithms::common::transaction::{StepError, parse_integer};
 use crate::algorithms::common::{bytes_of, text_of};
 use crate::algorithms::needs_upgrade;
@@ -290,6 +292,14 @@ impl Session {
         found
     }
 
+    /// Like every `SET`, it removes the key's deadline. There are none before the upgrade.
+    async fn set_if_equal(&mut self, key: &[u8], old: Value, new: Value) -> Result<bool, String> {
+        if !self.gateway.is_multi_key || !self.gateway.upgrade.is_complete() {
+            return self.cas(key, old, new).await;
+        }
+        Ok(self.on(CAS_AND_PERSIST, key, Value::list([old, new])).await? == Value::Bool(true))
+    }
+
     /// Replaces a value by a function of it, atomically. Returns both.
     async fn update(
         &mut self,
@@ -463,7 +473,7 @@ impl Session {
                 done(self.cas(key, Value::Nil, value(new)).await?)
             }
             ("SET", [key, new, how, old]) if how.eq_ignore_ascii_case(b"IFEQ") => {
-                done(self.cas(key, value(old), value(new)).await?)
+                done(self.set_if_equal(key, value(old), value(new)).await?)
             }
             ("SETNX", [key, new]) => Frame::Int(self.cas(key, Value::Nil, value(new)).await?.into()),
             ("CAS", [key, old, new]) => Frame::Int(self.cas(key, value(old), value(new)).await?.into()),

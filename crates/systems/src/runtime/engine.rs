@@ -189,7 +189,7 @@ impl<'a> Engine<'a> {
         self.host.process(self.env.layout.me)?.process().downcast_ref()
     }
 
-    /// Completes the upgrade if all members are ready for it, and then saves and announces that once.
+    /// Completes the upgrade if all members are ready for it, and then announces that once.
     fn review_upgrade(&mut self) {
         if self.has_announced_upgrade {
             return;
@@ -199,14 +199,14 @@ impl<'a> Engine<'a> {
         let (me, cluster) = (self.env.layout.me, self.env.layout.cluster());
         let leads = self.host.process(me).is_some_and(|server| server.known_leader() == Some(me));
         let upgrade = &self.handshake.upgrade;
-        upgrade.review(self.members().filter(|_| leads).unwrap_or_else(|| cluster.servers().collect()));
+        let members = self.members().filter(|_| leads).unwrap_or_else(|| cluster.servers().collect());
+        if let Err(error) = upgrade.review(members) {
+            (self.env.tell)(ServerNews::Warning(format!("can't mark the data directory as upgraded: {error}")));
+        }
         if !upgrade.is_complete() {
             return;
         }
 
-        if let Err(error) = upgrade.save() {
-            (self.env.tell)(ServerNews::Warning(format!("can't mark the data directory as upgraded: {error}")));
-        }
         for (peer, link) in cluster.servers().zip(&mut self.env.links) {
             if let Some(link) = link {
                 link.announce_upgrade(me, peer);

@@ -11,7 +11,7 @@ use super::export::Exporter;
 use super::index::Life;
 use super::secret::random_number;
 use super::span::{Event, SERVER_BITS, Span};
-use crate::algorithms::common::multi_key::{MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
+use crate::algorithms::common::multi_key::{CAS_AND_PERSIST, MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
 use crate::node::envelope::{self, MessageContext};
 use crate::node::host::{HostInput, NewWrite, Parcel, SpanUse};
 use crate::node::record::{EventDetail, RecordedKind, SpanRole};
@@ -213,9 +213,12 @@ impl Tracer {
         if !is_wanted && !self.is_complete() {
             return;
         }
-        // A history knows no limits for the size of a reply.
-        let function =
-            if operation.function == SMALL_MULTI_GET { MULTI_GET.into() } else { operation.function.clone() };
+        // A history knows neither deadlines nor limits for the size of a reply.
+        let function = match &*operation.function {
+            SMALL_MULTI_GET => MULTI_GET.into(),
+            CAS_AND_PERSIST => "cas".into(),
+            _ => operation.function.clone(),
+        };
         let operation = ClientOperation { function, ..operation.clone() };
         // No model has these operations, and they change no data.
         let is_modeled = !matches!(&*operation.function, "members" | "stat");

@@ -34,6 +34,7 @@ struct Servers {
     current: BTreeSet<NodeId>,
     /// The members that are not among them.
     awaited: Vec<NodeId>,
+    has_any_upgraded: bool,
 }
 
 pub(super) struct Upgrade {
@@ -49,7 +50,7 @@ impl Upgrade {
             directory: directory.to_owned(),
             is_complete: directory.join(MARKER).is_file().into(),
             completed: Notify::new(),
-            servers: Mutex::new(Servers { current: [me].into(), awaited: Vec::new() }),
+            servers: Mutex::new(Servers { current: [me].into(), awaited: Vec::new(), has_any_upgraded: false }),
         }
     }
 
@@ -61,20 +62,14 @@ impl Upgrade {
         self.is_complete.load(Ordering::Relaxed)
     }
 
-    fn complete(&self) {
-        self.is_complete.store(true, Ordering::Relaxed);
-        self.completed.notify_waiters();
-    }
-
     /// Notes what a server of this cluster runs.
     pub(super) fn meet(&self, peer: NodeId, release: Release) {
+        let mut servers = self.servers();
+        servers.has_any_upgraded |= release == Release::Upgraded;
         if release == Release::Previous {
-            self.servers().current.remove(&peer);
+            servers.current.remove(&peer);
         } else {
-            self.servers().current.insert(peer);
-        }
-        if release == Release::Upgraded {
-            self.complete();
+            servers.current.insert(peer);
         }
     }
 
@@ -83,18 +78,24 @@ impl Upgrade {
         self.is_complete() && !self.servers().current.contains(&peer)
     }
 
-    /// Completes the upgrade if all these servers run this release.
-    pub(super) fn review(&self, mut members: Vec<NodeId>) {
+    /// Completes the upgrade if all these servers run this release, or another server has found that. It does so even if
+    /// the marker can't be saved.
+    pub(super) fn review(&self, mut members: Vec<NodeId>) -> io::Result<()> {
         let mut servers = self.servers();
         members.retain(|member| !servers.current.contains(member));
-        if members.is_empty() {
-            self.complete();
+        if !members.is_empty() && !servers.has_any_upgraded {
+            servers.awaited = members;
+            return Ok(());
         }
-        servers.awaited = members;
+
+        // The marker comes first: a command that worked must also work after a restart, while a member is down.
+        let saved = self.save_marker();
+        self.is_complete.store(true, Ordering::Relaxed);
+        self.completed.notify_waiters();
+        saved
     }
 
-    /// Leaves the marker, so that a restart does not have to wait for members that are down.
-    pub(super) fn save(&self) -> io::Result<()> {
+    fn save_marker(&self) -> io::Result<()> {
         match File::create_new(self.directory.join(MARKER)) {
             Ok(_) => crate::durable::sync_folder(&self.directory),
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),

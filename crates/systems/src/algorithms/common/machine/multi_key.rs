@@ -21,6 +21,8 @@ pub(crate) const MULTI_GET: &str = "multi-get";
 pub(crate) const MULTI_PUT: &str = "multi-put";
 /// A `multi-get` with the lower limit. A real server allows many of these at a time, but only a few with the higher one.
 pub(crate) const SMALL_MULTI_GET: &str = "small-multi-get";
+/// A `cas` that also removes the key's deadline, for `SET … IFEQ`. A history has it as `cas`.
+pub(crate) const CAS_AND_PERSIST: &str = "cas-and-persist";
 /// A transaction. Its input is a list of Redis commands, such as `[["INCR", "n"], ["EXPIRE", "n", 60]]`, and its output the
 /// list of their results.
 pub(crate) const EXEC: &str = "exec";
@@ -42,6 +44,7 @@ pub enum Update {
     MultiPut(Vec<(String, Datum)>),
     /// The key of the command is empty and unused.
     Exec(Transaction),
+    CasAndPersist(Datum, Datum),
 }
 
 impl From<Write> for Update {
@@ -185,6 +188,13 @@ impl StateMachine for MultiKv {
             Update::Append(text) => self.0.append(key, text),
             Update::Delete => self.0.delete(key),
             Update::Cas(old, new) => return Answer::Bool(self.0.cas(key, old, new)),
+            Update::CasAndPersist(old, new) => {
+                let swaps = self.0.cas(key, old, new);
+                if swaps {
+                    self.0.persist(key);
+                }
+                return Answer::Bool(swaps);
+            }
             Update::MultiPut(pairs) => pairs.iter().for_each(|(key, value)| self.0.put(key, value)),
             Update::Exec(transaction) => return Answer::Results(transaction.apply(&mut self.0)),
         }
@@ -203,7 +213,7 @@ impl StateMachine for MultiKv {
             Update::Put(value) => value.size(),
             Update::Append(text) => text.len(),
             Update::Delete => 0,
-            Update::Cas(old, new) => old.size() + new.size(),
+            Update::Cas(old, new) | Update::CasAndPersist(old, new) => old.size() + new.size(),
             // Even a pair of empty texts has two lengths and a tag.
             Update::MultiPut(pairs) => pairs.iter().map(|(key, value)| 3 + key.len() + value.size()).sum(),
             Update::Exec(transaction) => transaction.size(),
@@ -224,6 +234,10 @@ impl StateMachine for MultiKv {
             (SMALL_MULTI_GET, None) => multi_get(&operation.input, MAX_SMALL_READ_BYTES),
             (MULTI_PUT, None) => multi_put(&operation.input),
             (EXEC, None) => exec(&operation.input),
+            (CAS_AND_PERSIST, Some(key)) => {
+                let (old, new) = operation.input.as_pair()?;
+                Some(Request::Write((key_of(key), Update::CasAndPersist(Datum::exactly(old)?, Datum::exactly(new)?))))
+            }
             _ => match Kv::request(operation)? {
                 Request::Read(key) => Some(Request::Read(Query::Get(key))),
                 Request::Write((key, write)) => Some(Request::Write((key, write.into()))),

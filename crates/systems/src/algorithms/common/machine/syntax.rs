@@ -169,8 +169,6 @@ fn with_options(mut set: Set, options: &[String]) -> Result<Set, SyntaxError> {
         "exat" => Expiry::AtMs(positive_time("set", expiry.argument, SECOND_MS)?),
         "pxat" => Expiry::AtMs(positive_time("set", expiry.argument, 1)?),
         "keepttl" => Expiry::Unchanged,
-        // A server that records a history performs this as the operation `cas`, and both must agree.
-        _ if condition.name == "ifeq" => Expiry::Unchanged,
         _ => Expiry::Never,
     };
     Ok(set)
