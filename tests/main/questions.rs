@@ -370,3 +370,63 @@ fn usage_that_no_inner_span_explains_still_counts() {
         judge("fail", &spans, &[(format!(r#"attribute.sum("{USAGE}") == {used}"#).as_str(), "holds")]);
     }
 }
+
+/// Adds a GenAI span to the only trace, and returns its position, which is also its id.
+fn add_step(spans: &mut Vec<Span>, parent: usize, operation: &'static str) -> usize {
+    let id = spans.len() + 1;
+    spans.push(
+        span(1, id as u64, parent as u64, operation).with("gen_ai.operation.name", json!({"stringValue": operation})),
+    );
+    id
+}
+
+/// Adds a random agent, and returns the tokens that its model calls and its subagents really used.
+fn add_agent(spans: &mut Vec<Span>, parent: usize, depth: u32) -> u64 {
+    let state = |spans: &mut [Span], id: usize, tokens: u64, response: Option<usize>| {
+        let attributes = &mut spans[id - 1].attributes;
+        attributes.push((USAGE, json!({"intValue": tokens})));
+        attributes.extend(response.map(|id| ("gen_ai.response.id", json!({"stringValue": format!("r{id}")}))));
+    };
+    let agent = add_step(spans, parent, "invoke_agent");
+    let (mut own, mut delegated) = (0, 0);
+
+    for _ in 0..=mixed(agent as u64) % 3 {
+        let call = add_step(spans, agent, "chat");
+        let draw = mixed(call as u64);
+        let tokens = 100 * (1 + draw % 3);
+        state(spans, call, tokens, Some(call));
+        own += tokens;
+
+        match draw % 5 {
+            // The provider's client repeats the call.
+            0 => {
+                let inner = add_step(spans, call, "chat");
+                state(spans, inner, tokens, Some(call));
+            }
+            // Another call of the same size, known by its id or by the tool.
+            kind @ (1 | 2) => {
+                let tool = add_step(spans, call, if kind == 1 { "step" } else { "execute_tool" });
+                let inner = add_step(spans, tool, "chat");
+                state(spans, inner, tokens, (kind == 1).then_some(inner));
+                delegated += tokens;
+            }
+            kind if depth > 0 => {
+                let tool = add_step(spans, agent, if kind == 3 { "step" } else { "execute_tool" });
+                delegated += add_agent(spans, tool, depth - 1);
+            }
+            _ => {}
+        }
+    }
+
+    let includes_all = mixed(agent as u64).is_multiple_of(2);
+    state(spans, agent, if includes_all { own + delegated } else { own }, None);
+    own + delegated
+}
+
+#[test]
+fn the_usage_of_nested_agents_is_that_of_their_model_calls() {
+    let mut spans = Vec::new();
+    let root = add_step(&mut spans, 0, "root");
+    let used: u64 = (0..60).map(|_| add_agent(&mut spans, root, 3)).sum();
+    judge("fail", &spans, &[(format!(r#"attribute.sum("{USAGE}") == {used}"#).as_str(), "holds")]);
+}
