@@ -382,7 +382,7 @@ fn no_typo_in_the_lines_of_a_handler_turns_a_violation_into_a_pass() {
         }
 
         desk.write("causet-structure.txt", format!("{}t\n", file.trim_end()));
-        desk.run("gate spans.jsonl").exits(3).says("checks nothing");
+        desk.run("gate spans.jsonl").exits(3).says("checks nothing").omits("the handlers make the calls");
         desk.run("baseline structure spans.jsonl").exits(0).says_all(&["-   order", "+   order"]);
         desk.run("gate spans.jsonl").exits(0);
     }

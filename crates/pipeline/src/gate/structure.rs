@@ -205,7 +205,9 @@ impl Run<'_> {
         for handler in snapshot.doubtful(run) {
             self.note_incomplete(&path, format!("many visits of {handler} differ, but their traces lack a span"));
         }
-        for message in snapshot.mistyped(run) {
+        let mistyped = snapshot.mistyped(run);
+        let checks_all_lines = mistyped.is_empty();
+        for message in mistyped {
             self.gap(Answer::Unknown, path.clone(), message);
         }
 
@@ -247,7 +249,7 @@ impl Run<'_> {
             let name = format!("{handler} makes the calls in {}", Expectation::STRUCTURE);
             expectations.push(Expectation { exemplars: vec![example], ..expectation(name, answer, lines, origin) });
         }
-        if expectations.is_empty() {
+        if expectations.is_empty() && checks_all_lines {
             let name = format!("the handlers make the calls in {}", Expectation::STRUCTURE);
             expectations.push(expectation(
                 name,
