@@ -101,3 +101,40 @@ fn the_cause_names_the_innermost_span_that_changed() {
         );
     }
 }
+
+#[test]
+fn a_folded_waterfall_keeps_long_work_beside_the_critical_path() {
+    let desk = saved(&record(1, |request| {
+        request.root(1_000);
+        request.span(1, "web", "send", INTERNAL, [0, 1_000]);
+        for parent in std::iter::once(1).chain(3..60) {
+            request.span(parent, "web", "wrapper", INTERNAL, [300, 800]);
+        }
+        request.span(60, "web", "tool", INTERNAL, [300, 800]);
+    }));
+    desk.run("analyze spans.json").exits(0).says("   web tool ").says("…");
+}
+
+#[test]
+fn an_error_without_a_message_is_told_by_its_code() {
+    let desk = saved(&record(1, |request| {
+        request.span(0, "web", "GET /", SERVER, [0, 10]).with("http.status_code", "503");
+    }));
+    desk.run("analyze spans.json").says("web `GET /`: HTTP 503");
+}
+
+#[test]
+fn an_incident_names_the_inner_span_that_fails() {
+    let desk = saved(&record(160, |request| {
+        if request.number < 100 {
+            request.root(30);
+            request.span(1, "web", "load", INTERNAL, [1, 29]);
+            request.span(2, "web", "decode", INTERNAL, [2, 28]);
+        } else {
+            request.root(30).fails("disk full");
+            request.span(1, "web", "load", INTERNAL, [1, 29]).fails("disk full");
+            request.span(2, "web", "decode", INTERNAL, [2, 28]).fails("disk full");
+        }
+    }));
+    desk.run("analyze spans.json").says("with `disk full`, starting in `decode`");
+}

@@ -99,7 +99,8 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
             critical: std::mem::take(&mut critical[at]),
             error: span.has_failed(),
             message: if span.has_failed() {
-                failures.reason(span).into()
+                let reason = failures.reason(span);
+                if reason.is_empty() { failures.error_code(span).unwrap_or_default() } else { reason.into() }
             } else {
                 store.text(span.status_message()).into()
             },

@@ -109,6 +109,7 @@ pub(crate) enum Remark {
     Redelivered,
 
     InnerSpan(String),
+    FailedInnerSpan(String),
     /// An event that says why the spans are slow, the one that they wait for, or the one that ends their pause.
     Event(String),
     AwaitedEvent(String),

@@ -226,6 +226,7 @@ fn remark(remark: &Remark, story: &Story<'_>) -> String {
         Remark::OtherErrorsOmitted => " (errors that begin elsewhere are not counted)".to_owned(),
 
         Remark::InnerSpan(name) => format!(", mostly in `{}`", quoted(name)),
+        Remark::FailedInnerSpan(name) => format!(", starting in `{}`", quoted(name)),
         Remark::Event(text) => format!(", and its spans say `{}`", quoted(text)),
         Remark::AwaitedEvent(text) => format!(", waiting for the event `{}`", quoted(text)),
         Remark::NextEvent(text) => format!(", mostly before the event `{}`", quoted(text)),

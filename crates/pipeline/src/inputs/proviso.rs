@@ -3,6 +3,11 @@
 use causet_formats::{ReadOptions, UnknownFields};
 use causet_traces::store::SpanStore;
 
+/// The most fields that a brief message names.
+const MAX_NAMED: usize = 3;
+/// Fields with these words are named first.
+const OUTCOME_WORDS: [&str; 5] = ["status", "err", "fail", "result", "code"];
+
 /// Fields that a verdict depends on, although nothing says what they mean.
 pub(crate) struct Proviso {
     /// As in "if `region` does not matter".
@@ -10,6 +15,7 @@ pub(crate) struct Proviso {
     /// The line of causet.toml that declares it.
     pub(crate) advice: String,
     pub(crate) is_denied: bool,
+    pub(crate) fields: Vec<String>,
 }
 
 impl Proviso {
@@ -26,6 +32,7 @@ impl Proviso {
             condition: format!("if `{}` {}", fields.join("`, `"), if fields.len() == 1 { one } else { several }),
             advice: format!("if so, write in [spans] of causet.toml: ignore = {}", toml::Value::from(all)),
             is_denied: options.unknown_fields == UnknownFields::Deny,
+            fields: fields.iter().map(|field| (*field).to_owned()).collect(),
         })
     }
 
@@ -38,6 +45,18 @@ impl Proviso {
     pub(crate) fn denial(store: &SpanStore, options: &ReadOptions) -> Option<String> {
         let is_denied = options.unknown_fields == UnknownFields::Deny;
         is_denied.then(|| Self::of_unread(store.unread_fields(), options)).flatten().map(|unread| unread.message())
+    }
+
+    /// For a run without a verdict: of many fields, only those that most likely tell an outcome.
+    pub(crate) fn brief_message(&self) -> String {
+        if self.fields.len() <= MAX_NAMED {
+            return self.message();
+        }
+
+        let is_likely = |field: &&str| OUTCOME_WORDS.iter().any(|word| field.to_lowercase().contains(word));
+        let (likely, others): (Vec<&str>, Vec<&str>) = self.fields.iter().map(String::as_str).partition(is_likely);
+        let named = [likely, others].concat()[..MAX_NAMED].join("`, `");
+        format!("{} fields are only read as attributes, such as `{named}`; `causet gate` lists all", self.fields.len())
     }
 
     pub(crate) fn message(&self) -> String {

@@ -223,6 +223,11 @@ impl Conclusion<'_> {
     /// Undecided spans withhold the pass if their failures could fail the run. Returns the findings that would count then.
     fn weigh_undecided_spans(&self, report: &mut Report) -> Option<Vec<Finding>> {
         let undecided = self.survey.undecided.describe()?;
+        // The survey covers whole traces, and the totals only the selected spans.
+        if let Some(tables) = report.analysis.tables.as_mut().filter(|_| !self.policy.filter.selects_spans()) {
+            tables.undecided_spans = Some(self.survey.undecided.count());
+        }
+
         let worst_case = self.survey.worst_case.as_ref().map(|tallies| {
             let mut findings = detected(tallies, self.baseline, self.policy, self.rules);
             findings.retain(|finding| self.policy.filter.shows(finding));
@@ -250,6 +255,9 @@ impl Conclusion<'_> {
     fn weigh_unread_fields(&self, report: &mut Report) {
         match self.survey.unread(self.context) {
             Some(unread) if unread.is_denied => self.policy.withhold_pass(unread.message(), report),
+            Some(unread) if self.policy.purpose != Purpose::Gate && !self.policy.has_verdict() => {
+                self.context.note(&unread.brief_message());
+            }
             Some(unread) => self.policy.mention(unread.message(), self.context, report),
             None => {}
         }

@@ -132,7 +132,7 @@ fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     match opening::waterfall(&report.analysis).filter(|_| is_brief || report.analysis.trace.is_some()) {
         Some(trace) => {
             if is_brief {
-                overview::totals(out, summary);
+                overview::totals(out, report, summary);
                 overview::checkable(out, summary);
             }
             let mut below = String::new();

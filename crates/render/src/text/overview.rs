@@ -62,7 +62,7 @@ pub(crate) fn beside(out: &mut String, report: &Report, look: &Look) {
 }
 
 fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
-    totals(out, summary);
+    totals(out, report, summary);
     if summary.timed {
         let (from, to) = (moment(summary.start_ns), moment(summary.end_ns));
         put!(out, "{from} to {to} UTC ({})", duration(summary.end_ns.saturating_sub(summary.start_ns)));
@@ -73,15 +73,20 @@ fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     checkable(out, summary);
 }
 
-pub(super) fn totals(out: &mut String, summary: &Summary) {
+pub(super) fn totals(out: &mut String, report: &Report, summary: &Summary) {
+    let failed = format!("{} ({}) failed", count(summary.errors), share(summary.errors, summary.spans));
+    let outcomes = match report.analysis.tables.as_ref().and_then(|tables| tables.undecided_spans) {
+        None => failed,
+        Some(undecided) if undecided == summary.spans => "all outcomes undecided".to_owned(),
+        Some(undecided) => format!("{failed}, {} undecided", count(undecided)),
+    };
+
     put!(
         out,
-        "{HEAD}{} in {} of {}{HEAD:#}, {} ({}) failed",
+        "{HEAD}{} in {} of {}{HEAD:#}, {outcomes}",
         counted(summary.spans, "span"),
         counted(summary.traces, "trace"),
         counted(summary.services, "service"),
-        count(summary.errors),
-        share(summary.errors, summary.spans),
     );
 }
 

@@ -176,6 +176,10 @@ pub struct Tables {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(skip)]
     pub only_trace: Option<Waterfall>,
+    /// The number of spans whose outcome is undecided, if there are any. The JSON report omits it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
+    pub undecided_spans: Option<u64>,
 }
 
 /// The time that the requests with one root operation take. It has no counts, since it may be computed from a sample.

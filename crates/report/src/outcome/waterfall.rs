@@ -67,7 +67,7 @@ impl Waterfall {
     }
 
     /// By row: whether it is among `limit` rows that tell most. These are the spans in which errors began and those that take
-    /// a tenth of the critical path, with their ancestors; then the first ones.
+    /// a tenth of the critical path, with their ancestors; then those with as much self time beside the path; then the first ones.
     #[doc(hidden)]
     pub fn telling_rows(&self, limit: usize) -> Vec<bool> {
         let rows = &self.rows;
@@ -80,11 +80,21 @@ impl Waterfall {
         wanted.order_by_number(|at| {
             std::cmp::Reverse((Some(*at) == worst, rows[*at].critical_ns * u64::from(is_long(*at))))
         });
+
+        // A span may overlap its siblings because it waits for them, so leaves come first.
+        let is_leaf = |at: usize| parents.get(at + 1) != Some(&Some(at));
+        let mut busy: Vec<usize> = (0..rows.len()).filter(|at| rows[*at].self_ns > self.root_ns / 10).collect();
+        busy.order_by_number(|at| std::cmp::Reverse((is_leaf(*at), rows[*at].self_ns)));
+
         let (mut shown, mut left) = (vec![false; rows.len()], limit);
-        for row in wanted.into_iter().chain(0..rows.len()) {
+        // A busy span whose ancestors do not fit is shown alone.
+        let with_ancestors = |row: usize| (row, usize::MAX);
+        let alone = busy.iter().map(|row| (*row, 1));
+        let first = wanted.iter().chain(&busy).copied().map(with_ancestors);
+        for (row, levels) in first.chain(alone).chain((0..rows.len()).map(with_ancestors)) {
             let missing = std::iter::successors(Some(row), |at| parents[*at]).take_while(|at| !shown[*at]);
-            let missing: Vec<usize> = missing.take(left.saturating_add(1)).collect();
-            // Only the error is shown without some of its ancestors.
+            let missing: Vec<usize> = missing.take(levels.min(left.saturating_add(1))).collect();
+            // The error gets as many ancestors as fit.
             if missing.len() <= left || Some(row) == worst {
                 missing.iter().take(left).for_each(|at| shown[*at] = true);
                 left = left.saturating_sub(missing.len());

@@ -61,6 +61,7 @@ fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, ..
     match story.clue.change {
         Change::Failures(operation, _) => {
             remarks.extend(quotes::error(calls, bad));
+            remarks.extend(quotes::failed_inner_span(calls, bad).map(|name| Remark::FailedInnerSpan(name.to_owned())));
 
             let failing = story.contrast.now.failures.get(operation)?;
             if failing.overlong_ns().is_some() {

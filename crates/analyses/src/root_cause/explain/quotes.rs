@@ -101,11 +101,21 @@ pub(super) fn changed_inner_span<'a>(
         (time.name, time.ns.saturating_sub(usual_ns))
     });
     let name = prevailing(growth)?;
+    (!repeats_route(calls, *slow.first()?, name)).then_some(name)
+}
 
-    // A framework's span for the handler only repeats the route.
-    let operation = calls.names.text(calls.names.work(*slow.first()?));
-    let route = operation.find('/').map_or(operation, |start| &operation[start..]);
-    (!name.ends_with(route)).then_some(name)
+/// The inner span in which most errors of these visits began.
+pub(super) fn failed_inner_span<'a>(calls: &Calls<'a>, origins: &[StoredSpan<'a>]) -> Option<&'a str> {
+    let inner =
+        origins.iter().map(|origin| calls.account.inner_error(*origin).filter(|_| origin.kind() != SpanKind::Client));
+    let name = prevailing(inner.map(|span| (span.map(|span| span.name_text()), 1)))?;
+    (!repeats_route(calls, *origins.first()?, name)).then_some(name)
+}
+
+/// A framework's span for the handler only repeats the route.
+fn repeats_route<'a>(calls: &Calls<'a>, visit: StoredSpan<'a>, name: &str) -> bool {
+    let operation = calls.names.text(calls.names.work(visit));
+    name.ends_with(operation.find('/').map_or(operation, |start| &operation[start..]))
 }
 
 /// The self time, per visit, of spans with like names.
