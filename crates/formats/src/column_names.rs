@@ -12,7 +12,7 @@ use crate::traces::jaeger::KINDS;
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::operations::{ECHOES, SYNONYMS, is_observation};
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_SAMPLES: usize = 3;
 const MIN_ID_DIGITS: usize = 8;
@@ -68,6 +68,14 @@ impl SampledColumn {
             })
     }
 
+    /// Each row with the other row whose id it contains; `None` unless at least half of the values are such ids.
+    fn references(&self, ids: &Self) -> Option<Vec<[usize; 2]>> {
+        let rows: BTreeMap<&String, usize> = ids.cells.iter().zip(0..).collect();
+        let edges = self.cells.iter().enumerate().filter_map(|(row, cell)| Some([row, *rows.get(cell)?]));
+        let edges: Vec<[usize; 2]> = edges.filter(|[row, other]| row != other).collect();
+        (!edges.is_empty() && 2 * edges.len() >= self.values().count()).then_some(edges)
+    }
+
     fn has_names(&self) -> bool {
         let is_name = |cell: &str| {
             cell.contains(char::is_alphabetic)
@@ -121,10 +129,8 @@ impl ColumnNames {
 
     /// `None` without two ids, a date and a name.
     pub(crate) fn for_spans(mut self) -> Option<Self> {
-        self.name_best("trace_id", |column| {
-            (column.is_full() && column.has_ids()).then(|| (column.cells[0].len(), Reverse(column.distinct().len())))
-        })?;
-        let spans = self.name_best("span_id", |column| column.has_ids().then(|| column.distinct().len()))?;
+        let has_hex_ids = self.columns.iter().filter(|column| column.has_ids()).count() >= 2;
+        let spans = if has_hex_ids { self.name_hex_ids()? } else { self.name_ids_by_references()? };
         let span_ids = spans.distinct();
         self.name_first("parent_span_id", |column| column.values().any(|cell| span_ids.contains(cell)));
 
@@ -145,6 +151,32 @@ impl ColumnNames {
         })?;
         self.name_first("service", |column| column.is_full() && column.has_names());
         Some(self)
+    }
+
+    /// Names the ids of traces and spans, and returns the latter.
+    fn name_hex_ids(&mut self) -> Option<SampledColumn> {
+        self.name_best("trace_id", |column| {
+            (column.is_full() && column.has_ids()).then(|| (column.cells[0].len(), Reverse(column.distinct().len())))
+        })?;
+        self.name_best("span_id", |column| column.has_ids().then(|| column.distinct().len()))
+    }
+
+    /// The same for ids of any spelling: one column refers to the ids of other rows, which are in the same trace.
+    fn name_ids_by_references(&mut self) -> Option<SampledColumn> {
+        // In a history, reads refer to the writes of their key in the same way.
+        if self.clone().for_history().is_some() {
+            return None;
+        }
+
+        let mut unique =
+            self.columns.iter().filter(|column| !column.has_dates() && column.distinct().len() == column.cells.len());
+        let (index, edges) = unique
+            .find_map(|ids| Some((ids.index, self.columns.iter().find_map(|parents| parents.references(ids))?)))?;
+        self.name_best("trace_id", |column| {
+            let is_shared = edges.iter().all(|[child, parent]| column.cells[*child] == column.cells[*parent]);
+            (is_shared && column.is_full() && !column.has_dates()).then(|| column.distinct().len())
+        })?;
+        self.name_first("span_id", |column| column.index == index)
     }
 
     /// `None` without known operations, and events or times that order them.

@@ -181,6 +181,7 @@ fn an_empty_export_is_empty_and_a_failed_one_is_not() {
         (r#"{"Traces":[],"UnprocessedTraceIds":[]}"#, 4),
         (r#"{"took":3,"timed_out":false,"hits":{"total":{"value":0},"hits":[]}}"#, 4),
         ("[]", 4),
+        ("[[]]", 4),
         (r#"{"took":3,"timed_out":true,"hits":{"total":{"value":0},"hits":[]}}"#, 2),
         (r#"{"data":[],"errors":[{"code":500}]}"#, 2),
         (r#"{"data":[],"success":false}"#, 2),
@@ -229,4 +230,55 @@ fn of_many_unread_fields_three_get_hints() {
 
     assert_eq!(text.matches("# `").count(), 3, "{text}");
     assert!(text.contains(r#"ignore = ["aa", "bb", "cc", "dd", "ee"]"#), "{text}");
+}
+
+#[test]
+fn dates_that_a_spreadsheet_has_shortened_get_advice() {
+    for (format, reason) in [("%-m/%d/%y %H:%M", "no seconds"), ("%-m/%d/%y %H:%M:%S", "year of two digits")] {
+        let desk = Desk::with(&[("table", spans(25, &formatted(format)))]);
+        desk.run("analyze table").exits(2).warns(reason).warns("yyyy-mm-dd");
+    }
+}
+
+#[test]
+fn a_duration_that_contradicts_the_end_is_noted() {
+    let gate = |millis: u32| {
+        let header = "trace_id,span_id,parent_id,name,start,end,duration_ms,status";
+        let desk = Desk::with(&[("table", format!("{header}\na1,b1,,GET,1780000000000,1780000000900,{millis},ok\n"))]);
+        desk.write("causet.toml", "[traces]\ninputs = ['table']\n[[expect]]\nthat = 'unbroken()'");
+        desk.run("gate")
+    };
+    gate(900_000).warns("`start` plus `duration_ms` is not `end`");
+    gate(900).exits(0).omits("is not `end`");
+}
+
+#[test]
+fn a_table_without_outcomes_says_so_briefly() {
+    let table =
+        "trace_id,span_id,parent_id,name,start,duration_ms,aa,bb,cc,dd,ee\na1,b1,,GET,1780000000000,9,v,w,x,y,z\n";
+    let ran = Desk::with(&[("table", table)]).run("analyze table");
+    ran.says("all outcomes undecided").omits("%) failed").warns("5 fields are only read as attributes");
+}
+
+#[test]
+fn ids_of_any_spelling_are_proposed_and_an_uneven_first_row_is_named() {
+    let trace = |id: u32| {
+        format!(
+            "t{id},s{id}a,,web,GET /,178000000{id}000,178000000{id}900,ok\nt{id},s{id}b,s{id}a,db,Q,178000000{id}100,178000000{id}700,ok\n"
+        )
+    };
+    let rows: String = (0..6).map(trace).collect();
+    let desk = Desk::with(&[("table.csv", &rows)]);
+    desk.run("init --from table.csv").exits(0);
+    desk.run("analyze table.csv").exits(0).says("12 spans in 6 traces of 2 services");
+
+    desk.write("table.csv", rows.replacen("ok", "error,boom", 1));
+    desk.run("analyze table.csv").exits(2).warns("the first row has 9 columns");
+}
+
+#[test]
+fn truncated_utf_16_is_called_so() {
+    let [mut text, ..] = as_editors_save("[traces]\ninputs = []");
+    text.pop();
+    Desk::with(&[("causet.toml", text)]).run("gate").exits(2).warns("line 2, column 11: truncated or invalid UTF-16");
 }

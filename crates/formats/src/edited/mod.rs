@@ -55,9 +55,16 @@ pub fn read_text(path: &Path) -> Result<String, TextFileError> {
         return Err(TextFileError::Io(io::Error::other(reason.clone())));
     }
 
-    String::from_utf8(bytes)
-        .map(normalized)
-        .map_err(|error| TextFileError::Encoding { byte: error.utf8_error().valid_up_to() })
+    String::from_utf8(bytes).map(normalized).map_err(|error| {
+        let byte = error.utf8_error().valid_up_to();
+        if !source.is_utf_16 {
+            return TextFileError::Encoding { byte };
+        }
+
+        // The offset is that in the converted text, so only its line and column fit the file.
+        let place = position(&String::from_utf8_lossy(error.as_bytes()), byte);
+        TextFileError::Io(io::Error::other(format!("{place}: truncated or invalid UTF-16")))
+    })
 }
 
 /// A text without a byte order mark, and with line feeds as its line endings.

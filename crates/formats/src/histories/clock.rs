@@ -9,7 +9,7 @@ use super::jsonl_line::{Fields, is_endless};
 use super::kind::Kind;
 use crate::Reading;
 use crate::options::history::HistoryMapping;
-use crate::text::dates::order_advice;
+use crate::text::dates::date_advice;
 use crate::text::names::field;
 use crate::text::times::{self, TimeUnit};
 use causet_checkers::history::{OPEN, Value};
@@ -128,7 +128,7 @@ impl Clock {
             _ => unit.unwrap_or(TimeUnit::Nanoseconds).nanoseconds(value),
         };
         let nanos = nanos.ok_or_else(|| {
-            let advice = value.as_str().and_then(|text| order_advice(text, "history"));
+            let advice = value.as_str().and_then(|text| date_advice(text, "history"));
             let expected =
                 advice.as_deref().unwrap_or("times are numbers of at most 64 bits, or like 2026-01-31T12:00:00Z");
             format!("expected a time as `{name}`, found {}; {expected}", brief(value))

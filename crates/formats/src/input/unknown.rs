@@ -1,7 +1,7 @@
 //! The message for an input of unknown format: what it resembles, and where it departs from that.
 
 use crate::ReadOptions;
-use crate::syntax::table::missing_header;
+use crate::syntax::table::{missing_header, uneven_first_row};
 use crate::traces::closest::closest;
 use memchr::memmem;
 use regex::bytes::Regex;
@@ -33,6 +33,11 @@ pub(super) fn diagnosis(head: &[u8], expects_traces: bool) -> Option<String> {
 }
 
 pub(super) fn message(head: &[u8], options: &ReadOptions) -> String {
+    let widths = [options.spans.columns.len(), options.mapping.columns.len()];
+    if let Some(error) = widths.into_iter().find_map(|columns| uneven_first_row(head, columns)) {
+        return error;
+    }
+
     let names = field_names(head);
     if let Some(slip) = options.spans.slip(&names).or_else(|| options.spans.unfinished(&names)) {
         return slip;

@@ -66,6 +66,7 @@ pub struct Source {
     size: u64,
     /// Whether the first bytes were already checked for UTF-16.
     is_decoded: bool,
+    pub(crate) is_utf_16: bool,
     watch: Option<Watch>,
     /// The next file of a rotated stream.
     sequel_path: Option<PathBuf>,
@@ -271,6 +272,7 @@ impl Source {
             partition: Default::default(),
             size: 0,
             is_decoded: true,
+            is_utf_16: false,
             watch: None,
             sequel_path: None,
             sequel: None,
@@ -403,6 +405,7 @@ impl Source {
             self.inner = match Utf16::recognize(&head, Cursor::new(head.clone()).chain(rest)) {
                 Ok(text) => {
                     self.size = 0;
+                    self.is_utf_16 = true;
                     Box::new(text)
                 }
                 Err(whole) => Box::new(whole),

@@ -199,6 +199,21 @@ pub(crate) fn headerless_width(head: &[u8]) -> Option<usize> {
     })
 }
 
+/// The error for a table whose first row lacks the number of `columns` that the next ones have.
+pub(crate) fn uneven_first_row(head: &[u8], columns: usize) -> Option<String> {
+    if columns < 2 || begins_with_json(head) {
+        return None;
+    }
+
+    SEPARATORS.into_iter().find_map(|separator| {
+        let mut widths = first_rows(below_title(head, separator, columns), separator).map(|row| row.len());
+        let first = widths.next().filter(|first| *first != columns)?;
+        widths
+            .any(|width| width == columns)
+            .then(|| format!("the first row has {first} columns, but `columns` in causet.toml names {columns}"))
+    })
+}
+
 /// The advice for a table without a header.
 pub(crate) fn missing_header(head: &[u8]) -> Option<String> {
     let columns = headerless_width(head)?;

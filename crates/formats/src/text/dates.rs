@@ -96,8 +96,23 @@ impl LocalDate {
     }
 }
 
-/// The advice for a time that could not be read, if the order of day and month is the reason.
-pub(crate) fn order_advice(text: &str, section: &str) -> Option<String> {
+/// The advice for a time that could not be read, if a spreadsheet's format is the reason.
+pub(crate) fn date_advice(text: &str, section: &str) -> Option<String> {
+    static SHORT: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"^([0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]{1,4}),? [0-9]{1,2}:[0-9]{2}(:[0-9]{2})?")
+            .expect("the pattern is valid")
+    });
+    const REMEDY: &str = "format the column as yyyy-mm-dd hh:mm:ss.000 and export it again";
+
+    if let Some(parts) = SHORT.captures(text).filter(|_| text.parse::<DateTime>().is_err()) {
+        if parts.get(2).is_none() {
+            return Some(format!("it has no seconds, so the order within a minute is lost; {REMEDY}"));
+        }
+        if parts[1].split(['-', '/', '.']).all(|number| number.len() <= 2) {
+            return Some(format!("a year of two digits could be the day; {REMEDY}"));
+        }
+    }
+
     LocalDate::parse(text).filter(|date| date.day_first != date.month_first)?;
     Some(format!(
         "the order of day and month is unclear; for CSV, set `dates` in [{section}] to \"day-first\" or \"month-first\""

@@ -10,7 +10,7 @@ use super::timing::{TimeCheck, TimeFields};
 use super::vendors;
 use crate::options::history::OneOrMore;
 use crate::options::spans::SpanMapping;
-use crate::text::dates::{LocalDate, order_advice};
+use crate::text::dates::{LocalDate, date_advice};
 use crate::text::names::{field, fields, leaves, same_name, words_of};
 use crate::text::times::{TimeUnit, duration, magnitude, moment};
 use causet_checkers::history::Value;
@@ -281,7 +281,7 @@ fn to_do(mapping: &SpanMapping, statuses: &[String], columns: &Columns<'_>) -> V
     let starts: Vec<&str> =
         mapping.start.iter().flat_map(|path| columns.values(path)).filter_map(Value::as_str).collect();
     if starts.iter().all(|start| LocalDate::parse(start).is_none_or(|date| date.style().is_none())) {
-        tasks.extend(starts.iter().find_map(|start| order_advice(start, "spans")));
+        tasks.extend(starts.iter().find_map(|start| date_advice(start, "spans")));
     }
     let statuses: Vec<&Value> = statuses.iter().flat_map(|path| columns.values(path)).collect();
     if !statuses.iter().all(|status| is_clear(status)) {

@@ -116,7 +116,6 @@ impl PageShape {
 pub(crate) fn is_empty_export(text: &[u8]) -> bool {
     let text = text.strip_prefix(BOM).unwrap_or(text);
     let Some(document) = str::from_utf8(text).ok().and_then(json_value) else { return false };
-    let is_empty_list = |value: &Value| value.as_list().is_some_and(<[Value]>::is_empty);
 
     // Elasticsearch always adds statistics, and has its own fields for a partial result.
     if let Some(page) = HitsPage::of(&document) {
@@ -131,6 +130,11 @@ pub(crate) fn is_empty_export(text: &[u8]) -> bool {
     };
     // Go writes an empty list as null.
     (has_list || field(&document, "total").is_some()) && parts.iter().all(|(_, value)| is_blank(value))
+}
+
+/// Zipkin has a list for each trace, so a list of empty lists is empty too.
+fn is_empty_list(value: &Value) -> bool {
+    value.as_list().is_some_and(|items| items.iter().all(|item| item.as_list().is_some_and(<[Value]>::is_empty)))
 }
 
 /// Whether one of these fields has a list that is not empty, at any depth.

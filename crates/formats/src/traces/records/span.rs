@@ -5,6 +5,7 @@ use super::mapping::Declared;
 use super::outcome::{Indicator, OutcomeFields, is_defined};
 use super::parents::ParentCandidates;
 use super::roles::{Found, REPLACED, Role, has_usual_fields, is_text, is_time, role_of};
+use super::timing::{DurationCheck, moment};
 use super::values::{attribute_pairs, attributes, id, is_raised, items, parsed, text_of, trace_id};
 use super::vendors;
 use crate::calls::undecided::CONTRADICTION_KEY;
@@ -13,7 +14,7 @@ use crate::options::spans::SpanMapping;
 use crate::stream::at::At;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
 use crate::syntax::table::Header;
-use crate::text::dates::{RECENT_DAYS, order_advice};
+use crate::text::dates::{RECENT_DAYS, date_advice};
 use crate::text::hive::HivePartition;
 use crate::text::names::{field, fields, leaves, words_of};
 use crate::text::times::{self, TimeUnit};
@@ -52,6 +53,7 @@ pub(crate) struct SpanRecords {
     is_of_exporter: bool,
     first: Option<usize>,
     assumptions: BTreeSet<String>,
+    durations: DurationCheck,
     parents: ParentCandidates,
     /// The fields of the mapping that no record had yet.
     unseen: Vec<String>,
@@ -182,6 +184,9 @@ impl SpanRecords {
         }
         self.parents.settle(self.first.unwrap_or(into.spans.len()), source, into);
         self.assumptions.into_iter().for_each(|text| source.assume(text));
+        if let Some(warning) = self.durations.warning() {
+            source.warn(warning);
+        }
         if let Some(first) = self.first.filter(|_| is_legacy) {
             crate::traces::shared_spans::part_shared(into, first);
             super::legacy::join_subsegments(&mut into.spans, first);
@@ -199,6 +204,7 @@ impl SpanRecords {
             trace_id(context).or_else(|| found.get(Role::TraceId).map(|trace| id(trace, 32))).unwrap_or_default();
         let own = field(context, "spanid").or(found.get(Role::SpanId));
         let (start, end, unit) = self.times(found)?;
+        self.durations.see(found);
         let (parent, links) = relations(found, &trace);
         let mut tags = self.tags(found, declared, process.is_some());
         let scope = found.get(Role::Scope);
@@ -314,22 +320,11 @@ fn unreadable_time(name: &str, value: &Value) -> String {
         Some(_) => format!(
             "the unit of `{name}` ({value}) is unknown; state it in the name, such as `{name}_ms`, or in [spans]"
         ),
-        None => match value.as_str().and_then(|text| order_advice(text, "spans")) {
+        None => match value.as_str().and_then(|text| date_advice(text, "spans")) {
             Some(advice) => format!("`{name}` is {value}: {advice}"),
             None => format!("`{name}` is {value}, expected a number or a time like 2026-01-31T12:00:00Z"),
         },
     }
-}
-
-/// A number of some unit, a date, or Node's `[seconds, nanoseconds]`.
-pub(super) fn moment(value: &Value, unit: Option<TimeUnit>) -> Option<u64> {
-    let nanos = match (value.as_pair(), times::magnitude(value)) {
-        (Some((seconds, nanos)), _) => TimeUnit::Seconds.nanoseconds(seconds)?.checked_add(nanos.as_int()?),
-        (None, Some(0.0)) => Some(0),
-        (None, Some(_)) => unit?.nanoseconds(value),
-        (None, None) => times::instant(value.as_str()?),
-    };
-    nanos?.try_into().ok()
 }
 
 /// A row with its cells as the values that they spell. Ids and names stay text, also if they look like numbers.

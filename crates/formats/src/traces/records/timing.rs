@@ -2,7 +2,7 @@
 
 use super::mapping::stated_unit;
 use super::roles::{Found, Role};
-use super::span::moment;
+use crate::syntax::records::SAMPLE;
 use crate::text::dates::RECENT_DAYS;
 use crate::text::names::field;
 use crate::text::times::{self, TimeUnit, magnitude};
@@ -15,6 +15,17 @@ const MAX_SERIAL_DURATION: f64 = 1e-3;
 const MAX_SERIAL_GAP: f64 = 1e-4;
 /// A recorder may read its clock separately for the end and for the duration.
 const RELATIVE_TOLERANCE: f64 = 0.1;
+
+/// A number of some unit, a date, or Node's `[seconds, nanoseconds]`.
+pub(super) fn moment(value: &Value, unit: Option<TimeUnit>) -> Option<u64> {
+    let nanos = match (value.as_pair(), times::magnitude(value)) {
+        (Some((seconds, nanos)), _) => TimeUnit::Seconds.nanoseconds(seconds)?.checked_add(nanos.as_int()?),
+        (None, Some(0.0)) => Some(0),
+        (None, Some(_)) => unit?.nanoseconds(value),
+        (None, None) => times::instant(value.as_str()?),
+    };
+    nanos?.try_into().ok()
+}
 
 /// Whether times without a unit are serial dates. Seconds since boot can have the same size, but are much further apart.
 pub(super) fn are_serial_dates(rows: impl Iterator<Item = Value>) -> bool {
@@ -97,6 +108,41 @@ impl TimeFields<'_> {
         let length = self.length(record)?;
         let tolerance = (RELATIVE_TOLERANCE * duration).max(rounding.min(length));
         (duration > 0.0).then_some((length - duration).abs() <= tolerance)
+    }
+}
+
+/// Compares the duration with the end in the first records that have both.
+#[derive(Default)]
+pub(super) struct DurationCheck {
+    checked: usize,
+    disagreeing: usize,
+    example: Option<String>,
+}
+
+impl DurationCheck {
+    pub(super) fn see(&mut self, found: &Found<'_>) {
+        let names =
+            [Role::Start, Role::End, Role::Duration].map(|role| found.slots[role as usize].map(|(_, name, ..)| name));
+        let [Some(start), Some(end), Some(duration)] = names else { return };
+        if self.checked == SAMPLE {
+            return;
+        }
+
+        self.checked += 1;
+        let times = TimeFields { start, end, duration: Some(duration) };
+        if matches!(times.check(std::slice::from_ref(found.record)), TimeCheck::Disagrees) {
+            self.disagreeing += 1;
+            self.example.get_or_insert_with(|| format!("`{start}` plus `{duration}` is not `{end}`"));
+        }
+    }
+
+    /// `None` unless most of them disagree.
+    pub(super) fn warning(self) -> Option<String> {
+        let Self { checked, disagreeing, example } = self;
+        let example = example.filter(|_| 2 * disagreeing > checked)?;
+        Some(format!(
+            "{example} in {disagreeing} of the first {checked} spans; the end is used unless [spans] names only `duration`"
+        ))
     }
 }
 
