@@ -12,8 +12,7 @@ const LABELS: [(Mechanism, &str); 8] = [
         Mechanism::UnconfirmedRead,
         "local-read follower-read read-index-before-commit read-index-stale-ack lease-without-stickiness lease-no-margin \
          lease-during-transfer lease-before-recovery no-read-index read-before-tail removed-tail-serves shadow-master \
-         one-is-strong dependencies-ignored token-lost learn-joins-round read-goes-back safe-by-clock read-at-earliest \
-         local-transaction",
+         one-is-strong dependencies-ignored token-lost learn-joins-round read-goes-back safe-by-clock read-at-earliest",
     ),
     (Mechanism::UncommittedRead, "dirty-read no-write-back read-not-completed expiry-not-logged"),
     (
@@ -40,7 +39,7 @@ const LABELS: [(Mechanism, &str); 8] = [
         Mechanism::BrokenTransaction,
         "version-ignored prepared-ignored below-prepare unlock-at-prepare no-read-locks wounds-prepared vote-before-commit \
          abort-not-logged commit-without-acks decide-at-once unlock-at-vote abort-on-timeout presume-too-early \
-         refusal-forgotten forget-after-first timeout-is-yes torn-multi-get",
+         refusal-forgotten forget-after-first timeout-is-yes torn-multi-get batch-not-isolated",
     ),
     (
         Mechanism::WrongLocalState,

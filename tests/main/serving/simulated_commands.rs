@@ -46,7 +46,7 @@ fn histories_hold_under_all_tolerated_faults() {
 #[test]
 fn the_history_alone_shows_each_known_bug() {
     for (system, bugs) in [
-        ("raft", ["expiry-not-logged", "local-transaction"]),
+        ("raft", ["expiry-not-logged", "batch-not-isolated"]),
         ("cache", ["expiry-not-invalidated", "first-key-invalidated"]),
     ] {
         let system = algorithms::by_id(system).unwrap();

@@ -22,6 +22,8 @@ impl<S: StateMachine> Server<S> {
     fn apply(&mut self, out: &mut Out<'_, S>) {
         let early = self.setup.has(&mutants::SNAPSHOT_OFF_BY_ONE);
         let before = self.applied;
+        let is_batch = self.commit > before + 1;
+        let outdated = (is_batch && self.setup.has(&mutants::BATCH_NOT_ISOLATED)).then(|| self.store.data.clone());
         while self.applied < self.commit {
             let index = self.applied + 1;
             if early {
@@ -35,7 +37,10 @@ impl<S: StateMachine> Server<S> {
             let done = match &entry.payload {
                 Payload::Command(command) => {
                     let once = !self.setup.has(&mutants::NO_DEDUP);
-                    let done = perform(&mut self.store, index, command, once, &mut self.step.executed);
+                    let mut done = perform(&mut self.store, index, command, once, &mut self.step.executed);
+                    if let (Applied::Now(answer), Some(state)) = (&mut done, &outdated) {
+                        *answer = state.clone().apply(&command.change);
+                    }
                     if let Applied::Now(answer) = &done
                         && self.nested
                     {

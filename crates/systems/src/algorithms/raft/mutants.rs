@@ -213,11 +213,11 @@ known_bugs! { "raft"
         anomaly: "an expired key comes back after a failover, or when a clock is set back",
         source: "a classic: the result of a replicated state machine must not depend on a local clock",
     }
-    LOCAL_TRANSACTION = "local-transaction.toml" {
-        summary: "a leader answers a transaction at once if it would not change the leader's state",
-        rule: "a transaction that only reads is ordered by the log too",
-        anomaly: "a transaction misses one that was acknowledged before it began",
-        source: "thesis §6.4",
+    BATCH_NOT_ISOLATED = "batch-not-isolated.toml" {
+        summary: "transactions that are committed together all take their results from the state before them",
+        rule: "a transaction sees the effects of all earlier entries",
+        anomaly: "write skew: two transactions each miss the write of the other",
+        source: "a classic of applying entries in a batch whose reads don't see its writes",
     }
 }
 

@@ -101,13 +101,6 @@ impl<S: StateMachine> Server<S> {
         }
         let index = self.log.last().0 + 1;
         S::stamp(&mut command.change, out.now() / MILLISECOND);
-        if self.setup.has(&mutants::LOCAL_TRANSACTION) {
-            let mut trial = self.store.data.clone();
-            let result = trial.apply(&command.change);
-            if trial == self.store.data {
-                return answer(waiting, Result::Done(result), out);
-            }
-        }
         leader.proposals.add(index, &command);
         if self.setup.has(&mutants::ACK_BEFORE_COMMIT) {
             answer(waiting, Result::Done(self.store.clone().perform(&command)), out);
