@@ -115,6 +115,14 @@ fn positive_time(command: &str, word: &str, unit_ms: u16) -> Result<u64, SyntaxE
     }
 }
 
+/// Nothing is added to a date, so it may exceed [`MAX_TIME_MS`].
+fn date_ms(word: &str, unit_ms: u16) -> Result<u64, SyntaxError> {
+    match integer(word)?.checked_mul(unit_ms.into()) {
+        Some(date @ 1..) => Ok(date.unsigned_abs()),
+        _ => Err(SyntaxError::ExpireTime { command: "set".to_owned() }),
+    }
+}
+
 fn plain_set(key: &str, value: &str) -> Set {
     Set {
         key: key.to_owned(),
@@ -166,8 +174,8 @@ fn with_options(mut set: Set, options: &[String]) -> Result<Set, SyntaxError> {
     set.expiry = match &*expiry.name {
         "ex" => Expiry::AfterMs(positive_time("set", expiry.argument, SECOND_MS)?),
         "px" => Expiry::AfterMs(positive_time("set", expiry.argument, 1)?),
-        "exat" => Expiry::AtMs(positive_time("set", expiry.argument, SECOND_MS)?),
-        "pxat" => Expiry::AtMs(positive_time("set", expiry.argument, 1)?),
+        "exat" => Expiry::AtMs(date_ms(expiry.argument, SECOND_MS)?),
+        "pxat" => Expiry::AtMs(date_ms(expiry.argument, 1)?),
         "keepttl" => Expiry::Unchanged,
         _ => Expiry::Never,
     };
