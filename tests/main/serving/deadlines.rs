@@ -1,7 +1,7 @@
 //! Deadlines survive snapshots and restarts, transactions have limits, and both wait for a rolling upgrade.
 
 use super::team::Team;
-use super::{Client, Server, serve};
+use super::{Server, serve};
 use crate::kit::Desk;
 use std::io::Read;
 use std::net::TcpListener;
@@ -9,13 +9,6 @@ use std::thread::sleep;
 use std::time::Duration;
 
 const SYSTEMS: [&str; 2] = ["raft", "cache"];
-
-#[track_caller]
-fn expect(client: &mut Client, dialog: &[(&str, &str)]) {
-    for (command, reply) in dialog {
-        assert_eq!(client.say(command), *reply, "{command}");
-    }
-}
 
 #[test]
 fn the_first_read_after_a_restart_misses_what_expired_meanwhile() {
@@ -33,7 +26,7 @@ fn the_first_read_after_a_restart_misses_what_expired_meanwhile() {
         sleep(Duration::from_millis(55));
 
         let server = Server::start(&mut command);
-        expect(&mut server.connect(), &[("MGET short long", "$-1 10"), ("DBSIZE", ":1"), ("PERSIST long", ":1")]);
+        server.connect().converse(&[("MGET short long", "$-1 10"), ("DBSIZE", ":1"), ("PERSIST long", ":1")]);
     }
 }
 
@@ -42,8 +35,8 @@ fn no_server_reads_a_key_after_its_deadline() {
     for system in SYSTEMS {
         let team = Team::with_value(system, "v");
         for server in 1..=3 {
-            let mut client = team.client(server);
-            expect(&mut client, &[("SET key v", "+OK"), ("GET key", "v"), ("PEXPIRE key 5", ":1")]);
+            let mut client = team.client(server).upgraded();
+            client.converse(&[("SET key v", "+OK"), ("GET key", "v"), ("PEXPIRE key 5", ":1")]);
             sleep(Duration::from_millis(7));
             assert_eq!(client.say("GET key"), "$-1", "{system} n{server}");
         }
@@ -74,11 +67,11 @@ fn a_transaction_is_limited_in_both_directions() {
     let mut client = server.connect().ready();
     let set = format!("SET k {}", "v".repeat(1 << 20));
 
-    expect(&mut client, &[("MULTI", "+OK"), (&set, "+QUEUED"), (&set, "-ERR a transaction has at most 2097152 bytes")]);
+    client.converse(&[("MULTI", "+OK"), (&set, "+QUEUED"), (&set, "-ERR a transaction has at most 2097152 bytes")]);
     assert!(client.say("EXEC").starts_with("-EXECABORT"));
-    expect(&mut client, &[("DBSIZE", ":0"), (&set, "+OK")]);
+    client.converse(&[("DBSIZE", ":0"), (&set, "+OK")]);
 
-    expect(&mut client, &[("MULTI", "+OK"), ("MGET k k k k k", "+QUEUED"), ("DEL k", "+QUEUED")]);
+    client.converse(&[("MULTI", "+OK"), ("MGET k k k k k", "+QUEUED"), ("DEL k", "+QUEUED")]);
     assert_eq!(client.say("EXEC"), "-ERR a transaction returns at most 4194304 bytes of values :1");
 }
 
@@ -90,14 +83,14 @@ fn new_commands_wait_until_all_members_were_seen_once() {
     for command in ["SET n 1 EX 100", "MULTI", "SET n 5"] {
         assert!(client.say(command).ends_with("on all members; upgrade or start n3"), "{command}");
     }
-    expect(&mut client, &[("DISCARD", "+OK"), ("INCR n", ":1"), ("MSET a 1 b 2", "+OK"), ("DEL a", ":1")]);
+    client.converse(&[("DISCARD", "+OK"), ("INCR n", ":1"), ("MSET a 1 b 2", "+OK"), ("DEL a", ":1")]);
 
     team.start(3, &[]);
-    assert_eq!(client.say("EXPIRE n 1000"), ":1");
+    assert_eq!(client.upgraded().say("EXPIRE n 1000"), ":1");
 
     (1..=3).for_each(|server| team.kill(server));
     (1..=2).for_each(|server| team.start(server, &[]));
-    assert_eq!(team.client(2).say("PERSIST n"), ":1");
+    assert_eq!(team.client(2).upgraded().say("PERSIST n"), ":1");
 }
 
 #[test]
@@ -105,7 +98,7 @@ fn spare_servers_do_not_hold_back_the_upgrade() {
     let mut team = Team::new("raft");
     team.listed = 4;
     (1..=3).for_each(|server| team.start(server, &["--initial-members", "3"]));
-    (1..=3).for_each(|server| assert_eq!(team.client(server).say("DBSIZE"), ":0"));
+    (1..=3).for_each(|server| assert_eq!(team.client(server).upgraded().say("DBSIZE"), ":0"));
 }
 
 #[test]

@@ -25,7 +25,7 @@ mod team;
 mod values;
 mod wipes;
 
-use crate::kit::{Launch, causet};
+use crate::kit::{Launch, causet, until};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
@@ -145,6 +145,20 @@ impl Client {
     /// The reply to words with spaces between them.
     fn say(&mut self, words: &str) -> String {
         String::from_utf8(self.ask(&words.split(' ').map(str::as_bytes).collect::<Vec<_>>())).unwrap()
+    }
+
+    /// Checks the reply to each command.
+    #[track_caller]
+    fn converse(&mut self, dialogue: &[(&str, &str)]) {
+        for (command, reply) in dialogue {
+            assert_eq!(self.say(command), *reply, "{command}");
+        }
+    }
+
+    /// Waits until the server has met all members, which expiry and transactions need.
+    fn upgraded(mut self) -> Self {
+        until("the upgrade is complete", || !self.say("DBSIZE").contains("on all members"));
+        self
     }
 
     /// Waits until the cluster answers reads.

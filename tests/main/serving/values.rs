@@ -1,6 +1,6 @@
 //! Servers take names and values that their workloads don't have.
 
-use super::{Client, Server, serve};
+use super::{Server, serve};
 use crate::kit::{Desk, Draws, Random};
 
 fn json(random: &mut Random, depth: u32) -> String {
@@ -22,12 +22,6 @@ fn json(random: &mut Random, depth: u32) -> String {
             .to_owned(),
         2 => format!("[{},{}]", json(random, depth - 1), json(random, depth - 1)),
         _ => format!(r#"{{"a":{},"b":{}}}"#, json(random, depth - 1), json(random, depth - 1)),
-    }
-}
-
-fn converse(client: &mut Client, dialogue: &[(&str, &str)]) {
-    for (command, reply) in dialogue {
-        assert_eq!(client.say(command), *reply, "{command}");
     }
 }
 
@@ -70,7 +64,7 @@ fn paxos_rejects_null_and_names_that_share_an_instance() {
     for command in ["CALL propose 7 null", r#"CALL propose "color" "blue""#] {
         assert!(client.say(command).starts_with("-ERR"), "{command}");
     }
-    converse(&mut client, &[(r#"CALL propose "k7" true"#, "true"), ("CALL learn 7", "true")]);
+    client.converse(&[(r#"CALL propose "k7" true"#, "true"), ("CALL learn 7", "true")]);
 }
 
 #[test]
@@ -95,17 +89,14 @@ fn a_name_can_be_a_register_and_a_set() {
     let server = Server::start(&mut serve("kv", &data, &[]));
     let mut client = server.connect().ready();
     for name in ["cartoon", "oon", "cpu", "u"] {
-        converse(
-            &mut client,
-            &[
-                (&format!(r#"CALL read "{name}""#), "[]"),
-                (&format!("SET {name} 1"), "+OK"),
-                (&format!(r#"CALL add "{name}" 2"#), "null"),
-                (&format!("GET {name}"), "1"),
-                (&format!("DEL {name}"), ":1"),
-                (&format!(r#"CALL read "{name}""#), "[2]"),
-            ],
-        );
+        client.converse(&[
+            (&format!(r#"CALL read "{name}""#), "[]"),
+            (&format!("SET {name} 1"), "+OK"),
+            (&format!(r#"CALL add "{name}" 2"#), "null"),
+            (&format!("GET {name}"), "1"),
+            (&format!("DEL {name}"), ":1"),
+            (&format!(r#"CALL read "{name}""#), "[2]"),
+        ]);
     }
     assert!(client.say("CALL read \"cart\u{10ffff}oon\"").starts_with("-ERR"));
 }
@@ -114,16 +105,13 @@ fn a_name_can_be_a_register_and_a_set() {
 fn stat_describes_a_file_across_its_chunks() {
     let data = Desk::new();
     let server = Server::start(&mut serve("filestore", &data, &["--option=chunk=4"]));
-    converse(
-        &mut server.connect().ready(),
-        &[
-            ("STAT f", "$-1"),
-            ("SET f ", "+OK"),
-            (r#"CALL stat "f""#, r#"{"copies":null,"crc32c":"00000000","replicas":[],"size":0,"version":1}"#),
-            ("APPEND f 12345", ":5"),
-            ("APPEND f 6789", ":9"),
-            // The check value of CRC-32C.
-            ("STAT f", "copies :1 crc32c e3069283 replicas n1 size :9 version :3"),
-        ],
-    );
+    server.connect().ready().converse(&[
+        ("STAT f", "$-1"),
+        ("SET f ", "+OK"),
+        (r#"CALL stat "f""#, r#"{"copies":null,"crc32c":"00000000","replicas":[],"size":0,"version":1}"#),
+        ("APPEND f 12345", ":5"),
+        ("APPEND f 6789", ":9"),
+        // The check value of CRC-32C.
+        ("STAT f", "copies :1 crc32c e3069283 replicas n1 size :9 version :3"),
+    ]);
 }
