@@ -44,6 +44,8 @@ pub fn by_id(id: &str) -> Option<&'static dyn System> {
 }
 
 /// Whether an operation leads to messages, log entries or snapshots that servers of the previous release can't read.
+///
+/// A stale read of `cache` needs no upgrade: it goes to the connection's own server first, and an older one drops it.
 #[cfg(feature = "serve")]
 pub(crate) fn needs_upgrade(about: &crate::node::SystemInfo, operation: &crate::node::ClientOperation) -> bool {
     match (about.entry.id, &*operation.function) {

@@ -39,6 +39,11 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     frame
 }
 
+/// The number of bytes that a value has in a frame, without the header.
+pub(crate) fn size<T: Serialize>(value: &T) -> usize {
+    postcard::serialize_with_flavor(value, postcard::ser_flavors::Size::default()).unwrap_or(0)
+}
+
 /// Decodes the frame at the start of `bytes`; returns the value and the length of the frame.
 pub fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<(T, usize), Damage> {
     let header = bytes.get(..HEADER).ok_or(Damage::Torn)?;

@@ -12,6 +12,7 @@ use super::upgrade::Upgrade;
 use crate::algorithms::cache::{interface::GET_MANY, is_cache};
 use crate::algorithms::common::multi_key::SMALL_MULTI_GET;
 use crate::algorithms::common::transaction::MAX_VALUE_BYTES;
+use crate::algorithms::filestore::stat::STAT;
 use crate::algorithms::raft;
 use crate::node::{ClientOperation, Response, SystemInfo};
 use crate::trace_context::TraceParent;
@@ -272,7 +273,7 @@ impl Session {
     /// Has the system's client perform an operation; `None` if it has no such operation.
     pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
         operation.level = self.level.map(Into::into);
-        let is_read = matches!(&*operation.function, "get" | "read" | "stat" | GET_MANY | SMALL_MULTI_GET);
+        let is_read = matches!(&*operation.function, "get" | "read" | STAT | GET_MANY | SMALL_MULTI_GET);
         let _permit = if is_read { self.gateway.reads.acquire().await.ok() } else { None };
         let (reply, response) = oneshot::channel();
         let call =

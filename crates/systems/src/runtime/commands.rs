@@ -147,12 +147,9 @@ impl Session {
     }
 
     /// Returns the output of an operation, or the text of an error.
-    pub(super) async fn perform(&mut self, mut operation: ClientOperation) -> Result<Value, String> {
-        if !self.gateway.upgrade.is_complete() {
-            operation.level = self.level.map(Into::into);
-            if needs_upgrade(self.gateway.about, &operation) {
-                self.gateway.upgrade.require().await?;
-            }
+    pub(super) async fn perform(&mut self, operation: ClientOperation) -> Result<Value, String> {
+        if !self.gateway.upgrade.is_complete() && needs_upgrade(self.gateway.about, &operation) {
+            self.gateway.upgrade.require().await?;
         }
 
         let (system, function) = (self.gateway.about.entry.id, operation.function.clone());

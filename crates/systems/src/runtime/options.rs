@@ -58,7 +58,7 @@ pub struct ServeOptions {
     pub index: usize,
     /// Where `n1`, `n2`, … listen for each other, as `HOST:PORT`.
     pub cluster: Vec<String>,
-    /// For Raft: how many servers of `cluster`, from the first one, were its members at the beginning. The others can be
+    /// For `raft` and `cache`: how many servers of `cluster`, from the first one, were its members at the beginning. The others can be
     /// added while it runs. `None`: all.
     pub initial_members: Option<usize>,
     /// Whether an empty folder replaces one that was lost, and gets its data from the other servers.

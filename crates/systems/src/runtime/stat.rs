@@ -11,6 +11,8 @@ use causet_checkers::history::Value;
 impl Session {
     pub(super) async fn stat(&mut self, arguments: &[&[u8]]) -> Replied {
         let [name] = arguments else { return Err("ERR wrong arguments: expected STAT file".to_owned()) };
+        self.check_sizes("STAT", arguments)?;
+
         let operation = ClientOperation::new(STAT, Value::str(&text_of(name)), Value::Nil);
         Ok(frame(&self.perform(operation).await?))
     }

@@ -12,6 +12,7 @@ use super::index::Life;
 use super::secret::random_number;
 use super::span::{Event, SERVER_BITS, Span};
 use crate::algorithms::common::multi_key::{CAS_AND_PERSIST, MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
+use crate::algorithms::filestore::stat::STAT;
 use crate::node::envelope::{self, MessageContext};
 use crate::node::host::{HostInput, NewWrite, Parcel, SpanUse};
 use crate::node::record::{EventDetail, RecordedKind, SpanRole};
@@ -221,7 +222,7 @@ impl Tracer {
         };
         let operation = ClientOperation { function, ..operation.clone() };
         // No model has these operations, and they change no data.
-        let is_modeled = !matches!(&*operation.function, "members" | "stat");
+        let is_modeled = !matches!(&*operation.function, "members" | STAT);
         let recorded = (self.is_complete() && parent.is_none() && is_modeled).then(|| {
             let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
             let process = format!("c{}.{incarnation}/{unknown}", client.0 - self.servers + 1);

@@ -193,13 +193,15 @@ impl Server {
     fn applied(&mut self, index: Index, command: &Command, Written { result, keys }: Written, out: &mut Out<'_>) {
         if let Applied::Now(_) = result {
             // An expiry is no request of a client.
-            if command.sequence > 0 {
+            let is_expiry = command.sequence == 0;
+            if !is_expiry {
                 self.step.executed.push((index, command.client, command.sequence));
             }
+
             for key in &keys {
                 self.write_row(key, out);
                 let stays_cached = self.setup.has(&mutants::NOT_INVALIDATED)
-                    || command.sequence == 0 && self.setup.has(&mutants::EXPIRY_NOT_INVALIDATED)
+                    || is_expiry && self.setup.has(&mutants::EXPIRY_NOT_INVALIDATED)
                     || *key != keys[0] && self.setup.has(&mutants::FIRST_KEY_INVALIDATED);
                 if !stays_cached && self.hot.remove(key) {
                     out.note("invalidate", [("index", index.into())]);

@@ -107,7 +107,7 @@ impl Server {
     }
 
     fn unexpired_value(&mut self, key: &str, now_ms: u64) -> Datum {
-        if self.raft.state().is_due(key, now_ms) {
+        if self.raft.state().is_overdue(key, now_ms) {
             self.hits.count(&Datum::Nil, Source::Table);
             return Datum::Nil;
         }

@@ -25,8 +25,8 @@ impl Table {
     }
 
     /// Whether the deadline of a key has passed, although no entry of the log has deleted it yet.
-    pub fn is_due(&self, key: &str, now_ms: u64) -> bool {
-        self.0.data.0.deadline(key).is_some_and(|deadline| deadline < now_ms)
+    pub fn is_overdue(&self, key: &str, now_ms: u64) -> bool {
+        self.0.data.0.is_overdue(key, now_ms)
     }
 
     /// The result of a write that was performed before.

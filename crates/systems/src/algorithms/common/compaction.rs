@@ -1,7 +1,7 @@
 //! When the state of a server replaces its log.
 
 use crate::node::Setup;
-use postcard::ser_flavors::Size;
+use crate::node::codec::size;
 use serde::Serialize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -22,10 +22,6 @@ pub(crate) struct Compaction {
     /// The bytes of the entries since the last snapshot, and of that snapshot.
     log: usize,
     state: Arc<AtomicUsize>,
-}
-
-fn size(value: &impl Serialize) -> usize {
-    postcard::serialize_with_flavor(value, Size::default()).unwrap_or(0)
 }
 
 impl Compaction {

@@ -6,7 +6,6 @@
 
 use crate::node::codec;
 use causet_checkers::history::{Float, Value};
-use postcard::ser_flavors::Size;
 use serde::de::{Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -60,7 +59,7 @@ impl Item {
     pub(crate) fn size(&self) -> usize {
         match self {
             Self::Int(_) => size_of::<i64>(),
-            Self::Other(_) => postcard::serialize_with_flavor(self, Size::default()).unwrap_or(0),
+            Self::Other(_) => codec::size(self),
         }
     }
 

@@ -63,7 +63,7 @@ impl Keyspace {
         swaps
     }
 
-    pub(crate) fn deadline(&self, key: &str) -> Option<u64> {
+    pub(super) fn deadline(&self, key: &str) -> Option<u64> {
         self.deadlines.get(key).copied()
     }
 
@@ -88,6 +88,10 @@ impl Keyspace {
             return Some(*earliest);
         }
         self.by_deadline.range((from_ms, String::new())..).next().map(|(deadline, _)| *deadline)
+    }
+
+    pub(crate) fn is_overdue(&self, key: &str, now_ms: u64) -> bool {
+        self.deadline(key).is_some_and(|deadline| deadline < now_ms)
     }
 
     /// The keys whose deadlines have passed at this time.

@@ -5,6 +5,7 @@
 
 use super::keyspace::Keyspace;
 use super::kv::Datum;
+use crate::node::codec;
 use causet_checkers::history::Value;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -127,6 +128,10 @@ impl StepResult {
 
 /// As in Redis, a number has only one spelling: no `+`, no spaces, no leading zeros.
 pub(crate) fn parse_integer(text: &str) -> Option<i64> {
+    // One transaction can ask for this many times, and `parse` would read a megabyte of leading zeros each time.
+    if text.len() > "-9223372036854775808".len() {
+        return None;
+    }
     text.parse::<i64>().ok().filter(|number| number.to_string() == text)
 }
 
@@ -185,8 +190,7 @@ impl Transaction {
 
     /// The size in bytes, for limits. Setting the time does not change it.
     pub(super) fn size(&self) -> usize {
-        let counter = postcard::ser_flavors::Size::default();
-        postcard::serialize_with_flavor(&self.steps, counter).expect("counting bytes does not fail")
+        codec::size(&self.steps)
     }
 }
 
