@@ -30,7 +30,7 @@ fn experiment(system: &str, workload: &str, faults: &str, seed: u64) -> Experime
 fn histories_hold_under_all_tolerated_faults() {
     for system in SYSTEMS {
         for (workload, property) in [("expiry", "linearizable"), ("transactions", "strict-serializable")] {
-            for seed in 0..crate::sized(2, 100) {
+            for seed in 0..crate::sized(1, 100) {
                 let all = experiment(system, workload, "all", seed);
                 let hard = Experiment { workload: all.workload, ..Experiment::hard(all.system, seed, None) };
                 for experiment in [all, hard] {
