@@ -90,7 +90,9 @@ impl Session {
 
     fn enqueue(&mut self, name: &str, arguments: &[&[u8]]) -> Result<(), String> {
         let command = match name {
-            "PING" | "ECHO" | "SELECT" => Queued::Answered(self.of_connection(name, arguments)?),
+            // Redis counts the arguments of this command only when it executes it.
+            "PING" => Queued::Answered(self.of_connection(name, arguments).unwrap_or_else(Frame::Error)),
+            "ECHO" | "SELECT" => Queued::Answered(self.of_connection(name, arguments)?),
             "CALL" | "CLIENT" | "CONFIG" | "INFO" | "LEVEL" | "MAPREDUCE" | "MEMBERS" | "TRACEPARENT" => {
                 return Err(format!("ERR {name} is not allowed inside a transaction"));
             }
