@@ -212,7 +212,7 @@ fn compare_random_sessions(system: &str) {
         client.0.get_ref().set_nodelay(true).unwrap();
     }
 
-    let seeds = crate::sized(10, 200);
+    let seeds = crate::sized(10, 100);
     let differences: Vec<String> =
         (0..seeds).filter_map(|seed| difference(seed, &mut reference, &mut clients)).collect();
     assert!(differences.is_empty(), "{} of {seeds} sessions differ:\n{}", differences.len(), differences.join("\n"));

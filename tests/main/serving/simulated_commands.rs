@@ -31,7 +31,8 @@ fn histories_hold_under_all_tolerated_faults() {
     for system in SYSTEMS {
         for (workload, property) in [("expiry", "linearizable"), ("transactions", "strict-serializable")] {
             for seed in 0..crate::sized(1, 100) {
-                let all = experiment(system, workload, "all", seed);
+                // A ring cuts no link among three servers.
+                let all = Experiment { servers: 5, ..experiment(system, workload, "all", seed) };
                 let hard = Experiment { workload: all.workload, ..Experiment::hard(all.system, seed, None) };
                 for experiment in [all, hard] {
                     let (_, judgement) = lab::perform(&experiment, Recording::History, Shrink::Off);
