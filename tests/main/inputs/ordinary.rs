@@ -148,6 +148,18 @@ fn init_checks_start_and_duration_against_the_end() {
 }
 
 #[test]
+fn init_checks_the_dates_of_spreadsheets_too() {
+    for [start, end] in [["3/4/2026 23:59:58", "3/5/2026 0:00:02"], ["46146.5", "46146.5000462963"]] {
+        let init = |duration| {
+            let columns = [("start", start), ("end", end), ("duration", duration)];
+            Desk::with(&[("table", table_of(&columns))]).run("init --from table")
+        };
+        init("4000").exits(0).says("duration-unit = \"ms\"");
+        init("9000").says("is not \"end\" in most rows");
+    }
+}
+
+#[test]
 fn init_names_the_columns_of_spans_in_any_order() {
     let trace = "5b8efff798038103d269b633813fc60c";
     let mut rows = [

@@ -3,7 +3,7 @@
 use super::mapping::stated_unit;
 use super::roles::{Found, Role};
 use crate::syntax::records::SAMPLE;
-use crate::text::dates::RECENT_DAYS;
+use crate::text::dates::{DateStyle, LocalDate, RECENT_DAYS, serial_date};
 use crate::text::names::field;
 use crate::text::times::{self, TimeUnit, magnitude};
 use causet_checkers::history::Value;
@@ -91,7 +91,10 @@ impl TimeFields<'_> {
             let value = field(record, path)?;
             moment(value, stated_unit(path).or_else(|| TimeUnit::since_1970(value))).filter(|time| *time > 0)
         });
-        Some((i128::from(end?) - i128::from(start?)) as f64)
+        match start.zip(end) {
+            Some((start, end)) => Some((i128::from(end) - i128::from(start)) as f64),
+            None => spreadsheet_length([field(record, self.start)?, field(record, self.end)?]),
+        }
     }
 
     /// `None` without a duration, or with one of 0, which fits any unit.
@@ -109,6 +112,23 @@ impl TimeFields<'_> {
         let tolerance = (RELATIVE_TOLERANCE * duration).max(rounding.min(length));
         (duration > 0.0).then_some((length - duration).abs() <= tolerance)
     }
+}
+
+/// The nanoseconds between two serial or local dates, before the style of their table is known.
+fn spreadsheet_length(times: [&Value; 2]) -> Option<f64> {
+    if let [Some(start), Some(end)] = times.map(magnitude) {
+        // Equal numbers are more likely whole seconds since boot.
+        let is_serial = RECENT_DAYS.contains(&start) && start != end && (end - start).abs() <= MAX_SERIAL_DURATION;
+        let length = serial_date(end)?.duration_since(serial_date(start)?);
+        return is_serial.then_some(length.as_nanos() as f64);
+    }
+
+    let [Some(start), Some(end)] = times.map(|time| LocalDate::parse(time.as_str()?)) else { return None };
+    let length = |style| Some(end.resolved(Some(style))?.duration_since(start.resolved(Some(style))?).as_nanos());
+
+    // In the wrong reading, a span across midnight lasts a month.
+    let lengths = [DateStyle::DayFirst, DateStyle::MonthFirst].into_iter().filter_map(length);
+    lengths.min_by_key(|length| length.abs()).map(|length| length as f64)
 }
 
 /// Compares the duration with the end in the first records that have both.
