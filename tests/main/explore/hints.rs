@@ -102,8 +102,12 @@ fn a_trace_is_found_by_the_id_that_its_file_has() {
     let desk = desk_with(&lines(traces));
 
     for (n, id) in ids.iter().enumerate() {
-        let hint = desk.run(&format!("query input --trace-id {id}")).exits(2).text;
-        let option = advised(&hint, "id, use", "\n").replace("id, use", "--trace-id");
+        let mut option = format!("--trace-id {id}");
+        // A hexadecimal id works as it is.
+        if !id.starts_with("0x") {
+            let hint = desk.run(&format!("query input {option}")).exits(2).text;
+            option = advised(&hint, "id, use", "\n").replace("id, use", "--trace-id");
+        }
         desk.run(&format!("query input --by operation {option}"))
             .exits(0)
             .says("1 of 4 traces")
