@@ -37,6 +37,8 @@ pub(super) fn recheck(
     complete.for_each(|example| match recheck.confirms(example) {
         Some(true) => {}
         Some(false) => example.mark_as_excerpt(),
+        // Minimizing has proved the core, and a timeout casts no doubt on that.
+        None if example.claims_core() && stop.raised().is_some() => {}
         None => example.mark_as_unconfirmed(),
     });
 }

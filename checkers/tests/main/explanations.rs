@@ -53,6 +53,8 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
             counts && !oracle::holds_for(history, model, &shown)
         }
         ("limit", None) => !found.minimal,
+        // Only what claims to be no core may stay unconfirmed.
+        ("excerpt", None) => says("may also depend") && found.because.iter().all(|step| step.kind != "core"),
         ("context", None) => {
             let is_context = |i: usize| found.because.iter().any(|it| it.kind == "context" && it.from as usize == i);
             shown(found, from.0) && !oracle::holds_for(history, model, &|i| shown(found, i) && !is_context(i))
