@@ -188,7 +188,14 @@ impl Prepared<'_> {
 
     /// Whether a violation is only a key that vanished before its first write. A lost command may have given it a TTL.
     fn may_be_expiry(&self, example: &Counterexample) -> bool {
-        let is_miss = example.failed_at.is_some_and(|index| self.history.operation(index).output.is_nil());
-        self.history.recording().is_cache && is_miss && self.depends_on_start(example)
+        let is_empty = |index: u32| self.history.operation(index).output.is_nil();
+        if !self.history.recording().is_cache || !example.failed_at.is_some_and(is_empty) {
+            return false;
+        }
+
+        // A hit before the first write does not make a miss after it an expiry.
+        let is_hit = |index: u32| !is_empty(index) && self.history.function(index as usize) == "get";
+        let operations = example.operations.iter().copied().filter(|&index| !is_hit(index)).collect();
+        self.depends_on_start(&Counterexample { operations, ..Counterexample::default() })
     }
 }

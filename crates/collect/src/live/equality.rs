@@ -278,8 +278,9 @@ fn seeds(count: u64) -> std::ops::Range<u64> {
 fn the_live_verdict_is_that_of_the_store() {
     let mut totals = [0, 0];
     // With 161 and 265, a wrong read settles after an unknown verdict on its key. With 411 and 1371, it ends
-    // right before a loss. With 601, it finds the value of a write across the end of a loss.
-    for seed in seeds(60).chain([161, 265, 411, 601, 1371]) {
+    // right before a loss. With 601, it finds the value of a write across the end of a loss. With 651, it is a miss
+    // between two losses.
+    for seed in seeds(60).chain([161, 265, 411, 601, 651, 1371]) {
         let pause = [40, 300][seed as usize / 6 % 2];
         let traffic = Traffic {
             calls: 120,
