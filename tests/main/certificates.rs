@@ -275,3 +275,20 @@ fn a_process_that_is_inferred_from_a_service_orders_no_ties() {
         desk.run("check spans.jsonl --no-config").assert_exit(&[i32::from(is_declared)], is_declared);
     }
 }
+
+#[test]
+fn a_served_transaction_may_explain_later_reads_but_not_earlier_ones() {
+    let operation = |id, function: &'static str, start: u64| {
+        Sketch::new(id, function, start * 1_000_003, (start + 1) * 1_000_003).with("causet.op.f", function)
+    };
+
+    for (transaction_start, code) in [(20, 3), (40, 1)] {
+        let desk = Desk::new();
+        desk.record(&[
+            operation(1, "put", 10).with("causet.op.key", "a").with("causet.op.input", 1),
+            operation(2, "exec", transaction_start).with("causet.op.input", r#"[["SET","a","2"]]"#),
+            operation(3, "get", 30).with("causet.op.key", "a").with("causet.op.output", 2),
+        ]);
+        desk.run("check spans.jsonl --model kv").exits(code);
+    }
+}
