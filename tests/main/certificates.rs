@@ -292,3 +292,25 @@ fn a_served_transaction_may_explain_later_reads_but_not_earlier_ones() {
         desk.run("check spans.jsonl --model kv").exits(code);
     }
 }
+
+#[test]
+fn a_server_and_its_clients_share_one_sequence() {
+    let text = |key: &str, value: &str| json!({"key": key, "value": {"stringValue": value}});
+    let span = |service: &str, seq: u64, attributes: Value| {
+        let time = 1_800_000_000_000_000_000 + seq * 10_000_019;
+        let event = json!({"name": "step", "timeUnixNano": time, "attributes": [{"key": "causet.seq", "value": {"intValue": seq}}]});
+        let span = json!({
+            "traceId": format!("{seq:032x}"), "spanId": format!("{seq:016x}"), "name": "step",
+            "startTimeUnixNano": time, "endTimeUnixNano": time + 1000, "attributes": attributes, "events": [event],
+        });
+        let resource = json!({"attributes": [text("service.name", service), text("service.instance.id", "n1")]});
+        json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": [span]}]}]})
+    };
+    let write = span("raft-client", 1, json!([text("causet.op.f", "write"), text("causet.op.input", "1")]));
+    let heartbeat = span("raft", 2, json!([]));
+    let read = span("raft-client", 3, json!([text("causet.op.f", "read"), text("causet.op.output", "2")]));
+
+    let check = |lines: String| Desk::with(&[("spans.jsonl", lines)]).run("check spans.jsonl --model register");
+    check(format!("{write}\n{heartbeat}\n{read}\n")).exits(1).omits("has a gap");
+    check(format!("{write}\n{read}\n")).exits(3).says("has a gap");
+}

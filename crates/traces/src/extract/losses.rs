@@ -96,6 +96,8 @@ impl Activity {
 #[doc(hidden)]
 pub struct Sequences {
     lanes: BTreeMap<Lane, Vec<Run>>,
+    /// The service under which a process records its clients.
+    client_services: BTreeMap<Lane, String>,
     /// The services that run operations.
     carriers: BTreeSet<String>,
 }
@@ -138,11 +140,18 @@ impl Sequences {
         let mut changed = BTreeSet::new();
         for (at, runs) in by_resource {
             let (service, instance) = store.resources()[at].process();
+            let [service, instance] = [service, instance].map(|name| store.text(name));
+
+            // Our servers record their clients' operations under a second service, but number all events together.
+            let server = service.strip_suffix("-client").filter(|_| !instance.is_empty());
             let lane = Lane {
-                service: store.text(service).to_owned(),
-                instance: store.text(instance).to_owned(),
+                service: server.unwrap_or(service).to_owned(),
+                instance: instance.to_owned(),
                 incarnation: store.process_identities()[at].incarnation.unwrap_or(0),
             };
+            if server.is_some() {
+                self.client_services.insert(lane.clone(), service.to_owned());
+            }
             self.lanes.entry(lane.clone()).or_default().extend(runs);
             changed.insert(lane);
         }
@@ -150,16 +159,21 @@ impl Sequences {
 
         while self.lanes.len() > MAX_LANES {
             let oldest = self.lanes.iter().min_by_key(|(_, runs)| runs.last().map(|run| run.until));
-            oldest.map(|(lane, _)| lane.clone()).map(|lane| self.lanes.remove(&lane));
+            let Some(oldest) = oldest.map(|(lane, _)| lane.clone()) else { break };
+            self.lanes.remove(&oldest);
+            self.client_services.remove(&oldest);
         }
+    }
+
+    fn runs_operations(&self, lane: &Lane) -> bool {
+        self.carriers.contains(&lane.service)
+            || self.client_services.get(lane).is_some_and(|service| self.carriers.contains(service))
     }
 
     /// The gaps in the processes of services that run operations.
     pub fn gaps(&self) -> Vec<Loss> {
         let mut gaps = Vec::new();
-        for (lane, runs) in
-            self.lanes.iter().filter(|(lane, runs)| runs.len() > 1 && self.carriers.contains(&lane.service))
-        {
+        for (lane, runs) in self.lanes.iter().filter(|(lane, runs)| runs.len() > 1 && self.runs_operations(lane)) {
             let process = if lane.instance.is_empty() { &lane.service } else { &lane.instance };
             let reason: std::sync::Arc<str> = format!("{process} has a gap in `causet.seq`").into();
             gaps.extend(runs.array_windows().map(|[before, after]| Loss {
