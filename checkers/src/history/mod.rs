@@ -217,6 +217,13 @@ impl History {
         }
     }
 
+    /// The same history if an operation that is no transaction had returned something else.
+    pub(crate) fn with_result(&self, index: u32, result: Value) -> Self {
+        let mut history = self.clone();
+        history.all[index as usize].output = result;
+        history
+    }
+
     /// The same operations without any order, not even that of a process.
     #[must_use]
     pub(crate) fn without_order(&self) -> Self {

@@ -3,7 +3,7 @@
 
 use crate::agree::{NIL, SHAPES, Use, answers, calls, cases, int, or_nil, pair, puts_and_takes, values};
 use crate::generate::{Random, history};
-use crate::weak::{Act, acts};
+use crate::weak::{Act, acts, judge_legal_results};
 use causet_checkers::explain::{Style, text};
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
 use causet_checkers::models::*;
@@ -101,8 +101,7 @@ const SCENES: [&[(usize, usize, bool)]; 3] = [
 ];
 
 /// Clients of replicas that lag behind; some replicas also lose or reorder writes.
-fn weak(random: &mut Random, distinct: bool) -> History {
-    let mut builder = HistoryBuilder::new();
+fn weak(mut builder: HistoryBuilder, random: &mut Random, distinct: bool) -> History {
     let mut written = vec![vec![NIL]; 2];
     let scene = SCENES[random.below(SCENES.len())];
     for i in 0..3 + random.below(5) {
@@ -131,11 +130,30 @@ fn weak(random: &mut Random, distinct: bool) -> History {
 }
 
 #[test]
+fn legal_results_agree_with_every_version_order() {
+    // The scenes leave most reads with only one legal result.
+    let with_another_write = || {
+        let mut builder = HistoryBuilder::new();
+        let (key, input, completion) = (Value::str("x"), int(9), Completion::Ok(NIL));
+        let put = Complete { process: "d", function: "put", key, input, call: 0, ret: Some(1), completion };
+        builder.operation(put).unwrap();
+        builder
+    };
+    for guarantee in GUARANTEES {
+        let histories = (0..crate::sized(2_000, 40_000))
+            .map(|seed| weak(with_another_write(), &mut Random(seed ^ 0x1E6A1), seed % 4 > 0));
+        let is_allowed = |acts: &[Act]| holds(acts, guarantee, &mut Vec::new());
+        let listed = histories.filter(|history| judge_legal_results(history, guarantee, &is_allowed)).count();
+        assert!(listed > 5, "{guarantee}: {listed}");
+    }
+}
+
+#[test]
 fn guarantees_agree_with_every_version_order() {
     let mut counts = [[0; 2]; 4];
     for seed in 0..(cases() as u64 / 10).max(1_500) {
         let distinct = seed % 4 > 0;
-        let history = weak(&mut Random(seed ^ 0x5E55), distinct);
+        let history = weak(HistoryBuilder::new(), &mut Random(seed ^ 0x5E55), distinct);
         let query = Query { model: Some("kv"), ..Query::default() };
         let prepared = prepare(&history, &query).unwrap();
         for (at, guarantee) in GUARANTEES.into_iter().enumerate() {

@@ -5,12 +5,14 @@
 
 use crate::agree::{NIL, SHAPES, Use, answers, calls, cases, int, or_nil, puts_and_takes, values};
 use crate::generate::{self, Random};
-use crate::oracle;
-use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
+use crate::{oracle, sized};
+use causet_checkers::explain::{self, ConcludingStep, StepWords, Style};
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model};
 use causet_checkers::properties::implies;
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Query, prepare};
+use std::collections::BTreeSet;
 
 /// A read or write.
 #[derive(Clone, Debug)]
@@ -226,6 +228,79 @@ fn consistency_models_agree_with_every_order() {
         }
     }
     assert!(counts.iter().flatten().all(|&count| count > cases() / 5000), "too little is tested: {counts:?}");
+}
+
+/// Compares the results that a violation lists with those that a judge allows. Returns whether there is a list.
+pub fn judge_legal_results(history: &History, property: &str, holds: &dyn Fn(&[Act]) -> bool) -> bool {
+    let query = Query { model: Some("kv"), start_is_known: true, ..Query::default() };
+    let Verdict::Violated(found) = prepare(history, &query).unwrap().check(property).unwrap().verdict else {
+        return false;
+    };
+    let (example, operations) = (&found[0], history.operations());
+    let steps = example.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text });
+    let failed = example.because[ConcludingStep::among(steps).unwrap().position].from as usize;
+    let listed = example.because.iter().find_map(|step| step.text.split_once("could have returned "));
+    let listed = listed.map(|(_, list)| list.replace(" or ", ", "));
+
+    // The history with another result of the failed read, or without that read.
+    let allows = |result: Option<&Value>| {
+        let mut builder = HistoryBuilder::new();
+        for (index, op) in operations.iter().enumerate() {
+            let (process, function) = (history.process(index), history.function(index));
+            let is_kept =
+                function == "put" || op.ret <= operations[failed].ret || example.operations.contains(&(index as u32));
+            let Some(output) = (if index == failed { result } else { is_kept.then_some(&op.output) }) else { continue };
+
+            let completion = if op.status == Status::Ok { Completion::Ok(output.clone()) } else { Completion::Info };
+            let (key, input, ret) = (op.key.clone(), op.input.clone(), (op.ret != OPEN).then_some(op.ret));
+            builder.operation(Complete { process, function, key, input, call: op.call, ret, completion }).unwrap();
+        }
+        holds(&acts(&builder.finish()))
+    };
+    if history.function(failed) != "get" || !allows(None) {
+        return false;
+    }
+
+    let is_candidate = |&(index, op): &(usize, &Operation)| {
+        op.key == operations[failed].key && !oracle::precedes((failed, &operations[failed]), (index, op))
+    };
+    let written = operations.iter().enumerate().filter(is_candidate).map(|(_, op)| op.input.clone());
+    let legal = BTreeSet::from_iter(written.chain([NIL]).filter(|result| allows(Some(result))));
+    let expected = (legal.len() > 1).then(|| Vec::from_iter(legal.iter().map(Value::to_string)).join(", "));
+    assert_eq!(listed, expected, "{property}: {example:#?}\n{:#?}", acts(history));
+    listed.is_some()
+}
+
+#[test]
+fn legal_results_agree_with_every_order() {
+    for property in MODELS {
+        let histories = (0..sized(1_000, 20_000)).map(|seed| history(&mut Random(seed ^ 0x1E6A1), seed % 4 > 0));
+        let listed = histories.filter(|history| judge_legal_results(history, property, &|acts| holds(acts, property)));
+        let listed = listed.count();
+        assert!(listed > 20, "{property}: {listed}");
+    }
+}
+
+#[test]
+fn another_wrong_read_does_not_hide_the_legal_results() {
+    let mut builder = HistoryBuilder::new();
+    let rows = [("cyd", "put", 3), ("dan", "put", 4), ("dan", "get", 0), ("ann", "put", 1), ("ann", "get", 0)];
+    for (call, (process, function, value)) in (0..).zip(rows) {
+        let (key, input) = (Value::str("x"), if function == "put" { int(value) } else { NIL });
+        let (call, ret, completion) = (2 * call, Some(2 * call + 1), Completion::Ok(NIL));
+        builder.operation(Complete { process, function, key, input, call, ret, completion }).unwrap();
+    }
+
+    let history = builder.finish();
+    let query = Query { model: Some("kv"), ..Query::default() };
+    for property in MODELS.into_iter().chain(["read-your-writes"]) {
+        let Verdict::Violated(found) = prepare(&history, &query).unwrap().check(property).unwrap().verdict else {
+            panic!("{property}");
+        };
+        let expected = if found[0].failed_at == Some(4) { "1, 3 or 4" } else { "3 or 4" };
+        let text = explain::text(&history, &found[0], Style::default());
+        assert!(text.lines().next().unwrap().ends_with(&format!("could have returned {expected}")), "{text}");
+    }
 }
 
 /// The operations of a counterexample violate the property alone, and without any one of them they do not.

@@ -8,12 +8,11 @@
 //!
 //! A search fails when the read returns, and by then the value is 3. But 2 was legal too. A result is legal if the history up to
 //! the read's return is linearizable with it, so the model judges each of the [`candidates`] in turn. The levels
-//! `regular` and `safe` judge them with their own method.
+//! `regular` and `safe` judge them with their own method, and [`super::weaker`] has the other levels.
 //!
-//! Some violations get no list. A cycle of transactions can be broken at any edge, so no single result is wrong.
-//! `kafka` has no sequential rule. Under `sequential`, causal levels and session guarantees, a result may depend on
-//! other keys and later writes. Eventual levels and `bounded-staleness` allow any old value. An external model can
-//! judge only recorded operations.
+//! Some violations get no list, because no single result is the wrong one: a cycle of transactions can be broken at any edge,
+//! and either of two replicas may be the one that diverged. `kafka` has no sequential rule, and an external model can judge
+//! only recorded operations.
 
 use super::{Candidates, MAX_COMBINATIONS, Occurrence, Violated, candidates, short};
 use crate::budget::{Budget, Shrink};
@@ -29,8 +28,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 /// The limits for all trials of one read together.
-const MAX_OPERATIONS: usize = 200_000;
-const MAX_STEPS: u64 = 1_000_000;
+pub(super) const MAX_OPERATIONS: usize = 200_000;
+pub(super) const MAX_STEPS: u64 = 1_000_000;
 
 /// The legal results of a read.
 pub(super) struct LegalResults {
@@ -41,6 +40,38 @@ pub(super) struct LegalResults {
 }
 
 impl LegalResults {
+    /// Judges the first `tried` candidates. `is_legal` returns `None` if it can't decide.
+    pub(super) fn among(
+        object: &Violated<'_>,
+        read: u32,
+        Candidates { values: candidates, is_exhaustive }: Candidates,
+        tried: usize,
+        is_legal: impl Fn(&Value) -> Option<bool>,
+    ) -> Option<Self> {
+        // The read may be wrong only together with later operations.
+        if tried < 2 || is_legal(&object.history.operation(read).output)? {
+            return None;
+        }
+
+        let is_complete = is_exhaustive && tried == candidates.len();
+        let mut legal = Self { read, values: BTreeSet::new(), is_complete };
+        for candidate in candidates.into_iter().take(tried) {
+            let Some(is_legal) = is_legal(&candidate) else {
+                legal.is_complete = false;
+                // An example may be a result that the model does not support, which says nothing about the next one.
+                if is_exhaustive || object.stop.raised().is_some() {
+                    break;
+                }
+                continue;
+            };
+            legal.values.extend(is_legal.then_some(candidate));
+        }
+
+        // Long values are abbreviated, and different ones may look the same.
+        let texts: BTreeSet<String> = legal.values.iter().map(short).collect();
+        (!texts.is_empty() && texts.len() == legal.values.len()).then_some(legal)
+    }
+
     pub(super) fn are_several(&self) -> bool {
         self.values.len() > 1
     }
@@ -92,62 +123,54 @@ impl fmt::Display for LegalResults {
 }
 
 impl Prepared<'_> {
-    /// The legal results of the failed operation; `None` if none is found within the limits.
-    pub(super) fn legal_results(&self, object: &Violated<'_>) -> Option<LegalResults> {
+    /// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
+    /// first, so a weaker level lists those of the one that the conclusion `blames`.
+    pub(super) fn legal_results(&self, object: &Violated<'_>, blames: Option<u32>) -> Option<LegalResults> {
         let read = object.example.failed_at.filter(|&read| object.is_ok(read))?;
-        if self.query.shrink == Shrink::Off || self.history.has_slack() || !self.can_judge(object, read) {
+        if self.query.shrink == Shrink::Off {
+            return None;
+        }
+
+        match object.property.id {
+            "linearizable" if self.can_judge_variants(object.indices.iter().copied()) => {
+                self.in_real_time(object, read)
+            }
+            "regular" | "safe" if self.has_single_values() && object.only_reads(read) => {
+                self.in_real_time(object, read)
+            }
+            "linearizable" | "regular" | "safe" => None,
+            _ => self.under_weaker_level(object, blames.filter(|&blamed| object.is_ok(blamed)).unwrap_or(read)),
+        }
+    }
+
+    /// The legal results under a level for which only the object's operations up to the read's return matter.
+    fn in_real_time(&self, object: &Violated<'_>, read: u32) -> Option<LegalResults> {
+        if self.history.has_slack() {
             return None;
         }
         let others: Vec<u32> = object.not_after(read).take(MAX_OPERATIONS).collect();
         let starts = self.possible_starts(object, &others)?;
 
-        let Candidates { values: candidates, is_exhaustive } =
-            candidates::of(object, self.entry.family, read, &starts)?;
-        if candidates.len() < 2 {
-            return Some(LegalResults { read, values: BTreeSet::from_iter(candidates), is_complete: is_exhaustive });
+        let candidates = candidates::of(object, self.entry.family, read, &starts)?;
+        if candidates.values.len() < 2 {
+            let values = BTreeSet::from_iter(candidates.values);
+            return Some(LegalResults { read, values, is_complete: candidates.is_exhaustive });
         }
 
         let affordable = MAX_OPERATIONS / (starts.len() * others.len()).max(1);
-        let tried = candidates.len().min(affordable).min(MAX_COMBINATIONS);
+        let tried = candidates.values.len().min(affordable).min(MAX_COMBINATIONS);
         let budget = self.query.budget.for_explanation(Some(MAX_STEPS / (starts.len() * tried).max(1) as u64), 0);
         let is_legal =
             |result: &Value| self.holds_from_any_start(object, &with_result(object, read, result)?, &starts, &budget);
 
-        // The read may be wrong only together with later operations.
-        if tried < 2 || is_legal(&self.history.operation(read).output)? {
-            return None;
-        }
-
-        let is_complete = is_exhaustive && tried == candidates.len();
-        let mut legal = LegalResults { read, values: BTreeSet::new(), is_complete };
-        for candidate in candidates.into_iter().take(tried) {
-            let Some(is_legal) = is_legal(&candidate) else {
-                legal.is_complete = false;
-                // An example may be a result that the model does not support, which says nothing about the next one.
-                if is_exhaustive || object.stop.raised().is_some() {
-                    break;
-                }
-                continue;
-            };
-            legal.values.extend(is_legal.then_some(candidate));
-        }
-
-        // Long values are abbreviated, and different ones may look the same.
-        let texts: BTreeSet<String> = legal.values.iter().map(short).collect();
-        (!texts.is_empty() && texts.len() == legal.values.len()).then_some(legal)
+        LegalResults::among(object, read, candidates, tried, is_legal)
     }
 
-    /// Whether the property and the model can judge other results of an operation, given only its object.
-    fn can_judge(&self, object: &Violated<'_>, read: u32) -> bool {
-        match object.property.id {
-            // A variant keeps only the calls and their order. A model that uses more would misjudge it, such as one in
-            // another process, which knows operations by their indices.
-            "linearizable" => self.custom.as_ref().is_none_or(|custom| {
-                object.indices.iter().all(|&index| (custom.needs_only_call)(object.model, self.history, index))
-            }),
-            "regular" | "safe" => self.has_single_values() && object.only_reads(read),
-            _ => false,
-        }
+    /// Whether the model can judge these operations with other results. A variant keeps only the calls and their order. A model
+    /// that uses more would misjudge it, such as one in another process, which knows operations by their indices.
+    pub(super) fn can_judge_variants(&self, mut indices: impl Iterator<Item = u32>) -> bool {
+        let Some(custom) = &self.custom else { return true };
+        indices.all(|index| (custom.needs_only_call)(self.model.cold(), self.history, index))
     }
 
     /// Whether a variant of the object's history has the property from one of the starts; `None` if that is unknown.
@@ -179,7 +202,7 @@ impl Prepared<'_> {
 
     /// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
     fn possible_starts(&self, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
-        if !object.begins_late && !object.infers_start() || object.options.states_start() {
+        if object.knows_start() {
             return Some(vec![Start::Absent]);
         }
         let observe = if object.begins_late { FirstObservations::of } else { FirstObservations::in_file };

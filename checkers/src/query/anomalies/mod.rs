@@ -20,6 +20,7 @@ mod legal;
 mod locks;
 mod observed;
 mod reads;
+mod weaker;
 
 use super::Prepared;
 use super::clocks::duration;
@@ -50,6 +51,7 @@ struct Candidates {
 }
 
 /// A violated object.
+#[derive(Clone)]
 struct Violated<'a> {
     history: &'a History,
     model: &'a dyn AnyModel,
@@ -60,6 +62,8 @@ struct Violated<'a> {
     property: &'static PropertyEntry,
     /// Whether unrecorded operations may have run earlier.
     begins_late: bool,
+    /// How many counterexamples the verdict has.
+    violations: usize,
     passes: Cell<usize>,
     stop: &'a Stop,
 }
@@ -78,15 +82,16 @@ impl Prepared<'_> {
     /// The outcome with the anomaly of each counterexample.
     pub(super) fn with_anomalies(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
         if let Verdict::Violated(examples) = &mut outcome.verdict {
+            let violations = examples.len();
             // The definitions are about one key, and each of several tied keys is valid alone.
             for example in examples.iter_mut().filter(|example| example.engine != TIED_KEYS) {
-                self.name_anomaly(property, example);
+                self.name_anomaly(property, example, violations);
             }
         }
         outcome
     }
 
-    fn name_anomaly(&self, property: &'static PropertyEntry, example: &mut Counterexample) {
+    fn name_anomaly(&self, property: &'static PropertyEntry, example: &mut Counterexample, violations: usize) {
         let Ok(at) = self.objects.binary_search_by(|(key, _)| key.cmp(&example.partition)) else { return };
         let object = Violated {
             history: self.history,
@@ -96,19 +101,22 @@ impl Prepared<'_> {
             example,
             property,
             begins_late: self.history.begins_late() && !self.query.start_is_known,
+            violations,
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
+        let concluded = concluding_step(example).map(|step| example.because[step.position].from);
         if is_named(self.history, example) {
-            if let Some(legal) = self.legal_results(&object).filter(LegalResults::are_several) {
+            if let Some(legal) = self.legal_results(&object, concluded).filter(LegalResults::are_several) {
                 legal.add_to_conclusion(example);
             }
             return;
         }
 
         let mut occurrence = object.occurrence(self.entry.family);
+        let blamed = occurrence.as_ref().map(|occurrence| occurrence.operation).or(concluded);
 
-        match self.legal_results(&object) {
+        match self.legal_results(&object, blamed) {
             Some(legal) if legal.are_several() => {
                 // A name that the method has given must not be replaced with "no valid order".
                 let has_name = concluding_step(example).is_some_and(|step| step.anomaly != AnomalyName::NoValidOrder);
@@ -161,6 +169,11 @@ impl Violated<'_> {
     /// Whether the argument rests on a start state that was inferred from the operations.
     fn infers_start(&self) -> bool {
         self.example.because.iter().any(|step| step.kind == "initial-value")
+    }
+
+    /// Whether the object starts in the state that the model and its options give.
+    fn knows_start(&self) -> bool {
+        !self.begins_late && !self.infers_start() || self.options.states_start()
     }
 
     /// The completed operations of the counterexample: the one that failed, and then the others from the last to the first.

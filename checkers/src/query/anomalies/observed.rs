@@ -58,7 +58,8 @@ pub(super) fn examples(object: &Violated<'_>, failed: u32) -> Option<Candidates>
 pub(super) fn written_values(object: &Violated<'_>, read: u32) -> Candidates {
     let changes = nearest_first(object, read, object.not_after(read));
     let written = changes.into_iter().flat_map(|index| written(object, index));
-    let values = distinct([Value::Nil, object.model.blank()].into_iter().chain(written), MAX_COMBINATIONS + 1);
+    let starts = [Value::Nil, object.model.blank()].into_iter().chain(object.options.get("initial").cloned());
+    let values = distinct(starts.chain(written), MAX_COMBINATIONS + 1);
     Candidates { values, is_exhaustive: true }
 }
 
