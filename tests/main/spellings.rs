@@ -176,7 +176,12 @@ fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
         ("k3xq9mzt", "ab3cdxfg", 30, 1),
         ("k3xq9mzt p7wd2hav zr4nbq8e", "ab3cdxfg u5tt1koy QxTrWbZk", 5, 1),
         ("1041 2210 3977 4502 5318", "6120 7733 8054 9461 1888", 5, 1),
+        ("1234 5821 9034", "3409 6650 7712", 20, 1),
+        ("1 2", "3 4", 20, 1),
+        ("Qm7Lw2Rt x9KpB4nV z5YtH8cD", "p2WnX7dK R4vYb9Ls z5YtH8cD", 20, 1),
+        ("k3xq9mzt kqmzbade", "ab3cdxfg wuhapent", 20, 1),
         (recurring, recurring, 3, 3),
+        ("11 12 13 14 15", "11 12 13 14 15", 3, 3),
         ("checkout overview GetUserV2", "download invoices GetCartV2", 5, 0),
     ] {
         write("base.jsonl", old, calls, 5 * MS);
@@ -188,6 +193,47 @@ fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
             }
         }
     }
+}
+
+#[test]
+fn an_unchanged_route_with_few_ids_of_any_style_passes() {
+    let desk = Desk::new();
+    let mut random = Random::new(6);
+    let base36 = BASE62[..36].to_lowercase();
+    let short = [("##", DIGITS), ("####", DIGITS), ("########", base36.as_str()), ("########", BASE62)];
+
+    for (pattern, alphabet) in short.into_iter().chain(ID_STYLES) {
+        let [old, new] = [(); 2].map(|()| names_with_few_ids(&mut random, pattern, alphabet, 3));
+        desk.write("base.jsonl", traffic(&[&old[..]; 3].concat(), 5 * MS));
+        desk.write("head.jsonl", traffic(&[&new[..]; 3].concat(), 5 * MS));
+        for command in COMPARISONS {
+            desk.run(&format!("{command} head.jsonl --fail-on medium")).assert_exit(&[0], (command, &old, &new));
+        }
+    }
+}
+
+#[test]
+fn regenerated_ids_hide_no_change_of_another_name() {
+    let desk = Desk::new();
+    let calls = |segments: &str| {
+        Vec::from_iter(segments.split(' ').flat_map(|segment| vec![format!("GET /orders/{segment}"); 30]))
+    };
+    desk.write("base.jsonl", traffic(&calls("17 18 19 7"), 5 * MS));
+
+    // Among all calls of the route, the slow ones would not move the median.
+    let requests = |slow_from: usize, segments: &str| {
+        let [fast, slow] = [5 * MS, 300 * MS].map(|duration| traffic(&calls(segments), duration));
+        let lines = fast.lines().take(2 * slow_from).chain(slow.lines().skip(2 * slow_from));
+        lines.flat_map(|line| [line, "\n"]).collect::<String>()
+    };
+    desk.write("head.jsonl", requests(90, "27 28 29 7"));
+    for command in COMPARISONS {
+        desk.run(&format!("{command} head.jsonl --fail-on medium")).exits(1).says("GET /orders/7");
+    }
+
+    desk.write("base.jsonl", traffic(&calls("k3xq9mzt p7wd2hav"), 5 * MS));
+    desk.write("head.jsonl", traffic(&calls("ab3cdxfg u5tt1koy export"), 5 * MS));
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1).says("`GET /orders/export` (new)");
 }
 
 #[test]

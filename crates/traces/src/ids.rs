@@ -164,9 +164,45 @@ pub(crate) fn looks_generated(segment: &str) -> bool {
 }
 
 /// The path segments that may be ids, other than numeric ones.
-pub fn possible_ids(name: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn possible_ids(name: &str) -> impl Iterator<Item = &str> {
     let segments = name.split('/').skip(1).map(|part| split_segment(part).0);
     segments.filter(|segment| IdStyles::Possible.include(segment) && !IdStyles::Numeric.include(segment))
+}
+
+/// The length and alphabet of a segment, which the ids of one generator have in common.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct IdFormat {
+    length: usize,
+    has_lowercase: bool,
+    has_uppercase: bool,
+    is_hexadecimal: bool,
+}
+
+impl IdFormat {
+    pub(crate) fn of(segment: &str) -> Self {
+        Self {
+            length: segment.len(),
+            has_lowercase: segment.bytes().any(|byte| byte.is_ascii_lowercase()),
+            has_uppercase: segment.bytes().any(|byte| byte.is_ascii_uppercase()),
+            is_hexadecimal: is_hexadecimal(segment),
+        }
+    }
+}
+
+/// A name in which one more segment is taken for an id.
+pub(crate) struct Guess {
+    pub(crate) template: String,
+    pub(crate) format: IdFormat,
+}
+
+/// A guess for each path segment that could be an id, whatever it looks like.
+pub(crate) fn guesses(name: &str) -> impl Iterator<Item = Guess> {
+    name.match_indices('/').filter_map(|(slash, _)| {
+        let (before, after) = name.split_at(slash + 1);
+        let segment = split_segment(after.split('/').next()?).0;
+        let template = [before, ID_PLACEHOLDER, &after[segment.len()..]].concat();
+        is_plain(segment).then(|| Guess { template, format: IdFormat::of(segment) })
+    })
 }
 
 /// Splits what follows a slash into a path segment and the text after the path.

@@ -12,7 +12,7 @@ use crate::change::least_p_value;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{CallChange, Coverage, Judge, OmissionEffect};
 use causet_traces::calls::Operation;
-use causet_traces::ids::{self, IdStyles};
+use causet_traces::ids::{self, ID_PLACEHOLDER, IdStyles};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Why the latency of a call was not tested.
@@ -54,6 +54,7 @@ struct SkippedCall {
 /// The untested calls of what may be one route.
 #[derive(Default)]
 struct PossibleRoute<'a> {
+    names: BTreeSet<String>,
     base: Vec<&'a Group>,
     head: Vec<&'a Group>,
 }
@@ -89,11 +90,11 @@ impl<'a> CoveredCalls<'a> {
             let name = format!("{} `{}`", change.service, change.title());
             self.skipped.entry(obstacle).or_default().push(SkippedCall { name, slowdown: now / before });
 
-            if ids::possible_ids(&kind.callee.name).next().is_some()
-                && let Some(template) = ids::template(&kind.callee.name, IdStyles::Possible)
-            {
-                let operation = Operation { name: template.text, ..kind.callee.clone() };
-                let route = self.possible_routes.entry(operation).or_default();
+            let name = &kind.callee.name;
+            let template = ids::template(name, IdStyles::Possible).map(|template| template.text);
+            if let Some(name) = template.or_else(|| name.contains(ID_PLACEHOLDER).then(|| name.clone())) {
+                let route = self.possible_routes.entry(Operation { name, ..kind.callee.clone() }).or_default();
+                route.names.insert(kind.callee.name.clone());
                 route.base.extend(base);
                 route.head.extend(head);
             }
@@ -116,7 +117,7 @@ impl<'a> CoveredCalls<'a> {
 
         for (Operation { service, name, .. }, route) in self.possible_routes {
             let (base, head) = (Group::pooled(&route.base), Group::pooled(&route.head));
-            if can_show_change(&base, &head) && would_fail(&base, &head) {
+            if route.names.len() > 1 && can_show_change(&base, &head) && would_fail(&base, &head) {
                 let advice = "its spans have several names, which may differ only in ids; name them after their routes";
                 coverage.doubt(format!("{service} `{name}` became worse, if it is one route"), advice.to_owned());
             }

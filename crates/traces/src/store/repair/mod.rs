@@ -5,6 +5,7 @@
 mod ids;
 mod names;
 mod parts;
+mod regenerated;
 
 #[doc(hidden)]
 pub use super::synopsis::Name;

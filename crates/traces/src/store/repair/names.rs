@@ -1,9 +1,9 @@
 //! Repairs of the names of spans and services.
 //!
 //! Only path segments count as ids, so `process order 17` keeps its name. A segment is an id if it is a UUID or a long
-//! number, or if enough names differ only there. In a comparison, it is also an id if both sides have random segments
-//! there and share none.
+//! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
+use super::regenerated;
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, NameTemplate};
 use crate::store::synopsis::Name;
 use crate::store::urls::SERVERS;
@@ -42,24 +42,36 @@ pub struct Renaming {
 pub(super) struct Templates {
     numeric: BTreeSet<String>,
     any_style: BTreeSet<String>,
-    /// Those of [`regenerated_templates`].
-    regenerated: BTreeSet<String>,
+    /// By name, with its numeric template applied: the result of [`regenerated::templates`].
+    regenerated: BTreeMap<String, String>,
 }
 
 impl Templates {
     fn of(&self, name: &str) -> Option<&String> {
-        let by_styles = [
-            (IdStyles::Possible, &self.regenerated),
-            (IdStyles::Any, &self.any_style),
-            (IdStyles::Numeric, &self.numeric),
-        ];
-        let mut in_use = by_styles.into_iter().filter(|(_, templates)| !templates.is_empty());
-        in_use.find_map(|(styles, templates)| templates.get(&ids::template(name, styles)?.text))
+        let numeric = self.in_style(IdStyles::Numeric, name);
+        let regenerated = self.regenerated.get(numeric.map_or(name, String::as_str));
+        regenerated.or_else(|| self.in_style(IdStyles::Any, name)).or(numeric)
+    }
+
+    fn in_style(&self, styles: IdStyles, name: &str) -> Option<&String> {
+        let templates = if styles == IdStyles::Numeric { &self.numeric } else { &self.any_style };
+        Some(templates).filter(|templates| !templates.is_empty())?.get(&ids::template(name, styles)?.text)
+    }
+
+    /// The names of one side of a comparison. Those with many numbers appear as their template, because a synopsis keeps only
+    /// some of them.
+    fn names_of_side<'a>(&'a self, store: &'a SpanStore) -> BTreeSet<&'a str> {
+        let unread = store.synopsis().into_iter().flat_map(|all| &all.names).map(|[_, _, name, _]| name.as_str());
+        let names = names(store).into_iter().map(|name| store.text(name)).chain(unread);
+        names.map(|name| self.in_style(IdStyles::Numeric, name).map_or(name, String::as_str)).collect()
     }
 
     /// Adopts the templates among the names of a reference, and drops those that it did not apply.
     fn follow<'a>(&mut self, names: impl Iterator<Item = &'a str> + Clone) {
-        let applied = names.clone().filter(|name| name.contains(ID_PLACEHOLDER)).map(str::to_owned);
+        // These stand for certain names only, and must not take in the ones that both sides have.
+        let regenerated: BTreeSet<&str> = self.regenerated.values().map(String::as_str).collect();
+        let is_applied = |name: &&str| name.contains(ID_PLACEHOLDER) && !regenerated.contains(name);
+        let applied = names.clone().filter(is_applied).map(str::to_owned);
         self.any_style.extend(applied.clone());
         for name in names {
             if let Some(template) = ids::template(name, IdStyles::Any) {
@@ -92,7 +104,8 @@ impl Renaming {
     #[doc(hidden)]
     pub fn between(base: &SpanStore, head: &SpanStore) -> Self {
         let mut renaming = Self::of(&[base, head]);
-        renaming.templates.regenerated = regenerated_templates([base, head]);
+        let sides = [base, head].map(|side| renaming.templates.names_of_side(side));
+        renaming.templates.regenerated = regenerated::templates(&sides);
         renaming
     }
 
@@ -209,28 +222,8 @@ fn name_templates(stores: &[&SpanStore]) -> Templates {
     Templates {
         numeric: numeric.into_keys().collect(),
         any_style: random.into_keys().collect(),
-        regenerated: BTreeSet::new(),
+        regenerated: BTreeMap::new(),
     }
-}
-
-/// The templates that both sides of a comparison fill, but never with the same value. Constants recur from run to run and
-/// generated ids do not, so this needs no minimum number of names.
-fn regenerated_templates(sides: [&SpanStore; 2]) -> BTreeSet<String> {
-    let mut values: BTreeMap<String, [BTreeSet<&str>; 2]> = BTreeMap::new();
-    for (side, store) in sides.into_iter().enumerate() {
-        let unread = store.synopsis().into_iter().flat_map(|all| &all.names).map(|[_, _, name, _]| name.as_str());
-        for name in names(store).into_iter().map(|name| store.text(name)).chain(unread) {
-            if let Some(template) = ids::template(name, IdStyles::Possible) {
-                values.entry(template.text).or_default()[side].extend(ids::possible_ids(name));
-            }
-        }
-    }
-
-    values.retain(|_, [base, head]| {
-        let is_replaced = !base.is_empty() && !head.is_empty() && base.is_disjoint(head);
-        is_replaced && base.union(head).copied().any(ids::looks_generated)
-    });
-    values.into_keys().collect()
 }
 
 fn names(store: &SpanStore) -> BTreeSet<Sym> {
