@@ -194,7 +194,7 @@ impl Describer<'_> {
     fn with_routes(&self, pair: ProvokedPair) -> TriedPair {
         let writers = [&self.first, &self.second].into_iter().filter(|party| party.has_written);
         let routes = writers.map(|party| route_of(&party.name)).collect();
-        TriedPair { pair, routes, noise: Vec::new(), released_forms: Vec::new() }
+        TriedPair { pair, routes, noise: Vec::new(), released_forms: Vec::new(), spends: false }
     }
 
     /// The race as 0.1.4 may have reported it: without operations, and with the harm of an earlier schedule.

@@ -19,6 +19,8 @@ pub struct TriedPair {
     /// The tables and columns that were omitted.
     pub(crate) noise: Vec<String>,
     pub(crate) released_forms: Vec<Expectation>,
+    /// Whether the write that relies on the check of its race changes or deletes something, instead of inserting a row.
+    pub(crate) spends: bool,
 }
 
 /// By the fingerprint of a race: the forms in which a baseline or a suppression of an earlier release may accept it. They may have secrets.
@@ -29,12 +31,12 @@ pub type ReleasedForms = BTreeMap<String, Vec<Expectation>>;
 /// As with races in traces, each race that counts is also an expectation of the gate, so that the verdict, the baseline and
 /// suppressions know it. Errors, wrong responses and the minor races of tests count if `fail_on` is medium or less.
 pub fn add_pairs(report: &mut Report, mut pairs: Vec<TriedPair>, fail_on: Severity) -> ReleasedForms {
-    pairs.order_by_key(|TriedPair { pair, .. }| {
+    pairs.order_by_key(|TriedPair { pair, spends, .. }| {
         let race = pair.race.as_ref().map(|race| (race.lasting_failure.is_none(), race.only_repeats_log));
         let mut differences = pair.race.iter().flat_map(|race| &race.differences);
         let only_repeats_rows = differences.all(|difference| difference.kind == RowDifferenceKind::ExtraRow);
         let is_mixed = pair.test.is_some() && !pair.is_twice;
-        (race.is_none(), pair.is_minor(), stake(pair), race, pair.outcome, is_mixed, only_repeats_rows)
+        (race.is_none(), pair.is_minor(), stake(pair, *spends), race, pair.outcome, is_mixed, only_repeats_rows)
     });
 
     let gate = report.gate.get_or_insert_default();
@@ -77,7 +79,9 @@ pub fn add_pairs(report: &mut Report, mut pairs: Vec<TriedPair>, fail_on: Severi
 /// What a race in a test puts at stake, the most first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Stake {
-    /// A second session, secret or payout.
+    /// A second session, secret or payout for something that may be spent only once, such as a code or a balance.
+    DoubleSpend,
+    /// The same beyond a limit on new rows. Each client gets a row of its own, as it would at another time or under another name.
     Gain,
     LastingFailure,
     BypassedCheck,
@@ -86,8 +90,9 @@ enum Stake {
     RevivedRow,
 }
 
-fn stake(pair: &ProvokedPair) -> Stake {
+fn stake(pair: &ProvokedPair, spends: bool) -> Stake {
     match pair.race.as_ref().filter(|race| !race.lines.is_empty() && !pair.is_minor()) {
+        Some(race) if race.wrong_response.is_some() && spends => Stake::DoubleSpend,
         Some(race) if race.wrong_response.is_some() => Stake::Gain,
         Some(race) if race.differences.iter().any(|difference| difference.was_deleted) => Stake::RevivedRow,
         Some(race) if race.lasting_failure.is_some() => Stake::LastingFailure,

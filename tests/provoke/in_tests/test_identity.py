@@ -59,6 +59,30 @@ def test_an_accepted_race_hides_no_other_in_its_function(tmp_path):
     assert "member.balance is 50" in run.text
 
 
+def test_an_accepted_race_hides_no_new_error_in_its_request(tmp_path):
+    project = copy_of("identity", tmp_path)
+    assert provoke(project, "hidden", "--fail-on=medium", "--update-baseline", only="old_page").code == 0
+    assert provoke(project, "hidden", "--fail-on=medium", only="old_page").code == 0
+
+    run = provoke(project, "hidden", "--fail-on=medium", only="new_page")
+    assert (run.code, len(findings(run))) == (1, 1), run.text
+    assert findings(run)[0].startswith("✗ error"), run.text
+
+
+def test_a_minor_race_hides_no_doubt(tmp_path):
+    run = provoke(copy_of("identity", tmp_path), "hidden", "--nearby=0", only="claim")
+
+    assert run.code == 3, run.text
+    assert [pair["severity"] for pair in run.pairs if pair["race"]] == ["medium"]
+
+
+def test_a_code_that_works_twice_comes_before_a_bypassed_limit(tmp_path):
+    run = provoke(copy_of("identity", tmp_path), "hidden", "--nearby=0", only="login")
+
+    assert [gain(run, view) for view in ("verify", "link")] == ["session", "session"]
+    assert run.pairs[:2] == [run.of("verify"), run.of("link")], run.text
+
+
 def test_a_released_entry_accepts_what_it_did_until_the_next_update(tmp_path):
     project = copy_of("identity", tmp_path)
     baseline = project / "causet-baseline.json"

@@ -243,6 +243,7 @@ fn with_lines(mut tried: TriedPair, pair: &ForkedPair<'_>, trial: &Trial, race: 
         },
         released: vec![ReleasedRace::new(pair, race, bypasses_refusal, route, writing_site, write.table)],
     };
+    tried.spends = write.step.verb != "INSERT";
     Finding { tried, standing }
 }
 
