@@ -360,7 +360,7 @@ pub fn mutant_of(system: &dyn System, id: &str) -> Result<&'static crate::node::
     let about = system.about();
     about.mutants.iter().copied().find(|mutant| mutant.id == id).ok_or_else(|| {
         let ids = about.mutants.iter().map(|mutant| mutant.id);
-        format!("{} has no known bug `{id}`{}", about.entry.id, suggest(id, ids))
+        format!("{} has no seeded bug `{id}`{}", about.entry.id, suggest(id, ids))
     })
 }
 

@@ -43,7 +43,7 @@ pub fn missed_bug_hint(system: &str, mutant: &Mutant) -> String {
     let beyond =
         beyond.map(|what| format!("; its witness also has a fault of {what}, which only the simulator injects"));
     format!(
-        "the known bug {id} was enabled, but did not show; try `--faults {faults}{options}` and a longer --duration, or \
+        "the seeded bug {id} was enabled, but did not show; try `--faults {faults}{options}` and a longer --duration, or \
          `causet simulate {system} --mutant {id}{options}`{}",
         beyond.unwrap_or_default(),
         id = mutant.id

@@ -174,7 +174,7 @@ fn other(report: &Report) -> Option<String> {
         (Some(Order::Concurrent(found)), _) => Some(counted(found.all_concurrent, "concurrent span")),
         (None, Some(LabReport::Mutants(rows))) => {
             let found = rows.iter().filter(|row| row.found || row.witness == Some(true)).count();
-            Some(format!("{} of {} found", count(found as u64), counted(rows.len() as u64, "known bug")))
+            Some(format!("{} of {} found", count(found as u64), counted(rows.len() as u64, "seeded bug")))
         }
         (None, _) => {
             let lattice = report.results.iter().find(|result| !result.levels.is_empty())?;

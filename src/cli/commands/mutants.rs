@@ -43,7 +43,7 @@ fn chosen(args: &Arguments) -> Result<Vec<(&'static dyn System, &'static Mutant)
     let mut all: Vec<_> = all.collect();
     for id in &args.mutant {
         if all.iter().all(|(_, mutant)| mutant.id != id) {
-            return Err(no_such("known bug", id, all.iter().map(|(_, mutant)| mutant.id)));
+            return Err(no_such("seeded bug", id, all.iter().map(|(_, mutant)| mutant.id)));
         }
     }
     all.retain(|(_, mutant)| args.mutant.is_empty() || args.mutant.iter().any(|id| id == mutant.id));

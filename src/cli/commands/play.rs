@@ -65,10 +65,10 @@ fn text(what: &str) -> Result<String, String> {
         [] if Path::new(what).extension().is_some() => {
             read_text(Path::new(what)).map_err(|error| format!("{what}: {error}"))
         }
-        [] => Err(no_such("known bug", what, all.iter().map(|(_, mutant)| mutant.id))),
+        [] => Err(no_such("seeded bug", what, all.iter().map(|(_, mutant)| mutant.id))),
         _ => {
             let paths: Vec<&str> = found.iter().map(|(path, _)| path.as_str()).collect();
-            Err(format!("several systems have the known bug `{what}`: use {}", paths.join(" or ")))
+            Err(format!("several systems have the seeded bug `{what}`: use {}", paths.join(" or ")))
         }
     }
 }

@@ -154,7 +154,7 @@ pub fn kill_mutants(mutants: &[(&'static dyn System, &'static Mutant)], most: u6
     let mut report = Report::new("mutants");
     let mut rows = Vec::new();
     for (at, (system, mutant)) in mutants.iter().enumerate() {
-        context.at("looking for known bugs", Done::Items(at as u64, mutants.len() as u64));
+        context.at("looking for seeded bugs", Done::Items(at as u64, mutants.len() as u64));
         let begin = ProcessTime::now();
         let row = lab::kill(*system, mutant, most, context.stop());
         let [history, invariant, liveness] = row.kills;

@@ -12,7 +12,7 @@ use crate::units::show_seconds;
 use anstyle::Style;
 
 pub(super) fn simulation(out: &mut String, of: &Simulation, look: &Look) {
-    let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(", with the known bug `{mutant}`"));
+    let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(", with the seeded bug `{mutant}`"));
     let (servers, clients) = (counted(of.servers, "server"), counted(of.clients, "client"));
     put!(out, "{HEAD}{}{HEAD:#} on {servers} with {clients}, seed {}{bug}", of.system, of.seed);
     if look.verbosity >= 0 {
@@ -52,7 +52,7 @@ pub(super) fn script(out: &mut String, of: &ScriptRun, look: &Look) {
 
 /// A small configuration in all orders of its events.
 pub(super) fn exhaustive(out: &mut String, of: &ExhaustiveRun, look: &Look) {
-    let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(", with the known bug `{mutant}`"));
+    let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(", with the seeded bug `{mutant}`"));
     let (servers, clients) = (counted(of.servers, "server"), counted(of.clients, "client"));
     let operations = counted(of.operations, "operation");
     put!(out, "{HEAD}{}{HEAD:#} on {servers} with {clients} and {operations}{bug}", of.system);
@@ -140,7 +140,7 @@ fn wrong(out: &mut String, wrong: &[RunFailure], indent: &str) {
 
 /// A range of seeds.
 pub(super) fn search(out: &mut String, of: &SeedSearch, look: &Look) {
-    let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(" with the known bug `{mutant}`"));
+    let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(" with the seeded bug `{mutant}`"));
     let (seeds, operations) = (counted(of.seeds, "seed"), counted(of.operations, "operation"));
     put!(out, "{HEAD}{}{HEAD:#}{bug}: {seeds}, {operations}, {}", of.system, counted(of.events, "event"));
     if look.verbosity >= 0 {
