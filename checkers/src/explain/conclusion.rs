@@ -10,6 +10,9 @@
 
 use crate::history::Value;
 
+/// What precedes the legal results at the end of a sentence.
+pub(crate) const LEGAL_RESULTS: &str = "; it could have returned ";
+
 /// The kinds of steps that only say what an argument presupposes.
 const PREMISES: [&str; 4] = ["weaker-level", "initial-value", "assumption", "clocks"];
 
@@ -187,11 +190,15 @@ impl<'a> ConcludingStep<'a> {
     /// The conclusion in one line. `from` and `to` say where the step's operations are, as in ` (line 7)`, and may be empty.
     ///
     /// A sentence about two operations has the form "FROM, but TO had …". If a value makes that ambiguous, or in any other
-    /// sentence, only `from` is shown, at the end.
+    /// sentence, only `from` is shown, at the end or before the legal results.
     pub fn line(&self, key: &Value, from: &str, to: &str) -> String {
         let title = self.anomaly.title(key);
         let clauses = self.sentence.split_once(", but ").filter(|(_, rest)| !rest.contains(", but "));
-        let Some((observed, objection)) = clauses else { return format!("{title}: {}{from}", self.sentence) };
+        let Some((observed, objection)) = clauses else {
+            let (observed, legal) =
+                self.sentence.split_at(self.sentence.find(LEGAL_RESULTS).unwrap_or(self.sentence.len()));
+            return format!("{title}: {observed}{from}{legal}");
+        };
 
         match objection.split_once(" had ").filter(|(_, rest)| !rest.contains(" had ")) {
             Some((other, rest)) => format!("{title}: {observed}{from}, but {other}{to} had {rest}"),

@@ -10,6 +10,7 @@ mod timeline;
 
 #[doc(hidden)]
 pub use crate::query::assert_linearizable;
+pub(crate) use conclusion::LEGAL_RESULTS;
 #[doc(hidden)]
 pub use conclusion::{AnomalyName, ConcludingStep, StepWords};
 pub use etcd::etcd_words;

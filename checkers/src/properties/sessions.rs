@@ -9,7 +9,7 @@ use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::{History, OPEN, Operation, Status, Value};
 use crate::intern::{HASHER, Ids, intern};
-use crate::models::Access;
+use crate::models::{Access, Set};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
@@ -382,6 +382,8 @@ impl<'s> Matcher<'s> {
                 && model.footprint(history, *index).is_ok_and(|all| all.is_some_and(|all| all.contains(&write)))
         });
         let read = words(history, raw.op);
+        // Each element of a set is a place whose value is a flag.
+        let value = if model.cold().as_any().is::<Set>() && *value == Value::Bool(true) { place } else { value };
         let (kind, text) = match failed {
             Some((index, _)) => ("aborted-read", format!("`{read}` saw the value of `{}`", words(history, index))),
             None => ("never-written", format!("`{read}` saw {value}, which was never written")),

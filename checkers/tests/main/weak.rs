@@ -282,6 +282,29 @@ fn legal_results_agree_with_every_order() {
 }
 
 #[test]
+fn an_unwritten_element_of_a_set_is_named() {
+    let mut builder = HistoryBuilder::new();
+    let completion = Completion::Ok(Value::list([int(2)]));
+    let read = Complete { process: "ann", function: "read", key: NIL, input: NIL, call: 0, ret: Some(1), completion };
+    builder.operation(read).unwrap();
+
+    let query = Query { model: Some("set"), start_is_known: true, ..Query::default() };
+    let history = builder.finish();
+    let Verdict::Violated(found) = prepare(&history, &query).unwrap().check("causal").unwrap().verdict else {
+        panic!()
+    };
+    let text = explain::text(&history, &found[0], Style::default());
+    assert!(!text.contains("true") && text.contains('2'), "{text}");
+}
+
+#[test]
+fn the_position_of_a_read_precedes_its_legal_results() {
+    let steps = [StepWords { kind: "anomaly", text: "no-valid-order: get returned 1; it could have returned 2 or 3" }];
+    let line = ConcludingStep::among(steps.into_iter()).unwrap().line(&NIL, " (line 5)", "");
+    assert!(line.ends_with("get returned 1 (line 5); it could have returned 2 or 3"), "{line}");
+}
+
+#[test]
 fn another_wrong_read_does_not_hide_the_legal_results() {
     let mut builder = HistoryBuilder::new();
     let rows = [("cyd", "put", 3), ("dan", "put", 4), ("dan", "get", 0), ("ann", "put", 1), ("ann", "get", 0)];

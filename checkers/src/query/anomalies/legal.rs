@@ -17,7 +17,7 @@
 use super::{Candidates, MAX_COMBINATIONS, Occurrence, Violated, candidates, short};
 use crate::budget::{Budget, Shrink};
 use crate::explain::alternatives::{MAX_LISTED, alternatives, consecutive};
-use crate::explain::{AnomalyName, concluding_step};
+use crate::explain::{AnomalyName, LEGAL_RESULTS, concluding_step};
 use crate::history::{Complete, Completion, History, HistoryBuilder, Value};
 use crate::models::{FirstObservations, Start};
 use crate::properties::linearizability::{Engine, decide_with, refused};
@@ -85,7 +85,7 @@ impl LegalResults {
             sentence: object.result(self.read),
         });
         if occurrence.operation == self.read {
-            occurrence.sentence += &format!("; it could have returned {self}");
+            occurrence.sentence += &format!("{LEGAL_RESULTS}{self}");
         }
     }
 
@@ -94,7 +94,7 @@ impl LegalResults {
         let Some(position) = concluding_step(example).map(|step| step.position) else { return };
         let step = &mut example.because[position];
         if step.from == self.read {
-            step.text += &format!("; it could have returned {self}");
+            step.text += &format!("{LEGAL_RESULTS}{self}");
         }
     }
 

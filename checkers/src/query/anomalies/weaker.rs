@@ -9,6 +9,8 @@
 //! Bob may read an old value of x, but none from before the write that he has seen on y. He could have read 2 or 3. So a result
 //! depends on other keys, and each candidate costs a check of the whole history. That check keeps all writes and the reads of
 //! the counterexample. Of the other reads it keeps those that had returned by then, unless they are wrong themselves.
+//!
+//! Most of these levels would also allow a value that is written later, but no system can return one, so it is no candidate.
 
 use super::legal::{LegalResults, MAX_OPERATIONS, MAX_STEPS};
 use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, observed};
@@ -18,13 +20,18 @@ use crate::models::Start;
 use crate::query::{Prepared, Query};
 use crate::verdict::Verdict;
 
+/// Smaller than the limit for linearizability, because `strongest` may find a dozen levels violated.
+const MAX_WEAKER_OPERATIONS: usize = MAX_OPERATIONS / 4;
+/// The most trials that only find other wrong reads.
+const MAX_ROUNDS: usize = 32;
+
 impl Prepared<'_> {
     pub(super) fn under_weaker_level(&self, object: &Violated<'_>, read: u32) -> Option<LegalResults> {
         // All counterexamples of a verdict share the limit, since each trial reads all their keys.
-        let mut trials = MAX_OPERATIONS / (self.history.len() * object.violations);
+        let affordable = MAX_WEAKER_OPERATIONS / (self.history.len() * object.violations);
         let operations = 0..self.history.len() as u32;
         let is_level = object.property.weaker.is_some() && !self.has_transactions();
-        if trials < 2 || !is_level || !object.only_reads(read) || !self.can_judge_variants(operations.clone()) {
+        if affordable < 2 || !is_level || !object.only_reads(read) || !self.can_judge_variants(operations.clone()) {
             return None;
         }
 
@@ -33,7 +40,8 @@ impl Prepared<'_> {
         let object = &Violated { indices, ..object.clone() };
         let candidates = self.old_results(object, read).filter(|candidates| candidates.values.len() > 1)?;
 
-        let steps = MAX_STEPS / candidates.values.len().min(trials) as u64;
+        let mut trials = affordable.min(candidates.values.len() + MAX_ROUNDS);
+        let steps = MAX_STEPS / (trials * object.violations) as u64;
         let query = Query {
             model: Some(self.entry.id),
             options: &self.options,
