@@ -179,8 +179,9 @@ fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
         ("1234 5821 9034", "3409 6650 7712", 20, 1),
         ("1 2", "3 4", 20, 1),
         ("Qm7Lw2Rt x9KpB4nV z5YtH8cD", "p2WnX7dK R4vYb9Ls z5YtH8cD", 20, 1),
-        ("k3xq9mzt kqmzbade", "ab3cdxfg wuhapent", 20, 1),
+        ("K7QX2M KQMZBA", "B3CD9F WUHAPE", 20, 1),
         (recurring, recurring, 3, 3),
+        ("vu32ym kn80uz", "0swzz5 kq7wyz", 5, 3),
         ("11 12 13 14 15", "11 12 13 14 15", 3, 3),
         ("checkout overview GetUserV2", "download invoices GetCartV2", 5, 0),
     ] {
@@ -199,8 +200,7 @@ fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
 fn an_unchanged_route_with_few_ids_of_any_style_passes() {
     let desk = Desk::new();
     let mut random = Random::new(6);
-    let base36 = BASE62[..36].to_lowercase();
-    let short = [("##", DIGITS), ("####", DIGITS), ("########", base36.as_str()), ("########", BASE62)];
+    let short = [("##", DIGITS), ("####", DIGITS), ("########", HEX), ("########", BASE62)];
 
     for (pattern, alphabet) in short.into_iter().chain(ID_STYLES) {
         let [old, new] = [(); 2].map(|()| names_with_few_ids(&mut random, pattern, alphabet, 3));
@@ -232,8 +232,33 @@ fn regenerated_ids_hide_no_change_of_another_name() {
     }
 
     desk.write("base.jsonl", traffic(&calls("k3xq9mzt p7wd2hav"), 5 * MS));
-    desk.write("head.jsonl", traffic(&calls("ab3cdxfg u5tt1koy export"), 5 * MS));
-    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1).says("`GET /orders/export` (new)");
+    desk.write("head.jsonl", traffic(&calls("ab3cdxfg u5tt1koy checkout"), 5 * MS));
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1).says("`GET /orders/checkout` (new)");
+    desk.run("diff head.jsonl base.jsonl --fail-on medium").exits(1).says("`GET /orders/checkout` (vanished)");
+
+    desk.write("base.jsonl", traffic(&calls("200"), 5 * MS));
+    desk.write("head.jsonl", traffic(&calls("500"), 5 * MS));
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1);
+
+    desk.write("base.jsonl", traffic(&calls("17 18 19 {id}"), 5 * MS));
+    desk.write("head.jsonl", requests(90, "27 28 29 {id}"));
+    desk.run("analyze --reference base.jsonl head.jsonl --fail-on medium").exits(1);
+}
+
+#[test]
+fn new_numbers_do_not_split_a_route_with_many_random_ids() {
+    let desk = Desk::new();
+    let mut random = Random::new(7);
+    let users = Vec::from_iter((0..12).map(|_| random_id(&mut random, "01J#######################", HEX)));
+    let names = |orders: [u32; 2]| {
+        Vec::from_iter(users.iter().flat_map(|user| orders.map(|order| format!("GET /users/{user}x/orders/{order}"))))
+    };
+
+    desk.write("base.jsonl", traffic(&names([1, 2]), 5 * MS));
+    desk.write("head.jsonl", traffic(&names([3, 4]), 300 * MS));
+    for command in COMPARISONS {
+        desk.run(&format!("{command} head.jsonl --fail-on medium")).exits(1).says("GET /users/{id}/orders/{id}");
+    }
 }
 
 #[test]

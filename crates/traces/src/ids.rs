@@ -11,6 +11,8 @@
 //!
 //! Snapshots, baselines and fingerprints contain the resulting names, so a change to a rule invalidates stored files.
 
+use std::collections::BTreeSet;
+
 /// What stands for an id in a name.
 pub const ID_PLACEHOLDER: &str = "{id}";
 
@@ -153,9 +155,8 @@ fn looks_random(segment: &str) -> bool {
 
 fn is_unlike_words(segment: &str) -> bool {
     let stem = segment.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    segment.len() >= MIN_SERIAL_LENGTH
-        && is_plain(segment)
-        && (has_digit_before_letter(stem) || changes_every(MAX_RANDOM_RUN, stem))
+    let has_inner_digit = segment.len() >= MIN_CODE_LENGTH && has_digit_before_letter(stem);
+    is_plain(segment) && (has_inner_digit || segment.len() >= MIN_SERIAL_LENGTH && changes_every(MAX_RANDOM_RUN, stem))
 }
 
 /// Whether a segment looks random, and is no word with a number.
@@ -169,23 +170,19 @@ pub(crate) fn possible_ids(name: &str) -> impl Iterator<Item = &str> {
     segments.filter(|segment| IdStyles::Possible.include(segment) && !IdStyles::Numeric.include(segment))
 }
 
-/// The length and alphabet of a segment, which the ids of one generator have in common.
+/// The length and alphabet of a segment with capitals, which the ids of one generator have in common.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct IdFormat {
     length: usize,
     has_lowercase: bool,
-    has_uppercase: bool,
-    is_hexadecimal: bool,
 }
 
 impl IdFormat {
-    pub(crate) fn of(segment: &str) -> Self {
-        Self {
-            length: segment.len(),
-            has_lowercase: segment.bytes().any(|byte| byte.is_ascii_lowercase()),
-            has_uppercase: segment.bytes().any(|byte| byte.is_ascii_uppercase()),
-            is_hexadecimal: is_hexadecimal(segment),
-        }
+    /// `None` without capitals, since the words of a path have that format too.
+    pub(crate) fn of(segment: &str) -> Option<Self> {
+        let has_capitals = segment.bytes().any(|byte| byte.is_ascii_uppercase());
+        let has_lowercase = segment.bytes().any(|byte| byte.is_ascii_lowercase());
+        (has_capitals && is_plain(segment)).then_some(Self { length: segment.len(), has_lowercase })
     }
 }
 
@@ -195,13 +192,13 @@ pub(crate) struct Guess {
     pub(crate) format: IdFormat,
 }
 
-/// A guess for each path segment that could be an id, whatever it looks like.
-pub(crate) fn guesses(name: &str) -> impl Iterator<Item = Guess> {
-    name.match_indices('/').filter_map(|(slash, _)| {
+/// The guess for the first path segment that has one of some formats.
+pub(crate) fn guess(name: &str, formats: &BTreeSet<IdFormat>) -> Option<Guess> {
+    name.match_indices('/').find_map(|(slash, _)| {
         let (before, after) = name.split_at(slash + 1);
         let segment = split_segment(after.split('/').next()?).0;
-        let template = [before, ID_PLACEHOLDER, &after[segment.len()..]].concat();
-        is_plain(segment).then(|| Guess { template, format: IdFormat::of(segment) })
+        let format = IdFormat::of(segment).filter(|format| formats.contains(format))?;
+        Some(Guess { template: [before, ID_PLACEHOLDER, &after[segment.len()..]].concat(), format })
     })
 }
 

@@ -48,9 +48,10 @@ pub(super) struct Templates {
 
 impl Templates {
     fn of(&self, name: &str) -> Option<&String> {
-        let numeric = self.in_style(IdStyles::Numeric, name);
-        let regenerated = self.regenerated.get(numeric.map_or(name, String::as_str));
-        regenerated.or_else(|| self.in_style(IdStyles::Any, name)).or(numeric)
+        self.in_style(IdStyles::Any, name).or_else(|| {
+            let numeric = self.in_style(IdStyles::Numeric, name);
+            self.regenerated.get(numeric.map_or(name, String::as_str)).or(numeric)
+        })
     }
 
     fn in_style(&self, styles: IdStyles, name: &str) -> Option<&String> {
@@ -58,11 +59,12 @@ impl Templates {
         Some(templates).filter(|templates| !templates.is_empty())?.get(&ids::template(name, styles)?.text)
     }
 
-    /// The names of one side of a comparison. Those with many numbers appear as their template, because a synopsis keeps only
-    /// some of them.
+    /// The names of one side of a comparison that have no template for random ids. Those with many numbers appear as their
+    /// template, because a synopsis keeps only some of them.
     fn names_of_side<'a>(&'a self, store: &'a SpanStore) -> BTreeSet<&'a str> {
         let unread = store.synopsis().into_iter().flat_map(|all| &all.names).map(|[_, _, name, _]| name.as_str());
         let names = names(store).into_iter().map(|name| store.text(name)).chain(unread);
+        let names = names.filter(|name| self.in_style(IdStyles::Any, name).is_none());
         names.map(|name| self.in_style(IdStyles::Numeric, name).map_or(name, String::as_str)).collect()
     }
 
@@ -105,7 +107,7 @@ impl Renaming {
     pub fn between(base: &SpanStore, head: &SpanStore) -> Self {
         let mut renaming = Self::of(&[base, head]);
         let sides = [base, head].map(|side| renaming.templates.names_of_side(side));
-        renaming.templates.regenerated = regenerated::templates(&sides);
+        renaming.templates.regenerated = regenerated::templates(&sides, &renaming.templates.any_style);
         renaming
     }
 

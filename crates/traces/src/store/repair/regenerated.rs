@@ -1,83 +1,82 @@
 //! The ids that only a comparison reveals: constants recur from run to run, and generated ids do not.
 //!
 //! ```text
-//! base             head
-//! GET /orders/17   GET /orders/58      both become GET /orders/{id}
-//! GET /shards/1    GET /shards/1       stays
-//!                  GET /shards/2       stays, and is a new call: nothing in the base has vanished in its place
+//! base               head
+//! /orders/17, 23     /orders/58       all become /orders/{id}
+//! /carts/k3xq9mzt    /carts/p7wd2hav  both become /carts/{id}
+//! /status/200        /status/500      stay: a single number may be a version or a status
+//! /shards/1          /shards/1, 2     stay: the first recurs, and the second replaces nothing
 //! ```
 //!
-//! This needs no minimum number of names. A name that both sides have can be compared as it is, so it is never merged with others,
-//! which could hide its regression.
+//! A name that both sides have can be compared as it is. It is never merged with others, which could hide its regression.
 
 use crate::ids::{self, IdFormat, IdStyles};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The names of one template that occur only in the base, and only in the head.
-#[derive(Default)]
-struct Family<'a> {
-    names: [Vec<&'a str>; 2],
-}
+/// Some names of the base, and some of the head.
+type Sides<'a> = [Vec<&'a str>; 2];
 
-impl Family<'_> {
-    fn is_on_both_sides(&self) -> bool {
-        self.names.iter().all(|names| !names.is_empty())
-    }
-
-    /// The formats of the ids that look generated and that only one side has.
-    fn generated_formats(&self) -> BTreeSet<IdFormat> {
-        let [base, head] =
-            self.names.each_ref().map(|names| BTreeSet::from_iter(names.iter().copied().flat_map(ids::possible_ids)));
-        base.symmetric_difference(&head).filter(|id| ids::looks_generated(id)).map(|id| IdFormat::of(id)).collect()
-    }
-}
-
-/// The template of each name with a regenerated id, given the names of the base and of the head.
-pub(super) fn templates([base, head]: &[BTreeSet<&str>; 2]) -> BTreeMap<String, String> {
+/// The template of each name with a regenerated id, given the names of both sides. `known` are the templates whose random ids were
+/// recognized without a comparison.
+pub(super) fn templates([base, head]: &[BTreeSet<&str>; 2], known: &BTreeSet<String>) -> BTreeMap<String, String> {
     let unmatched = [base.difference(head), head.difference(base)].map(|names| Vec::from_iter(names.copied()));
 
-    // Numbers come last and so prevail: in `/v1alpha1/jobs/17`, the number alone explains why a name does not recur.
-    let families = generated_families(&unmatched).into_iter().chain(families(&unmatched, IdStyles::Numeric));
+    let mut generated = by_template(&unmatched, IdStyles::Possible);
+    generated.retain(|template, names| {
+        known.contains(template) || is_on_both_sides(names) && generated_ids(names).next().is_some()
+    });
+    add_lookalikes(&mut generated, &unmatched);
 
+    let mut numbered = by_template(&unmatched, IdStyles::Numeric);
+    numbered.retain(|_, names| is_on_both_sides(names) && names.iter().any(|side| side.len() > 1));
+
+    // Numbers come last and so prevail: in `/v1alpha1/jobs/17`, the number alone explains why a name does not recur.
     let mut templates = BTreeMap::new();
-    for (template, family) in families.filter(|(_, family)| family.is_on_both_sides()) {
-        templates.extend(family.names.into_iter().flatten().map(|name| (name.to_owned(), template.clone())));
+    for (template, names) in generated.into_iter().chain(numbered) {
+        if !(base.contains(template.as_str()) && head.contains(template.as_str())) {
+            templates.extend(names.into_iter().flatten().map(|name| (name.to_owned(), template.clone())));
+        }
     }
     templates
 }
 
-fn families<'a>(unmatched: &[Vec<&'a str>; 2], styles: IdStyles) -> BTreeMap<String, Family<'a>> {
-    let mut families: BTreeMap<String, Family<'a>> = BTreeMap::new();
-    for (side, names) in unmatched.iter().enumerate() {
+fn by_template<'a>(names: &Sides<'a>, styles: IdStyles) -> BTreeMap<String, Sides<'a>> {
+    let mut groups: BTreeMap<String, Sides<'a>> = BTreeMap::new();
+    for (side, names) in names.iter().enumerate() {
         for &name in names {
             if let Some(template) = ids::template(name, styles) {
-                families.entry(template.text).or_default().names[side].push(name);
+                groups.entry(template.text).or_default()[side].push(name);
             }
         }
     }
-    families
+    groups
 }
 
-/// The families with a generated id. Some short ids read like words by chance, so a name also joins if its segment has the format
-/// of such an id.
-fn generated_families<'a>(unmatched: &[Vec<&'a str>; 2]) -> BTreeMap<String, Family<'a>> {
-    let mut families = families(unmatched, IdStyles::Possible);
-    let formats: BTreeMap<String, BTreeSet<IdFormat>> =
-        families.iter().map(|(template, family)| (template.clone(), family.generated_formats())).collect();
-    families.retain(|template, _| !formats[template].is_empty());
-    if families.is_empty() {
-        return families;
-    }
+fn is_on_both_sides(names: &Sides<'_>) -> bool {
+    names.iter().all(|side| !side.is_empty())
+}
+
+/// The ids that look generated, and that only one side has.
+fn generated_ids<'a>(names: &Sides<'a>) -> impl Iterator<Item = &'a str> {
+    let [base, head] =
+        names.each_ref().map(|side| BTreeSet::from_iter(side.iter().copied().flat_map(ids::possible_ids)));
+    (&base ^ &head).into_iter().filter(|id| ids::looks_generated(id))
+}
+
+/// Some short ids have no digit by chance, such as the booking code `KQMZBA`. Their format shows where they belong.
+fn add_lookalikes<'a>(groups: &mut BTreeMap<String, Sides<'a>>, unmatched: &Sides<'a>) {
+    let formats_of = |names| BTreeSet::from_iter(generated_ids(names).filter_map(IdFormat::of));
+    let formats = BTreeMap::from_iter(groups.iter().map(|(template, names)| (template.clone(), formats_of(names))));
+    let all_formats = BTreeSet::from_iter(formats.values().flatten().copied());
 
     for (side, names) in unmatched.iter().enumerate() {
         for &name in names {
-            let known = ids::template(name, IdStyles::Possible).map_or_else(|| name.to_owned(), |it| it.text);
-            let fitting = ids::guesses(&known)
-                .find(|guess| formats.get(&guess.template).is_some_and(|formats| formats.contains(&guess.format)));
-            if let Some(family) = fitting.and_then(|guess| families.get_mut(&guess.template)) {
-                family.names[side].push(name);
+            let template = ids::template(name, IdStyles::Possible);
+            if let Some(guess) = ids::guess(template.as_ref().map_or(name, |template| &template.text), &all_formats)
+                && formats.get(&guess.template).is_some_and(|formats| formats.contains(&guess.format))
+            {
+                groups.entry(guess.template).or_default()[side].push(name);
             }
         }
     }
-    families
 }
