@@ -71,23 +71,6 @@ impl Race {
     fn is_by_chance(&self) -> bool {
         self.concurrent.meanwhile != Meanwhile::Ended
     }
-
-    /// Whether this shows the same race as the hold just before it. Two requests that are past a check succeed both, and some of the
-    /// holds in between also corrupt their rows.
-    fn continues(&self, previous: &Self) -> bool {
-        let harms = [&self.harm, &previous.harm];
-        let is_past_check = harms.contains(&&Harm::WrongResponse(WrongResponse::DoubleSuccess))
-            && harms.iter().any(|harm| harm.is_in_rows());
-        self.schedule.held == previous.schedule.held && (is_past_check || self.harm.is_like(&previous.harm))
-    }
-}
-
-/// A harmful run that has not been replayed yet.
-struct Suspect {
-    race: Race,
-    /// Numbers the stretches of consecutive holds with the same harm. An error or a wrong response has no rows that would tell one
-    /// race from another, but each race begins a new stretch.
-    stretch: usize,
 }
 
 pub(crate) struct Trial {
@@ -159,8 +142,7 @@ impl Trial {
             self.points = self.steps.values().map(|steps| last_step(steps).unsigned_abs()).sum();
         }
 
-        let mut suspects: Vec<Suspect> = Vec::new();
-        let mut stretch = 0;
+        let mut suspects = Vec::new();
         for schedule in self.all_schedules(stage) {
             let Some(concurrent) = stage.overlap(schedule, Attempt::First)? else { continue };
             self.schedules += 1;
@@ -173,11 +155,7 @@ impl Trial {
                 break;
             }
 
-            let suspect = self.examine(stage, schedule, concurrent)?;
-            let continues_stretch =
-                suspect.as_ref().zip(suspects.last()).is_some_and(|(next, last)| next.continues(&last.race));
-            stretch += usize::from(!continues_stretch);
-            let Some(suspect) = suspect else { continue };
+            let Some(suspect) = self.examine(stage, schedule, concurrent)? else { continue };
 
             // A later schedule may show the same harm without chance, or a worse one, or that a hold alone changes the response.
             if suspect.harm.gravity() != Gravity::Corruption
@@ -185,7 +163,7 @@ impl Trial {
                 || stage.is_exact()
                 || self.serial.may_have_rejection(&suspect.concurrent.run)
             {
-                suspects.push(Suspect { race: suspect, stretch });
+                suspects.push(suspect);
                 continue;
             }
             match self.confirm(stage, suspect)? {
@@ -249,24 +227,26 @@ impl Trial {
 
     /// On an exact stage it goes on to all other harm, so that an accepted race hides no new one in the same request. Wrong rows
     /// then come in the order of their holds, since the first hold with some harm follows the read that causes it.
-    fn confirm_worst(&mut self, stage: &mut dyn Stage, mut suspects: Vec<Suspect>) -> Staged<Option<Box<Race>>> {
+    fn confirm_worst(&mut self, stage: &mut dyn Stage, mut suspects: Vec<Race>) -> Staged<Option<Box<Race>>> {
         let logs = &stage.knowledge().logs;
-        suspects.order_by_key(|Suspect { race: suspect, .. }| {
+        suspects.order_by_key(|suspect| {
             let floor = if stage.is_exact() { Gravity::RepeatedRows } else { Gravity::Corruption };
             (suspect.harm.gravity().max(floor), suspect.harm.tables().is_subset(logs), suspect.is_by_chance())
         });
 
         let mut worst = None;
         let mut harmed = BTreeSet::new();
-        let mut stretches = BTreeSet::new();
+        let mut responses: Vec<Harm> = Vec::new();
         let mut has_gain = false;
-        for alike in suspects.chunk_by(|one, next| one.race.harm.gravity() == next.race.harm.gravity()) {
+        for alike in suspects.chunk_by(|one, next| one.harm.gravity() == next.harm.gravity()) {
             // Doubts about a grave harm must not hide a lesser one that is certain.
-            for Suspect { race: suspect, stretch } in alike {
+            for suspect in alike {
                 let gains = self.serial.gain(&suspect.concurrent.run, &stage.knowledge().catalog).is_some();
                 let is_known = match &suspect.harm {
                     Harm::WrongData(differences) => differences.iter().all(|each| harmed.contains(&each.kind)),
-                    Harm::Error | Harm::WrongResponse(_) => stretches.contains(stretch),
+                    Harm::WrongResponse(_) => responses.contains(&suspect.harm),
+                    // Only the stage knows where a request has failed, and so which errors are the same.
+                    Harm::Error => false,
                 };
                 if worst.is_some() && is_known && (has_gain || !gains) {
                     continue;
@@ -275,7 +255,11 @@ impl Trial {
                     Confirmation::Race(race) if !stage.is_exact() => return Ok(Some(race)),
                     Confirmation::Race(race) => {
                         harmed.extend(race.harm.differences().iter().map(|difference| difference.kind));
-                        stretches.insert(*stretch);
+                        if !race.harm.is_in_rows() {
+                            responses.push(race.harm.clone());
+                        } else if self.serial.has_bypassed_refusal(&race.concurrent.run) {
+                            responses.push(Harm::WrongResponse(WrongResponse::DoubleSuccess));
+                        }
                         has_gain |= gains;
                         match worst {
                             None => worst = Some(race),

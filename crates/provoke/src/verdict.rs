@@ -79,9 +79,9 @@ pub fn add_pairs(report: &mut Report, mut pairs: Vec<TriedPair>, fail_on: Severi
 /// What a race in a test puts at stake, the most first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Stake {
-    /// A second session, secret or payout for something that may be spent only once, such as a code or a balance.
+    /// A second session, secret or payout whose check guards an update or a deletion, as of a one-time code or a balance.
     DoubleSpend,
-    /// The same beyond a limit on new rows. Each client gets a row of its own, as it would at another time or under another name.
+    /// A second session, secret or payout whose check only guards an insertion. That is more often a rate limit or a unique name.
     Gain,
     LastingFailure,
     BypassedCheck,

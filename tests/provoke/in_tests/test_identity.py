@@ -69,6 +69,13 @@ def test_an_accepted_race_hides_no_new_error_in_its_request(tmp_path):
     assert findings(run)[0].startswith("✗ error"), run.text
 
 
+def test_an_error_hides_no_other_inside_its_window(tmp_path):
+    run = provoke(copy_of("identity", tmp_path), "hidden", "--fail-on=medium", only="tagged_badge")
+
+    remedies = sorted(pair["race"]["remedy"].partition(" and ")[0] for pair in run.pairs)
+    assert remedies == ["catch the IntegrityError of badge", "catch the IntegrityError of tag"], run.text
+
+
 def test_a_minor_race_hides_no_doubt(tmp_path):
     run = provoke(copy_of("identity", tmp_path), "hidden", "--nearby=0", only="claim")
 

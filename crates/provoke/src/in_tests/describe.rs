@@ -73,6 +73,10 @@ pub(super) fn describe(
     races.append(&mut trial.further_races);
     races.retain(|race| !depends_on_empty_lock(pair, race) && !is_same_page(pair, &trial, race, names));
 
+    // Several holds lead to one error, and the first one follows the read that causes it.
+    let mut failures = BTreeSet::new();
+    races.retain(|race| Failure::of(pair, race).is_none_or(|failure| failures.insert(failure.place())));
+
     let is_dropped =
         matches!(pair.doubt, Some(Halt::Undecided(Undecided::InTest { outcome: PairOutcome::NotTried, .. })));
     match pair.doubt.take() {
@@ -113,6 +117,38 @@ pub(super) fn describe(
     }
     findings.push(Finding { tried, standing });
     Ok(findings)
+}
+
+/// Where the error of a race is raised: in a statement, or else in the project's code.
+#[derive(Clone, Copy, Default)]
+struct Failure<'a> {
+    step: Option<&'a PlayedStep>,
+    raised: Option<&'a Site>,
+}
+
+/// Many projects run all statements from one line, so the calls that lead there count too.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct FailurePlace {
+    sites: Vec<Site>,
+    tables: Vec<String>,
+}
+
+impl<'a> Failure<'a> {
+    /// `None` if the race does other harm.
+    fn of(pair: &'a ForkedPair<'_>, race: &Race) -> Option<Self> {
+        let failed = pair.plays_in(race.schedule).iter().find(|play| play.status >= 500);
+        let step = failed.and_then(|play| play.steps.iter().rfind(|step| step.has_failed));
+        let raised = failed.and_then(|play| play.error_site.as_ref()).filter(|_| step.is_none());
+        (race.harm == Harm::Error).then_some(Self { step, raised })
+    }
+
+    fn place(self) -> FailurePlace {
+        let calls = self.step.iter().flat_map(|step| &step.stack).map(|frame| &frame.site);
+        FailurePlace {
+            sites: calls.chain(self.raised).cloned().collect(),
+            tables: self.step.map(|step| step.tables.clone()).unwrap_or_default(),
+        }
+    }
 }
 
 /// An old baseline accepts a race also by the entries of those that hid it.
@@ -193,11 +229,8 @@ fn with_lines(mut tried: TriedPair, pair: &ForkedPair<'_>, trial: &Trial, race: 
     };
 
     // An error is shown where it is raised.
-    let failed =
-        pair.plays_in(race.schedule).iter().find(|play| play.status >= 500).filter(|_| race.harm == Harm::Error);
-    let failed_step = failed.and_then(|play| play.steps.iter().rfind(|step| step.has_failed));
+    let Failure { step: failed_step, raised } = Failure::of(pair, race).unwrap_or_default();
     window.write = failed_step.map_or(window.write, Access::of);
-    let raised = failed.and_then(|play| play.error_site.as_ref()).filter(|_| failed_step.is_none());
 
     let Window { read, write, .. } = window;
     let view = pair.participant(held).real.view.as_ref();

@@ -21,6 +21,10 @@ class Badge(db.Model):
     name = db.Column(db.String, primary_key=True)
 
 
+class Tag(db.Model):
+    name = db.Column(db.String, primary_key=True)
+
+
 class Claim(db.Model):
     id = db.Column(db.Integer, primary_key=True)
     reason = db.Column(db.String)
@@ -31,8 +35,16 @@ class Link(db.Model):
     browser = db.Column(db.String)
 
 
+def create_tag():
+    if not db.session.get(Tag, "new"):
+        db.session.add(Tag(name="new"))
+        db.session.commit()
+
+
 def award_badge():
     if not db.session.get(Badge, "first"):
+        if "tag" in request.args:
+            create_tag()
         db.session.add(Badge(name="first"))
         db.session.commit()
 
@@ -47,6 +59,12 @@ def page():
     count_visit()
     if "badge" in request.args:
         award_badge()
+    return {}
+
+
+@app.post("/badge")
+def badge():
+    award_badge()
     return {}
 
 
@@ -87,6 +105,7 @@ def verify():
 TARGETS = {
     "old_page": "page",
     "new_page": "page?badge",
+    "tagged_badge": "badge?tag",
     "claim": "claim",
     "login_link": "link",
     "login_code": "verify?code=plum",
