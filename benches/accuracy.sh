@@ -10,6 +10,10 @@ section() { printf '\n== %s\n' "$1"; }
 
 "$causet" --version
 
+# The oracle calls each method of the library, so this part builds the checkout.
+section 'the checker against an enumeration of all orders'
+CAUSET_ORACLE_CASES=1000000 cargo test --release --locked --quiet -p causet-checkers --test main -- agree::
+
 for application in bookshop clinic; do
     section "root causes: $application"
     python3 -B benches/incidents/score_recordings.py "$causet" "testdata/$application"
