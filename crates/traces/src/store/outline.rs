@@ -152,7 +152,7 @@ mod tests {
         let hash =
             bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
         assert!(
-            hash == 0xf111_10bf_4bfb_6d8c,
+            hash == 0x883e_cd70_c44a_6ba7,
             "put {hash:#x} here; if any span is judged differently now, also into OUTLINE_RULES"
         );
     }
