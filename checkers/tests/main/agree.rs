@@ -262,6 +262,21 @@ fn stacks() {
 }
 
 #[test]
+fn a_value_with_two_priorities_is_explained_once() {
+    let mut builder = HistoryBuilder::new();
+    for (process, function, input, call, ret) in [
+        ("ann", "insert", int(2), 0, Some(2)),
+        ("ann", "insert", pair(1, 2), 2, Some(3)),
+        ("bob", "delete-min", NIL, 0, None),
+        ("ann", "delete-min", NIL, 3, Some(5)),
+    ] {
+        let completion = if ret.is_some() { Completion::Ok(NIL) } else { Completion::Info };
+        builder.operation(Complete { process, function, key: NIL, input, call, ret, completion }).unwrap();
+    }
+    assert!(!judge("priority-queue", &PriorityQueue, &builder.finish(), 0));
+}
+
+#[test]
 fn priority_queues() {
     agree("priority-queue", 30, &PriorityQueue, &|_, _| {
         let entries = || [pair(1, 1), pair(1, 2), pair(2, 1), int(2)];

@@ -55,7 +55,8 @@ impl Scene<'_> {
             let (is_missing, inserted, removed) = (was.contains(" not "), self.inserted(value), self.removed(value));
             if is_missing {
                 steps.extend(removed.filter(|step| step.kind == "removed-by"));
-            } else if let Some(step) = inserted.filter(|step| step.kind == "written-by") {
+            } else if let Some(step) = inserted.filter(|step| step.kind == "written-by" && !steps.contains(step)) {
+                // A priority queue may have one value with several priorities, and its fate is told once.
                 steps.extend([step].into_iter().chain(removed));
             }
         }
