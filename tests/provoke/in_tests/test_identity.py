@@ -69,6 +69,16 @@ def test_an_accepted_race_hides_no_new_error_in_its_request(tmp_path):
     assert findings(run)[0].startswith("✗ error"), run.text
 
 
+def test_a_released_entry_accepts_the_error_that_its_race_used_to_hide(tmp_path):
+    project = copy_of("identity", tmp_path)
+    # What the rule of 0.1.5 gives for the write in count_visit.
+    entry = RELEASED_ENTRY | {"fingerprint": "10e3002531e85838"}
+    (project / "causet-baseline.json").write_text(json.dumps({"schema_version": "1", "entries": [entry]}))
+
+    run = provoke(project, "hidden", "--fail-on=medium", only="new_page")
+    assert (run.code, [pair["outcome"] for pair in run.pairs]) == (0, ["wrong-data", "error"]), run.text
+
+
 def test_an_error_hides_no_other_inside_its_window(tmp_path):
     run = provoke(copy_of("identity", tmp_path), "hidden", "--fail-on=medium", only="tagged_badge")
 
