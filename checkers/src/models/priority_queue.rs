@@ -121,19 +121,22 @@ impl Model for PriorityQueue {
 
     fn obstacles(&self, entries: &Self::State, op: &Op) -> Vec<(Value, String)> {
         let (said, value) = match op {
-            Op::Take(Taken::Entry(said, value)) => (*said, Some(value)),
-            Op::Take(Taken::Nothing) => (None, None),
+            Op::Take(Taken::Entry(said, value)) => (*said, value),
+            // Any entry prevents that. A value may have several priorities, of which a counterexample shows only one.
+            Op::Take(Taken::Nothing) => {
+                return entries.iter().map(|(_, value)| (value.clone(), "was in the queue".to_owned())).collect();
+            }
             _ => return Vec::new(),
         };
-        let is_it = |entry: &&(i64, Value)| Some(&entry.1) == value && said.is_none_or(|said| said == entry.0);
+        let is_it = |entry: &&(i64, Value)| entry.1 == *value && said.is_none_or(|said| said == entry.0);
         let priority = entries.iter().find(is_it).map(|entry| entry.0);
-        let missing = value.filter(|_| priority.is_none()).map(|value| {
+        let missing = priority.is_none().then(|| {
             let with = said.map_or_else(String::new, |said| format!(" with priority {said}"));
             (value.clone(), format!("was not in the queue{with}"))
         });
         // If it is inserted later, the others are still removed before it.
-        let most = priority.or(said).or(value.map(|value| value.as_int().unwrap_or(i64::MIN)));
-        let lower = entries.iter().take_while(|entry| most.is_none_or(|most| entry.0 < most));
+        let most = priority.or(said).or(value.as_int()).unwrap_or(i64::MIN);
+        let lower = entries.iter().take_while(|entry| entry.0 < most);
         let said =
             |(priority, value): &(i64, Value)| (value.clone(), format!("was in the queue with priority {priority}"));
         missing.into_iter().chain(lower.map(said)).collect()

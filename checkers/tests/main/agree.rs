@@ -274,6 +274,17 @@ fn a_value_with_two_priorities_is_explained_once() {
         builder.operation(Complete { process, function, key: NIL, input, call, ret, completion }).unwrap();
     }
     assert!(!judge("priority-queue", &PriorityQueue, &builder.finish(), 0));
+
+    // The counterexample needs only one of the two insertions, and must not cite the priority of the other.
+    for inputs in [[int(2), pair(1, 2)], [pair(1, 2), int(2)]] {
+        let mut builder = HistoryBuilder::new();
+        let insertions = inputs.map(|input| ("insert", input));
+        for (call, (function, input)) in (0..).zip(insertions.into_iter().chain([("delete-min", NIL)])) {
+            let (ret, completion) = (Some(call + 1), Completion::Ok(NIL));
+            builder.operation(Complete { process: "ann", function, key: NIL, input, call, ret, completion }).unwrap();
+        }
+        assert!(!judge("priority-queue", &PriorityQueue, &builder.finish(), 0));
+    }
 }
 
 #[test]
