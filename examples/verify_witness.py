@@ -76,7 +76,10 @@ def flaw(history: dict[int, Operation], witness: list[Operation], initial: objec
         if op is None:
             return f"line {line} is listed twice, or has no operation that may have happened"
         is_ok = op["status"] == "ok"
-        if not all(same(entry[field], op.get(field)) for field in ["f", "key", "input"] + ["output"] * is_ok):
+        # The completion of a write may repeat its value, as in Jepsen. That is no output.
+        is_echo = op["f"] != "get" and op.get("input") is not None and same(op.get("output"), op["input"])
+        has_output = is_ok and not is_echo
+        if not all(same(entry[field], op.get(field)) for field in ["f", "key", "input"] + ["output"] * has_output):
             return f"line {line} has another operation"
 
         returned = op["return"] if is_ok and op.get("return") is not None else math.inf

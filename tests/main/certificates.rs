@@ -199,6 +199,29 @@ fn is_verified(desk: &Desk, witness: &[Value]) -> bool {
     output.status.success()
 }
 
+#[test]
+fn the_script_accepts_writes_whose_completions_repeat_their_values() {
+    if crate::lacks(&["python3"]) {
+        return;
+    }
+    let desk = Desk::new();
+    let operations = [("put", "1", "1"), ("cas", "[1, 2]", "[1, 2]"), ("get", "null", "2")];
+    let events = operations.into_iter().flat_map(|(function, input, output)| {
+        [("invoke", input), ("ok", output)].map(|(kind, value)| {
+            format!(r#"{{"process": "ann", "type": "{kind}", "f": "{function}", "key": "k", "value": {value}}}"#) + "\n"
+        })
+    });
+    desk.write("history.jsonl", events.collect::<String>());
+
+    desk.run("check history.jsonl --model kv --witness witness.jsonl").exits(0);
+    let text = std::fs::read_to_string(desk.join("witness.jsonl")).unwrap();
+    let mut witness: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    assert!(is_verified(&desk, &witness));
+
+    witness.swap(1, 2);
+    assert!(!is_verified(&desk, &witness));
+}
+
 fn is_linearization(witness: &[Value], rows: &[Row]) -> bool {
     let order: Vec<&Row> = witness.iter().map(|entry| &rows[entry["index"].as_u64().unwrap() as usize]).collect();
     let mut state = State::new();
