@@ -236,6 +236,11 @@ fn regenerated_ids_hide_no_change_of_another_name() {
     desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1).says("`GET /orders/checkout` (new)");
     desk.run("diff head.jsonl base.jsonl --fail-on medium").exits(1).says("`GET /orders/checkout` (vanished)");
 
+    let ulids = "01J8ZQ4K7M2X9T5V3B6N1R0WEC 01J8ZR6P3D8H2F7G4S9A5Y1KTM";
+    desk.write("base.jsonl", traffic(&calls(ulids), 5 * MS));
+    desk.write("head.jsonl", traffic(&calls(&format!("{ulids} s3sync")), 5 * MS));
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1).says("`GET /orders/s3sync` (new)");
+
     desk.write("base.jsonl", traffic(&calls("200"), 5 * MS));
     desk.write("head.jsonl", traffic(&calls("500"), 5 * MS));
     desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1);

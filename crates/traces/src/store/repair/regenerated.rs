@@ -23,7 +23,12 @@ pub(super) fn templates([base, head]: &[BTreeSet<&str>; 2], known: &BTreeSet<Str
 
     let mut generated = by_template(&unmatched, IdStyles::Possible);
     generated.retain(|template, names| {
-        known.contains(template) || is_on_both_sides(names) && generated_ids(names).next().is_some()
+        if is_on_both_sides(names) {
+            return known.contains(template) || generated_ids(names).next().is_some();
+        }
+
+        // On one side only, a short segment such as `s3sync` may be a new route.
+        known.contains(template) && names.iter().flatten().copied().flat_map(ids::possible_ids).all(ids::is_token)
     });
     add_lookalikes(&mut generated, &unmatched);
 
