@@ -2,6 +2,7 @@
 //! names and values of operations, and legal results come from the enumeration of all orders.
 
 use crate::generate::{self, Random, Shape, Use};
+use crate::weak::untimed;
 use crate::{oracle, sized};
 use causet_checkers::budget::Shrink;
 use causet_checkers::explain::{ConcludingStep, StepWords};
@@ -251,15 +252,7 @@ fn assert_lists_among<M: Model>(seeds: u64, id: &str, model: &M, uses: &[Use], f
     let mut listed = 0;
     for found in violations_among(seeds, id, model, uses, &[]) {
         let read = found.example.failed_at.unwrap();
-        let is_legal = |result: &&Value| {
-            let history = rewritten(&found.history, |index, recorded| match found.op(index).ret > found.op(read).ret {
-                _ if index == read => Some(Completion::Ok((*result).clone())),
-                _ if found.before(read, index) => None,
-                true => Some(Completion::Info),
-                false => Some(recorded),
-            });
-            oracle::holds(&history, model)
-        };
+        let is_legal = |result: &&Value| found.allows(model, result);
         if found.function(read) != function || found.from != read || is_legal(&&found.op(read).output) {
             continue;
         }
@@ -272,11 +265,7 @@ fn assert_lists_among<M: Model>(seeds: u64, id: &str, model: &M, uses: &[Use], f
                 assert_true(&found, list == format!("{} or {last}", others.join(", ")));
                 listed += 1;
             }
-            (Some((_, [_, ..])), None) => {
-                let names_states = found.line.contains(", but the ") && !found.example.states.is_empty();
-                assert_true(&found, !names_states || found.line.ends_with("by the time it returned"));
-            }
-            (_, list) => assert_true(&found, list.is_none()),
+            (_, list) => assert_true(&found, list.is_none() && legal.len() < 2),
         }
     }
     assert!(listed > 10, "{id}: {listed}");
@@ -545,6 +534,85 @@ fn legal_results_of_weak_registers_are_listed() {
         let counts = assert_only_legal(violations, &domain, is_regular);
         assert!(counts.complete > 5 && counts.examples == 0, "{property}: {counts:?}");
     }
+}
+
+#[test]
+fn legal_results_of_bounded_staleness_are_all_earlier_values() {
+    let (model, domain) = (Register::default(), [NIL, 1.into(), 2.into(), 3.into()]);
+    let mut uses = Vec::from_iter(domain.iter().map(|value| ("read", NIL, value.clone())));
+    uses.extend((1..4).map(|value| ("write", value.into(), NIL)));
+
+    let query =
+        Query { model: Some("register"), property: "bounded-staleness", start_is_known: true, ..Query::default() };
+    let mut lists = 0;
+    for found in random_histories(&model, &uses).filter_map(|history| Concluded::of(history, &query)) {
+        let is_written = |value| found.any(|it| found.written(it) == Some(value) && !found.before(found.from, it));
+        let legal = BTreeSet::from_iter(domain.iter().filter(|value| value.is_nil() || is_written(value)).cloned());
+
+        let listed = found.listed().filter(|listed| listed.is_complete).map(|listed| listed.values);
+        lists += usize::from(listed.is_some());
+        assert_true(&found, listed == (legal.len() > 1).then_some(legal));
+    }
+    assert!(lists > 20, "{lists}");
+}
+
+/// Under sequential consistency, each listed result is legal, and none is missing that the earlier changes allow.
+fn assert_sequential_lists<M: Model>(id: &str, model: &M, changes: &[Use], function: &'static str, domain: &[Value]) {
+    let uses = Vec::from_iter(domain.iter().map(|result| (function, NIL, result.clone())).chain(changes.to_vec()));
+    let query = Query { model: Some(id), property: "sequential", start_is_known: true, ..Query::default() };
+
+    let mut lists = 0;
+    for found in random_histories(model, &uses).filter_map(|history| Concluded::of(history, &query)) {
+        let (read, shown) = (found.from, &found.example.operations);
+        let allows = |result: Completion, has_later_changes: bool| {
+            let history = rewritten(&found.history, |index, recorded| match index {
+                _ if index == read => Some(result.clone()),
+                _ if shown.contains(&index) || found.op(index).ret <= found.op(read).ret => Some(recorded),
+                _ if found.before(read, index) && !has_later_changes => None,
+                _ => Some(if found.function(index) == function { Completion::Info } else { recorded }),
+            });
+            oracle::holds(&untimed(&history), model)
+        };
+        let overlaps_own = |a| {
+            found.any(|b| {
+                a < b && found.op(a).process == found.op(b).process && !found.before(a, b) && !found.before(b, a)
+            })
+        };
+        if found.function(read) != function || found.any(overlaps_own) || !allows(Completion::Info, true) {
+            continue;
+        }
+
+        let listed = found.listed().map_or_else(BTreeSet::new, |listed| listed.values);
+        assert_true(&found, listed.iter().all(|result| allows(Completion::Ok(result.clone()), true)));
+        lists += usize::from(found.listed().is_some_and(|listed| listed.is_complete));
+
+        if shown.iter().all(|&index| !found.before(read, index)) {
+            let legal = Vec::from_iter(domain.iter().filter(|&result| allows(Completion::Ok(result.clone()), false)));
+            assert_true(&found, legal.len() < 2 || legal.into_iter().all(|result| listed.contains(result)));
+        }
+    }
+    assert!(lists > 10, "{id}: {lists}");
+}
+
+#[test]
+fn old_sums_sets_and_elements_are_legal_under_sequential_consistency() {
+    let changes =
+        |calls: &[(&'static str, i64)]| Vec::from_iter(calls.iter().map(|&(name, it)| (name, it.into(), NIL)));
+
+    let sums = Vec::from_iter((0..6).map(Value::Int));
+    assert_sequential_lists("counter", &Counter::default(), &changes(&[("add", 1), ("add", 3)]), "read", &sums);
+
+    let sets = [&[][..], &[1], &[2], &[1, 2]].map(|set| Value::list(set.iter().copied().map(Value::Int)));
+    assert_sequential_lists("set", &Set::default(), &changes(&[("add", 1), ("add", 2), ("remove", 1)]), "read", &sets);
+
+    let elements = [NIL, 1.into(), 2.into()];
+    assert_sequential_lists(
+        "fifo-queue",
+        &FifoQueue,
+        &changes(&[("enqueue", 1), ("enqueue", 2)]),
+        "dequeue",
+        &elements,
+    );
 }
 
 /// The results that are listed for the last of some concurrent operations. Each has the key "a", unless it acts on several.

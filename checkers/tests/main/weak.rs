@@ -6,7 +6,7 @@
 use crate::agree::{NIL, SHAPES, Use, answers, calls, cases, int, or_nil, puts_and_takes, values};
 use crate::generate::{self, Random};
 use crate::{oracle, sized};
-use causet_checkers::explain::{self, ConcludingStep, StepWords, Style};
+use causet_checkers::explain::{self, AnomalyName, ConcludingStep, StepWords, Style};
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model};
 use causet_checkers::properties::implies;
@@ -238,12 +238,13 @@ pub fn judge_legal_results(history: &History, property: &str, holds: &dyn Fn(&[A
     };
     let (example, operations) = (&found[0], history.operations());
     let steps = example.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text });
-    let failed = example.because[ConcludingStep::among(steps).unwrap().position].from as usize;
+    let conclusion = ConcludingStep::among(steps).unwrap();
+    let blamed = example.because[conclusion.position].from as usize;
     let listed = example.because.iter().find_map(|step| step.text.split_once("could have returned "));
     let listed = listed.map(|(_, list)| list.replace(" or ", ", "));
 
-    // The history with another result of the failed read, or without that read.
-    let allows = |result: Option<&Value>| {
+    // The history with another result of a read, or without that read.
+    let allows = |failed: usize, result: Option<&Value>| {
         let mut builder = HistoryBuilder::new();
         for (index, op) in operations.iter().enumerate() {
             let (process, function) = (history.process(index), history.function(index));
@@ -257,17 +258,27 @@ pub fn judge_legal_results(history: &History, property: &str, holds: &dyn Fn(&[A
         }
         holds(&acts(&builder.finish()))
     };
-    if history.function(failed) != "get" || !allows(None) {
+    let is_at_fault = |&read: &usize| history.function(read) == "get" && allows(read, None);
+    let expected_for = |read: usize| {
+        let is_candidate = |&(index, op): &(usize, &Operation)| {
+            op.key == operations[read].key && !oracle::precedes((read, &operations[read]), (index, op))
+        };
+        let written = operations.iter().enumerate().filter(is_candidate).map(|(_, op)| op.input.clone());
+        let legal = BTreeSet::from_iter(written.chain([NIL]).filter(|result| allows(read, Some(result))));
+        (legal.len() > 1).then(|| Vec::from_iter(legal.iter().map(Value::to_string)).join(", "))
+    };
+
+    // A conclusion without a name may be about any read of the counterexample.
+    let mut reads = vec![blamed];
+    if listed.is_none() && conclusion.anomaly == AnomalyName::NoValidOrder {
+        reads.extend(example.operations.iter().map(|&index| index as usize));
+    }
+    reads.retain(is_at_fault);
+    if reads.is_empty() {
         return false;
     }
 
-    let is_candidate = |&(index, op): &(usize, &Operation)| {
-        op.key == operations[failed].key && !oracle::precedes((failed, &operations[failed]), (index, op))
-    };
-    let written = operations.iter().enumerate().filter(is_candidate).map(|(_, op)| op.input.clone());
-    let legal = BTreeSet::from_iter(written.chain([NIL]).filter(|result| allows(Some(result))));
-    let expected = (legal.len() > 1).then(|| Vec::from_iter(legal.iter().map(Value::to_string)).join(", "));
-    assert_eq!(listed, expected, "{property}: {example:#?}\n{:#?}", acts(history));
+    assert_eq!(listed, reads.into_iter().find_map(expected_for), "{property}: {example:#?}\n{:#?}", acts(history));
     listed.is_some()
 }
 
@@ -278,6 +289,31 @@ fn legal_results_agree_with_every_order() {
         let listed = histories.filter(|history| judge_legal_results(history, property, &|acts| holds(acts, property)));
         let listed = listed.count();
         assert!(listed > 20, "{property}: {listed}");
+    }
+}
+
+#[test]
+fn a_read_of_its_own_later_write_has_legal_results() {
+    for is_acknowledged in [false, true] {
+        let mut builder = HistoryBuilder::new();
+        for (call, (process, function, value)) in (0..).zip([("ann", "put", 1), ("bob", "get", 6), ("bob", "put", 6)]) {
+            let (input, completion) = match function {
+                "get" => (NIL, Completion::Ok(int(value))),
+                _ => (int(value), if is_acknowledged { Completion::Ok(NIL) } else { Completion::Info }),
+            };
+            let (key, call, ret) = (Value::str("x"), 2 * call, Some(2 * call + 1));
+            builder.operation(Complete { process, function, key, input, call, ret, completion }).unwrap();
+        }
+
+        let history = builder.finish();
+        let query = Query { model: Some("kv"), start_is_known: true, ..Query::default() };
+        for property in MODELS.into_iter().chain(["read-your-writes", "bounded-staleness"]) {
+            let Verdict::Violated(found) = prepare(&history, &query).unwrap().check(property).unwrap().verdict else {
+                panic!("{property}");
+            };
+            let text = explain::text(&history, &found[0], Style::default());
+            assert!(text.lines().next().unwrap().ends_with("could have returned null or 1"), "{property}: {text}");
+        }
     }
 }
 
@@ -351,23 +387,27 @@ fn judge_counterexample(history: &History, shown: &[u32], minimal: bool, propert
 }
 
 /// Sequential consistency is linearizability without time, except for the order of each process.
+pub fn untimed(history: &History) -> History {
+    let mut untimed = HistoryBuilder::new();
+    let mut order: Vec<usize> = (0..history.len()).collect();
+    order.sort_by_key(|&i| (history.operations()[i].call, i));
+    for i in order {
+        let op = &history.operations()[i];
+        let (process, function) = (history.process(i), history.function(i));
+        let completion = if op.status == Status::Ok { Completion::Ok(op.output.clone()) } else { Completion::Info };
+        let (key, input, ret) = (op.key.clone(), op.input.clone(), (op.ret != OPEN).then_some(0));
+        untimed.operation(Complete { process, function, key, input, call: 0, ret, completion }).unwrap();
+    }
+    untimed.finish()
+}
+
 fn judge_sequential<M: Model>(id: &str, model: &M, domain: &dyn Fn(usize, usize) -> Vec<Use>) {
     let mut counts = [0; 2];
     for seed in 0..cases() as u64 / 60 {
         let history = generate::history(&mut Random(seed ^ 0x5E9), model, SHAPES[seed as usize % SHAPES.len()], domain);
-        let mut untimed = HistoryBuilder::new();
-        let mut order: Vec<usize> = (0..history.len()).collect();
-        order.sort_by_key(|&i| (history.operations()[i].call, i));
-        for i in order {
-            let op = &history.operations()[i];
-            let (process, function) = (history.process(i), history.function(i));
-            let completion = if op.status == Status::Ok { Completion::Ok(op.output.clone()) } else { Completion::Info };
-            let (key, input, ret) = (op.key.clone(), op.input.clone(), (op.ret != OPEN).then_some(0));
-            untimed.operation(Complete { process, function, key, input, call: 0, ret, completion }).unwrap();
-        }
         let query = Query { model: Some(id), start_is_known: true, ..Query::default() };
         let verdict = prepare(&history, &query).unwrap().check("sequential").unwrap().verdict;
-        let expected = oracle::holds(&untimed.finish(), model);
+        let expected = oracle::holds(&untimed(&history), model);
         match &verdict {
             // Operations of one process overlap.
             Verdict::Unknown(cause) => assert!(cause.detail.contains("overlap"), "{id}, case {seed}: {cause}"),

@@ -124,22 +124,22 @@ impl fmt::Display for LegalResults {
 
 impl Prepared<'_> {
     /// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
-    /// first, so a weaker level lists those of the one that the conclusion `blames`.
-    pub(super) fn legal_results(&self, object: &Violated<'_>, blames: Option<u32>) -> Option<LegalResults> {
-        let read = object.example.failed_at.filter(|&read| object.is_ok(read))?;
+    /// first, so a weaker level lists those of the `culprit` of a named anomaly, or else looks for one.
+    pub(super) fn legal_results(&self, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
         if self.query.shrink == Shrink::Off {
             return None;
         }
 
+        let failed = object.example.failed_at.filter(|&failed| object.is_ok(failed));
         match object.property.id {
             "linearizable" if self.can_judge_variants(object.indices.iter().copied()) => {
-                self.in_real_time(object, read)
+                self.in_real_time(object, failed?)
             }
-            "regular" | "safe" if self.has_single_values() && object.only_reads(read) => {
-                self.in_real_time(object, read)
+            "regular" | "safe" if self.has_single_values() => {
+                self.in_real_time(object, failed.filter(|&failed| object.only_reads(failed))?)
             }
             "linearizable" | "regular" | "safe" => None,
-            _ => self.under_weaker_level(object, blames.filter(|&blamed| object.is_ok(blamed)).unwrap_or(read)),
+            _ => self.under_weaker_level(object, culprit),
         }
     }
 

@@ -105,22 +105,20 @@ impl Prepared<'_> {
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
-        let concluded = concluding_step(example).map(|step| example.because[step.position].from);
+        let named = concluding_step(example).filter(|step| step.anomaly != AnomalyName::NoValidOrder);
+        let culprit = named.map(|step| example.because[step.position].from);
         if is_named(self.history, example) {
-            if let Some(legal) = self.legal_results(&object, concluded).filter(LegalResults::are_several) {
+            if let Some(legal) = self.legal_results(&object, culprit).filter(LegalResults::are_several) {
                 legal.add_to_conclusion(example);
             }
             return;
         }
 
         let mut occurrence = object.occurrence(self.entry.family);
-        let blamed = occurrence.as_ref().map(|occurrence| occurrence.operation).or(concluded);
-
-        match self.legal_results(&object, blamed) {
+        match self.legal_results(&object, occurrence.as_ref().map(|occurrence| occurrence.operation).or(culprit)) {
             Some(legal) if legal.are_several() => {
                 // A name that the method has given must not be replaced with "no valid order".
-                let has_name = concluding_step(example).is_some_and(|step| step.anomaly != AnomalyName::NoValidOrder);
-                if occurrence.is_none() && has_name {
+                if occurrence.is_none() && culprit.is_some() {
                     return legal.add_to_conclusion(example);
                 }
 
@@ -163,7 +161,8 @@ impl Violated<'_> {
             "mutex" | "owner-mutex" | "reentrant-mutex" | "fenced-lock" => locks::anomaly,
             _ => return None,
         };
-        self.suspects().into_iter().take_while(|_| self.allows_pass()).find_map(|suspect| definition(self, suspect))
+        let suspects = self.suspects().into_iter().filter(|suspect| self.indices.binary_search(suspect).is_ok());
+        suspects.take_while(|_| self.allows_pass()).find_map(|suspect| definition(self, suspect))
     }
 
     /// Whether the argument rests on a start state that was inferred from the operations.
@@ -179,7 +178,7 @@ impl Violated<'_> {
     /// The completed operations of the counterexample: the one that failed, and then the others from the last to the first.
     fn suspects(&self) -> Vec<u32> {
         let mut suspects = self.example.operations.clone();
-        suspects.retain(|&index| self.is_ok(index) && self.indices.binary_search(&index).is_ok());
+        suspects.retain(|&index| self.is_ok(index));
         suspects.order_by_key(|&index| (!self.is_blamed(index), Reverse(self.history.operation(index).ret)));
         suspects
     }
@@ -258,7 +257,7 @@ impl Violated<'_> {
     fn result(&self, index: u32) -> String {
         let operation = self.history.operation(index);
         let mut call = self.history.function(index as usize).to_owned();
-        if !operation.key.is_nil() && self.history.joins_keys() {
+        if !operation.key.is_nil() && (self.history.joins_keys() || operation.key != self.example.partition) {
             call += &format!(" {}", short(&operation.key));
         }
         if !operation.input.is_nil() && operation.input != operation.output || call == "cas" {

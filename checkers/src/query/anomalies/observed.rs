@@ -71,7 +71,7 @@ fn nearest_first(object: &Violated<'_>, failed: u32, operations: impl Iterator<I
     operations
 }
 
-fn distinct(values: impl Iterator<Item = Value>, limit: usize) -> Vec<Value> {
+pub(super) fn distinct(values: impl Iterator<Item = Value>, limit: usize) -> Vec<Value> {
     let mut seen = BTreeSet::new();
     values.filter(|value| seen.insert(value.clone())).take(limit).collect()
 }

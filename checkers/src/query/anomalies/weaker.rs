@@ -10,6 +10,9 @@
 //! depends on other keys, and each candidate costs a check of the whole history. That check keeps all writes and the reads of
 //! the counterexample. Of the other reads it keeps those that had returned by then, unless they are wrong themselves.
 //!
+//! A cycle may begin at any of its operations, even at a write. Unless the anomaly names a read, those of the counterexample are
+//! tried in turn.
+//!
 //! Most of these levels would also allow a value that is written later, but no system can return one, so it is no candidate.
 
 use super::legal::{LegalResults, MAX_OPERATIONS, MAX_STEPS};
@@ -18,30 +21,40 @@ use crate::budget::Shrink;
 use crate::history::{History, Value};
 use crate::models::Start;
 use crate::query::{Prepared, Query};
-use crate::verdict::Verdict;
+use crate::verdict::{Counterexample, Verdict};
+use crate::vocabulary::operations::{has_no_result, is_observation};
 
 /// Smaller than the limit for linearizability, because `strongest` may find a dozen levels violated.
 const MAX_WEAKER_OPERATIONS: usize = MAX_OPERATIONS / 4;
 /// The most trials that only find other wrong reads.
 const MAX_ROUNDS: usize = 32;
+/// The most operations of a counterexample that are tried. Two readers that disagree about two writes make four reads.
+const MAX_READS: usize = 4;
 
 impl Prepared<'_> {
-    pub(super) fn under_weaker_level(&self, object: &Violated<'_>, read: u32) -> Option<LegalResults> {
+    pub(super) fn under_weaker_level(&self, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
         // All counterexamples of a verdict share the limit, since each trial reads all their keys.
-        let affordable = MAX_WEAKER_OPERATIONS / (self.history.len() * object.violations);
-        let operations = 0..self.history.len() as u32;
+        let mut trials = MAX_WEAKER_OPERATIONS / (self.history.len() * object.violations);
         let is_level = object.property.weaker.is_some() && !self.has_transactions();
-        if affordable < 2 || !is_level || !object.only_reads(read) || !self.can_judge_variants(operations.clone()) {
+        if trials < 2 || !is_level || !self.can_judge_variants(0..self.history.len() as u32) {
             return None;
         }
 
+        let suspects = culprit.map_or_else(|| object.suspects(), |culprit| vec![culprit]);
+        let has_result = |&index: &u32| object.is_ok(index) && !has_no_result(self.history.function(index as usize));
+        let mut reads = suspects.into_iter().filter(has_result).take(MAX_READS);
+        reads.find_map(|read| self.results_of(object, read, &mut trials).filter(LegalResults::are_several))
+    }
+
+    /// Subtracts the checks that it makes from `trials`.
+    fn results_of(&self, object: &Violated<'_>, read: u32, trials: &mut usize) -> Option<LegalResults> {
         // A counterexample with several keys is filed under the first one.
         let (_, indices) = self.objects.iter().find(|(_, indices)| indices.binary_search(&read).is_ok())?;
         let object = &Violated { indices, ..object.clone() };
         let candidates = self.old_results(object, read).filter(|candidates| candidates.values.len() > 1)?;
 
-        let mut trials = affordable.min(candidates.values.len() + MAX_ROUNDS);
-        let steps = MAX_STEPS / (trials * object.violations) as u64;
+        let expected_trials = (candidates.values.len() + MAX_ROUNDS).min(*trials);
+        let steps = MAX_STEPS.checked_div((expected_trials * object.violations) as u64)?;
         let query = Query {
             model: Some(self.entry.id),
             options: &self.options,
@@ -55,32 +68,33 @@ impl Prepared<'_> {
             Some(outcome.verdict)
         };
 
-        let is_other_read = |&index: &u32| index != read && object.only_reads(index) && !object.is_shown(index);
+        let observes = |index: u32| object.only_reads(index) || is_observation(self.history.function(index as usize));
+        let is_other_read = |&index: &u32| index != read && observes(index) && !object.is_shown(index);
         let is_later = |&index: &u32| self.history.operation(index).ret > self.history.operation(read).ret;
         let mut context = self.history.clone();
-        context.forget_outcomes(operations.filter(is_later).filter(is_other_read));
+        context.forget_outcomes((0..self.history.len() as u32).filter(is_later).filter(is_other_read));
 
         // Beside another wrong read, no result of this one would be legal.
-        loop {
+        for round in 1.. {
             let mut without_read = context.clone();
             without_read.forget_outcomes([read]);
-            trials = trials.checked_sub(1)?;
+            *trials = trials.checked_sub(1)?;
             let Verdict::Violated(examples) = judge(&without_read)? else { break };
 
-            let wrong = Vec::from_iter(examples.iter().filter_map(|example| example.failed_at).filter(is_other_read));
-            if wrong.is_empty() {
+            let wrong = Vec::from_iter(examples.iter().filter_map(|example| last_of(example, is_other_read)));
+            if wrong.is_empty() || round == MAX_ROUNDS {
                 return None;
             }
             context.forget_outcomes(wrong);
         }
 
-        let tried = candidates.values.len().min(trials).min(MAX_COMBINATIONS);
+        let tried = candidates.values.len().min(*trials).min(MAX_COMBINATIONS);
+        *trials -= tried;
         let is_legal = |result: &Value| Some(!judge(&context.with_result(read, result.clone()))?.is_violation()?);
         LegalResults::among(object, read, candidates, tried, is_legal)
     }
 
-    /// The values that were written by the time the read returned. If a result combines several changes, as a counter's does,
-    /// the candidates of linearizability serve as examples.
+    /// The results of the changes that were called by the time the read returned, whichever of them it saw, and in any order.
     fn old_results(&self, object: &Violated<'_>, read: u32) -> Option<Candidates> {
         let has_footprint = |index: u32| matches!(object.model.footprint(self.history, index), Ok(Some(_)));
         let returns_value = matches!(self.history.function(read as usize), "read" | "get");
@@ -88,7 +102,19 @@ impl Prepared<'_> {
             return Some(Candidates { is_exhaustive: object.knows_start(), ..observed::written_values(object, read) });
         }
 
-        let candidates = candidates::of(object, self.entry.family, read, &[Start::Absent])?;
-        Some(Candidates { is_exhaustive: false, ..candidates })
+        let history = &self.history.without_order();
+        let indices = &Vec::from_iter(object.indices.iter().copied().filter(|&index| !object.precedes(read, index)));
+        let [recent, old] = [object, &Violated { history, indices, ..object.clone() }]
+            .map(|object| candidates::of(object, self.entry.family, read, &[Start::Absent]));
+        let is_exhaustive = object.knows_start() && old.as_ref().is_some_and(|old| old.is_exhaustive);
+
+        // The candidates of linearizability are the most likely ones, so a limit must cut off the others.
+        let values = [recent, old].into_iter().flatten().flat_map(|candidates| candidates.values);
+        Some(Candidates { values: observed::distinct(values, MAX_COMBINATIONS + 1), is_exhaustive })
     }
+}
+
+/// The failed operation of a counterexample if it is wanted, or else the last one that is.
+fn last_of(example: &Counterexample, is_wanted: impl Fn(&u32) -> bool) -> Option<u32> {
+    example.failed_at.into_iter().chain(example.operations.iter().rev().copied()).find(is_wanted)
 }
