@@ -181,7 +181,14 @@ fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
         ("Qm7Lw2Rt x9KpB4nV z5YtH8cD", "p2WnX7dK R4vYb9Ls z5YtH8cD", 20, 1),
         ("K7QX2M KQMZBA", "B3CD9F WUHAPE", 20, 1),
         (recurring, recurring, 3, 3),
-        ("vu32ym kn80uz", "0swzz5 kq7wyz", 5, 3),
+        ("vu32ym kn80uz", "0swzz5 kq7wyz", 5, 1),
+        ("kqmzbade", "xwpltona", 30, 1),
+        ("k3xq9mzt resatond", "ab3cdxfg u5tt1koy", 20, 1),
+        ("1041", "1187", 30, 1),
+        ("user-9", "user-104", 30, 1),
+        ("k3xq9mzt", "p7wd2havq", 30, 1),
+        ("1041", "1041 1187", 30, 1),
+        ("k3xq9mzt p7wd2hav", "k3xq9mzt", 30, 1),
         ("11 12 13 14 15", "11 12 13 14 15", 3, 3),
         ("checkout overview GetUserV2", "download invoices GetCartV2", 5, 0),
     ] {
@@ -209,6 +216,70 @@ fn an_unchanged_route_with_few_ids_of_any_style_passes() {
         for command in COMPARISONS {
             desk.run(&format!("{command} head.jsonl --fail-on medium")).assert_exit(&[0], (command, &old, &new));
         }
+    }
+}
+
+#[test]
+fn each_style_of_id_gets_the_verdict_of_uuids() {
+    let desk = Desk::new();
+    let mut random = Random::new(8);
+    // A short id without digits reads like a word now and then, so the booking code is left out.
+    let lowercase = &BASE62[36..];
+    let short = [("1####", DIGITS), ("ORD-####", DIGITS), ("a#######", HEX), ("####################", lowercase)];
+
+    // The ids of each side, by their number: replaced, partly replaced, added and dropped.
+    for [old, new] in [[0..1, 1..2], [0..2, 1..4], [0..1, 0..2], [0..3, 0..1]] {
+        for (pattern, alphabet) in short.into_iter().chain(ID_STYLES.into_iter().take(7)) {
+            let ids = [(); 4].map(|()| random_id(&mut random, pattern, alphabet));
+            let names =
+                |ids: &[String]| Vec::from_iter(ids.iter().cycle().take(60).map(|id| format!("GET /orders/{id}")));
+            desk.write("base.jsonl", traffic(&names(&ids[old.clone()]), 5 * MS));
+
+            for (duration, exit) in [(5 * MS, 0), (300 * MS, 1)] {
+                desk.write("head.jsonl", traffic(&names(&ids[new.clone()]), duration));
+                desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[exit], (&ids, &old, &new));
+            }
+        }
+    }
+}
+
+#[test]
+fn many_names_are_one_route_even_if_they_are_words() {
+    let desk = Desk::new();
+    let words = ["red", "green", "blue", "amber", "silver", "golden", "teal", "violet"];
+    let slugs = |nouns: [&str; 5]| {
+        Vec::from_iter(nouns.iter().flat_map(|noun| words.map(|it| format!("GET /posts/{it}-{noun}"))))
+    };
+    let old = slugs(["cat", "otter", "horse", "lion", "eagle"]);
+    desk.write("base.jsonl", traffic(&old, 5 * MS));
+
+    for names in [slugs(["tree", "river", "stone", "cloud", "forest"]), old] {
+        for (duration, exit) in [(5 * MS, 0), (300 * MS, 1)] {
+            desk.write("head.jsonl", traffic(&names, duration));
+            for command in COMPARISONS {
+                desk.run(&format!("{command} head.jsonl --fail-on medium")).assert_exit(&[exit], (command, &names[0]));
+            }
+        }
+    }
+}
+
+#[test]
+fn a_new_or_renamed_route_is_no_id() {
+    let desk = Desk::new();
+    let calls = |paths: &str| Vec::from_iter(paths.split(' ').flat_map(|path| vec![format!("GET /api/{path}"); 30]));
+
+    for (old, new) in [
+        ("checkout", "download"),
+        ("v1/jobs", "v2/jobs"),
+        ("v1beta1/jobs", "v1beta2/jobs"),
+        ("orders/1041", "basket/1187"),
+        ("shards/1", "shards/1 shards/2"),
+        ("sha256", "sha256 sha512"),
+        ("checkout", "checkout k3xq9mzt"),
+    ] {
+        desk.write("base.jsonl", traffic(&calls(old), 5 * MS));
+        desk.write("head.jsonl", traffic(&calls(new), 5 * MS));
+        desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[1], (old, new));
     }
 }
 

@@ -10,8 +10,12 @@
 //! | redaction: [`is_token`], [`has_code`] | whatever may be random | a missed token leaks |
 //!
 //! Snapshots, baselines and fingerprints contain the resulting names, so a change to a rule invalidates stored files.
+//!
+//! A comparison also knows which segments recur. It adds up the `randomness` of the others, and so finds ids of any form.
 
-use std::collections::BTreeSet;
+mod randomness;
+
+pub(crate) use randomness::{CONVINCING, randomness};
 
 /// What stands for an id in a name.
 pub const ID_PLACEHOLDER: &str = "{id}";
@@ -74,7 +78,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_ascii_alphanumeric())
 }
 
-fn is_number(text: &str) -> bool {
+pub(crate) fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
@@ -127,7 +131,7 @@ pub enum IdStyles {
 }
 
 impl IdStyles {
-    fn include(self, segment: &str) -> bool {
+    pub(crate) fn include(self, segment: &str) -> bool {
         let is_numeric = is_number(segment) || segment.len() >= MIN_TOKEN_LENGTH && is_hexadecimal(segment);
         match self {
             Self::Numeric => is_numeric,
@@ -138,13 +142,8 @@ impl IdStyles {
 }
 
 /// Other punctuation marks a file, a host or a package.
-fn is_plain(segment: &str) -> bool {
+pub(crate) fn is_plain(segment: &str) -> bool {
     segment.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_=".contains(&byte))
-}
-
-/// People put a number at the end of a word, as in `SHA256` and `export2024`.
-fn has_digit_before_letter(segment: &str) -> bool {
-    segment.as_bytes().windows(2).any(|pair| pair[0].is_ascii_digit() && pair[1].is_ascii_alphabetic())
 }
 
 fn looks_random(segment: &str) -> bool {
@@ -153,53 +152,15 @@ fn looks_random(segment: &str) -> bool {
     is_plain(segment) && (forms.any(|word| word.is_code() || word.is_serial()) || is_long_mix())
 }
 
+/// Like `kqmzbade` or `user-17`.
 fn is_unlike_words(segment: &str) -> bool {
-    let stem = segment.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    let has_inner_digit = segment.len() >= MIN_CODE_LENGTH && has_digit_before_letter(stem);
-    is_plain(segment) && (has_inner_digit || segment.len() >= MIN_SERIAL_LENGTH && changes_every(MAX_RANDOM_RUN, stem))
+    let is_random = segment.len() >= MIN_CODE_LENGTH && randomness(segment) > CONVINCING;
+    is_plain(segment) && (is_random || words(segment).last().is_some_and(is_number))
 }
 
-/// Whether a segment looks random, and is no word with a number.
-pub(crate) fn looks_generated(segment: &str) -> bool {
-    looks_random(segment) && has_digit_before_letter(segment)
-}
-
-/// The path segments that may be ids, other than numeric ones.
-pub(crate) fn possible_ids(name: &str) -> impl Iterator<Item = &str> {
-    let segments = name.split('/').skip(1).map(|part| split_segment(part).0);
-    segments.filter(|segment| IdStyles::Possible.include(segment) && !IdStyles::Numeric.include(segment))
-}
-
-/// The length and alphabet of a segment with capitals, which the ids of one generator have in common.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct IdFormat {
-    length: usize,
-    has_lowercase: bool,
-}
-
-impl IdFormat {
-    /// `None` without capitals, since the words of a path have that format too.
-    pub(crate) fn of(segment: &str) -> Option<Self> {
-        let has_capitals = segment.bytes().any(|byte| byte.is_ascii_uppercase());
-        let has_lowercase = segment.bytes().any(|byte| byte.is_ascii_lowercase());
-        (has_capitals && is_plain(segment)).then_some(Self { length: segment.len(), has_lowercase })
-    }
-}
-
-/// A name in which one more segment is taken for an id.
-pub(crate) struct Guess {
-    pub(crate) template: String,
-    pub(crate) format: IdFormat,
-}
-
-/// The guess for the first path segment that has one of some formats.
-pub(crate) fn guess(name: &str, formats: &BTreeSet<IdFormat>) -> Option<Guess> {
-    name.match_indices('/').find_map(|(slash, _)| {
-        let (before, after) = name.split_at(slash + 1);
-        let segment = split_segment(after.split('/').next()?).0;
-        let format = IdFormat::of(segment).filter(|format| formats.contains(format))?;
-        Some(Guess { template: [before, ID_PLACEHOLDER, &after[segment.len()..]].concat(), format })
-    })
+/// The path segments of a name.
+pub(crate) fn segments(name: &str) -> impl Iterator<Item = &str> {
+    name.split('/').skip(1).map(|part| split_segment(part).0)
 }
 
 /// Splits what follows a slash into a path segment and the text after the path.
@@ -222,11 +183,16 @@ pub struct NameTemplate {
 
 /// Replaces each path segment that is an id; `None` if the name has none.
 pub fn template(name: &str, styles: IdStyles) -> Option<NameTemplate> {
+    template_where(name, |_, segment| styles.include(segment))
+}
+
+/// The same for any test of a segment and its position.
+pub(crate) fn template_where(name: &str, is_id: impl Fn(usize, &str) -> bool) -> Option<NameTemplate> {
     let (start, path) = name.split_once('/')?;
     let mut template = NameTemplate { text: start.to_owned(), id_length: 0 };
-    for part in path.split('/') {
+    for (position, part) in path.split('/').enumerate() {
         let (mut segment, rest) = split_segment(part);
-        if styles.include(segment) {
+        if is_id(position, segment) {
             template.id_length = template.id_length.max(segment.len());
             segment = ID_PLACEHOLDER;
         }

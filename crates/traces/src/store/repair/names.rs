@@ -13,6 +13,9 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// So many names that differ only in one segment are too many for versions, shards or routes.
+pub(super) const MANY_NAMES: usize = 32;
+
 /// How many names must differ only in short random-looking segments. A few may be regions or algorithms.
 const MIN_RANDOM_IDS: usize = 8;
 
@@ -20,7 +23,7 @@ const MIN_RANDOM_IDS: usize = 8;
 /// status codes.
 fn min_names(id_length: usize) -> usize {
     match id_length {
-        0..=2 => 32,
+        0..=2 => MANY_NAMES,
         3..=5 => 8,
         _ => 1,
     }
@@ -59,13 +62,25 @@ impl Templates {
         Some(templates).filter(|templates| !templates.is_empty())?.get(&ids::template(name, styles)?.text)
     }
 
-    /// The names of one side of a comparison that have no template for random ids. Those with many numbers appear as their
-    /// template, because a synopsis keeps only some of them.
-    fn names_of_side<'a>(&'a self, store: &'a SpanStore) -> BTreeSet<&'a str> {
-        let unread = store.synopsis().into_iter().flat_map(|all| &all.names).map(|[_, _, name, _]| name.as_str());
-        let names = names(store).into_iter().map(|name| store.text(name)).chain(unread);
-        let names = names.filter(|name| self.in_style(IdStyles::Any, name).is_none());
-        names.map(|name| self.in_style(IdStyles::Numeric, name).map_or(name, String::as_str)).collect()
+    /// Adds the templates that a comparison reveals.
+    fn add_regenerated(&mut self, stores: [&SpanStore; 2]) {
+        let recorded = stores.map(|store| {
+            let unread = store.synopsis().into_iter().flat_map(|all| &all.names).map(|[_, _, name, _]| name.as_str());
+            BTreeSet::from_iter(names(store).into_iter().map(|name| store.text(name)).chain(unread))
+        });
+
+        // Names with many numbers appear as their template, because a synopsis keeps only some of them.
+        let sides = recorded.each_ref().map(|names| {
+            names.iter().map(|&name| self.in_style(IdStyles::Numeric, name).map_or(name, String::as_str)).collect()
+        });
+        let mut regenerated = regenerated::templates(&sides);
+
+        // A name that both sides recorded with a placeholder is compared as it is. Other calls would dilute its regression.
+        regenerated.retain(|name, template| {
+            let is_recorded = recorded.iter().all(|names| names.contains(template.as_str()));
+            !is_recorded && self.in_style(IdStyles::Any, name).is_none()
+        });
+        self.regenerated = regenerated;
     }
 
     /// Adopts the templates among the names of a reference, and drops those that it did not apply.
@@ -106,8 +121,7 @@ impl Renaming {
     #[doc(hidden)]
     pub fn between(base: &SpanStore, head: &SpanStore) -> Self {
         let mut renaming = Self::of(&[base, head]);
-        let sides = [base, head].map(|side| renaming.templates.names_of_side(side));
-        renaming.templates.regenerated = regenerated::templates(&sides, &renaming.templates.any_style);
+        renaming.templates.add_regenerated([base, head]);
         renaming
     }
 
