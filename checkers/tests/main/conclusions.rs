@@ -561,13 +561,18 @@ fn assert_sequential_lists<M: Model>(id: &str, model: &M, changes: &[Use], funct
     let uses = Vec::from_iter(domain.iter().map(|result| (function, NIL, result.clone())).chain(changes.to_vec()));
     let query = Query { model: Some(id), property: "sequential", start_is_known: true, ..Query::default() };
 
+    // Later removals change the queue, so unlike later reads they keep their results.
+    let is_removal = function != "read";
+
     let mut lists = 0;
     for found in random_histories(model, &uses).filter_map(|history| Concluded::of(history, &query)) {
         let (read, shown) = (found.from, &found.example.operations);
         let allows = |result: Completion, has_later_changes: bool| {
             let history = rewritten(&found.history, |index, recorded| match index {
                 _ if index == read => Some(result.clone()),
-                _ if shown.contains(&index) || found.op(index).ret <= found.op(read).ret => Some(recorded),
+                _ if is_removal || shown.contains(&index) || found.op(index).ret <= found.op(read).ret => {
+                    Some(recorded)
+                }
                 _ if found.before(read, index) && !has_later_changes => None,
                 _ => Some(if found.function(index) == function { Completion::Info } else { recorded }),
             });
@@ -587,7 +592,10 @@ fn assert_sequential_lists<M: Model>(id: &str, model: &M, changes: &[Use], funct
         lists += usize::from(found.listed().is_some_and(|listed| listed.is_complete));
 
         if shown.iter().all(|&index| !found.before(read, index)) {
-            let legal = Vec::from_iter(domain.iter().filter(|&result| allows(Completion::Ok(result.clone()), false)));
+            let was_inserted =
+                |result: &Value| found.any(|it| found.op(it).input == *result && !found.before(read, it));
+            let possible = domain.iter().filter(|&result| !is_removal || was_inserted(result));
+            let legal = Vec::from_iter(possible.filter(|&result| allows(Completion::Ok(result.clone()), false)));
             assert_true(&found, legal.len() < 2 || legal.into_iter().all(|result| listed.contains(result)));
         }
     }

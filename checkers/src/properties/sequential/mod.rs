@@ -156,7 +156,7 @@ fn smallest(subject: &Subject<'_>, problem: &Problem<'_>, budget: &Budget) -> Co
     ops.order_by_number(|&op| (history.operation(op).call, op));
     let last = ops.last().copied();
     let these = if ops.len() == 1 { "this operation".into() } else { format!("these {} operations", ops.len()) };
-    let text = format!("no valid order exists for {these} in which each process keeps its own");
+    let text = format!("no valid order exists for {these} if each process keeps its own order");
     Counterexample {
         partition,
         minimal,

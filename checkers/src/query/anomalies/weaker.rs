@@ -10,8 +10,8 @@
 //! depends on other keys, and each candidate costs a check of the whole history. That check keeps all writes and the reads of
 //! the counterexample. Of the other reads it keeps those that had returned by then, unless they are wrong themselves.
 //!
-//! A cycle may begin at any of its operations, even at a write. Unless the anomaly names a read, those of the counterexample are
-//! tried in turn.
+//! A cycle may begin at any of its operations, even at a write. So if the anomaly has no name, the reads of the counterexample
+//! are tried in turn. Here, a read is any operation with a result, such as the removal from a queue.
 //!
 //! Most of these levels would also allow a value that is written later, but no system can return one, so it is no candidate.
 
@@ -22,7 +22,8 @@ use crate::history::{History, Value};
 use crate::models::Start;
 use crate::query::{Prepared, Query};
 use crate::verdict::{Counterexample, Verdict};
-use crate::vocabulary::operations::{has_no_result, is_observation};
+use crate::vocabulary::operations::has_no_result;
+use std::cell::Cell;
 
 /// Smaller than the limit for linearizability, because `strongest` may find a dozen levels violated.
 const MAX_WEAKER_OPERATIONS: usize = MAX_OPERATIONS / 4;
@@ -34,26 +35,26 @@ const MAX_READS: usize = 4;
 impl Prepared<'_> {
     pub(super) fn under_weaker_level(&self, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
         // All counterexamples of a verdict share the limit, since each trial reads all their keys.
-        let mut trials = MAX_WEAKER_OPERATIONS / (self.history.len() * object.violations);
+        let trials = Cell::new(MAX_WEAKER_OPERATIONS / (self.history.len() * object.violations));
         let is_level = object.property.weaker.is_some() && !self.has_transactions();
-        if trials < 2 || !is_level || !self.can_judge_variants(0..self.history.len() as u32) {
+        if trials.get() < 2 || !is_level || !self.can_judge_variants(0..self.history.len() as u32) {
             return None;
         }
 
         let suspects = culprit.map_or_else(|| object.suspects(), |culprit| vec![culprit]);
         let has_result = |&index: &u32| object.is_ok(index) && !has_no_result(self.history.function(index as usize));
         let mut reads = suspects.into_iter().filter(has_result).take(MAX_READS);
-        reads.find_map(|read| self.results_of(object, read, &mut trials).filter(LegalResults::are_several))
+        reads.find_map(|read| self.results_of(object, read, &trials).filter(LegalResults::are_several))
     }
 
     /// Subtracts the checks that it makes from `trials`.
-    fn results_of(&self, object: &Violated<'_>, read: u32, trials: &mut usize) -> Option<LegalResults> {
+    fn results_of(&self, object: &Violated<'_>, read: u32, trials: &Cell<usize>) -> Option<LegalResults> {
         // A counterexample with several keys is filed under the first one.
         let (_, indices) = self.objects.iter().find(|(_, indices)| indices.binary_search(&read).is_ok())?;
         let object = &Violated { indices, ..object.clone() };
         let candidates = self.old_results(object, read).filter(|candidates| candidates.values.len() > 1)?;
 
-        let expected_trials = (candidates.values.len() + MAX_ROUNDS).min(*trials);
+        let expected_trials = (candidates.values.len() + MAX_ROUNDS).min(trials.get());
         let steps = MAX_STEPS.checked_div((expected_trials * object.violations) as u64)?;
         let query = Query {
             model: Some(self.entry.id),
@@ -64,21 +65,26 @@ impl Prepared<'_> {
             ..self.query.clone()
         };
         let judge = |history: &History| {
+            trials.set(trials.get().checked_sub(1)?);
             let outcome = self.again(history, &query).ok()?.decide(object.property, &query.budget);
             Some(outcome.verdict)
         };
 
-        let observes = |index: u32| object.only_reads(index) || is_observation(self.history.function(index as usize));
-        let is_other_read = |&index: &u32| index != read && observes(index) && !object.is_shown(index);
+        // An empty dequeue or a failed cas must keep its result, because without one it might have changed something.
+        let operations = 0..self.history.len() as u32;
+        let mut blind = self.history.clone();
+        blind.forget_outcomes(operations.clone().filter(|&index| object.only_reads(index)));
+        let cannot_change = |index: u32| object.model.only_reads(&blind, index).unwrap_or(false);
+
+        let is_other_read = |&index: &u32| index != read && cannot_change(index) && !object.is_shown(index);
         let is_later = |&index: &u32| self.history.operation(index).ret > self.history.operation(read).ret;
         let mut context = self.history.clone();
-        context.forget_outcomes((0..self.history.len() as u32).filter(is_later).filter(is_other_read));
+        context.forget_outcomes(operations.filter(is_later).filter(is_other_read));
 
         // Beside another wrong read, no result of this one would be legal.
         for round in 1.. {
             let mut without_read = context.clone();
             without_read.forget_outcomes([read]);
-            *trials = trials.checked_sub(1)?;
             let Verdict::Violated(examples) = judge(&without_read)? else { break };
 
             let wrong = Vec::from_iter(examples.iter().filter_map(|example| last_of(example, is_other_read)));
@@ -88,8 +94,7 @@ impl Prepared<'_> {
             context.forget_outcomes(wrong);
         }
 
-        let tried = candidates.values.len().min(*trials).min(MAX_COMBINATIONS);
-        *trials -= tried;
+        let tried = candidates.values.len().min(trials.get()).min(MAX_COMBINATIONS);
         let is_legal = |result: &Value| Some(!judge(&context.with_result(read, result.clone()))?.is_violation()?);
         LegalResults::among(object, read, candidates, tried, is_legal)
     }
