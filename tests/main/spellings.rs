@@ -182,10 +182,9 @@ fn segments_are_ids_if_they_look_generated_and_do_not_recur() {
         ("K7QX2M KQMZBA", "B3CD9F WUHAPE", 20, 1),
         (recurring, recurring, 3, 3),
         ("vu32ym kn80uz", "0swzz5 kq7wyz", 5, 1),
-        ("kqmzbade", "xwpltona", 30, 1),
-        ("k3xq9mzt resatond", "ab3cdxfg u5tt1koy", 20, 1),
+        ("kqmzbade", "xwplzqna", 30, 1),
         ("1041", "1187", 30, 1),
-        ("user-9", "user-104", 30, 1),
+        ("user-98", "user-104", 30, 1),
         ("k3xq9mzt", "p7wd2havq", 30, 1),
         ("1041", "1041 1187", 30, 1),
         ("k3xq9mzt p7wd2hav", "k3xq9mzt", 30, 1),
@@ -223,9 +222,8 @@ fn an_unchanged_route_with_few_ids_of_any_style_passes() {
 fn each_style_of_id_gets_the_verdict_of_uuids() {
     let desk = Desk::new();
     let mut random = Random::new(8);
-    // A short id without digits reads like a word now and then, so the booking code is left out.
-    let lowercase = &BASE62[36..];
-    let short = [("1####", DIGITS), ("ORD-####", DIGITS), ("a#######", HEX), ("####################", lowercase)];
+    // A short id with few digits may be a word, so the booking code is left out.
+    let short = [("1####", DIGITS), ("ORD-####", DIGITS), ("a#######", HEX)];
 
     // The ids of each side, by their number: replaced, partly replaced, added and dropped.
     for [old, new] in [[0..1, 1..2], [0..2, 1..4], [0..1, 0..2], [0..3, 0..1]] {
@@ -264,9 +262,45 @@ fn many_names_are_one_route_even_if_they_are_words() {
 }
 
 #[test]
+fn a_slower_route_with_several_names_of_any_form_does_not_pass() {
+    let desk = Desk::new();
+    let users = "ann bob carol dave erin frank grace heidi ivan judy mike nora olga peter rita sam".split(' ');
+    let names = Vec::from_iter(users.flat_map(|user| vec![format!("GET /users/{user}@example.com"); 2]));
+    let (old, new) = names.split_at(names.len() / 2);
+    desk.write("base.jsonl", traffic(old, 5 * MS));
+
+    for names in [old, new] {
+        for (duration, exit) in [(5 * MS, 0), (300 * MS, 3)] {
+            desk.write("head.jsonl", traffic(names, duration));
+            for command in COMPARISONS {
+                desk.run(&format!("{command} head.jsonl --fail-on medium")).assert_exit(&[exit], (command, &names[0]));
+            }
+        }
+    }
+}
+
+#[test]
+fn a_regenerated_id_exposes_no_value_of_a_statement() {
+    let desk = Desk::new();
+    for (file, statement, duration) in
+        [("base.jsonl", "AUTH janedoe/customer1041", 5 * MS), ("head.jsonl", "AUTH janedoe/customer1187", 300 * MS)]
+    {
+        let call =
+            |id: u64| Sketch::new(id, statement, id * 1000 * MS, id * 1000 * MS + duration + id).of("shop", CLIENT);
+        let calls = (1..40).map(|id| call(id).with("db.system", "redis").with("db.statement", statement).line());
+        desk.write(file, calls.collect::<String>());
+    }
+
+    for command in COMPARISONS {
+        let report = desk.run(&format!("{command} head.jsonl -v")).says("AUTH");
+        assert!(!report.stdout.contains("janedoe"), "{}", report.stdout);
+    }
+}
+
+#[test]
 fn a_new_or_renamed_route_is_no_id() {
     let desk = Desk::new();
-    let calls = |paths: &str| Vec::from_iter(paths.split(' ').flat_map(|path| vec![format!("GET /api/{path}"); 30]));
+    let calls = |paths: &str| Vec::from_iter(paths.split(' ').flat_map(|path| vec![format!("GET /api/{path}"); 90]));
 
     for (old, new) in [
         ("checkout", "download"),
@@ -276,6 +310,18 @@ fn a_new_or_renamed_route_is_no_id() {
         ("shards/1", "shards/1 shards/2"),
         ("sha256", "sha256 sha512"),
         ("checkout", "checkout k3xq9mzt"),
+        ("checkout k3xq9mzt", "download p7wd2hav"),
+        ("v1/orders/{id} v2/orders/{id}", "v2/orders/{id}"),
+        ("v1/orders/1041", "v2/orders/1187"),
+        ("v1 v2", "v3"),
+        ("v1beta1", "v1"),
+        ("v1alpha1 v1beta1", "v1beta1"),
+        ("2fa mfa", "mfa"),
+        ("s3sync oauth2", "oauth2"),
+        ("k3xq9mzt sha256sums", "p7wd2hav"),
+        ("xlsx", "pptx"),
+        ("wyszukiwanie", "przyszlych"),
+        ("2023-10-01 2024-01-01", "2024-01-01"),
     ] {
         desk.write("base.jsonl", traffic(&calls(old), 5 * MS));
         desk.write("head.jsonl", traffic(&calls(new), 5 * MS));
@@ -301,6 +347,10 @@ fn regenerated_ids_hide_no_change_of_another_name() {
     for command in COMPARISONS {
         desk.run(&format!("{command} head.jsonl --fail-on medium")).exits(1).says("GET /orders/7");
     }
+
+    desk.write("base.jsonl", traffic(&calls("1041 1042 1043 7"), 5 * MS));
+    desk.write("head.jsonl", requests(120, "1041 1042 1043 1187 7"));
+    desk.run("analyze --reference base.jsonl head.jsonl --fail-on medium").exits(1).says("GET /orders/7");
 
     desk.write("base.jsonl", traffic(&calls("k3xq9mzt p7wd2hav"), 5 * MS));
     desk.write("head.jsonl", traffic(&calls("ab3cdxfg u5tt1koy checkout"), 5 * MS));

@@ -12,7 +12,7 @@ use crate::change::least_p_value;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{CallChange, Coverage, Judge, OmissionEffect};
 use causet_traces::calls::Operation;
-use causet_traces::ids::{self, ID_PLACEHOLDER, IdStyles};
+use causet_traces::ids::{self, ID_PLACEHOLDER, IdStyles, SEVERAL_NAMES};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Why the latency of a call was not tested.
@@ -51,12 +51,30 @@ struct SkippedCall {
     slowdown: f64,
 }
 
+/// What suggests that some names are one route.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Hint {
+    /// Their segments look like ids.
+    Form,
+    /// Each side has several that differ in one segment. Those that recur are kept apart, lest new routes pass for a regression.
+    Number { recurs: bool },
+}
+
 /// The untested calls of what may be one route.
 #[derive(Default)]
 struct PossibleRoute<'a> {
     names: BTreeSet<String>,
     base: Vec<&'a Group>,
     head: Vec<&'a Group>,
+}
+
+impl PossibleRoute<'_> {
+    fn is_plausible(&self, hint: Hint) -> bool {
+        match hint {
+            Hint::Form => self.names.len() > 1,
+            Hint::Number { .. } => self.names.len().min(self.base.len()).min(self.head.len()) >= SEVERAL_NAMES,
+        }
+    }
 }
 
 /// Counts the calls while they are compared.
@@ -66,7 +84,7 @@ pub(super) struct CoveredCalls<'a> {
     /// The root operations of the traces that have a compared call.
     roots: BTreeSet<&'a Operation<String>>,
     skipped: BTreeMap<Obstacle, Vec<SkippedCall>>,
-    possible_routes: BTreeMap<Operation<String>, PossibleRoute<'a>>,
+    possible_routes: BTreeMap<(Operation<String>, Hint), PossibleRoute<'a>>,
 }
 
 impl<'a> CoveredCalls<'a> {
@@ -92,8 +110,11 @@ impl<'a> CoveredCalls<'a> {
 
             let name = &kind.callee.name;
             let template = ids::template(name, IdStyles::Possible).map(|template| template.text);
-            if let Some(name) = template.or_else(|| name.contains(ID_PLACEHOLDER).then(|| name.clone())) {
-                let route = self.possible_routes.entry(Operation { name, ..kind.callee.clone() }).or_default();
+            let by_form = template.or_else(|| name.contains(ID_PLACEHOLDER).then(|| name.clone()));
+            let by_number = Hint::Number { recurs: base.is_some() && head.is_some() };
+            let guesses = ids::templates_of_each_segment(name).map(|template| (template, by_number));
+            for (name, hint) in guesses.chain(by_form.map(|template| (template, Hint::Form))) {
+                let route = self.possible_routes.entry((Operation { name, ..kind.callee.clone() }, hint)).or_default();
                 route.names.insert(kind.callee.name.clone());
                 route.base.extend(base);
                 route.head.extend(head);
@@ -115,12 +136,18 @@ impl<'a> CoveredCalls<'a> {
             coverage.list(&Vec::from_iter(calls.into_iter().map(|call| call.name)), "operation", obstacle.state());
         }
 
-        for (Operation { service, name, .. }, route) in self.possible_routes {
+        let mut worse = BTreeSet::new();
+        for ((operation, _), route) in
+            self.possible_routes.iter().filter(|((_, hint), route)| route.is_plausible(*hint))
+        {
             let (base, head) = (Group::pooled(&route.base), Group::pooled(&route.head));
-            if route.names.len() > 1 && can_show_change(&base, &head) && would_fail(&base, &head) {
-                let advice = "its spans have several names, which may differ only in ids; name them after their routes";
-                coverage.doubt(format!("{service} `{name}` became worse, if it is one route"), advice.to_owned());
+            if can_show_change(&base, &head) && would_fail(&base, &head) {
+                worse.insert(operation);
             }
+        }
+        for Operation { service, name, .. } in worse {
+            let advice = "its spans have several names, which may differ only in ids; name them after their routes";
+            coverage.doubt(format!("{service} `{name}` became worse, if it is one route"), advice.to_owned());
         }
         coverage
     }

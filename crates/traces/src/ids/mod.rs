@@ -11,14 +11,20 @@
 //!
 //! Snapshots, baselines and fingerprints contain the resulting names, so a change to a rule invalidates stored files.
 //!
-//! A comparison also knows which segments recur. It adds up the `randomness` of the others, and so finds ids of any form.
+//! A comparison also knows which segments recur. Its `Vocabulary` weighs the others by their `randomness`.
 
 mod randomness;
+mod vocabulary;
 
-pub(crate) use randomness::{CONVINCING, randomness};
+pub(crate) use randomness::CONVINCING;
+use randomness::randomness;
+pub(crate) use vocabulary::{Candidate, Format, Vocabulary};
 
 /// What stands for an id in a name.
 pub const ID_PLACEHOLDER: &str = "{id}";
+
+/// How many names must differ only in a short segment to suggest that it is an id. A few may be regions or algorithms.
+pub const SEVERAL_NAMES: usize = 8;
 
 /// The length of a one-time code.
 const MIN_CODE_LENGTH: usize = 6;
@@ -78,7 +84,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_ascii_alphanumeric())
 }
 
-pub(crate) fn is_number(text: &str) -> bool {
+fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
@@ -126,12 +132,12 @@ pub enum IdStyles {
     Numeric,
     /// Also ULIDs, Nano IDs and other random-looking segments, any one of which may be a constant.
     Any,
-    /// Also segments that are merely unlike words, as many short ids are by chance. Only a comparison has evidence for these.
+    /// Also segments that are merely unlike words, as many short ids are by chance. This form alone justifies no repair.
     Possible,
 }
 
 impl IdStyles {
-    pub(crate) fn include(self, segment: &str) -> bool {
+    fn include(self, segment: &str) -> bool {
         let is_numeric = is_number(segment) || segment.len() >= MIN_TOKEN_LENGTH && is_hexadecimal(segment);
         match self {
             Self::Numeric => is_numeric,
@@ -142,7 +148,7 @@ impl IdStyles {
 }
 
 /// Other punctuation marks a file, a host or a package.
-pub(crate) fn is_plain(segment: &str) -> bool {
+fn is_plain(segment: &str) -> bool {
     segment.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_=".contains(&byte))
 }
 
@@ -159,7 +165,7 @@ fn is_unlike_words(segment: &str) -> bool {
 }
 
 /// The path segments of a name.
-pub(crate) fn segments(name: &str) -> impl Iterator<Item = &str> {
+fn segments(name: &str) -> impl Iterator<Item = &str> {
     name.split('/').skip(1).map(|part| split_segment(part).0)
 }
 
@@ -183,16 +189,15 @@ pub struct NameTemplate {
 
 /// Replaces each path segment that is an id; `None` if the name has none.
 pub fn template(name: &str, styles: IdStyles) -> Option<NameTemplate> {
-    template_where(name, |_, segment| styles.include(segment))
+    template_where(name, |segment| styles.include(segment))
 }
 
-/// The same for any test of a segment and its position.
-pub(crate) fn template_where(name: &str, is_id: impl Fn(usize, &str) -> bool) -> Option<NameTemplate> {
+fn template_where(name: &str, mut is_id: impl FnMut(&str) -> bool) -> Option<NameTemplate> {
     let (start, path) = name.split_once('/')?;
     let mut template = NameTemplate { text: start.to_owned(), id_length: 0 };
-    for (position, part) in path.split('/').enumerate() {
+    for part in path.split('/') {
         let (mut segment, rest) = split_segment(part);
-        if is_id(position, segment) {
+        if is_id(segment) {
             template.id_length = template.id_length.max(segment.len());
             segment = ID_PLACEHOLDER;
         }
@@ -201,11 +206,19 @@ pub(crate) fn template_where(name: &str, is_id: impl Fn(usize, &str) -> bool) ->
     (template.id_length > 0).then_some(template)
 }
 
-/// The templates that a repair may give a name, the most general one first.
+/// The templates that the form of a name suggests, the most general one first. Only a comparison may give it another one.
 pub fn templates(name: &str) -> impl Iterator<Item = String> {
     [IdStyles::Possible, IdStyles::Any, IdStyles::Numeric]
         .into_iter()
         .filter_map(move |styles| Some(template(name, styles)?.text))
+}
+
+/// The templates in which any one segment is an id, as an email address or the slug of an article may be.
+pub fn templates_of_each_segment(name: &str) -> impl Iterator<Item = String> {
+    (0..segments(name).count()).filter_map(|id| {
+        let mut positions = 0..;
+        Some(template_where(name, |_| positions.next() == Some(id))?.text)
+    })
 }
 
 /// The template of a name that is judged alone, or else the name.

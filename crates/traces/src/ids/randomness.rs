@@ -40,7 +40,7 @@ const USUAL_SUCCESSORS: [&str; 26] = [
 pub(crate) const CONVINCING: f64 = 2.0;
 
 /// The evidence that a text is random: negative for words, and positive for most ids.
-pub(crate) fn randomness(text: &str) -> f64 {
+pub(super) fn randomness(text: &str) -> f64 {
     text.as_bytes().windows(2).map(|pair| of_pair(pair[0], pair[1])).sum()
 }
 

@@ -4,7 +4,8 @@
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
-use crate::ids::{self, ID_PLACEHOLDER, IdStyles, NameTemplate};
+use crate::ids::{self, ID_PLACEHOLDER, IdStyles, NameTemplate, SEVERAL_NAMES};
+use crate::semconv;
 use crate::store::synopsis::Name;
 use crate::store::urls::SERVERS;
 use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
@@ -16,15 +17,12 @@ use std::collections::{BTreeMap, BTreeSet};
 /// So many names that differ only in one segment are too many for versions, shards or routes.
 pub(super) const MANY_NAMES: usize = 32;
 
-/// How many names must differ only in short random-looking segments. A few may be regions or algorithms.
-const MIN_RANDOM_IDS: usize = 8;
-
 /// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
 /// status codes.
 fn min_names(id_length: usize) -> usize {
     match id_length {
         0..=2 => MANY_NAMES,
-        3..=5 => 8,
+        3..=5 => SEVERAL_NAMES,
         _ => 1,
     }
 }
@@ -220,7 +218,7 @@ fn name_templates(stores: &[&SpanStore]) -> Templates {
         let specific = ids::template(name, IdStyles::Numeric);
 
         let variants = random.entry(general.text).or_default();
-        if variants.len() < MIN_RANDOM_IDS {
+        if variants.len() < SEVERAL_NAMES {
             variants.insert(specific.as_ref().map_or(name, |template| template.text.as_str()).to_owned());
         }
         if let Some(NameTemplate { text, id_length }) = specific {
@@ -233,7 +231,7 @@ fn name_templates(stores: &[&SpanStore]) -> Templates {
     numeric.retain(|_, (count, longest)| *count >= min_names(*longest));
     random.retain(|_, variants| {
         let codes = variants.iter().map(|name| ids::long_codes(name)).filter(|codes| !codes.is_empty());
-        variants.len() >= MIN_RANDOM_IDS || codes.collect::<BTreeSet<_>>().len() > 1
+        variants.len() >= SEVERAL_NAMES || codes.collect::<BTreeSet<_>>().len() > 1
     });
     Templates {
         numeric: numeric.into_keys().collect(),
@@ -246,11 +244,23 @@ fn names(store: &SpanStore) -> BTreeSet<Sym> {
     store.traits.iter().map(|traits| traits.name).collect()
 }
 
+fn names_with_statements(store: &SpanStore) -> BTreeSet<Sym> {
+    let statements = store.attributes().projection(&store.keys(semconv::DB_STATEMENT));
+    store.iter().filter(|span| statements.has_any(span.attributes())).map(|span| span.name()).collect()
+}
+
 pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &Templates) -> usize {
     if templates.numeric.is_empty() && templates.any_style.is_empty() && templates.regenerated.is_empty() {
         return 0;
     }
-    let template = |name: Sym| Some((name, templates.of(store.text(name))?.as_str()));
+
+    // Redaction recognizes a statement in a name only by the templates that its form suggests.
+    let statements = if templates.regenerated.is_empty() { BTreeSet::new() } else { names_with_statements(store) };
+    let template = |name: Sym| {
+        let template = templates.of(store.text(name))?;
+        let is_safe = !statements.contains(&name) || ids::templates(store.text(name)).any(|known| known == *template);
+        is_safe.then_some((name, template.as_str()))
+    };
     let (old, new): (Vec<Sym>, Vec<&str>) = names(store).into_iter().filter_map(template).unzip();
     if old.is_empty() {
         return 0;
