@@ -25,6 +25,8 @@ pub const ID_PLACEHOLDER: &str = "{id}";
 
 /// How many names must differ only in a short segment to suggest that it is an id. A few may be regions or algorithms.
 pub const SEVERAL_NAMES: usize = 8;
+/// So many names that differ only in one segment are too many for versions, shards or routes.
+pub(crate) const MANY_NAMES: usize = 32;
 
 /// The length of a one-time code.
 const MIN_CODE_LENGTH: usize = 6;

@@ -4,7 +4,7 @@
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
-use crate::ids::{self, ID_PLACEHOLDER, IdStyles, NameTemplate, SEVERAL_NAMES};
+use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES, NameTemplate, SEVERAL_NAMES};
 use crate::semconv;
 use crate::store::synopsis::Name;
 use crate::store::urls::SERVERS;
@@ -13,9 +13,6 @@ use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// So many names that differ only in one segment are too many for versions, shards or routes.
-pub(super) const MANY_NAMES: usize = 32;
 
 /// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
 /// status codes.

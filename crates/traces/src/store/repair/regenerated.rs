@@ -13,8 +13,7 @@
 //! Names that replace each other add up their evidence. If that is wrong, a renamed route is compared with its predecessor.
 //! A name that replaces nothing must be certain, because a mistake would hide a new or vanished call.
 
-use super::names::MANY_NAMES;
-use crate::ids::{CONVINCING, Candidate, Format, Vocabulary};
+use crate::ids::{CONVINCING, Candidate, Format, MANY_NAMES, Vocabulary};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The template of each name with a regenerated id, given the names of the base and of the head.
