@@ -97,6 +97,8 @@ pub(crate) struct Trial {
     began: Instant,
     doubts: Vec<Undecided>,
     ambiguity: Option<DifferenceKind>,
+    /// The replays of each suspect that turned out to be harmless. They show what a rejection looks like.
+    witnesses: Vec<Vec<Run>>,
 }
 
 impl Trial {
@@ -117,6 +119,7 @@ impl Trial {
             began: Instant::now(),
             doubts: Vec::new(),
             ambiguity: None,
+            witnesses: Vec::new(),
         }
     }
 
@@ -417,6 +420,11 @@ impl Trial {
 
     /// Replays a schedule, in turns with serial controls: whatever disturbs the replays then disturbs the controls too.
     fn confirm(&mut self, stage: &mut dyn Stage, mut suspect: Race) -> Staged<Confirmation> {
+        if let Some(verdict) = self.acquittal(stage, &suspect) {
+            self.note(verdict, &suspect.concurrent.run);
+            return Ok(Confirmation::Unconfirmed);
+        }
+
         let mut controls: Vec<Order> = self.roles().iter().map(|role| Order::BeginningWith(*role)).collect();
         controls.extend(self.roles().iter().map(|role| Order::Alone(*role)));
 
@@ -448,7 +456,10 @@ impl Trial {
             };
             let verdict = specification.judge(&suspect.concurrent.run, &replays);
             let verdicts: Vec<Verdict> = replays.iter().map(|run| specification.judge(run, &replays)).collect();
-            let Some(harm) = self.note(verdict, &suspect.concurrent.run) else { return Ok(Confirmation::Unconfirmed) };
+            let Some(harm) = self.note(verdict, &suspect.concurrent.run) else {
+                self.witnesses.push(replays);
+                return Ok(Confirmation::Unconfirmed);
+            };
             suspect.repeated = verdicts.iter().filter(|each| each.repeats(&harm)).count();
             if attempt != Attempt::Replay && !(has_replayed && verdicts.last().is_some_and(|last| last.repeats(&harm)))
             {
@@ -504,6 +515,16 @@ impl Trial {
             result => result?,
         };
         Ok(Confirmation::Race(Box::new(suspect)))
+    }
+
+    /// A rejection that came by chance may not come again in its own replays. Those of another schedule can still identify it.
+    fn acquittal(&self, stage: &dyn Stage, suspect: &Race) -> Option<Verdict> {
+        if !suspect.is_by_chance() {
+            return None;
+        }
+        let specification = Specification::learn(&self.serial, stage.knowledge()).ok()?;
+        let mut verdicts = self.witnesses.iter().map(|replays| specification.judge(&suspect.concurrent.run, replays));
+        verdicts.find(|verdict| !matches!(verdict, Verdict::Harmful(_)))
     }
 
     /// Sends each request once more after the race, as a user would.

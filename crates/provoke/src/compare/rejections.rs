@@ -124,8 +124,10 @@ impl SerialRuns {
 
             // A duration differs from replay to replay. One in which the other request lost says nothing.
             let is_repeated = |code: &str, replays: &[Run]| {
-                let of_role = replays.iter().filter_map(|replay| replay.responses.get(&role));
-                let witnesses: Vec<&Response> = of_role.filter(|witness| lacks_code(witness)).collect();
+                let witnesses = Vec::from_iter(replays.iter().filter_map(|replay| {
+                    let of_role = replay.responses.iter().filter(|(own, _)| **own == role || self.is_twice);
+                    of_role.map(|(_, each)| each).find(|witness| lacks_code(witness))
+                }));
                 witnesses.len() >= MIN_WITNESSES && witnesses.iter().all(|witness| codes(witness, place).contains(code))
             };
             lacks_code(response)
