@@ -282,18 +282,28 @@ fn a_slower_route_with_several_names_of_any_form_does_not_pass() {
 #[test]
 fn a_regenerated_id_exposes_no_value_of_a_statement() {
     let desk = Desk::new();
-    for (file, statement, duration) in
-        [("base.jsonl", "AUTH janedoe/customer1041", 5 * MS), ("head.jsonl", "AUTH janedoe/customer1187", 300 * MS)]
-    {
-        let call =
-            |id: u64| Sketch::new(id, statement, id * 1000 * MS, id * 1000 * MS + duration + id).of("shop", CLIENT);
-        let calls = (1..40).map(|id| call(id).with("db.system", "redis").with("db.statement", statement).line());
-        desk.write(file, calls.collect::<String>());
-    }
 
-    for command in COMPARISONS {
-        let report = desk.run(&format!("{command} head.jsonl -v")).says("AUTH");
-        assert!(!report.stdout.contains("janedoe"), "{}", report.stdout);
+    // Only a comparison takes such short segments for ids, so redaction does not know their template.
+    for key in ["note", "db.statement"] {
+        for (file, ids, duration) in
+            [("base.jsonl", ["k3x9", "m4z1"], 5 * MS), ("head.jsonl", ["p7w2", "q8v3"], 300 * MS)]
+        {
+            let statements = ids.map(|id| &*format!("AUTH janedoe/{id}").leak());
+            let calls = (1..60).zip(statements.into_iter().cycle()).map(|(id, statement)| {
+                let call =
+                    Sketch::new(id, statement, id * 1000 * MS, id * 1000 * MS + duration + id).of("shop", CLIENT);
+                call.with("db.system", "redis").with(key, statement).line()
+            });
+            desk.write(file, calls.collect::<String>());
+        }
+
+        for command in COMPARISONS {
+            let report = desk.run(&format!("{command} head.jsonl -v")).says("AUTH").stdout;
+            match key {
+                "note" => assert!(report.contains("janedoe/{id}"), "{report}"),
+                _ => assert!(!report.contains("janedoe"), "{report}"),
+            }
+        }
     }
 }
 
