@@ -88,6 +88,7 @@ mod tracers;
 #[cfg(all(unix, feature = "collect", feature = "probe"))]
 mod tutorials;
 mod units;
+mod unmerged_ids;
 mod vector_clocks;
 mod why;
 

@@ -78,15 +78,22 @@ impl Group {
         Self { stats, ..Self::default() }.with_durations(sorted(durations.into_iter()))
     }
 
-    /// The errors and durations of several groups as one. A trace counts once for each group that it is in.
-    pub(super) fn pooled(groups: &[&Self]) -> Self {
+    /// The errors and durations of several groups as one, with a part for each key. A trace counts once for each group that it
+    /// is in.
+    pub(super) fn pooled(groups: &[(u64, &Self)]) -> Self {
         let mut pool = Self::default();
-        for group in groups {
+        for (key, group) in groups {
             pool.stats.calls += group.stats.calls;
             pool.stats.traces += group.stats.traces;
             pool.stats.errors += group.stats.errors;
+
+            let part = pool.parts.entry(*key).or_default();
+            part.calls += group.stats.calls;
+            part.errors += group.stats.errors;
+            part.durations.extend(&group.durations);
         }
-        pool.with_durations(sorted(groups.iter().flat_map(|group| &group.durations).copied()))
+        pool.parts.values_mut().for_each(|part| part.durations.sort_unstable());
+        pool.with_durations(sorted(groups.iter().flat_map(|(_, group)| &group.durations).copied()))
     }
 
     /// Whether the calls do different kinds of work.

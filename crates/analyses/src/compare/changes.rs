@@ -1,10 +1,14 @@
 //! Compares the calls of two groups of traces.
 
+use super::added_ids::AddedIds;
 use super::calls::{CallKind, Calls, Group};
 use super::covered::CoveredCalls;
-use crate::change::{self, CHANCE, Durations, LOW_SLOWDOWN, MAX_WEIGHT, Slowdown, severity_of_failures, shares_differ};
+use super::difference::{Difference, durations, errors, latency};
+use super::number::Number;
+use super::siblings::spread_errors;
+use crate::change::{self, CHANCE};
 use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Coverage, Severity};
-use crate::statistics::{grouped, two_sided};
+use crate::statistics::grouped;
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -22,7 +26,6 @@ pub fn covered_changes(
     fail_on: Option<Severity>,
     counts: &dyn Fn(&CallChange) -> bool,
 ) -> (Changes, Coverage) {
-    let mut covered = CoveredCalls::new(base, head);
     let kinds: BTreeSet<&CallKind> = base.groups.keys().chain(head.groups.keys()).collect();
     let (inner, kinds): (Vec<&CallKind>, Vec<&CallKind>) = kinds.into_iter().partition(|call| call.is_inner);
     // Which inner spans there are, and how many, is up to the instrumentation. They do not affect what is said about calls.
@@ -30,9 +33,15 @@ pub fn covered_changes(
         inner.into_iter().filter(|of| base.groups.contains_key(of) && head.groups.contains_key(of)).collect();
     let [chance, inner_chance] =
         [kinds.len(), kinds.len() + inner.len()].map(|kinds| CHANCE / (3 * kinds.max(1)) as f64);
+
+    let added_ids = AddedIds::new(&kinds, base, head);
+    let mut covered = CoveredCalls::new(base, head, &added_ids);
+    let mut spread = spread_errors(kinds.iter().copied(), base, head, chance);
+
     let mut calls: Vec<CallChange> = Vec::new();
     for call in inner {
-        let mut change = change(call, (number(&[call], base, head, inner_chance).0, None), base, head, inner_chance);
+        let number = Number::in_traces(call, base, head) + Number::of_requests(call, base, head);
+        let mut change = change(call, number, Vec::new(), base, head, inner_chance);
         if !call.work.is_empty() {
             change.name_work(&call.work);
         }
@@ -42,12 +51,16 @@ pub fn covered_changes(
         calls.push(change);
     }
     for (_, namesakes) in grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call))) {
-        let together = number(&namesakes, base, head, chance);
+        let requests = Number::of_requests(namesakes[0], base, head);
+        let together = requests + namesakes.iter().map(|call| Number::in_traces(call, base, head)).sum();
+        let is_explained = added_ids.explain(namesakes[0], together, chance);
         calls.extend(namesakes.iter().map(|call| {
-            let (ratio, more) = number(&[call], base, head, chance);
+            let number = requests + Number::in_traces(call, base, head);
             // A statement that replaces another one is no change in the number of calls.
-            let more = more.filter(|_| together.1.is_some() && (together.0 > 1.0) == (ratio > 1.0));
-            let mut change = change(call, (ratio, more), base, head, chance);
+            let more = number.difference(chance).filter(|_| together.confirms(number, chance) && !is_explained);
+            let found = more.into_iter().chain(spread.remove(call)).collect();
+
+            let mut change = change(call, number, found, base, head, chance);
             if namesakes.len() > 1 && !call.work.is_empty() {
                 change.name_work(&call.work);
             }
@@ -70,15 +83,6 @@ pub fn covered_changes(
     (Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }, coverage)
 }
 
-/// A significant difference.
-struct Difference {
-    aspect: Aspect,
-    /// In powers of e.
-    strength: f64,
-    /// Nothing if it is an improvement.
-    severity: Option<Severity>,
-}
-
 /// What another mix of requests neither explains nor hides, from the differences without and with the same mix.
 fn beyond_mix(plain: Option<Difference>, with_same_mix: Option<Difference>) -> Option<Difference> {
     let adjusted = with_same_mix?;
@@ -90,15 +94,16 @@ fn beyond_mix(plain: Option<Difference>, with_same_mix: Option<Difference>) -> O
     }
 }
 
+/// Adds the differences of errors and durations to those that were `found` in another way.
 fn change(
     call: &CallKind,
-    (calls_ratio, more): (f64, Option<Difference>),
+    number: Number,
+    mut found: Vec<Difference>,
     base: &Calls,
     head: &Calls,
     chance: f64,
 ) -> CallChange {
     let (before, after) = (base.groups.get(call), head.groups.get(call));
-    let mut found: Vec<Difference> = more.into_iter().collect();
     let (mut effect, mut p_value) = (0.0, 1.0);
     if let Some((before, after)) = before.zip(after) {
         (effect, p_value) = change::cliffs_delta(durations([before, after]));
@@ -131,7 +136,7 @@ fn change(
         kind,
         severity: found.iter().filter_map(|found| found.severity).max(),
         changed: found.iter().map(|found| found.aspect).collect(),
-        calls_ratio,
+        calls_ratio: number.ratio(),
         weight: strength * share(base, before).max(share(head, after)).sqrt(),
         effect,
         p_value,
@@ -139,79 +144,4 @@ fn change(
         head: after.map(|group| group.stats),
         example: example.unwrap_or_default(),
     }
-}
-
-/// The number of calls relative to the expected number, and the difference if it is significant. What is expected follows from the
-/// operations with which the traces begin, so that other requests are no change of the system. Operations that begin no
-/// trace of one group are not compared. The kinds differ only in their work.
-fn number(namesakes: &[&CallKind], base: &Calls, head: &Calls, chance: f64) -> (f64, Option<Difference>) {
-    let (mut expected, mut observed, mut variance) = (0.0, 0.0, 1.0);
-    let call = namesakes[0];
-    let [old, new] =
-        [base, head].map(|calls| namesakes.iter().filter_map(|call| calls.groups.get(*call)).collect::<Vec<_>>());
-    let roots = old.iter().chain(&new).flat_map(|group| group.by_root.keys());
-    for root in roots.collect::<BTreeSet<_>>() {
-        let (Some(&known), Some(&traces)) = (base.roots.get(root), head.roots.get(root)) else { continue };
-        let (traces, known) = (traces as f64, known as f64);
-        // The sum of the calls, and the variance of their number in a trace.
-        let tally = |groups: &[&Group], traces: f64| {
-            groups.iter().filter_map(|group| group.by_root.get(root)).fold((0.0, 0.0), |(sum, spread), of| {
-                (sum + of.sum, spread + (of.squares / traces - (of.sum / traces).powi(2)).max(0.0))
-            })
-        };
-        let [(before, spread_before), (after, spread_after)] = [tally(&old, known), tally(&new, traces)];
-        expected += before / known * traces;
-        observed += after;
-        variance += traces * traces * spread_before / known + traces * spread_after;
-    }
-    if call.caller.is_none() && !(base.roots.contains_key(&call.callee) && head.roots.contains_key(&call.callee)) {
-        // Requests that only one group has: compared by their share of all traces.
-        let [old, new] = [base, head].map(|calls| calls.roots.get(&call.callee).map_or(0.0, |traces| *traces as f64));
-        let (before, after) = (base.traces.traces.max(1) as f64, head.traces.traces as f64);
-        expected += old / before * after;
-        observed += new;
-        variance += (old + new) * (after / before).max(1.0);
-    }
-    let strength = ((observed + 0.5) / (expected + 0.5)).ln().clamp(-MAX_WEIGHT, MAX_WEIGHT);
-    let is_significant = two_sided((observed - expected) / variance.sqrt()) < chance;
-    let matters = strength.abs() >= LOW_SLOWDOWN.ln();
-    let difference = (is_significant && matters).then(|| Difference {
-        aspect: Aspect::Calls,
-        strength: strength.abs(),
-        severity: Some(severity_of_number(strength)),
-    });
-    ((observed + 0.5) / (expected + 0.5), difference)
-}
-
-/// By the logarithm of the factor. Missing calls are a better sign of a failure than additional ones.
-pub(super) fn severity_of_number(strength: f64) -> Severity {
-    match strength {
-        ..-2.0 => Severity::High,
-        ..-0.6 | 2.0.. => Severity::Medium,
-        _ => Severity::Low,
-    }
-}
-
-/// Whether the share of failed calls differs.
-fn errors(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
-    let (old, new) = (before.stats.error_rate(), after.stats.error_rate());
-    let is_significant = shares_differ([(old, before.stats.traces), (new, after.stats.traces)], chance);
-    is_significant.then(|| Difference {
-        aspect: Aspect::Errors,
-        strength: MAX_WEIGHT * (new - old).abs(),
-        severity: (new > old).then(|| severity_of_failures(new - old)),
-    })
-}
-
-fn durations(groups: [&Group; 2]) -> [Durations<'_>; 2] {
-    groups.map(|group| Durations { ascending_ns: &group.durations, requests: group.stats.traces })
-}
-
-fn latency(before: &Group, after: &Group, chance: f64) -> Option<Difference> {
-    let change = change::latency(durations([before, after]), chance)?;
-    Some(Difference {
-        aspect: Aspect::Latency,
-        strength: Slowdown::of_ms(change.ms).ln().abs(),
-        severity: change.severity(),
-    })
 }

@@ -4,12 +4,16 @@
 //! [`Calls`] counts the calls of a group by caller, callee and operation; [`changes`] compares two groups. The number of
 //! traces decides what is significant, not the number of calls: calls of one trace are not independent.
 
+mod added_ids;
 mod attributes;
 mod calls;
 mod changes;
 mod covered;
+mod difference;
+mod number;
 #[doc(hidden)]
 pub mod pace;
+mod siblings;
 #[doc(hidden)]
 pub mod structure;
 mod totals;

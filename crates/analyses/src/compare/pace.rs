@@ -9,13 +9,14 @@
 //! - Without the most affected service, half of the steps, or 4, still do.
 //! - No step takes twice as long as the median factor and the upper quartile of the delays explain.
 
-use super::changes::severity_of_number;
+use super::number::severity_of_number;
 use crate::calls::Family;
 use crate::change::{NOTICEABLE_SLOWDOWN, severity_of_failures};
 use crate::outcome::{Aspect, CallChange, Changes, Confidence, RootCause, Severity};
 use crate::statistics::{Histogram, grouped, nearest_rank};
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_traces::ids::{self, IdStyles};
 use foldhash::fast::RandomState;
 use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};
@@ -120,6 +121,9 @@ impl Pace {
             let party = store.text(if peer == Sym::EMPTY { identity.service } else { peer });
             let [service, name, callee] = [identity.service, identity.name, callee].map(|name| store.text(name));
             let step = format!("{service} {name} {} {callee}", works.labels()[identity.work]);
+
+            // The ids of one slow route must not pass for many slow steps.
+            let step = ids::template(&step, IdStyles::Possible).map_or(step, |template| template.text);
             pace.add(party, step, &Histogram::of(durations.into_iter().map(|ns| (ns, 0))));
         }
         pace

@@ -18,6 +18,7 @@ mod vocabulary;
 
 pub(crate) use randomness::CONVINCING;
 use randomness::randomness;
+pub use vocabulary::certain_templates;
 pub(crate) use vocabulary::{Candidate, Format, Vocabulary};
 
 /// What stands for an id in a name.

@@ -4,7 +4,7 @@ use super::{
     CONVINCING, ID_PLACEHOLDER, MIN_CODE_LENGTH, has_code, is_number, is_token, randomness, segments, template_where,
 };
 use foldhash::{HashMap, HashSet};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The evidence of one digit. It is also the most for a segment that people might well choose, such as `404`, `sha256` or `xlsx`.
 const LABEL: f64 = 1.0;
@@ -29,6 +29,13 @@ pub(crate) struct Format<'a> {
     stems: Vec<&'a str>,
     /// The length of what follows them. Numbers don't count, since they grow.
     length: usize,
+}
+
+/// The template of each name whose form leaves no doubt that it has ids, given the names of both sides of a comparison.
+pub fn certain_templates<'a>(sides: &[BTreeSet<&'a str>; 2]) -> BTreeMap<&'a str, String> {
+    let vocabulary = Vocabulary::of(sides);
+    let candidates = sides[0].union(&sides[1]).filter_map(|name| vocabulary.candidate(name));
+    candidates.filter(|candidate| candidate.is_certain).map(|candidate| (candidate.name, candidate.template)).collect()
 }
 
 /// The path segments of both sides.

@@ -4,14 +4,14 @@
 //! base               head
 //! /orders/17         /orders/58                   both become /orders/{id}
 //! /carts/kqmzbade    /carts/xwplzqna              both become /carts/{id}
-//! /carts/k3xq9mzt    /carts/k3xq9mzt, p7wd2hav    all become /carts/{id}
 //! /carts/checkout    /carts/download              stay: both read like words
 //! /status/200        /status/500                  stay: both are HTTP statuses
-//! /shards/1          /shards/1, 2                 stay: a small number that replaces nothing may be a new shard
+//! /orders/1041       /orders/1041, 1187           stay: the added id has no counterpart
 //! ```
 //!
 //! Names that replace each other add up their evidence. If that is wrong, a renamed route is compared with its predecessor.
 //! A name that replaces nothing must be certain, because a mistake would hide a new or vanished call.
+//! Names that both sides have are never merged, so that none can hide the regression of another.
 
 use crate::ids::{CONVINCING, Candidate, Format, MANY_NAMES, Vocabulary};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,11 +25,6 @@ pub(super) fn templates(sides: &[BTreeSet<&str>; 2]) -> BTreeMap<String, String>
             routes.entry(candidate.template.clone()).or_default().unmatched[side].push(candidate);
         }
     }
-    for candidate in sides[0].intersection(&sides[1]).filter_map(|name| vocabulary.candidate(name)) {
-        if let Some(route) = routes.get_mut(&candidate.template) {
-            route.recurring.push(candidate);
-        }
-    }
 
     routes.into_values().flat_map(Route::ids).map(|id| (id.name.to_owned(), id.template)).collect()
 }
@@ -39,13 +34,12 @@ pub(super) fn templates(sides: &[BTreeSet<&str>; 2]) -> BTreeMap<String, String>
 struct Route<'a> {
     /// Those that only the base has, and those that only the head has.
     unmatched: [Vec<Candidate<'a>>; 2],
-    recurring: Vec<Candidate<'a>>,
 }
 
 impl<'a> Route<'a> {
     /// The candidates that do belong to it.
     fn ids(mut self) -> Vec<Candidate<'a>> {
-        let mut ids = self.take_replaced();
+        let ids = self.take_replaced();
         if self.unmatched.iter().all(|side| side.len() >= MANY_NAMES) {
             return ids.into_iter().chain(self.unmatched.into_iter().flatten()).collect();
         }
@@ -53,12 +47,8 @@ impl<'a> Route<'a> {
         self.unmatched.iter_mut().for_each(|side| side.retain(|candidate| candidate.is_certain));
         let [base, head] = self.unmatched;
 
-        // Recurring names can be compared as they are, so they are merged only if an id has no other counterpart.
-        if ids.is_empty() && base.is_empty() != head.is_empty() {
-            ids.extend(self.recurring.into_iter().filter(|candidate| candidate.is_certain));
-            if ids.is_empty() {
-                return ids;
-            }
+        if ids.is_empty() && (base.is_empty() || head.is_empty()) {
+            return ids;
         }
         ids.into_iter().chain(base).chain(head).collect()
     }

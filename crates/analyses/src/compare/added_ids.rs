@@ -1,0 +1,75 @@
+//! Routes to which one side of a comparison has added an id, as `/orders/1187` beside the `/orders/1041` of both sides.
+//!
+//! Such an id is no new or vanished call. But no repair merges these names, because a slow `/reports/2024` would then hide that
+//! `/reports/2023` became slower. So only their numbers of calls are compared together.
+
+use super::calls::{CallKind, Calls};
+use super::number::Number;
+use causet_traces::calls::Operation;
+use causet_traces::ids::{ID_PLACEHOLDER, certain_templates};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The calls of one route by one caller.
+#[derive(Default)]
+struct RouteNumbers {
+    of_all_ids: Number,
+    of_unshared_ids: Number,
+    has_shared_id: bool,
+    has_unshared_id: bool,
+}
+
+pub(super) struct AddedIds<'a> {
+    /// Of the names whose ids are certain.
+    templates: BTreeMap<&'a str, String>,
+    /// The names that both sides have.
+    shared: BTreeSet<&'a str>,
+    /// By the kind of call with its template for a name, and without its work.
+    routes: BTreeMap<CallKind, RouteNumbers>,
+}
+
+impl<'a> AddedIds<'a> {
+    /// `kinds` are the calls of both sides.
+    pub(super) fn new(kinds: &[&CallKind], base: &'a Calls, head: &'a Calls) -> Self {
+        let names = [base, head].map(|calls| BTreeSet::from_iter(calls.groups.keys().map(|call| &*call.callee.name)));
+        let shared = &names[0] & &names[1];
+        let mut added = Self { templates: certain_templates(&names), shared, routes: BTreeMap::new() };
+
+        for call in kinds {
+            let Some(route) = added.route_of(call) else { continue };
+            let (route, number) = (added.routes.entry(route).or_default(), Number::in_traces(call, base, head));
+            route.of_all_ids = route.of_all_ids + number;
+            if added.shared.contains(&*call.callee.name) {
+                route.has_shared_id = true;
+            } else {
+                route.of_unshared_ids = route.of_unshared_ids + number;
+                route.has_unshared_id = true;
+            }
+        }
+        added.routes.retain(|_, route| route.has_shared_id && route.has_unshared_id);
+        added
+    }
+
+    fn route_of(&self, call: &CallKind) -> Option<CallKind> {
+        // A repair may have merged some ids of the route.
+        let name = &call.callee.name;
+        let template = self.templates.get(&**name).or(name.contains(ID_PLACEHOLDER).then_some(name))?;
+
+        let callee = Operation { name: template.clone(), ..call.callee.clone() };
+        Some(CallKind { caller: call.caller.clone(), callee, work: String::new(), is_inner: call.is_inner })
+    }
+
+    /// The template of a call to such a route.
+    pub(super) fn template_of(&self, call: &CallKind) -> Option<String> {
+        self.route_of(call).filter(|route| self.routes.contains_key(route)).map(|route| route.callee.name)
+    }
+
+    /// Whether the number of calls with one name has changed only because they are spread over other ids.
+    pub(super) fn explain(&self, call: &CallKind, number: Number, chance: f64) -> bool {
+        let Some(route) = self.route_of(call).and_then(|route| self.routes.get(&route)) else { return false };
+
+        // A single call with a new id must not let the route's other calls drown the change of a shared one.
+        let is_shared = self.shared.contains(&*call.callee.name);
+        let exceeds_unshared_ids = is_shared && (number + route.of_unshared_ids).confirms(number, chance);
+        !exceeds_unshared_ids && !route.of_all_ids.confirms(number, chance)
+    }
+}

@@ -1,0 +1,192 @@
+//! Tests operations together if their names may differ only in ids that no repair has merged, since each has few calls.
+//!
+//! - Those that both sides have are compared at the same mix of names. That is valid whether or not they are one route, so a rise
+//!   of their errors is a change like any other.
+//! - Those whose latency was not tested are compared as one group, and so are all ids of a route to which one side has added one.
+//!   That they are one route is a guess, so a regression among them makes the verdict unknown.
+
+use super::calls::{CallKind, Calls, Group};
+use super::difference::{Difference, errors};
+use crate::change::{CHANCE, shares_differ};
+use crate::statistics::hashed;
+use causet_traces::calls::Operation;
+use causet_traces::ids::{self, ID_PLACEHOLDER, IdStyles, SEVERAL_NAMES};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What suggests that some names are one route.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Hint {
+    /// Their segments look like ids.
+    Form,
+    /// They differ in one segment. Those that recur are kept apart, lest new routes pass for a regression.
+    Segment { recurs: bool },
+    /// One side has added an id to those that both have.
+    AddedId,
+}
+
+/// The template that some operations may have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Guess {
+    route: Operation<String>,
+    hint: Hint,
+}
+
+/// The routes to which a call may belong. `recurs` says whether both sides have it.
+fn guesses(call: &CallKind, recurs: bool) -> impl Iterator<Item = Guess> {
+    let name = &call.callee.name;
+    let guess = |name, hint| Guess { route: Operation { name, ..call.callee.clone() }, hint };
+
+    let template = ids::template(name, IdStyles::Possible).map(|template| template.text);
+    let by_form = template.or_else(|| name.contains(ID_PLACEHOLDER).then(|| name.clone()));
+    let by_segment = ids::templates_of_each_segment(name).map(move |name| guess(name, Hint::Segment { recurs }));
+    by_segment.chain(by_form.map(|name| guess(name, Hint::Form)))
+}
+
+/// A kind of call that both sides have.
+#[derive(Clone, Copy)]
+struct Recurring<'a> {
+    call: &'a CallKind,
+    before: &'a Group,
+    after: &'a Group,
+}
+
+impl Recurring<'_> {
+    fn weight(self) -> u64 {
+        self.before.stats.traces.min(self.after.stats.traces)
+    }
+
+    /// The share of failed calls in the base and in the head. Another mix of requests may explain a rise.
+    fn error_rates(self) -> [f64; 2] {
+        let [before, after] = [self.before, self.after].map(|group| group.stats.error_rate());
+        let may_be_explained = after > before && self.before.is_mixed();
+        let expected = if may_be_explained { self.before.with_mix_of(self.after).stats.error_rate() } else { before };
+        [before.max(expected), after]
+    }
+}
+
+/// The rises of errors that are significant only together with those of siblings. Each call alone is tested at `own_chance`.
+pub(super) fn spread_errors<'a>(
+    calls: impl Iterator<Item = &'a CallKind>,
+    base: &'a Calls,
+    head: &'a Calls,
+    own_chance: f64,
+) -> BTreeMap<&'a CallKind, Difference> {
+    let mut routes: BTreeMap<Guess, Vec<Recurring<'_>>> = BTreeMap::new();
+    for call in calls.filter(|call| call.caller.is_none()) {
+        let Some((before, after)) = base.groups.get(call).zip(head.groups.get(call)) else { continue };
+        // A change of its own is no evidence against the others.
+        if errors(before, after, own_chance).is_some() {
+            continue;
+        }
+        for guess in guesses(call, true) {
+            routes.entry(guess).or_default().push(Recurring { call, before, after });
+        }
+    }
+    routes.retain(|_, siblings| siblings.iter().any(|it| it.call.callee != siblings[0].call.callee));
+
+    // Errors have a third of the chance, as they have for a single call.
+    let chance = CHANCE / (3 * routes.len().max(1)) as f64;
+    let mut rises: BTreeMap<&CallKind, Difference> = BTreeMap::new();
+    for siblings in routes.values() {
+        let Some(together) = rise_at_same_mix(siblings, base, head, chance) else { continue };
+        for sibling in siblings {
+            let own = Difference::of_errors(sibling.error_rates());
+            let severity = own.severity.min(together.severity);
+            if severity > rises.get(sibling.call).and_then(|known| known.severity) {
+                rises.insert(sibling.call, Difference { severity, ..own });
+            }
+        }
+    }
+    rises
+}
+
+/// Compares the errors of siblings as if both sides had called each one equally often (direct standardization).
+fn rise_at_same_mix(siblings: &[Recurring<'_>], base: &Calls, head: &Calls, chance: f64) -> Option<Difference> {
+    let weight: u64 = siblings.iter().map(|sibling| sibling.weight()).sum();
+    let rates = siblings.iter().fold([0.0; 2], |sums, sibling| {
+        let (rates, share) = (sibling.error_rates(), sibling.weight() as f64 / weight.max(1) as f64);
+        [0, 1].map(|side| sums[side] + share * rates[side])
+    });
+
+    // One trace may call all siblings, and it is one observation.
+    let traces_with = |calls: &Calls| -> u64 {
+        let groups = siblings.iter().filter_map(|sibling| calls.groups.get(sibling.call));
+        let roots = BTreeSet::from_iter(groups.flat_map(|group| group.by_root.keys()));
+        roots.into_iter().filter_map(|root| calls.roots.get(root)).sum()
+    };
+    let sample = weight.min(traces_with(base)).min(traces_with(head));
+
+    let has_risen = rates[1] > rates[0] && shares_differ(rates.map(|rate| (rate, sample)), chance);
+    has_risen.then(|| Difference::of_errors(rates))
+}
+
+/// The calls of what may be one route.
+#[derive(Default)]
+struct PossibleRoute<'a> {
+    names: BTreeSet<&'a str>,
+    /// A report names a recorded operation, since redaction does not know the guessed templates of a statement.
+    example: Option<&'a Operation<String>>,
+    /// Each with a hash of its name.
+    base: Vec<(u64, &'a Group)>,
+    head: Vec<(u64, &'a Group)>,
+}
+
+impl<'a> PossibleRoute<'a> {
+    fn add(&mut self, call: &'a CallKind, base: Option<&'a Group>, head: Option<&'a Group>) {
+        self.names.insert(&call.callee.name);
+        self.example = self.example.or(head.map(|_| &call.callee));
+
+        let named = |group| (hashed(&call.callee.name), group);
+        self.base.extend(base.map(named));
+        self.head.extend(head.map(named));
+    }
+
+    /// More calls with a name that was always slow are no regression, so it must also show at the same mix of names.
+    fn is_worse(&self, would_fail: impl Fn(&Group, &Group) -> bool) -> bool {
+        let [base, head] = [&self.base, &self.head].map(|groups| Group::pooled(groups));
+        would_fail(&base, &head) && {
+            // If they are one route, each call of the base says something about every name.
+            let mut expected = base.with_mix_of(&head);
+            expected.stats.traces = base.stats.traces;
+            would_fail(&expected, &head)
+        }
+    }
+
+    fn is_plausible(&self, hint: Hint) -> bool {
+        match hint {
+            Hint::Form | Hint::AddedId => self.names.len() > 1,
+            Hint::Segment { .. } => self.names.len().min(self.base.len()).min(self.head.len()) >= SEVERAL_NAMES,
+        }
+    }
+}
+
+/// Calls by the routes to which they may belong.
+#[derive(Default)]
+pub(super) struct PossibleRoutes<'a>(BTreeMap<Guess, PossibleRoute<'a>>);
+
+impl<'a> PossibleRoutes<'a> {
+    pub(super) fn add_untested(&mut self, call: &'a CallKind, base: Option<&'a Group>, head: Option<&'a Group>) {
+        for guess in guesses(call, base.is_some() && head.is_some()) {
+            self.0.entry(guess).or_default().add(call, base, head);
+        }
+    }
+
+    /// Adds any call of a route with added ids.
+    pub(super) fn add_to_route(
+        &mut self,
+        template: String,
+        call: &'a CallKind,
+        base: Option<&'a Group>,
+        head: Option<&'a Group>,
+    ) {
+        let guess = Guess { route: Operation { name: template, ..call.callee.clone() }, hint: Hint::AddedId };
+        self.0.entry(guess).or_default().add(call, base, head);
+    }
+
+    /// An operation of each route that became worse. `would_fail` compares the calls of the base with those of the head.
+    pub(super) fn worse(&self, would_fail: impl Fn(&Group, &Group) -> bool) -> BTreeSet<&'a Operation<String>> {
+        let plausible = self.0.iter().filter(|(guess, route)| route.is_plausible(guess.hint));
+        let worse = plausible.filter(|(_, route)| route.is_worse(&would_fail));
+        worse.filter_map(|(_, route)| route.example).collect()
+    }
+}
