@@ -97,6 +97,35 @@ fn calls_may_be_spread_over_more_or_fewer_ids() {
 }
 
 #[test]
+fn a_request_with_an_added_id_must_make_the_calls_of_its_route() {
+    let requests = |id: u64, queries: u64| {
+        let spans = (0..40).flat_map(|number| {
+            let (first, start) = (100 * (100 * id + number), (id + number) * 1000 * MS);
+            let root =
+                Sketch::new(first, format!("GET /reports/{id}").leak(), start, start + 30 * MS).of("shop", SERVER);
+            let query =
+                |at| Sketch::new(first + at, "load", start + at * MS, start + at * MS + 9000).of("shop", CLIENT);
+            Vec::from_iter((1..=queries).map(|at| query(at).below(&root)).chain([root.clone()]))
+        });
+        spans.map(|span| span.line()).collect::<String>()
+    };
+
+    let desk = Desk::new();
+    desk.write("base.jsonl", requests(1041, 1));
+    for (queries, exit) in [(1, 0), (0, 1), (20, 1)] {
+        desk.write("head.jsonl", requests(1041, 1) + &requests(1187, queries));
+        desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[exit], queries);
+    }
+}
+
+#[test]
+fn the_ids_of_a_slow_route_do_not_pass_for_a_busy_machine() {
+    let ids = ["1041", "1187", "2210", "3977", "4502"];
+    let desk = desk_with(Place::Call, &ids.map(|id| fast(id, 30)), &ids.map(|id| slow(id, 30)));
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1);
+}
+
+#[test]
 fn a_regression_that_needs_the_unshared_ids_does_not_pass() {
     let failing = |id, count| Calls { failed: count / 3, ..fast(id, count) };
     for (base, head) in [
@@ -106,7 +135,9 @@ fn a_regression_that_needs_the_unshared_ids_does_not_pass() {
     ] {
         let desk = desk_with(Place::Request, &base, &head);
         for command in COMPARISONS {
-            desk.run(&format!("{command} head.jsonl --fail-on medium")).assert_exit(&[1, 3], (command, &head));
+            let ran = desk.run(&format!("{command} head.jsonl --fail-on medium"));
+            assert!(!ran.stdout.contains("nothing could be compared") && !ran.stdout.contains("✓ no sig"), "{ran}");
+            ran.assert_exit(&[1, 3], (command, &head));
         }
     }
 }
@@ -117,7 +148,9 @@ fn errors_that_are_spread_over_shared_names_fail() {
         let calls = |failed| Vec::from_iter(ids.split(' ').map(|id| Calls { failed, ..fast(id, 12) }));
         for (failed, exit) in [(0, 0), (4, 1)] {
             let desk = desk_with(Place::Request, &calls(0), &calls(failed));
-            desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[exit], (ids, failed));
+            let ran = desk.run("diff base.jsonl head.jsonl --fail-on medium");
+            assert_eq!(ran.stdout.matches("more errors  ").count(), 5 * exit as usize, "{ran}");
+            ran.assert_exit(&[exit], (ids, failed));
         }
     }
 }
@@ -129,7 +162,7 @@ fn another_mix_of_names_is_no_regression() {
         // Each name keeps its duration and its share of errors.
         let usual = ["2021", "2022", "2023", "2024"].map(|id| Calls {
             ms: random.choose(&[5, 400]),
-            failed: random.choose(&[0, 1, 2]),
+            failed: random.choose(&[0, 1, 3, 5]),
             ..fast(id, 5)
         });
         let [base, mut head] = [(); 2].map(|()| {

@@ -2,8 +2,10 @@
 //!
 //! Such an id is no new or vanished call. But no repair merges these names, because a slow `/reports/2024` would then hide that
 //! `/reports/2023` became slower. So only their numbers of calls are compared together.
+//!
+//! A request with an added id must make the same calls as the route's requests in the base. Otherwise it is a new call after all.
 
-use super::calls::{CallKind, Calls};
+use super::calls::{CallKind, Calls, PerTrace};
 use super::number::Number;
 use causet_traces::calls::Operation;
 use causet_traces::ids::{ID_PLACEHOLDER, certain_templates};
@@ -16,6 +18,21 @@ struct RouteNumbers {
     of_unshared_ids: Number,
     has_shared_id: bool,
     has_unshared_id: bool,
+    makes_other_calls: bool,
+}
+
+/// All requests of a route in the base, and those with added ids in the head.
+#[derive(Default)]
+struct Requests {
+    traces: [u64; 2],
+    calls: BTreeMap<CallKind, [PerTrace; 2]>,
+}
+
+impl Requests {
+    fn differ(&self, chance: f64) -> bool {
+        !self.traces.contains(&0)
+            && self.calls.values().any(|sums| Number::in_samples(*sums, self.traces).difference(chance).is_some())
+    }
 }
 
 pub(super) struct AddedIds<'a> {
@@ -29,7 +46,7 @@ pub(super) struct AddedIds<'a> {
 
 impl<'a> AddedIds<'a> {
     /// `kinds` are the calls of both sides.
-    pub(super) fn new(kinds: &[&CallKind], base: &'a Calls, head: &'a Calls) -> Self {
+    pub(super) fn new(kinds: &[&CallKind], base: &'a Calls, head: &'a Calls, chance: f64) -> Self {
         let names = [base, head].map(|calls| BTreeSet::from_iter(calls.groups.keys().map(|call| &*call.callee.name)));
         let shared = &names[0] & &names[1];
         let mut added = Self { templates: certain_templates(&names), shared, routes: BTreeMap::new() };
@@ -46,7 +63,39 @@ impl<'a> AddedIds<'a> {
             }
         }
         added.routes.retain(|_, route| route.has_shared_id && route.has_unshared_id);
+
+        for route in added.routes_with_other_calls([base, head], chance) {
+            added.routes.entry(route).and_modify(|route| route.makes_other_calls = true);
+        }
         added
+    }
+
+    /// The routes whose added requests make more or fewer of some call than all their requests in the base.
+    fn routes_with_other_calls(&self, sides: [&Calls; 2], chance: f64) -> Vec<CallKind> {
+        let mut requests: BTreeMap<CallKind, Requests> = BTreeMap::new();
+        for (side, calls) in sides.into_iter().enumerate() {
+            let mut routes_by_root = BTreeMap::new();
+            for (root, traces) in calls.roots.iter().filter(|(root, _)| side == 0 || !sides[0].roots.contains_key(root))
+            {
+                let request = CallKind { caller: None, callee: root.clone(), work: String::new(), is_inner: false };
+                if let Some(route) = self.route_of(&request).filter(|route| self.routes.contains_key(route)) {
+                    requests.entry(route.clone()).or_default().traces[side] += traces;
+                    routes_by_root.insert(root, route);
+                }
+            }
+
+            for (call, group) in calls.groups.iter().filter(|(call, _)| !call.is_inner) {
+                for (route, sums) in
+                    group.by_root.iter().filter_map(|(root, sums)| routes_by_root.get(root).zip(Some(sums)))
+                {
+                    let call = self.route_of(call).unwrap_or_else(|| call.clone());
+                    requests.entry(route.clone()).or_default().calls.entry(call).or_default()[side] += *sums;
+                }
+            }
+        }
+
+        requests.retain(|_, requests| requests.differ(chance));
+        requests.into_keys().collect()
     }
 
     fn route_of(&self, call: &CallKind) -> Option<CallKind> {
@@ -58,18 +107,18 @@ impl<'a> AddedIds<'a> {
         Some(CallKind { caller: call.caller.clone(), callee, work: String::new(), is_inner: call.is_inner })
     }
 
-    /// The template of a call to such a route.
-    pub(super) fn template_of(&self, call: &CallKind) -> Option<String> {
-        self.route_of(call).filter(|route| self.routes.contains_key(route)).map(|route| route.callee.name)
+    /// The callee with its template for a name, if it is such a route.
+    pub(super) fn template_of(&self, call: &CallKind) -> Option<Operation<String>> {
+        self.route_of(call).filter(|route| self.routes.contains_key(route)).map(|route| route.callee)
     }
 
     /// Whether the number of calls with one name has changed only because they are spread over other ids.
-    pub(super) fn explain(&self, call: &CallKind, number: Number, chance: f64) -> bool {
+    pub(super) fn explains(&self, call: &CallKind, number: Number, chance: f64) -> bool {
         let Some(route) = self.route_of(call).and_then(|route| self.routes.get(&route)) else { return false };
 
         // A single call with a new id must not let the route's other calls drown the change of a shared one.
         let is_shared = self.shared.contains(&*call.callee.name);
         let exceeds_unshared_ids = is_shared && (number + route.of_unshared_ids).confirms(number, chance);
-        !exceeds_unshared_ids && !route.of_all_ids.confirms(number, chance)
+        !route.makes_other_calls && !exceeds_unshared_ids && !route.of_all_ids.confirms(number, chance)
     }
 }

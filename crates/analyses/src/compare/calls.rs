@@ -7,6 +7,7 @@ use crate::statistics::{collected, hashed, mixed, nearest_rank, quantile, sorted
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::ops::AddAssign;
 
 /// A kind of call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
@@ -61,12 +62,24 @@ impl Group {
     /// What these calls would be with the mix of requests of other ones. Work that only the others do is taken
     /// to be like all of these.
     pub(super) fn with_mix_of(&self, other: &Self) -> Self {
+        // Requests that fail early often lack their route: then the failure makes the kind, and is not excused by it.
+        self.reweighted(other, |error_rate| error_rate < 0.5)
+    }
+
+    /// The same for [pooled](Self::pooled) groups. If they are one route, each call says something about every name, so the
+    /// sample keeps its size.
+    pub(super) fn with_names_of(&self, other: &Self) -> Self {
+        let mut expected = self.reweighted(other, |_| true);
+        expected.stats.traces = self.stats.traces;
+        expected
+    }
+
+    fn reweighted(&self, other: &Self, is_usual: fn(f64) -> bool) -> Self {
         let (mut durations, mut errors, mut variance) = (Vec::new(), 0.0, 0.0);
         for (key, wanted) in &other.parts {
             let own = self.parts.get(key).filter(|own| own.calls >= MIN_CALLS_OF_PART);
             variance += (wanted.calls as f64).powi(2) / own.map_or(self.stats.calls, |own| own.calls) as f64;
-            // Requests that fail early often lack their route: then the failure makes the kind, and is not excused by it.
-            let rate = own.map(|own| own.errors as f64 / own.calls as f64).filter(|rate| *rate < 0.5);
+            let rate = own.map(|own| own.errors as f64 / own.calls as f64).filter(|rate| is_usual(*rate));
             let error_rate = rate.unwrap_or(self.stats.error_rate());
             errors += error_rate * wanted.calls as f64;
             let (usual, count) = (own.map_or(&self.durations, |own| &own.durations), wanted.durations.len());
@@ -113,6 +126,13 @@ impl Group {
 pub(super) struct PerTrace {
     pub sum: f64,
     pub squares: f64,
+}
+
+impl AddAssign for PerTrace {
+    fn add_assign(&mut self, other: Self) {
+        self.sum += other.sum;
+        self.squares += other.squares;
+    }
 }
 
 /// One call.

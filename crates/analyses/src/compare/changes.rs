@@ -34,14 +34,14 @@ pub fn covered_changes(
     let [chance, inner_chance] =
         [kinds.len(), kinds.len() + inner.len()].map(|kinds| CHANCE / (3 * kinds.max(1)) as f64);
 
-    let added_ids = AddedIds::new(&kinds, base, head);
+    let added_ids = AddedIds::new(&kinds, base, head, chance);
     let mut covered = CoveredCalls::new(base, head, &added_ids);
     let mut spread = spread_errors(kinds.iter().copied(), base, head, chance);
 
     let mut calls: Vec<CallChange> = Vec::new();
     for call in inner {
         let number = Number::in_traces(call, base, head) + Number::of_requests(call, base, head);
-        let mut change = change(call, number, Vec::new(), base, head, inner_chance);
+        let mut change = change(call, number, InContext::default(), base, head, inner_chance);
         if !call.work.is_empty() {
             change.name_work(&call.work);
         }
@@ -53,14 +53,14 @@ pub fn covered_changes(
     for (_, namesakes) in grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call))) {
         let requests = Number::of_requests(namesakes[0], base, head);
         let together = requests + namesakes.iter().map(|call| Number::in_traces(call, base, head)).sum();
-        let is_explained = added_ids.explain(namesakes[0], together, chance);
+        let is_explained = added_ids.explains(namesakes[0], together, chance);
         calls.extend(namesakes.iter().map(|call| {
             let number = requests + Number::in_traces(call, base, head);
             // A statement that replaces another one is no change in the number of calls.
             let more = number.difference(chance).filter(|_| together.confirms(number, chance) && !is_explained);
-            let found = more.into_iter().chain(spread.remove(call)).collect();
+            let in_context = InContext { number: more, errors: spread.remove(call) };
 
-            let mut change = change(call, number, found, base, head, chance);
+            let mut change = change(call, number, in_context, base, head, chance);
             if namesakes.len() > 1 && !call.work.is_empty() {
                 change.name_work(&call.work);
             }
@@ -94,27 +94,35 @@ fn beyond_mix(plain: Option<Difference>, with_same_mix: Option<Difference>) -> O
     }
 }
 
-/// Adds the differences of errors and durations to those that were `found` in another way.
+/// The differences of a kind of call that depend on other kinds.
+#[derive(Default)]
+struct InContext {
+    number: Option<Difference>,
+    errors: Option<Difference>,
+}
+
 fn change(
     call: &CallKind,
     number: Number,
-    mut found: Vec<Difference>,
+    in_context: InContext,
     base: &Calls,
     head: &Calls,
     chance: f64,
 ) -> CallChange {
     let (before, after) = (base.groups.get(call), head.groups.get(call));
+    let mut found = Vec::from_iter(in_context.number);
     let (mut effect, mut p_value) = (0.0, 1.0);
     if let Some((before, after)) = before.zip(after) {
         (effect, p_value) = change::cliffs_delta(durations([before, after]));
         let expected = before.is_mixed().then(|| before.with_mix_of(after));
-        for compare in [errors, latency] {
+        let [errors, latency] = [errors, latency].map(|compare| {
             let plain = compare(before, after, chance);
-            found.extend(match &expected {
+            match &expected {
                 Some(expected) => beyond_mix(plain, compare(expected, after, chance)),
                 None => plain,
-            });
-        }
+            }
+        });
+        found.extend(errors.or(in_context.errors).into_iter().chain(latency));
     }
     let kind = match (before, after) {
         (None, _) => ChangeKind::New,

@@ -5,7 +5,7 @@
 
 use super::added_ids::AddedIds;
 use super::calls::{CallKind, Calls, Group};
-use super::siblings::PossibleRoutes;
+use super::siblings::{Member, PossibleRoutes};
 use super::structure::MIN_VISITS_OF_TEST;
 use crate::change::least_p_value;
 use causet_checkers::order::Sort;
@@ -78,14 +78,15 @@ impl<'a> CoveredCalls<'a> {
             return;
         }
 
-        if let Some(template) = self.added_ids.template_of(kind) {
-            self.possible_routes.add_to_route(template, kind, base, head);
+        let member = Member { call: kind, base, head, weight: change.weight };
+        if let Some(route) = self.added_ids.template_of(kind) {
+            self.possible_routes.add_to_route(route, member);
         }
         if let Some(obstacle) = Obstacle::of(base, head, chance) {
             let [before, now] = [base, head].map(|group| group.map_or(1, |group| group.stats.p50_ns.max(1)) as f64);
             let name = format!("{} `{}`", change.service, change.title());
             self.skipped.entry(obstacle).or_default().push(SkippedCall { name, slowdown: now / before });
-            self.possible_routes.add_untested(kind, base, head);
+            self.possible_routes.add_untested(member);
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! What is expected follows from the operations with which the traces begin, so that other requests are no change of the system.
 
-use super::calls::{CallKind, Calls, Group};
+use super::calls::{CallKind, Calls, PerTrace};
 use super::difference::Difference;
 use crate::change::{LOW_SLOWDOWN, MAX_WEIGHT};
 use crate::outcome::{Aspect, Severity};
@@ -27,18 +27,21 @@ impl Number {
         let roots = BTreeSet::from_iter(old.into_iter().chain(new).flat_map(|group| group.by_root.keys()));
 
         let by_root = roots.into_iter().filter_map(|root| {
-            let (known, traces) = (*base.roots.get(root)? as f64, *head.roots.get(root)? as f64);
-
-            // The mean and the variance of the number of calls in a trace.
-            let moments = |group: Option<&Group>, traces: f64| {
-                let sums = group.and_then(|group| group.by_root.get(root)).copied().unwrap_or_default();
-                (sums.sum / traces, (sums.squares / traces - (sums.sum / traces).powi(2)).max(0.0))
-            };
-            let [(before, spread_before), (after, spread_after)] = [moments(old, known), moments(new, traces)];
-            let variance = traces * traces * spread_before / known + traces * spread_after;
-            Some(Self { expected: before * traces, observed: after * traces, variance })
+            let sums =
+                [old, new].map(|group| group.and_then(|group| group.by_root.get(root)).copied().unwrap_or_default());
+            Some(Self::in_samples(sums, [*base.roots.get(root)?, *head.roots.get(root)?]))
         });
         by_root.sum()
+    }
+
+    /// The calls in so many traces of the base and of the head.
+    pub(super) fn in_samples(sums: [PerTrace; 2], traces: [u64; 2]) -> Self {
+        let traces = traces.map(|traces| traces as f64);
+        let means = [0, 1].map(|side| sums[side].sum / traces[side]);
+        let spreads = [0, 1].map(|side| (sums[side].squares / traces[side] - means[side].powi(2)).max(0.0));
+
+        let variance = traces[1] * traces[1] * spreads[0] / traces[0] + traces[1] * spreads[1];
+        Self { expected: means[0] * traces[1], observed: sums[1].sum, variance }
     }
 
     /// Requests that only one group has are compared by their share of all traces. It is the same for calls that differ only in

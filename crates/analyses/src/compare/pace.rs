@@ -59,6 +59,7 @@ pub struct GeneralSlowdown {
 #[derive(Clone, Copy)]
 struct Step<'a> {
     party: &'a str,
+    name: &'a str,
     base_ns: f64,
     head_ns: f64,
 }
@@ -121,9 +122,6 @@ impl Pace {
             let party = store.text(if peer == Sym::EMPTY { identity.service } else { peer });
             let [service, name, callee] = [identity.service, identity.name, callee].map(|name| store.text(name));
             let step = format!("{service} {name} {} {callee}", works.labels()[identity.work]);
-
-            // The ids of one slow route must not pass for many slow steps.
-            let step = ids::template(&step, IdStyles::Possible).map_or(step, |template| template.text);
             pace.add(party, step, &Histogram::of(durations.into_iter().map(|ns| (ns, 0))));
         }
         pace
@@ -144,7 +142,8 @@ impl Pace {
 
     /// The slowdown from these traces to `head`, if everything is slower alike.
     pub fn general_slowdown(&self, head: &Self) -> Option<GeneralSlowdown> {
-        let steps = self.common_steps(head, MEDIAN);
+        let medians = self.common_steps(head, MEDIAN);
+        let steps = one_for_each_route(&medians);
         let slower = count_slower(&steps);
         let most_affected = steps.chunk_by(|a, b| a.party == b.party).max_by_key(|steps| count_slower(steps))?;
         let elsewhere = slower - count_slower(most_affected);
@@ -153,7 +152,7 @@ impl Pace {
 
         let drift = Drift::of(&steps);
         let tails = self.common_steps(head, TAIL);
-        let is_alike = drift.explains(&steps) && Drift::of(&tails).explains(&tails);
+        let is_alike = drift.explains(&medians) && Drift::of(&tails).explains(&tails);
         (is_general && is_alike).then_some(GeneralSlowdown { slower, steps: steps.len(), factor: drift.factor })
     }
 
@@ -165,12 +164,19 @@ impl Pace {
                 let Some(now) = head.steps.get(party).and_then(|steps| steps.get(step)) else { continue };
                 let [base_ns, head_ns] = [before, now].map(|of| of.quantile(quantile.q).unwrap_or(0).max(1) as f64);
                 if before.count().min(now.count()) >= quantile.min_count && base_ns.max(head_ns) >= MIN_STEP_NS {
-                    common.push(Step { party, base_ns, head_ns });
+                    common.push(Step { party, name: step, base_ns, head_ns });
                 }
             }
         }
         common
     }
+}
+
+/// The ids of one slow route must not pass for many slow steps.
+fn one_for_each_route<'a>(steps: &[Step<'a>]) -> Vec<Step<'a>> {
+    let route =
+        |name: &str| ids::template(name, IdStyles::Possible).map_or_else(|| name.to_owned(), |route| route.text);
+    BTreeMap::from_iter(steps.iter().map(|step| ((step.party, route(step.name)), *step))).into_values().collect()
 }
 
 fn count_slower(steps: &[Step<'_>]) -> usize {

@@ -84,16 +84,19 @@ pub(super) fn spread_errors<'a>(
     }
     routes.retain(|_, siblings| siblings.iter().any(|it| it.call.callee != siblings[0].call.callee));
 
-    // Errors have a third of the chance, as they have for a single call.
+    // The routes share one level of significance, which adds to that of the single calls.
     let chance = CHANCE / (3 * routes.len().max(1)) as f64;
     let mut rises: BTreeMap<&CallKind, Difference> = BTreeMap::new();
     for siblings in routes.values() {
         let Some(together) = rise_at_same_mix(siblings, base, head, chance) else { continue };
+
+        // A sibling with a stray error is not to blame.
         for sibling in siblings {
             let own = Difference::of_errors(sibling.error_rates());
-            let severity = own.severity.min(together.severity);
-            if severity > rises.get(sibling.call).and_then(|known| known.severity) {
-                rises.insert(sibling.call, Difference { severity, ..own });
+            if own.severity >= together.severity
+                && together.severity > rises.get(sibling.call).and_then(|known| known.severity)
+            {
+                rises.insert(sibling.call, Difference { severity: together.severity, ..own });
             }
         }
     }
@@ -120,43 +123,49 @@ fn rise_at_same_mix(siblings: &[Recurring<'_>], base: &Calls, head: &Calls, chan
     has_risen.then(|| Difference::of_errors(rates))
 }
 
-/// The calls of what may be one route.
-#[derive(Default)]
-struct PossibleRoute<'a> {
-    names: BTreeSet<&'a str>,
-    /// A report names a recorded operation, since redaction does not know the guessed templates of a statement.
-    example: Option<&'a Operation<String>>,
-    /// Each with a hash of its name.
-    base: Vec<(u64, &'a Group)>,
-    head: Vec<(u64, &'a Group)>,
+/// A kind of call that may belong to a route.
+#[derive(Clone, Copy)]
+pub(super) struct Member<'a> {
+    pub call: &'a CallKind,
+    pub base: Option<&'a Group>,
+    pub head: Option<&'a Group>,
+    /// Of its own change.
+    pub weight: f64,
 }
 
-impl<'a> PossibleRoute<'a> {
-    fn add(&mut self, call: &'a CallKind, base: Option<&'a Group>, head: Option<&'a Group>) {
-        self.names.insert(&call.callee.name);
-        self.example = self.example.or(head.map(|_| &call.callee));
+/// The calls of what may be one route.
+#[derive(Default)]
+struct PossibleRoute<'a>(Vec<Member<'a>>);
 
-        let named = |group| (hashed(&call.callee.name), group);
-        self.base.extend(base.map(named));
-        self.head.extend(head.map(named));
+impl<'a> PossibleRoute<'a> {
+    fn is_plausible(&self, hint: Hint) -> bool {
+        let names = BTreeSet::from_iter(self.0.iter().map(|member| &member.call.callee.name)).len();
+        match hint {
+            Hint::Form | Hint::AddedId => names > 1,
+            Hint::Segment { .. } => self.sides().iter().all(|side| side.len().min(names) >= SEVERAL_NAMES),
+        }
+    }
+
+    /// The groups of the base and of the head, each with a hash of its name.
+    fn sides(&self) -> [Vec<(u64, &'a Group)>; 2] {
+        [0, 1].map(|side| {
+            let named = |it: &Member<'a>| Some((hashed(&it.call.callee.name), [it.base, it.head][side]?));
+            self.0.iter().filter_map(named).collect()
+        })
     }
 
     /// More calls with a name that was always slow are no regression, so it must also show at the same mix of names.
     fn is_worse(&self, would_fail: impl Fn(&Group, &Group) -> bool) -> bool {
-        let [base, head] = [&self.base, &self.head].map(|groups| Group::pooled(groups));
-        would_fail(&base, &head) && {
-            // If they are one route, each call of the base says something about every name.
-            let mut expected = base.with_mix_of(&head);
-            expected.stats.traces = base.stats.traces;
-            would_fail(&expected, &head)
-        }
+        let [base, head] = self.sides().map(|groups| Group::pooled(&groups));
+        would_fail(&base, &head) && would_fail(&base.with_names_of(&head), &head)
     }
 
-    fn is_plausible(&self, hint: Hint) -> bool {
-        match hint {
-            Hint::Form | Hint::AddedId => self.names.len() > 1,
-            Hint::Segment { .. } => self.names.len().min(self.base.len()).min(self.head.len()) >= SEVERAL_NAMES,
-        }
+    /// The operation of the head that changed most, or else a new one. A report can't name the template, because redaction does
+    /// not know the guessed templates of a statement.
+    fn example(&self) -> Option<&'a Operation<String>> {
+        let in_head = self.0.iter().filter(|member| member.head.is_some());
+        let most = in_head.max_by(|a, b| a.weight.total_cmp(&b.weight).then(a.base.is_none().cmp(&b.base.is_none())));
+        most.map(|member| &member.call.callee)
     }
 }
 
@@ -165,28 +174,21 @@ impl<'a> PossibleRoute<'a> {
 pub(super) struct PossibleRoutes<'a>(BTreeMap<Guess, PossibleRoute<'a>>);
 
 impl<'a> PossibleRoutes<'a> {
-    pub(super) fn add_untested(&mut self, call: &'a CallKind, base: Option<&'a Group>, head: Option<&'a Group>) {
-        for guess in guesses(call, base.is_some() && head.is_some()) {
-            self.0.entry(guess).or_default().add(call, base, head);
+    pub(super) fn add_untested(&mut self, member: Member<'a>) {
+        for guess in guesses(member.call, member.base.is_some() && member.head.is_some()) {
+            self.0.entry(guess).or_default().0.push(member);
         }
     }
 
     /// Adds any call of a route with added ids.
-    pub(super) fn add_to_route(
-        &mut self,
-        template: String,
-        call: &'a CallKind,
-        base: Option<&'a Group>,
-        head: Option<&'a Group>,
-    ) {
-        let guess = Guess { route: Operation { name: template, ..call.callee.clone() }, hint: Hint::AddedId };
-        self.0.entry(guess).or_default().add(call, base, head);
+    pub(super) fn add_to_route(&mut self, route: Operation<String>, member: Member<'a>) {
+        self.0.entry(Guess { route, hint: Hint::AddedId }).or_default().0.push(member);
     }
 
     /// An operation of each route that became worse. `would_fail` compares the calls of the base with those of the head.
     pub(super) fn worse(&self, would_fail: impl Fn(&Group, &Group) -> bool) -> BTreeSet<&'a Operation<String>> {
-        let plausible = self.0.iter().filter(|(guess, route)| route.is_plausible(guess.hint));
-        let worse = plausible.filter(|(_, route)| route.is_worse(&would_fail));
-        worse.filter_map(|(_, route)| route.example).collect()
+        let worse =
+            self.0.iter().filter(|(guess, route)| route.is_plausible(guess.hint) && route.is_worse(&would_fail));
+        worse.filter_map(|(_, route)| route.example()).collect()
     }
 }

@@ -65,10 +65,7 @@ impl CallTotals {
         merge_pairs(&mut self.groups, other.groups, |ours, theirs| {
             ours.traces += theirs.traces;
             ours.failed = ours.failed.take().or(theirs.failed);
-            merge_pairs(&mut ours.by_root, theirs.by_root, |ours, theirs| {
-                ours.sum += theirs.sum;
-                ours.squares += theirs.squares;
-            });
+            merge_pairs(&mut ours.by_root, theirs.by_root, |ours, theirs| *ours += theirs);
             merge_pairs(&mut ours.parts, theirs.parts, |ours, (calls, errors, durations)| {
                 (ours.0, ours.1) = (ours.0 + calls, ours.1 + errors);
                 ours.2.merge(&durations);

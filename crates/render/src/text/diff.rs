@@ -25,7 +25,7 @@ pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &
     });
     super::overview::account(out, report, look);
     // The summary has words for too few traces, but would take any other lack for a success.
-    let is_vacuous = report.analysis.has_compared_nothing() && !changes.has_too_few_traces();
+    let is_vacuous = report.analysis.has_inconclusive_comparison() && !changes.has_too_few_traces();
     if is_calm && !is_vacuous || changes.significant > 0 {
         put!(out, "{}", summary(changes, has_cause));
     }

@@ -57,6 +57,9 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         None if analysis.has_compared_nothing() => {
             put!(out, "{ODD}nothing could be compared{ODD:#}: no operation has enough completed calls on both sides");
         }
+        None if analysis.has_inconclusive_comparison() => {
+            put!(out, "{ODD}no likely cause{ODD:#}, but operations with similar names became worse together");
+        }
         None if report.analysis.findings.iter().any(|finding| finding.severity >= Severity::High) => {
             put!(out, "{ODD}no significant change{ODD:#} in latency, errors or calls, but there are severe findings");
         }

@@ -72,6 +72,12 @@ impl Analysis {
 
     /// Whether there was a comparison in which no change could have shown.
     pub fn has_compared_nothing(&self) -> bool {
+        self.has_inconclusive_comparison() && self.coverage_of(Judge::Changes).is_some_and(|it| it.decided == 0)
+    }
+
+    /// Whether there was a comparison that can't pass, even if it has found no change.
+    #[doc(hidden)]
+    pub fn has_inconclusive_comparison(&self) -> bool {
         self.coverage_of(Judge::Changes).is_some_and(|coverage| !coverage.is_sufficient())
     }
 

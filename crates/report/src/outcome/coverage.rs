@@ -108,7 +108,7 @@ pub struct Coverage {
     /// How many units it was given.
     given: u64,
     /// How many of them it has found right or wrong.
-    decided: u64,
+    pub(super) decided: u64,
     /// What those consist of, such as `412 statements`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     extent: Option<String>,
