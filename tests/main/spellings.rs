@@ -324,6 +324,7 @@ fn a_new_or_renamed_route_is_no_id() {
         ("v1/orders/{id} v2/orders/{id}", "v2/orders/{id}"),
         ("v1/orders/1041", "v2/orders/1187"),
         ("v1 v2", "v3"),
+        ("{id} GetHTTP2Stats", "{id}"),
         ("v1beta1", "v1"),
         ("v1alpha1 v1beta1", "v1beta1"),
         ("2fa mfa", "mfa"),

@@ -56,7 +56,8 @@ impl<'a> AddedIds<'a> {
             let (route, number) = (added.routes.entry(route).or_default(), Number::in_traces(call, base, head));
             route.of_all_ids = route.of_all_ids + number;
             if added.shared.contains(&*call.callee.name) {
-                route.has_shared_id = true;
+                // A shared `/orders/{id}` does not count: a new name beside it may be a route that only looks like an id.
+                route.has_shared_id |= added.templates.contains_key(&*call.callee.name);
             } else {
                 route.of_unshared_ids = route.of_unshared_ids + number;
                 route.has_unshared_id = true;
@@ -74,20 +75,18 @@ impl<'a> AddedIds<'a> {
     fn routes_with_other_calls(&self, sides: [&Calls; 2], chance: f64) -> Vec<CallKind> {
         let mut requests: BTreeMap<CallKind, Requests> = BTreeMap::new();
         for (side, calls) in sides.into_iter().enumerate() {
+            let is_counted = |root: &Operation<String>| side == 0 || !sides[0].roots.contains_key(root);
             let mut routes_by_root = BTreeMap::new();
-            for (root, traces) in calls.roots.iter().filter(|(root, _)| side == 0 || !sides[0].roots.contains_key(root))
-            {
+            for (root, traces) in calls.roots.iter().filter(|(root, _)| is_counted(root)) {
                 let request = CallKind { caller: None, callee: root.clone(), work: String::new(), is_inner: false };
-                if let Some(route) = self.route_of(&request).filter(|route| self.routes.contains_key(route)) {
-                    requests.entry(route.clone()).or_default().traces[side] += traces;
-                    routes_by_root.insert(root, route);
-                }
+                let Some(route) = self.route_with_added_id(&request) else { continue };
+                requests.entry(route.clone()).or_default().traces[side] += traces;
+                routes_by_root.insert(root, route);
             }
 
             for (call, group) in calls.groups.iter().filter(|(call, _)| !call.is_inner) {
-                for (route, sums) in
-                    group.by_root.iter().filter_map(|(root, sums)| routes_by_root.get(root).zip(Some(sums)))
-                {
+                for (root, sums) in &group.by_root {
+                    let Some(route) = routes_by_root.get(root) else { continue };
                     let call = self.route_of(call).unwrap_or_else(|| call.clone());
                     requests.entry(route.clone()).or_default().calls.entry(call).or_default()[side] += *sums;
                 }
@@ -107,9 +106,9 @@ impl<'a> AddedIds<'a> {
         Some(CallKind { caller: call.caller.clone(), callee, work: String::new(), is_inner: call.is_inner })
     }
 
-    /// The callee with its template for a name, if it is such a route.
-    pub(super) fn template_of(&self, call: &CallKind) -> Option<Operation<String>> {
-        self.route_of(call).filter(|route| self.routes.contains_key(route)).map(|route| route.callee)
+    /// The call with its template for a name, if one side has added an id to its route.
+    pub(super) fn route_with_added_id(&self, call: &CallKind) -> Option<CallKind> {
+        self.route_of(call).filter(|route| self.routes.contains_key(route))
     }
 
     /// Whether the number of calls with one name has changed only because they are spread over other ids.

@@ -79,8 +79,8 @@ impl<'a> CoveredCalls<'a> {
         }
 
         let member = Member { call: kind, base, head, weight: change.weight };
-        if let Some(route) = self.added_ids.template_of(kind) {
-            self.possible_routes.add_to_route(route, member);
+        if let Some(route) = self.added_ids.route_with_added_id(kind) {
+            self.possible_routes.add_to_route(route.callee, member);
         }
         if let Some(obstacle) = Obstacle::of(base, head, chance) {
             let [before, now] = [base, head].map(|group| group.map_or(1, |group| group.stats.p50_ns.max(1)) as f64);
