@@ -45,7 +45,8 @@ pub fn tame(text: &mut String) -> bool {
 pub(super) fn printable<R: Clone + Serialize + DeserializeOwned>(report: &R) -> Cow<'_, R> {
     // JSON escapes control characters, so that most reports need no second look.
     let text = serde_json::to_string(report).expect("a report is plain data");
-    if !text.contains(|c| c == '\\' || is_wild(c)) {
+    let escapes_control = ["\\b", "\\f", "\\n", "\\r", "\\t", "\\u"].iter().any(|escape| text.contains(escape));
+    if !escapes_control && !text.contains(is_wild) {
         return Cow::Borrowed(report);
     }
     let mut value = serde_json::to_value(report).expect("a report is plain data");

@@ -86,20 +86,21 @@ impl Members {
     }
 
     fn count_requests(&mut self, store: &SpanStore) {
-        let mut requests = vec![Timeline::default(); store.resources().len()];
+        let mut requests = vec![Vec::new(); store.resources().len()];
         let mut last_spans: Vec<Option<StoredSpan<'_>>> = vec![None; requests.len()];
         for span in store.iter().filter(|span| span.is_timed()) {
             let process = span.process_id().index();
             if span.kind() == SpanKind::Server {
-                requests[process].add(span.start());
+                requests[process].push(span.start());
             }
-            if last_spans[process].is_none_or(|last| recency(last) < recency(span)) {
+            if last_spans[process].is_none_or(|last| is_later(span, last)) {
                 last_spans[process] = Some(span);
             }
         }
 
         for (requests, last) in requests.into_iter().zip(last_spans) {
             let Some(last) = last else { continue };
+            let requests = Timeline::of(&requests);
             let member = Member { requests, last_seen: last.start(), last_span: span_ref(store, last.index()) };
             self.add_member(last.service_text(), store.text(last.process().1).to_owned(), member);
         }
@@ -108,13 +109,14 @@ impl Members {
     fn count_calls(&mut self, store: &SpanStore, family: &Family) {
         let known = family.addresses(store);
         let mut addresses = vec![Address::default(); known.texts().len()];
+        let mut unanswered = vec![Vec::new(); addresses.len()];
         let mut handlers = foldhash::HashSet::default();
         for call in store.iter().filter(|span| span.kind() == SpanKind::Client && known.number(*span) > 0) {
             let number = known.number(call);
             let address = &mut addresses[number];
             match family.response(call) {
                 Reply::Received | Reply::Presumed => address.last_answered = address.last_answered.max(call.start()),
-                _ if family.has_failed(call) => address.unanswered.add(call.start()),
+                _ if family.has_failed(call) => unanswered[number].push(call.start()),
                 // A caller that cancels a call learns nothing about the server.
                 Reply::Missed | Reply::Unknown => {}
             }
@@ -127,6 +129,9 @@ impl Members {
             }
         }
 
+        for (address, starts) in addresses.iter_mut().zip(&unanswered) {
+            address.unanswered = Timeline::of(starts);
+        }
         for (text, address) in known.texts().iter().zip(addresses).filter(|(_, address)| *address != Address::default())
         {
             self.add_address(text.clone(), address);
@@ -272,8 +277,10 @@ fn requests_of<'m>(members: impl Iterator<Item = &'m Member>) -> Timeline {
 }
 
 /// Ids break ties, so that all partitions agree on the last span.
-fn recency(span: StoredSpan<'_>) -> (u64, u128, u64) {
-    (span.start(), span.trace_id(), span.id())
+#[inline]
+fn is_later(span: StoredSpan<'_>, other: StoredSpan<'_>) -> bool {
+    let ids = |span: StoredSpan<'_>| (span.trace_id(), span.id());
+    span.start().cmp(&other.start()).then_with(|| ids(span).cmp(&ids(other))).is_gt()
 }
 
 impl Member {

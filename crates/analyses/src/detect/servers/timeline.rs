@@ -17,10 +17,21 @@ pub(super) struct Timeline {
 }
 
 impl Timeline {
-    pub(super) fn add(&mut self, time: u64) {
-        self.cover(time, time);
-        *self.buckets.entry(time >> self.shift).or_default() += 1;
-        self.count += 1;
+    pub(super) fn of(times: &[u64]) -> Self {
+        let mut timeline = Self::default();
+        let Some((first, last)) = times.iter().min().zip(times.iter().max()) else { return timeline };
+        timeline.cover(*first, *last);
+
+        // An array spares each time a search in the map.
+        let first_bucket = first >> timeline.shift;
+        let mut counts = [0; MAX_BUCKETS as usize];
+        for time in times {
+            counts[((time >> timeline.shift) - first_bucket) as usize] += 1;
+        }
+
+        let used = (0..).zip(counts).filter(|(_, count)| *count > 0);
+        let buckets = used.map(|(offset, count)| (first_bucket + offset, count)).collect();
+        Self { count: times.len() as u64, buckets, ..timeline }
     }
 
     pub(super) fn merge(&mut self, other: &Self) {
@@ -68,5 +79,22 @@ impl Timeline {
     pub(super) fn gaps(&self) -> impl Iterator<Item = Range<u64>> {
         let neighbors = self.buckets.keys().zip(self.buckets.keys().skip(1));
         neighbors.map(|(one, next)| self.bounds(*one).end..self.bounds(*next).start).filter(|gap| !gap.is_empty())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_does_not_matter_how_times_are_divided() {
+        for step in [0, 1, 3, 1_000_003, u64::MAX / 400] {
+            let times = Vec::from_iter((0..400).map(|number| u64::MAX - number * 7 % 400 * step));
+            for size in [1, 7, 399] {
+                let mut merged = Timeline::default();
+                times.chunks(size).for_each(|part| merged.merge(&Timeline::of(part)));
+                assert_eq!(merged, Timeline::of(&times), "{step} {size}");
+            }
+        }
     }
 }
