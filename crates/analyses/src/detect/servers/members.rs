@@ -74,7 +74,11 @@ impl Members {
 
         members.count_requests(store);
         if !is_final || !members.failing.is_empty() && super::run::has_replicas(store) {
-            members.count_calls(store, family);
+            members.find_addresses(store, family);
+        }
+        // Deciding all replies is costly, and they can show a death only at the address of a single replica.
+        if !is_final || members.addresses.values().any(|address| members.replica_at(address).is_some()) {
+            members.count_responses(store, family);
         }
         members
     }
@@ -106,35 +110,41 @@ impl Members {
         }
     }
 
-    fn count_calls(&mut self, store: &SpanStore, family: &Family) {
+    /// Finds the members that answer at each address.
+    fn find_addresses(&mut self, store: &SpanStore, family: &Family) {
         let known = family.addresses(store);
-        let mut addresses = vec![Address::default(); known.texts().len()];
-        let mut unanswered = vec![Vec::new(); addresses.len()];
         let mut handlers = foldhash::HashSet::default();
+        for callee in store.iter().filter(|span| span.kind() == SpanKind::Server && !family.is_inner(*span)) {
+            let call = family.parent(callee.index()).map(|call| store.span(call));
+            let number = call.filter(|call| call.kind() == SpanKind::Client).map_or(0, |call| known.number(call));
+
+            if number > 0 && handlers.insert((number, callee.process_id().index())) {
+                let instance = store.text(callee.process().1).to_owned();
+                let address = self.addresses.entry(known.texts()[number].clone()).or_default();
+                address.members.insert(MemberName { service: callee.service_text().to_owned(), instance });
+            }
+        }
+    }
+
+    fn count_responses(&mut self, store: &SpanStore, family: &Family) {
+        let known = family.addresses(store);
+        let mut last_answered = vec![0; known.texts().len()];
+        let mut unanswered = vec![Vec::new(); known.texts().len()];
         for call in store.iter().filter(|span| span.kind() == SpanKind::Client && known.number(*span) > 0) {
             let number = known.number(call);
-            let address = &mut addresses[number];
             match family.response(call) {
-                Reply::Received | Reply::Presumed => address.last_answered = address.last_answered.max(call.start()),
+                Reply::Received | Reply::Presumed => last_answered[number] = call.start().max(last_answered[number]),
                 _ if family.has_failed(call) => unanswered[number].push(call.start()),
                 // A caller that cancels a call learns nothing about the server.
                 Reply::Missed | Reply::Unknown => {}
             }
+        }
 
-            for callee in family.children_of(call).filter(|callee| callee.kind() == SpanKind::Server) {
-                if handlers.insert((number, callee.process_id().index())) {
-                    let instance = store.text(callee.process().1).to_owned();
-                    address.members.insert(MemberName { service: callee.service_text().to_owned(), instance });
-                }
+        for ((text, last_answered), starts) in known.texts().iter().zip(last_answered).zip(&unanswered) {
+            let address = Address { last_answered, unanswered: Timeline::of(starts), ..Address::default() };
+            if address != Address::default() {
+                self.add_address(text.clone(), address);
             }
-        }
-
-        for (address, starts) in addresses.iter_mut().zip(&unanswered) {
-            address.unanswered = Timeline::of(starts);
-        }
-        for (text, address) in known.texts().iter().zip(addresses).filter(|(_, address)| *address != Address::default())
-        {
-            self.add_address(text.clone(), address);
         }
     }
 
@@ -187,11 +197,15 @@ impl Members {
         deaths.collect::<BTreeMap<_, _>>().into_values().collect()
     }
 
-    fn death(&self, address: &Address) -> Option<ServerFault> {
-        // Several members answer at the address of a load balancer.
+    /// The one member that answers at an address, if its service has others. Several answer at that of a load balancer.
+    fn replica_at(&self, address: &Address) -> Option<&Member> {
         let MemberName { service, instance } = address.members.first().filter(|_| address.members.len() == 1)?;
-        let members = self.services.get(service).filter(|members| members.len() > 1)?;
-        let member = members.get(instance)?;
+        self.services.get(service).filter(|members| members.len() > 1)?.get(instance)
+    }
+
+    fn death(&self, address: &Address) -> Option<ServerFault> {
+        let member = self.replica_at(address)?;
+        let MemberName { service, instance } = address.members.first()?;
 
         // A process loses its last spans when it dies, so an answer is a sign of life too.
         let start_ns = member.last_seen.max(address.last_answered);
