@@ -1,7 +1,8 @@
 //! Routes to which one side of a comparison has added an id, as `/orders/1187` beside the `/orders/1041` of both sides.
 //!
 //! Such an id is no new or vanished call. But no repair merges these names, because a slow `/reports/2024` would then hide that
-//! `/reports/2023` became slower. So only their numbers of calls are compared together.
+//! `/reports/2023` became slower. So this module adds up their calls, and `siblings.rs` tests their errors
+//! and latency together.
 //!
 //! A request with an added id must make the same calls as the route's requests in the base. Otherwise it is a new call after all.
 

@@ -111,7 +111,7 @@ fn rise_at_same_mix(siblings: &[Recurring<'_>], base: &Calls, head: &Calls, chan
         [0, 1].map(|side| sums[side] + share * rates[side])
     });
 
-    // One trace may call all siblings, and it is one observation.
+    // One trace may call all siblings, so the sample is no larger than the traces of their root operations.
     let traces_with = |calls: &Calls| -> u64 {
         let groups = siblings.iter().filter_map(|sibling| calls.groups.get(sibling.call));
         let roots = BTreeSet::from_iter(groups.flat_map(|group| group.by_root.keys()));
