@@ -10,7 +10,7 @@
 //! time of the check alone and bytes it allocated. Everything here runs on one thread.
 
 mod generate;
-#[path = "../../tests/main/public_data.rs"]
+#[path = "../../tests/kit/public_data.rs"]
 mod public_data;
 
 use causet::formats::{Reading, Source, by_id, recognise};

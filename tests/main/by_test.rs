@@ -1,5 +1,6 @@
 //! Each test is compared with itself: changes for the worse fail, and nothing else does.
 
+use crate::kit::by_test::request;
 use crate::kit::{Desk, Draws, Random, attribute};
 use serde_json::{Value, json};
 use std::fs;
@@ -157,30 +158,6 @@ const EDITS: &[(&str, &str, &str)] = &[
         "200;BEGIN;UPDATE t SET a = a + 1;UPDATE u SET b = b + 1;COMMIT",
     ),
 ];
-
-/// One line of OTLP. Each test has a route and a line of code of its own.
-pub(crate) fn request(position: usize, test: usize, request: &str) -> Value {
-    let spans = request.split(';').enumerate().map(|(at, part)| {
-        let start = 1_700_000_000_000_000_000 + position * 1_000_000 + at * 1_000;
-        let mut span = json!({
-            "traceId": format!("{:032x}", position + 1), "spanId": format!("{:016x}", at + 1), "name": format!("GET /r{test}"),
-            "kind": 2, "startTimeUnixNano": start, "endTimeUnixNano": start + 900_000,
-            "attributes": [attribute("test.case.name", format!("test_{test}")), attribute("http.response.status_code", part)],
-        });
-        if at > 0 {
-            span["kind"] = json!(3);
-            span["name"] = json!("query");
-            span["parentSpanId"] = json!(format!("{:016x}", 1));
-            span["endTimeUnixNano"] = json!(start + 500);
-            span["attributes"] = json!([
-                attribute("db.system", "postgresql"), attribute("db.statement", part),
-                attribute("code.file.path", "views.py"), attribute("code.line.number", (test + 1).to_string()),
-            ]);
-        }
-        span
-    });
-    json!({"resourceSpans": [{"resource": {"attributes": [attribute("service.name", "app")]}, "scopeSpans": [{"spans": Vec::from_iter(spans)}]}]})
-}
 
 pub(crate) fn write<'a>(path: PathBuf, tests: impl IntoIterator<Item = (usize, &'a str)>) {
     let lines =

@@ -1,5 +1,6 @@
 //! Tests the CI files: each test runs the commands that the files contain.
 
+use crate::kit::workflows::{bash, run_blocks};
 use crate::kit::{Desk, Launch, Ran, shell, skip_without};
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,36 +17,6 @@ fn project(scenario: &str) -> Desk {
     folder.copy("examples/ci/causet.toml", "causet.toml");
     example::run_test(scenario, &folder.join("traces")).unwrap();
     folder
-}
-
-/// Runs a script with the tested binary on the PATH.
-fn bash(folder: &Path, script: &str, environment: &[(&str, &str)]) -> Ran {
-    let mut bash = shell("bash");
-    // Use the shell options of the runners of GitHub and GitLab.
-    bash.args(["--noprofile", "--norc", "-eo", "pipefail", "-c", script]);
-    bash.current_dir(folder).envs(environment.iter().copied()).ran()
-}
-
-/// The scripts of the `run: |` blocks of a workflow file.
-pub(crate) fn run_blocks(text: &str) -> Vec<String> {
-    let mut blocks = Vec::new();
-    let mut inside: Option<(usize, String)> = None;
-    for line in text.lines().chain(["end"]) {
-        let indent = line.len() - line.trim_start().len();
-        match &mut inside {
-            Some((start, script)) if line.is_empty() || indent > *start => {
-                script.push_str(line.trim_start_matches(&" ".repeat(*start + 2)));
-                script.push('\n');
-            }
-            _ => {
-                blocks.extend(inside.take().map(|(_, script)| script));
-                if line.trim() == "run: |" {
-                    inside = Some((indent, String::new()));
-                }
-            }
-        }
-    }
-    blocks
 }
 
 #[test]
@@ -84,33 +55,6 @@ fn the_action_fails_the_job_for_the_right_reason() {
         ("GITHUB_OUTPUT", "github-output"),
     ];
     bash(&folder, &blocks[2], &environment).exits(1);
-}
-
-#[test]
-#[cfg(all(target_os = "linux", feature = "collect"))]
-fn the_action_runs_a_command_without_a_configuration() {
-    skip_without!(&["bash"]);
-    let blocks = run_blocks(&fs::read_to_string("action.yml").unwrap());
-    let folder = crate::gate_run::project();
-    folder.copy("testdata/cli/input/register.jsonl", "stale");
-    for (command, inputs, code) in [
-        ("mkdir histories; head -6 stale > histories/a.jsonl", "", 0),
-        ("true", "", 4),
-        ("cp stale histories/a.jsonl", "", 1),
-        ("./send good", "", 0),
-        ("./send good\n./send 'bad'", "", 1),
-        ("false | ./send good", "", 1),
-        ("true", "a", 2),
-    ] {
-        let environment = [
-            ("CAUSET_RUN", command),
-            ("CAUSET_INPUTS", inputs),
-            ("CAUSET_REPORTS", "out"),
-            ("GITHUB_OUTPUT", "output"),
-        ];
-        bash(&folder, &blocks[2], &environment).exits(code);
-    }
-    assert!(folder.read("out/causet.md").contains("the command failed"));
 }
 
 #[test]

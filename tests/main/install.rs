@@ -203,7 +203,7 @@ fn a_build_has_the_toolchain_of_causet() {
 fn the_action_puts_the_release_of_its_repository_on_the_path() {
     skip_without!(PROGRAMS);
     let machine = Machine::new(RELEASED);
-    let blocks = crate::ci::run_blocks(&fs::read_to_string("action.yml").unwrap());
+    let blocks = crate::kit::workflows::run_blocks(&fs::read_to_string("action.yml").unwrap());
     let runner = "mkdir -p ann/causet/releases; mv releases ann/causet/releases/download
         export GITHUB_SERVER_URL=${CAUSET_RELEASES%/releases} CAUSET_RELEASES= CAUSET_REPOSITORY=ann/causet CAUSET_ACTION=source
         export GITHUB_OUTPUT=output GITHUB_PATH=path RUNNER_OS=Linux RUNNER_ARCH=X64";

@@ -1,5 +1,6 @@
 //! OTLP log records become events of their spans, in bounded memory, and reports quote them.
 
+use crate::kit::logs::{START, events, load, protobuf};
 use crate::kit::{Desk, attribute};
 use causet::pipeline::{Context, Data, Inputs, read};
 use causet::store::{SpanLog, SpanLogs};
@@ -9,7 +10,6 @@ use prost::Message;
 use serde_json::{Value, json};
 use std::path::Path;
 
-const START: u64 = 1_700_000_000_000_000_000;
 const MS: u64 = 1_000_000;
 
 /// Trace 1: span 1 on one node, and its child 2 on another, which fails. Both take 100 ms.
@@ -39,33 +39,6 @@ fn with(mut record: Value, fields: &Value) -> Value {
 
 fn document(records: &[Value]) -> String {
     format!("{}\n", json!({"resourceLogs": [{"scopeLogs": [{"logRecords": records}]}]}))
-}
-
-/// A `LogsData` with a record for each trace id and span id, severity and message.
-pub(crate) fn protobuf(records: &[((u128, u64), i32, &str)]) -> Vec<u8> {
-    let record = |&((trace, span), severity_number, body): &((u128, u64), i32, &str)| LogRecord {
-        time_unix_nano: START + MS,
-        trace_id: trace.to_be_bytes().to_vec(),
-        span_id: span.to_be_bytes().to_vec(),
-        severity_number,
-        body: Some(AnyValue { value: Some(any_value::Value::StringValue(body.to_owned())) }),
-        ..LogRecord::default()
-    };
-    let scope = ScopeLogs { log_records: records.iter().map(record).collect(), ..ScopeLogs::default() };
-    LogsData { resource_logs: vec![ResourceLogs { scope_logs: vec![scope], ..ResourceLogs::default() }] }
-        .encode_to_vec()
-}
-
-pub(crate) fn load(folder: &Path) -> Data {
-    let data = read(&Inputs::new([folder.to_str().unwrap()]), &Context::default());
-    assert!(data.errors.is_empty() && data.inputs.iter().all(|input| input.skipped.is_empty()), "{:?}", data.inputs);
-    data
-}
-
-/// The names of the events of a span.
-pub(crate) fn events(data: &Data, id: u64) -> Vec<&str> {
-    let span = data.spans.iter().find(|span| span.id() == id).unwrap();
-    span.events().map(|event| data.spans.text(event.name)).collect()
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! A query that reads only some columns of a Parquet file answers like one that reads all, and trusts no file wrongly.
 
-use crate::kit::{Desk, Launch, causet};
+use crate::kit::{Desk, Launch, attribute, causet, decoded_spans, export};
+use causet::calls::Failures;
 use causet::formats::traces::parquet::{IndexedFile, OutlineNeeds, Sweep, TraceBatch, WantedTraces, encode};
 use causet::pipeline::{self, Context, Inputs, QueryOptions};
 use causet::store::{Any, NewSpan, OUTLINE_RULES, SpanStore, StoreBuilder};
@@ -93,4 +94,67 @@ fn a_file_is_read_whole_unless_its_notes_are_about_exactly_its_spans() {
     let rules = format!("{OUTLINE_RULES:016x}");
     let footer = u32::from_le_bytes(file[file.len() - 8..][..4].try_into().unwrap()) as usize;
     assert!(!String::from_utf8_lossy(&file[file.len() - 8 - footer..]).contains(&rules));
+}
+
+/// One span for each kind, status and attribute that may decide an outcome.
+fn outcomes() -> SpanStore {
+    let http = [200, 302, 400, 404, 408, 429, 499, 500, 503, 504].map(|code| json!(code)).to_vec();
+    let grpc = (0..=16).map(|code| json!(code)).chain(["OK", "NOT_FOUND", "UNAVAILABLE"].map(Into::into)).collect();
+    let words = vec![json!(true), json!(false), json!("true"), json!(""), json!("404"), json!("timeout")];
+    let families = [
+        ("http.response.status_code http.status_code", http),
+        ("rpc.grpc.status_code rpc.response.status_code grpc.status_code", grpc),
+        (
+            "error error.type db.response.status_code asgi.event.type causet.outcome.contradiction causet.outcome.undecided",
+            words,
+        ),
+    ];
+
+    let mut signs = Vec::new();
+    for (keys, values) in families {
+        for key in keys.split(' ') {
+            signs.extend(values.iter().map(|value| json!({"attributes": [attribute(key, value)]})));
+        }
+    }
+    for attributes in [vec![], vec![attribute("exception.escaped", true)], vec![attribute("exception.escaped", false)]]
+    {
+        signs.push(json!({"events": [{"name": "exception", "timeUnixNano": 2, "attributes": attributes}]}));
+    }
+
+    let mut spans = Vec::new();
+    for (sign, variant) in signs.iter().flat_map(|sign| (0..18).map(move |variant| (sign, variant))) {
+        let id = spans.len() + 1;
+        let mut span = json!({
+            "traceId": format!("{id:032x}"), "spanId": format!("{id:016x}"), "name": "get", "kind": variant / 3,
+            "status": {"code": variant % 3}, "startTimeUnixNano": 1, "endTimeUnixNano": 2,
+        });
+        span.as_object_mut().unwrap().extend(sign.as_object().unwrap().clone());
+        spans.push(span);
+    }
+    decoded_spans("otlp-json", export(&[], &spans).to_string())
+}
+
+#[test]
+fn the_rules_have_not_changed_unnoticed() {
+    let store = outcomes();
+    let failures = Failures::new(&store);
+    let mut results = Vec::from_iter(store.iter().map(|span| failures.has_failed(&store, span)));
+
+    let defects: [fn(NewSpan) -> NewSpan; 8] = [
+        |span| span,
+        |span| NewSpan { id: span.id - 1, ..span },
+        |span| NewSpan { id: span.id - 1, parent: span.id - 1, ..span },
+        |span| NewSpan { trace_id: 1, parent: span.id - 1, ..span },
+        |span| NewSpan { parent: 999, ..span },
+        |span| NewSpan { start: 0, ..span },
+        |span| NewSpan { end: 0, ..span },
+        |span| NewSpan { end: span.start - 1, ..span },
+    ];
+    results.extend(defects.map(|defect| spans(4, |span| if span.id == 3 { defect(span) } else { span }).is_sound()));
+
+    let hash = results.iter().fold(1, |hash, &result| causet::statistics::mixed(hash) ^ u64::from(result));
+    assert!(
+        [hash, OUTLINE_RULES] == [0x0, 0xce64_582f_bb26_6d93],
+        "spans are judged differently now: put {hash:#x} here, and into OUTLINE_RULES"
+    );
 }

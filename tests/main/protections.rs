@@ -1,6 +1,7 @@
 //! What protects a statement is compared through any edit, any version of the file, and any merge of it.
 
-use crate::by_test::{kinds_of, request, write};
+use crate::by_test::{kinds_of, write};
+use crate::kit::by_test::request;
 use crate::kit::{Desk, Random, span_of};
 use serde_json::json;
 

@@ -1,8 +1,8 @@
 //! A declared quotation is redacted whatever the words around it are.
 
+use crate::kit::secrets::{leak, traces};
 use crate::kit::{Desk, Draws, Random};
 use crate::partitions::TINY;
-use crate::private_values::{leak, traces};
 use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Inputs};
 use causet_report::outcome::{Finding, Quotation, Report, RootCause};
 use causet_traces::private::Privacy;

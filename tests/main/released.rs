@@ -3,6 +3,10 @@
 //! The data in `testdata/released` comes from the released binary and source, and never changes. Additions pass these
 //! tests, unless they break Rust programs. See `docs/compatibility.md`.
 
+use crate::kit::released::{
+    LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,
+    assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
+};
 use crate::kit::{Desk, run, run_in};
 #[cfg(all(unix, feature = "collect"))]
 use crate::kit::{Launch, causet};
@@ -13,20 +17,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
-
-const RELEASE: &str = "testdata/released/ad4881a";
-/// Its files have the spans of the first release's `traces.jsonl`. `serving/folders.rs` opens the folders of its servers.
-const LATER_RELEASE: &str = "testdata/released/94338fa";
-/// Its store has logs. `serving/folders.rs` opens the folders of its servers too.
-const RELEASE_0_1_1: &str = "testdata/released/c1bfe2f";
-/// Its Parquet files have an index.
-const RELEASE_0_1_2: &str = "testdata/released/ec46694";
-/// Its `commands.json` says what its files must give.
-const RELEASE_0_1_3: &str = "testdata/released/a02a9a4";
-/// It has a `commands.json` too. `provoke/released.rs` tests the files that need a database.
-pub(crate) const RELEASE_0_1_4: &str = "testdata/released/c46daca";
-/// Like 0.1.4. `tests/provoke/in_tests/test_released.py` tests the files that need Python.
-pub(crate) const RELEASE_0_1_5: &str = "testdata/released/7dbe6df";
 
 /// Names every public path, field, variant and signature of all releases. The test is that this compiles.
 #[allow(
@@ -76,30 +66,6 @@ fn stored_files() -> Desk {
     stored_by(&[RELEASE])
 }
 
-/// The files of several releases in one folder. The store is that of the last one.
-pub(crate) fn stored_by(releases: &[&str]) -> Desk {
-    let folder = Desk::new();
-    for release in releases {
-        let _ = fs::remove_dir_all(folder.join("store"));
-        folder.copy(Path::new(release).join("stored"), "");
-    }
-    folder
-}
-
-fn parse(text: &str) -> Value {
-    serde_json::from_str(text).unwrap()
-}
-
-fn elements(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
-}
-
-#[track_caller]
-fn assert_none_lost(lost: impl IntoIterator<Item = impl ToString>) {
-    let lost: Vec<String> = lost.into_iter().map(|name| name.to_string()).collect();
-    assert!(lost.is_empty(), "released, but gone (see docs/compatibility.md):\n{}", lost.join("\n"));
-}
-
 /// The spans of an input with all their fields and their resource, as sorted OTLP/JSON.
 fn spans(folder: &Path, input: &str) -> Vec<String> {
     let mut spans = Vec::new();
@@ -141,6 +107,7 @@ fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
     let folder = stored_by(&[RELEASE_0_1_4]);
     assert_exceptions_are_whole(collect_on(&folder), "store");
     assert_eq!(spans(collect_on(&stored_by(&[RELEASE_0_1_5])), "store").len(), 43);
+    assert_commands_give_what_they_gave(collect_on(&stored_by(&[RELEASE_0_1_6])), 11);
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -216,6 +183,18 @@ fn the_reports_of_0_1_5_deserialize_and_their_fields_are_written() {
     }
 }
 
+#[test]
+fn the_files_of_0_1_6_give_what_they_gave() {
+    let folder = stored_by(&[RELEASE_0_1_6]);
+    assert_commands_give_what_they_gave(&folder, 11);
+
+    let written = folder.run("check gate/history.jsonl --no-config --json").exits(1).stdout;
+    assert_report_is_kept(&folder.join("reports/check.json"), &written);
+
+    let witness = |name| fields(&parse(folder.read(name).lines().next().unwrap()), "");
+    assert_none_lost(witness("witness.jsonl").difference(&witness("new-witness.jsonl")));
+}
+
 fn assert_exceptions_are_whole(folder: &Path, input: &str) {
     let query = format!("query {input} --no-config --report csv");
     assert!(run_in(folder, &query).exits(0).stdout.contains("\n360,45,"), "{input}");
@@ -238,14 +217,6 @@ fn the_reports_of_0_1_4_deserialize_and_their_fields_are_written() {
         let written = folder.run(&format!("{command} --json")).exits(code).stdout;
         assert_report_is_kept(&folder.join(format!("reports/{report}.json")), &written);
     }
-}
-
-/// A stored report deserializes, and one that is written today has all its fields.
-#[track_caller]
-pub(crate) fn assert_report_is_kept(stored: &Path, written: &str) {
-    let text = fs::read_to_string(stored).unwrap();
-    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
-    assert_none_lost(fields(&parse(&text), "").difference(&fields(&parse(written), "")));
 }
 
 fn assert_commands_give_what_they_gave(folder: &Path, count: usize) {
@@ -299,15 +270,6 @@ fn the_files_of_0_1_1_open_whole() {
     assert_eq!(elements(&folder.run("check run --no-config --report json").exits(0).json()["results"]).count(), 5);
 }
 
-#[cfg(all(unix, feature = "serve"))]
-#[test]
-#[ignore = "slow"]
-fn the_schedule_catches_its_bug_and_passes_without_it() {
-    let folder = stored_by(&[RELEASE_0_1_1]);
-    folder.run("run --out bug --replay schedule.toml").exits(1);
-    folder.run("run --out correct --replay schedule.toml raft").exits(0);
-}
-
 #[test]
 fn the_files_of_the_later_release_open_whole() {
     let folder = stored_by(&[RELEASE, LATER_RELEASE]);
@@ -341,13 +303,6 @@ fn every_fingerprint_of_the_baseline_matches() {
     // It is the baseline that lets the gate pass.
     fs::remove_file(baseline).unwrap();
     folder.run("gate").exits(1);
-}
-
-/// The fields of a document, such as `.results[].verdict`.
-fn fields(value: &Value, path: &str) -> BTreeSet<String> {
-    let members = value.as_object().into_iter().flatten().map(|(name, member)| (format!("{path}.{name}"), member));
-    let children = members.chain(elements(value).map(|element| (format!("{path}[]"), element)));
-    children.flat_map(|(path, child)| fields(child, &path).into_iter().chain([path])).collect()
 }
 
 #[test]

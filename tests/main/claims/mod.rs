@@ -119,7 +119,7 @@ fn assert_is_a_difference(report: &Value, case: &str) {
 
 #[test]
 fn sentences_that_were_wrong() {
-    crate::field::run("sentences");
+    crate::kit::field::run("sentences");
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn copied(path: &str) -> Desk {
 
 #[test]
 fn second_questions() {
-    crate::field::run("browse");
+    crate::kit::field::run("browse");
 }
 
 /// Each line has a search and the number of its traces. The page is tested with the same ones.

@@ -48,7 +48,7 @@ fn orders() -> Desk {
 
 #[test]
 fn searches_as_users_type_them() {
-    crate::field::run("search");
+    crate::kit::field::run("search");
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 mod any_memory;
 mod before;
-mod hidden_evidence;
 mod monotonic;
 mod partial;
 mod problems;

@@ -12,39 +12,11 @@ mod truth;
 mod values;
 
 use crate::inputs::archives::zip;
+use crate::kit::why::{assert_well_formed, texts, violated};
 use crate::kit::{Desk, run_in, skip_without};
 use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
 use std::fs;
 use std::path::Path;
-
-/// The report of a command that finds a violation.
-fn violated(folder: &Path, arguments: &str) -> FullReport {
-    let report: FullReport = run_in(folder, &arguments.replacen(' ', " --report json ", 1)).exits(1).parse();
-    report.why.iter().for_each(assert_well_formed);
-    report
-}
-
-fn texts(why: &Why) -> String {
-    why.steps.iter().map(|step| format!("{}\n", step.text)).collect()
-}
-
-fn assert_well_formed(why: &Why) {
-    let RunExcerpt { nodes, events, messages, faults, .. } = &why.excerpt;
-    assert!((1..=Why::MAX_STEPS).contains(&why.steps.len()), "{why:?}");
-    assert!(events.len() <= RunExcerpt::MAX_EVENTS && faults.len() <= RunExcerpt::MAX_FAULTS);
-    assert!(events.is_sorted_by_key(|event| event.time_ns));
-    assert!(why.steps.is_sorted_by_key(|step| step.time_ns), "{}", texts(why));
-    assert!(why.fault.as_ref().is_none_or(|fault| faults.contains(fault) && !why.undisturbed));
-    for step in &why.steps {
-        let event = step.event.map(|event| &events[event as usize]);
-        assert_eq!(event.map(|event| &nodes[event.node as usize].name), step.node.as_ref(), "{step:?}");
-        assert_eq!(step.span_id.is_some(), step.trace_id.is_some(), "{step:?}");
-    }
-    for message in messages {
-        assert!((message.from as usize) < events.len() && (message.to_node as usize) < nodes.len());
-        assert!(message.to.is_none_or(|to| to > message.from && events[to as usize].node == message.to_node));
-    }
-}
 
 #[test]
 fn a_read_of_a_failed_write_has_not_missed_a_concurrent_one() {
@@ -172,26 +144,4 @@ fn the_method_knows_no_system_and_no_bug() {
         let words: Vec<&str> = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').collect();
         assert_eq!(names.iter().find(|name| words.contains(&name.as_str())), None, "{}", file.display());
     }
-}
-
-#[test]
-fn a_run_of_real_processes_is_explained() {
-    skip_without!(&["python3"]);
-    let folder = Desk::new();
-    folder.copy("testdata/nodes/node.py", "node.py");
-    // Each node keeps its values to itself.
-    let report = violated(
-        &folder,
-        "run --bin python3 --workload lin-kv --faults none --duration 1s --out run -- node.py lin-kv memory",
-    );
-    let why = &report.why[0];
-    assert!(why.basis == WhyBasis::ExactEvents && why.node.is_some(), "{why:?}");
-    assert!(texts(why).contains("; no other server confirmed it"), "{}", texts(why));
-    // However busy the machine is, no fault was injected.
-    assert_eq!(why.fault, None);
-    let again = violated(&folder, "why run");
-    assert_eq!(again.why[0].steps, why.steps);
-    // The traces have the same operations, which are checked only once.
-    assert!(again.results.iter().all(|result| result.input.ends_with("history.jsonl")), "{:?}", again.results);
-    assert!(violated(&folder, "why run/traces.otlp.jsonl").why.iter().all(|why| why.fault.is_none()));
 }

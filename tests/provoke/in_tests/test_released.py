@@ -1,4 +1,4 @@
-"""The baseline and the report that `provoke -- pytest` of release 0.1.5 wrote."""
+"""The baselines and the report that `provoke -- pytest` of releases 0.1.5 and 0.1.6 wrote."""
 
 import json
 import shutil
@@ -6,7 +6,8 @@ from pathlib import Path
 
 from provoking import Provoked
 
-STORED = Path(__file__).parents[3] / "testdata/released/7dbe6df/stored"
+RELEASED = Path(__file__).parents[3] / "testdata/released"
+STORED = RELEASED / "7dbe6df/stored"
 
 
 def fields(value: object, path: str = "") -> set[str]:
@@ -32,3 +33,10 @@ def test_accepted_races_stay_accepted_and_fields_are_still_written(tmp_path: Pat
         ("error", "medium"),
     ]
     assert fields(json.loads(failed.json)) >= fields(json.loads((STORED / "reports/provoke-tests.json").read_text()))
+
+
+def test_the_race_that_0_1_6_accepted_stays_accepted(tmp_path: Path) -> None:
+    project = Path(shutil.copytree(RELEASED / "4d01376/stored/in-tests", tmp_path / "in-tests"))
+    accepted = Provoked(project, "--", "pytest")
+    assert accepted.code == 0, accepted.output
+    assert "1 accepted" in accepted.text

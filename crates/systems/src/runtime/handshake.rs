@@ -24,8 +24,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::oneshot;
 
-/// Messages have no version of their own, so only equal programs talk to each other.
-const PROGRAM: &str = concat!("causet ", env!("CARGO_PKG_VERSION"), ", handshake 2");
+/// Messages have no version of their own, so a server names the release that last changed them.
+const PROGRAM: &str = "causet 0.1.6, handshake 2";
 /// The release whose encodings a server keeps to until the [upgrade](super::upgrade) is complete. It greets as that program
 /// meanwhile, and appends its own name, which that release ignores.
 const PREVIOUS_PROGRAM: &str = "causet 0.1.5, handshake 2";

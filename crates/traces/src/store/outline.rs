@@ -9,7 +9,7 @@ use super::{NewSpan, SpanStore, StoreBuilder};
 use foldhash::{HashMap, HashSet};
 
 /// Names the rules by which this build finds duplicates, defects and failures. What was recorded under another name is not used,
-/// which makes queries on stored files slow. A test notices each change of their source.
+/// which makes queries on stored files slow. A test compares their results on a fixed input.
 #[doc(hidden)]
 pub const OUTLINE_RULES: u64 = 0xce64_582f_bb26_6d93;
 
@@ -129,31 +129,5 @@ impl OutlineBuilder {
         let (traces, traits) = (self.traces.items, self.traits.items);
         let (failed, undecided) = (failed.into(), fixedbitset::FixedBitSet::new().into());
         SpanStore { spans, traces, traits, failed, undecided, has_distinct_ids: true, ..shared.finish() }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_rules_have_not_changed_unnoticed() {
-        let sources = [
-            include_str!("../calls/classes.rs"),
-            include_str!("../calls/failure.rs"),
-            include_str!("../calls/protocols.rs"),
-            include_str!("../semconv.rs"),
-            include_str!("duplicates.rs"),
-            include_str!("repair/ids.rs"),
-            include_str!("repair/mod.rs"),
-            include_str!("repair/parts.rs"),
-        ]
-        .concat();
-        // A checkout may convert line ends.
-        let bytes = sources.bytes().filter(|byte| *byte != b'\r');
-        let hash =
-            bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
-        assert!(
-            hash == 0x883e_cd70_c44a_6ba7,
-            "put {hash:#x} here; if any span is judged differently now, also into OUTLINE_RULES"
-        );
     }
 }

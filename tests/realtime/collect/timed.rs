@@ -1,0 +1,79 @@
+//! The verdict of a collector that `--timeout` ends before `--max-delay` has passed.
+
+use super::live::operations;
+use super::{Collector, PROTOBUF};
+use crate::kit::verdicts::{Facts, assert_kept};
+use crate::kit::{Desk, causet};
+use std::io::read_to_string;
+use std::process::Stdio;
+
+/// The requests of each run. Its name begins with the model.
+fn runs() -> Vec<(&'static str, Vec<Vec<u8>>)> {
+    let three = |change, look, found| operations(1, &[(change, 1, 10, 20), (change, 2, 30, 40), (look, found, 70, 80)]);
+    let count = |found| operations(1, &[("read", 0, 10, 20), ("add", 1, 30, 40), ("read", found, 50, 60)]);
+    vec![
+        ("register correct", vec![three("write", "read", 2)]),
+        ("register stale", vec![three("write", "read", 1)]),
+        ("register explained-later", vec![three("write", "read", 1), operations(11, &[("write", 1, 35, 75)])]),
+        ("fifo-queue correct", vec![three("enqueue", "dequeue", 1)]),
+        ("fifo-queue sent-twice", vec![three("enqueue", "dequeue", 1); 2]),
+        ("fifo-queue reordered", vec![three("enqueue", "dequeue", 2)]),
+        ("fifo-queue reordered-and-sent-twice", vec![three("enqueue", "dequeue", 2); 2]),
+        ("fifo-queue filled-before", vec![three("enqueue", "dequeue", 7)]),
+        ("fifo-queue refused-export", vec![three("enqueue", "dequeue", 1), b"\x0a\x7fcut off".to_vec()]),
+        ("counter correct", vec![count(1)]),
+        ("counter lost", vec![count(0)]),
+    ]
+}
+
+struct Ending {
+    code: i32,
+    printed: String,
+}
+
+fn until_timeout(run: &str, has_store: bool) -> Ending {
+    let (_, requests) = runs().into_iter().find(|(name, _)| *name == run).expect(run);
+    let (model, _) = run.split_once(' ').unwrap();
+
+    // On a busy machine, the time may run out before the requests arrive.
+    for timeout in ["1s", "4s", "20s"] {
+        let store = Desk::vacant("store");
+        let mut command = causet(&format!("collect --max-delay 1h --property linearizable --model {model}"));
+        command.args(["--timeout", timeout]).stdout(Stdio::piped());
+        if has_store {
+            command.arg("--store").arg(&store);
+        }
+
+        let mut collector = Collector::run(command);
+        if requests
+            .iter()
+            .all(|request| matches!(collector.post("/v1/traces", PROTOBUF, request), Some((200 | 400, ..))))
+        {
+            let notes = read_to_string(&mut collector.notes).unwrap();
+            let printed = read_to_string(collector.process.stdout.take().unwrap()).unwrap() + &notes;
+            return Ending { code: collector.process.wait().unwrap().code().unwrap(), printed };
+        }
+    }
+    panic!("the collector took no requests");
+}
+
+#[test]
+fn short_runs_keep_their_released_verdicts() {
+    assert_kept("collect.txt", runs().iter().map(|(name, _)| format!("collect {name}")), 1, |command| {
+        let ending = until_timeout(command.strip_prefix("collect ").unwrap(), true);
+        Facts::from([format!("exit={}", ending.code)])
+    });
+}
+
+#[test]
+fn what_is_left_is_checked_in_the_end_or_counted() {
+    for (run, expected, text) in [
+        ("fifo-queue correct", 0, "until the collector ends"),
+        ("fifo-queue reordered", 1, "violated   linearizable"),
+        ("fifo-queue refused-export", 3, "the first 3 and the last 0 of 3 operations (some spans were refused"),
+    ] {
+        let Ending { code, printed } = until_timeout(run, false);
+        assert!(code == expected && printed.contains(text), "{run}: exit {code}\n{printed}");
+        assert_eq!(printed.contains("not checked live"), code == 3, "{run}: {printed}");
+    }
+}
