@@ -288,3 +288,44 @@ fn every_anomaly_is_documented() {
         assert!(pages.contains(&format!("`{id}`")), "{id}");
     }
 }
+
+#[test]
+fn a_span_hides_no_history() {
+    for init in ["--version", "init"] {
+        let folder = &project();
+        folder.run(init).exits(0);
+        for (history, code) in [("stale", 1), ("unread", 3), ("fresh", 0)] {
+            for spans in ["true", "./send good"] {
+                gate_script(folder, &[], &format!("{spans}; {}", records(history))).assert_exit(&[code], (init, spans));
+            }
+        }
+    }
+}
+
+#[test]
+fn old_histories_beside_spans_are_named_or_rejected() {
+    let folder = &project();
+    let last_line =
+        |code| gate_script(folder, &[], "./send good").exits(code).stdout.lines().last().unwrap().to_owned();
+    gate_script(folder, &[], &records("fresh")).exits(0);
+    assert!(last_line(0).contains("1 old history file"));
+
+    folder.run("init --traces traces --histories histories").exits(0);
+    assert!(last_line(4).split(';').next().unwrap().ends_with("the command wrote no history to histories"));
+
+    folder.write("causet.toml", folder.read("causet.toml").replace("fresh-histories", "# "));
+    assert!(last_line(0).contains("1 old history file"));
+}
+
+#[test]
+fn other_files_are_only_named_without_a_configuration() {
+    let folder = &project();
+    let others = "mkdir -p histories; echo 'import os' > histories/a.py; cp good histories/spans.json";
+    for (more, code) in [("true", 4), ("./send good", 0), (&records("fresh"), 0), (&records("stale"), 1)] {
+        gate_script(folder, &[], &format!("{others}; {more}")).exits(code).says("histories/a.py, histories/spans.json");
+    }
+    gate_script(folder, &[], "./send good; head -c -20 stale > histories/kv.jsonl").exits(3);
+
+    folder.run("init").exits(0);
+    gate_script(folder, &[], &format!("{others}; {}", records("fresh"))).exits(2);
+}

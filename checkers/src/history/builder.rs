@@ -268,6 +268,28 @@ impl HistoryBuilder {
         Ok(())
     }
 
+    /// Gives an operation that has ended an unknown outcome. `index` counts the calls.
+    #[doc(hidden)]
+    pub fn forget_outcome(&mut self, index: usize) {
+        let operation = &mut self.history.all[index];
+        self.history.failed -= usize::from(operation.status == Status::Fail);
+        self.history.pending += usize::from(operation.status != Status::Info);
+
+        operation.status = Status::Info;
+        operation.output = Value::Nil;
+        operation.ret = OPEN;
+        self.history.times[index].1 = OPEN;
+        self.read_steps(index);
+    }
+
+    /// Ends the pending operation of a process as if it had timed out.
+    #[doc(hidden)]
+    pub fn abandon(&mut self, process: &str) {
+        if let Some(index) = self.process_ids.get(process).and_then(|&id| self.open[id as usize].take()) {
+            self.read_steps(index);
+        }
+    }
+
     /// Reads the steps of a transaction that has ended.
     fn read_steps(&mut self, index: usize) {
         let operation = &self.history.all[index];
@@ -331,6 +353,13 @@ impl HistoryBuilder {
     pub fn open_input(&self, process: &str) -> Option<&Value> {
         let id = *self.process_ids.get(process)?;
         self.open[id as usize].map(|index| &self.history.all[index].input)
+    }
+
+    /// The function of the pending operation of a process, for readers whose completions omit it.
+    #[doc(hidden)]
+    pub fn open_function(&self, process: &str) -> Option<&str> {
+        let id = *self.process_ids.get(process)?;
+        self.open[id as usize].map(|index| self.history.function(index))
     }
 
     /// Replaces the input of the pending operation of a process, for clients that record it only when the call ends.

@@ -229,6 +229,7 @@ impl StepsBuilder {
         if self.made.rows.len() <= index {
             self.made.rows.resize(index + 1, OTHER);
         }
+        self.made.rows[index] = OTHER;
         let Some(steps) = steps(operation) else { return };
         self.made.has_commit_versions |= commit_version(operation).is_some();
         let space = number(&mut self.spaces, &operation.key);

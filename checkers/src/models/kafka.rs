@@ -47,6 +47,14 @@ pub(crate) enum LogStep<'h> {
 }
 
 impl Kafka {
+    /// The operations that neither send nor receive messages, nor choose their keys.
+    pub(crate) const CONTROLS: [&str; 2] = ["crash", "debug-topic-partitions"];
+
+    /// Why a function can't be judged, unless the model has it.
+    pub(crate) fn refusal(function: &str) -> Option<Unsupported> {
+        ENTRY.function(function).is_none().then(|| Unsupported(format!("the model kafka has no `{function}`")))
+    }
+
     /// Whether a history has a send or a poll of this form.
     pub(crate) fn recognizes(history: &History) -> bool {
         let has_steps = |op: &Operation| log_steps(op).is_ok_and(|steps| !steps.is_empty());

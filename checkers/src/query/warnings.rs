@@ -42,6 +42,7 @@ impl Prepared<'_> {
         }
         let subject = Subject { history, model: &*self.model, objects: &self.objects, shrink: self.query.shrink };
         warnings.extend(invariants::tolerated(&subject, property.id));
+        warnings.extend(invariants::unchecked(history, property.id));
         warnings
     }
 

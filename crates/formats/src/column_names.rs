@@ -127,12 +127,21 @@ impl ColumnNames {
         text
     }
 
-    /// `None` without two ids, a date and a name.
+    /// `None` without an id, a date and a name.
     pub(crate) fn for_spans(mut self) -> Option<Self> {
         let has_hex_ids = self.columns.iter().filter(|column| column.has_ids()).count() >= 2;
-        let spans = if has_hex_ids { self.name_hex_ids()? } else { self.name_ids_by_references()? };
-        let span_ids = spans.distinct();
-        self.name_first("parent_span_id", |column| column.values().any(|cell| span_ids.contains(cell)));
+        // In a history, reads refer to the writes of their key like children to their parents.
+        if !has_hex_ids && self.clone().for_history().is_some() {
+            return None;
+        }
+
+        match if has_hex_ids { self.name_hex_ids() } else { self.name_ids_by_references() } {
+            Some(spans) => {
+                let span_ids = spans.distinct();
+                self.name_first("parent_span_id", |column| column.values().any(|cell| span_ids.contains(cell)));
+            }
+            None => drop(self.name_first("trace_id", SampledColumn::has_ids)?),
+        }
 
         if self.name_interval(["start", "end"], SampledColumn::has_dates).is_none() {
             self.name_first("start", SampledColumn::has_dates)?;
@@ -163,11 +172,6 @@ impl ColumnNames {
 
     /// The same for ids of any spelling: one column refers to the ids of other rows, which are in the same trace.
     fn name_ids_by_references(&mut self) -> Option<SampledColumn> {
-        // In a history, reads refer to the writes of their key in the same way.
-        if self.clone().for_history().is_some() {
-            return None;
-        }
-
         let mut unique =
             self.columns.iter().filter(|column| !column.has_dates() && column.distinct().len() == column.cells.len());
         let (index, edges) = unique

@@ -72,7 +72,9 @@ fn proposed_columns(head: &[u8]) -> Option<String> {
     let columns = ColumnNames::numbered(head, table::headerless_width(head)?)?;
 
     if let Some(spans) = columns.clone().for_spans() {
-        let section = proposed(&csv::sample(head, &spans.names, &is_span))?;
+        let section = proposed(&csv::sample(head, &spans.names, &is_span)).unwrap_or_else(|| {
+            "# To do: name a column that tells the rows of a trace apart `span_id`.\n[spans]\n".to_owned()
+        });
         let section = section.replacen("[spans]\n", &format!("[spans]\ncolumns = {:?}\n", spans.names), 1);
         return Some(format!("{REVIEW}.\n{}{section}", spans.legend()));
     }
@@ -84,6 +86,12 @@ fn proposed_columns(head: &[u8]) -> Option<String> {
         history.legend(),
         history.names
     ))
+}
+
+/// The list of objects that has the most data.
+fn largest_list(document: &Value) -> Option<&[Value]> {
+    let size = |items: &&[Value]| items.iter().flat_map(fields).count();
+    fields(document).filter_map(|(_, value)| value.as_list()).filter(|items| size(items) > 0).max_by_key(size)
 }
 
 /// What a proposal is made from.
@@ -108,6 +116,20 @@ fn beginning(path: &Path) -> io::Result<Beginning> {
             || (fields(record).count() > 2 || ["id", "trace_id"].iter().any(|id| field(record, id).is_some()))
                 && field(record, "data").is_none()
     };
+    // A document may list its nodes or its faults too.
+    let operations = records::leading(&head, Notation::Json, 10 * SAMPLE, &is_operation);
+    if operations.first().is_some_and(is_operation) {
+        return Ok(Beginning::Records(operations));
+    }
+
+    let documents = operations;
+    if let [document] = &documents[..]
+        && let Some(items) = largest_list(document).filter(|_| !is_span(document) && !is_trace(document))
+        && items.iter().all(is_record)
+    {
+        return Ok(Beginning::Records(items.iter().take(10 * SAMPLE).cloned().collect()));
+    }
+
     let found = records::leading(&head, Notation::Json, 10 * SAMPLE, &is_record);
     if !found.is_empty() {
         return Ok(Beginning::Records(found));

@@ -2,6 +2,7 @@
 
 mod any_memory;
 mod before;
+mod every_operation;
 mod monotonic;
 mod partial;
 mod problems;

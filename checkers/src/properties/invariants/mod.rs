@@ -19,6 +19,7 @@ use crate::models::{Bank, Counter, FifoQueue, Kafka, Set, UnorderedQueue};
 use crate::order::Sort;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 use counter::Bounds;
+use std::collections::BTreeMap;
 
 pub(crate) const ENGINE: &str = "invariants";
 
@@ -60,7 +61,7 @@ pub(super) static CONSTANT_TOTAL: PropertyEntry = PropertyEntry {
     summary: "every read of a bank shows the same total",
     documentation: "What Jepsen's bank test requires, and what snapshot isolation guarantees for it. The total is that of \
         the model option `balances`; without it, the one that most reads show. No balance may be null, and with the \
-        option `negative=false`, none may be negative. Which transfers a read includes is not checked, so it needs no search.",
+        option `negative=false`, none may be negative. Transfers and other operations are only counted, so it needs no search.",
     time: TimeUse::None,
     weaker: None,
     decide: Decide::EachObject(|subject, object, _| match subject.model.as_any().downcast_ref::<Bank>() {
@@ -79,7 +80,8 @@ pub(super) static ORDERED_DELIVERY: PropertyEntry = PropertyEntry {
         repeat none while the key stays assigned to it; a poll returns no message whose send failed or had not been \
         called; and no acknowledged message is passed over by all consumers. Messages that \
         no consumer has reached cause a warning. If consumers subscribe, their positions may change between \
-        polls. Cycles between transactions of several steps are not searched, so such a history never holds.",
+        polls. Cycles between transactions of several steps are not searched, so such a history never holds. `crash` and \
+        `debug-topic-partitions` are only counted.",
     time: TimeUse::Order,
     weaker: None,
     decide: Decide::EachObject(|subject, object, _| match subject.model.as_any().is::<Kafka>() {
@@ -205,8 +207,11 @@ fn violation(
 
 fn unsupported(subject: &Subject<'_>, object: &Object) -> Option<Cause> {
     let Subject { history, model, .. } = *subject;
-    let mut indices = object.1.iter().filter(|_| !model.as_any().is::<Kafka>());
-    let (index, refusal) = indices.find_map(|&index| Some((index, model.only_reads(history, index).err()?)))?;
+    let refusal = |index: u32| match model.as_any().is::<Kafka>() {
+        true => Kafka::refusal(history.function(index as usize)),
+        false => model.only_reads(history, index).err(),
+    };
+    let (index, refusal) = object.1.iter().find_map(|&index| Some((index, refusal(index)?)))?;
     let detail = format!("operation {index}, `{}`: {refusal}", words(history, index));
     Some(Cause { kind: CauseKind::Unsupported, detail })
 }
@@ -243,6 +248,22 @@ fn durable(subject: &Subject<'_>, object: &Object, _: &Budget) -> Verdict {
     } else {
         only_for("durable", "sets, queues and counters")
     }
+}
+
+/// Counts and names the operations that are irrelevant to a property by its definition.
+pub(crate) fn unchecked(history: &History, property: &str) -> Option<String> {
+    let is_irrelevant: fn(&str) -> bool = match property {
+        "constant-total" => |function| function != "read",
+        "ordered-delivery" => |function| Kafka::CONTROLS.contains(&function),
+        _ => return None,
+    };
+
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for function in (0..history.len()).map(|index| history.function(index)).filter(|name| is_irrelevant(name)) {
+        *counts.entry(function).or_default() += 1;
+    }
+    let named = Vec::from_iter(counts.iter().map(|(function, count)| format!("{count} `{function}`")));
+    (!named.is_empty()).then(|| format!("{property} does not check these operations: {}", named.join(", ")))
 }
 
 /// Anomalies that a property allows, one sentence each: those of the first object that has any.

@@ -2,7 +2,8 @@
 //!
 //! Events and complete operations go to separate builders, because the type of a mixed file is known only at the end.
 
-use super::events::{Calls, literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
+use super::calls::{Calls, Invocation};
+use super::events::{literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
 use super::jsonl_line::Says;
 use super::kind::Kind;
 use super::mapper::Mapper;
@@ -158,6 +159,9 @@ impl Tables {
                 self.events.places.push(at, "");
                 self.events.builder.set_position(at.position());
                 if let Err(reason) = self.event(&process, &function, kind, key, value, time) {
+                    if kind != Kind::Invoke {
+                        self.calls.surplus_response(&process, &mut self.events.builder);
+                    }
                     self.events.misfits.push(at, reason);
                 }
             }
@@ -175,10 +179,8 @@ impl Tables {
     ) -> Result<(), String> {
         let builder = &mut self.events.builder;
         if kind == Kind::Invoke {
-            let key = key.unwrap_or_default();
-            builder.invoke(process, function, key.clone(), value, time).map_err(|bad| bad.to_string())?;
-            self.calls.called(process, None, key);
-            return Ok(());
+            let call = Invocation { process, function, key: key.unwrap_or_default(), input: value, time };
+            return self.calls.invoke(call, builder).map_err(|bad| bad.to_string());
         }
         self.calls.check_key(process, key.as_ref().filter(|key| !key.is_nil()))?;
         if !self.is_literal {

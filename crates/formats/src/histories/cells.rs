@@ -110,6 +110,30 @@ pub(super) fn name_of(mapping: &HistoryMapping, record: &Value) -> Result<Option
     Ok(Some(name))
 }
 
+/// The client of a record, such as `h1/7` for a host and a thread. `None` if a part is missing.
+pub(super) fn process_of(mapping: &HistoryMapping, record: &Value) -> Result<Option<String>, String> {
+    let part = |path: &String| {
+        let default = path.strip_prefix('=').or_else(|| Some(path.split_once("|=")?.1));
+        Ok(text(record, Some(path), "process")?.or(default.map(str::to_owned)))
+    };
+
+    match mapping.process_paths() {
+        [] => text(record, None, "process"),
+        [only] => part(only),
+        paths => {
+            let parts: Vec<Option<String>> = paths.iter().map(part).collect::<Result<_, _>>()?;
+            if parts.iter().flatten().any(|part| part == "nemesis") {
+                return Ok(Some("nemesis".to_owned()));
+            }
+
+            // Different clients must not get the same name.
+            let quoted = |part: String| if part.contains(['/', '"']) { format!("{part:?}") } else { part };
+            let parts: Option<Vec<String>> = parts.into_iter().map(|part| part.map(quoted)).collect();
+            Ok(parts.map(|parts| parts.join("/")))
+        }
+    }
+}
+
 /// A field that the mapping names; if it names none, the field with causet's own name, which the first records may lack.
 pub(super) fn at<'r>(record: &'r Value, path: Option<&String>, own: &str) -> Option<&'r Value> {
     field(record, path.map_or(own, String::as_str)).filter(|value| !value.is_nil())

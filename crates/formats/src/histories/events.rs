@@ -3,6 +3,7 @@
 //! Whether `[3 1]` means a key and a value depends on the whole history. Events are buffered until one of them decides
 //! it, usually the first. Every event that can't become part of the history is reported with its position.
 
+use super::calls::{Calls, Invocation};
 use super::inventory::Inventory;
 use super::kind::Kind;
 use super::suspects::Suspects;
@@ -162,7 +163,11 @@ impl Events {
         {
             return self.messages.push(event);
         }
+        let responder = (event.kind != Kind::Invoke).then(|| event.process.clone());
         if let Err(reason) = self.take(event, &mut into.history) {
+            if let Some(process) = responder {
+                self.calls.surplus_response(&process, &mut into.history);
+            }
             into.skipped.push(at, reason);
         }
     }
@@ -171,10 +176,10 @@ impl Events {
         history.set_position(event.at.position());
         let Event { at: _, kind, process, function, key, value, time, fields } = event;
         history.set_fields(fields);
-        let called = (kind != Kind::Invoke).then(|| self.calls.function(&process)).flatten();
+        let called = (kind != Kind::Invoke).then(|| history.open_function(&process)).flatten();
         // A completion without a value does not show that it ends a transaction.
-        let renamed = called.as_deref() == Some("txn") && matches!(function.as_deref(), Some("read" | "write"));
-        let named = if renamed { called } else { function.or(called) };
+        let renamed = called == Some("txn") && matches!(function.as_deref(), Some("read" | "write"));
+        let named = function.filter(|_| !renamed).or_else(|| called.map(Arc::from));
         let Some(function) = named else { return Err("expected `:f`, the name of the operation".into()) };
         let (key, value) = match (key, kind) {
             (None, Kind::Invoke | Kind::Ok) if self.tuples == Some(true) => match split_tuple(&function, &value) {
@@ -184,10 +189,9 @@ impl Events {
             (key, _) => (key, value),
         };
         if kind == Kind::Invoke {
-            let key = key.unwrap_or_default();
-            history.invoke(&process, &function, key.clone(), value, time).map_err(|bad| bad.to_string())?;
-            self.calls.called(&process, Some(function), key);
-            return Ok(());
+            let call =
+                Invocation { process: &process, function: &function, key: key.unwrap_or_default(), input: value, time };
+            return self.calls.invoke(call, history).map_err(|bad| bad.to_string());
         }
         let is_split = kind == Kind::Ok || self.tuples != Some(true);
         if is_split && !self.is_literal {
@@ -206,47 +210,6 @@ impl Events {
         history.complete(&process, &function, completion, time).map_err(|bad| bad.to_string())?;
         self.calls.completed(&process);
         Ok(())
-    }
-}
-
-/// The pending call of each process. A completion may omit its name and key, but must not contradict them.
-#[derive(Default)]
-pub(super) struct Calls(HashMap<Arc<str>, Option<Call>>);
-
-struct Call {
-    function: Option<Arc<str>>,
-    key: Value,
-}
-
-impl Calls {
-    /// Records a call. `function` is needed only if completions may omit the name.
-    pub(super) fn called(&mut self, process: &str, function: Option<Arc<str>>, key: Value) {
-        let call = Some(Call { function, key });
-        match self.0.get_mut(process) {
-            Some(slot) => *slot = call,
-            None => drop(self.0.insert(process.into(), call)),
-        }
-    }
-
-    /// Removes the process's pending call.
-    pub(super) fn completed(&mut self, process: &str) {
-        if let Some(call) = self.0.get_mut(process) {
-            *call = None;
-        }
-    }
-
-    fn function(&self, process: &str) -> Option<Arc<str>> {
-        self.0.get(process)?.as_ref()?.function.clone()
-    }
-
-    /// Checks that a completion has the same key as its call; most completions have no key.
-    pub(super) fn check_key(&self, process: &str, key: Option<&Value>) -> Result<(), String> {
-        match (self.0.get(process), key) {
-            (Some(Some(call)), Some(key)) if *key != call.key => {
-                Err(format!("expected the key of the call, {}, found {}", brief(&call.key), brief(key)))
-            }
-            _ => Ok(()),
-        }
     }
 }
 

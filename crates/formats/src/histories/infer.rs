@@ -172,8 +172,8 @@ pub(super) fn infer(given: &HistoryMapping, ignored: &[String], records: &[Value
         porcupine(&sample, &mut mapping, &mut assumptions);
     }
     let function = mapping.name_paths().first().cloned();
-    let roles =
-        [&mapping.process, &function, &mapping.kind, &mapping.status, &mapping.time, &mapping.call, &mapping.ret];
+    let process = mapping.process.as_ref().map(|paths| paths.all().join(" "));
+    let roles = [&process, &function, &mapping.kind, &mapping.status, &mapping.time, &mapping.call, &mapping.ret];
     let is_own_role = roles
         .iter()
         .zip(["process", "f", "type", "status", "time", "call", "return"])
@@ -264,7 +264,11 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
         are_times(sample, path)
             || sample.values(path).filter_map(Value::as_str).any(|text| LocalDate::parse(text).is_some())
     };
-    fill(&mut mapping.process, PROCESS, &any);
+    if mapping.process.is_none() {
+        let mut process = None;
+        fill(&mut process, PROCESS, &any);
+        mapping.process = process.map(OneOrMore::One);
+    }
     if mapping.call.is_none() {
         fill(&mut mapping.kind, TYPE, &has_calls);
     }
@@ -304,7 +308,7 @@ fn structure_and_times(sample: &mut Sample<'_>, mapping: &mut HistoryMapping) {
             let distinct = ids.iter().collect::<BTreeSet<_>>().len();
             ids.len() == sample.records.len() && distinct < ids.len() && ids.len() <= 2 * distinct
         };
-        if mapping.kind.as_deref() != Some("type") || mapping.process.as_deref() != Some("process") {
+        if mapping.kind.as_deref() != Some("type") || mapping.process_paths() != ["process"] {
             fill(&mut mapping.id, ID, &is_twice);
         }
     }

@@ -1,7 +1,7 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
 use super::advice::{FIRST_VERSION, Guess, quoted};
-use super::cells::{at, is_error, is_zero, name_of, text, value_at};
+use super::cells::{at, is_error, is_zero, name_of, process_of, text, value_at};
 use super::clock::Clock;
 use super::events::brief;
 use super::evidence::Evidence;
@@ -107,7 +107,7 @@ impl Mapper {
 
     pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
         let mapping = &self.inferred.mapping;
-        let process = text(record, mapping.process.as_ref(), "process")?;
+        let process = process_of(mapping, record)?;
         if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
             return Ok(Says::Nemesis);
         }
@@ -455,7 +455,10 @@ impl Mapper {
             }
             None => (process, 0, name),
         };
-        let process = process.ok_or_else(|| expected(&mapping.process, "process", "text or a number"))?;
+        let process = process.ok_or_else(|| {
+            let paths = mapping.process.as_ref().map(|paths| paths.all().join("` and `"));
+            expected(&paths, "process", "text or a number")
+        })?;
         let name =
             name.ok_or_else(|| expected(&mapping.name_paths().first().cloned(), "f", "the name of the operation"))?;
         if kind == Some(Meaning::Invoke) {

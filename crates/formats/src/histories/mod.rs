@@ -6,6 +6,7 @@
 mod advice;
 mod assemble;
 pub(super) mod awdit;
+mod calls;
 mod cells;
 mod clock;
 pub(super) mod cobra;

@@ -5,6 +5,7 @@ use causet_checkers::history::Value;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 
+#[derive(Clone)]
 pub(super) struct Call {
     pub process: String,
     pub lane: usize,
@@ -44,7 +45,8 @@ impl PendingCalls {
     /// The call that a return ends. Unless processes share ids, it may be that of another process.
     pub(super) fn end(&mut self, id: Option<&Value>, process: Option<&str>) -> Result<Option<Call>, String> {
         let Some(id) = id else {
-            return Ok(process.and_then(|process| self.calls.remove(&Value::str(process))?.remove(process)));
+            // The call stays, so that a surplus response without a name is recognized as one.
+            return Ok(process.and_then(|process| self.calls.get(&Value::str(process))?.get(process)).cloned());
         };
         let calls = self
             .calls

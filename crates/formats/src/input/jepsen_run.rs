@@ -10,6 +10,7 @@
 
 use super::recorded;
 use crate::Source;
+use jiff::civil::DateTime;
 use std::path::{Path, PathBuf};
 
 /// The rule that ignores the other files of a run, and the links to runs.
@@ -62,8 +63,17 @@ impl<'a> RunFiles<'a> {
         let has_any = |names: &[&str]| names.iter().any(|name| files.named(name).is_some());
         let has_history = has_any(&HISTORIES[..HISTORIES.len() - 1]);
         let is_marked = has_any(&[RESULTS, LOG]) || has_any(&MAELSTROM_FILES);
-        (has_any(&TESTS) || (has_history && is_marked) || (has_any(&[LOG]) && has_any(&MAELSTROM_FILES)))
-            .then_some(files)
+        let is_run = has_any(&TESTS) || (has_history && is_marked) || (has_any(&[LOG]) && has_any(&MAELSTROM_FILES));
+        (is_run || files.log_of_failed_setup().is_some()).then_some(files)
+    }
+
+    /// A run that crashes during its setup leaves a log without operations, and at most the logs of its nodes.
+    pub(crate) fn log_of_failed_setup(self) -> Option<&'a PathBuf> {
+        let log = self.named(LOG)?;
+        let folder = log.parent().map_or("", plain_name);
+        let is_start_time = folder.get(..15).is_some_and(|time| DateTime::strptime("%Y%m%dT%H%M%S", time).is_ok());
+        let is_of_run = self.entries.len() == 1 || is_start_time || is_link(Path::new(folder));
+        (is_of_run && !self.entries.iter().any(|path| (self.is_recorded)(path))).then_some(log)
     }
 
     fn named(self, name: &str) -> Option<&'a PathBuf> {

@@ -132,7 +132,8 @@ impl Search<'_> {
             // Reverse order, because the stack visits the last folder first.
             entries.order_by(|a, b| b.cmp(a));
             let run = RunFiles::of(&entries).filter(|_| knows_runs);
-            if run.is_some_and(|run| run.history().is_none()) {
+            let is_ignored = |log: &PathBuf| self.ignore.rule(log, false).is_some();
+            if run.is_some_and(|run| run.history().is_none() && !run.log_of_failed_setup().is_some_and(is_ignored)) {
                 self.ignored.push((folder, EMPTY_RUN.to_owned()));
             }
             let is_report = knows_runs && etcd_report::is_report(&entries);

@@ -5,7 +5,7 @@ use crate::text::embedded;
 use crate::text::names::{field, same_name};
 use crate::text::times::TimeUnit;
 use causet_checkers::history::Value;
-use causet_checkers::vocabulary::fields::PROCESS;
+use causet_checkers::vocabulary::fields::{FUNCTION, PROCESS};
 use causet_checkers::vocabulary::{Words, outcomes};
 use serde::{Deserialize, Deserializer, Serialize, de};
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ pub struct HistoryMapping {
     /// The names of the columns of CSV without a header.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) columns: Vec<String>,
-    pub(crate) process: Option<String>,
+    pub(crate) process: Option<OneOrMore>,
     /// The words in several fields make one name, with spaces between them.
     pub(crate) f: Option<OneOrMore>,
     /// Whether a record is a call or a return.
@@ -327,9 +327,9 @@ impl HistoryMapping {
             OperationMapping::Name(_) => [&None; 2],
             OperationMapping::Fields { input, output, .. } => [input, output],
         });
-        let lists = [f, key, input, output, value].into_iter().flatten().flat_map(OneOrMore::all);
+        let lists = [process, f, key, input, output, value].into_iter().flatten().flat_map(OneOrMore::all);
         let lists = lists.chain(of_operations.flatten().flat_map(Shape::paths));
-        let all = [process, kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists);
+        let all = [kind, id, status, error, time, call, ret, duration].into_iter().flatten().chain(lists);
         all.filter(|path| !path.starts_with('='))
     }
 
@@ -338,6 +338,19 @@ impl HistoryMapping {
         let is_compound = |own: &OperationMapping| matches!(own, OperationMapping::Fields { output: Some(shape), .. } if shape.paths().len() > 1);
         [&self.output, &self.value].into_iter().flatten().any(|paths| paths.all().len() > 1)
             || self.operations.values().any(is_compound)
+    }
+
+    /// The paths that together identify a client.
+    pub(crate) fn process_paths(&self) -> &[String] {
+        self.process.as_ref().map_or(&[], OneOrMore::all)
+    }
+
+    /// The names under which the file has an operation.
+    #[doc(hidden)]
+    pub fn recorded_names<'a>(&'a self, function: &'a str) -> Vec<&'a str> {
+        let names =
+            Vec::from_iter(self.operations.keys().map(String::as_str).filter(|name| self.function(name) == function));
+        if names.is_empty() { vec![function] } else { names }
     }
 
     /// The paths of the name of an operation. Every call has the first.
@@ -356,10 +369,20 @@ impl HistoryMapping {
     /// Whether a record is one of this recorder: it has the fields that were named for all records. A project may have other
     /// histories too.
     pub(crate) fn describes(&self, record: &Value) -> bool {
-        let mut named =
-            [&self.process, &self.kind, &self.call].into_iter().flatten().chain(self.name_paths().first()).peekable();
-        if named.peek().is_some() {
-            return named.all(|path| field(record, path).is_some() || embedded::has_field(record, path));
+        let has = |path: &String| field(record, path).is_some() || embedded::has_field(record, path);
+        let has_default = |path: &&String| path.starts_with('=') || path.contains("|=");
+        let process = self.process_paths().iter();
+        let others = [&self.kind, &self.call].into_iter().flatten().chain(self.name_paths().first());
+
+        let mut required = process.clone().filter(|path| !has_default(path)).chain(others).peekable();
+        if required.peek().is_some() {
+            return required.all(has);
+        }
+        // A default alone is for records that lack a client, but have the name of an operation.
+        if self.process.is_some() {
+            let has_any = |names: Words| names.iter().any(|name| field(record, name).is_some());
+            let is_operation = self.constant_name().is_some() || has_any(FUNCTION);
+            return process.clone().any(has) || is_operation && !has_any(PROCESS) && !has_any(&["span_id"]);
         }
 
         // A constant alone is for records of a client that have no name.

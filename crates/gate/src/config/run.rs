@@ -9,5 +9,6 @@ use serde::{Deserialize, Serialize};
 pub struct RunSection {
     pub recorder: bool,
     pub intended_4xx: bool,
+    pub fresh_histories: bool,
     pub accept_unrecorded_sql: bool,
 }

@@ -309,7 +309,7 @@ impl CheckOptions {
                 Ok(results) if session.is_some() => self.add(results, report),
                 Ok(results) => self.add(source.unless_omitted(history, query.options, results), report),
                 Err(error) => {
-                    let message = explain(&error, history);
+                    let message = explain(&error, history, &context.reading().mapping);
                     report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
                     return;
                 }

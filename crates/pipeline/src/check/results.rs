@@ -11,6 +11,7 @@ use causet_checkers::history::History;
 use causet_checkers::properties::{Standing, overall};
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Outcome, Prepared, Query, QueryError, models, prepare, properties};
+use causet_formats::HistoryMapping;
 use causet_platform::external::ModelProgram;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured, ViolatingOperation};
 use causet_traces::causal::{place, span_ref};
@@ -45,6 +46,7 @@ pub(crate) fn judge(
     if about.property != STRONGEST {
         let outcome = order.check(prepared, about.property)?;
         let mut result = result_of(history, &outcome, about, source, since(begin));
+        advise_on_names(&mut result, history, outcome.model, &context.reading().mapping);
         source.locate_doubt(&mut result, history, prepared);
         return Ok(vec![result]);
     }
@@ -156,14 +158,18 @@ fn result_of(
         result.model,
         result.answer.id()
     );
+    result
+}
+
+/// If the model does not know an operation, it may only have another name.
+fn advise_on_names(result: &mut CheckResult, history: &History, model: &str, mapping: &HistoryMapping) {
     if let Some(cause) = result.cause.as_mut().filter(|cause| cause.kind == "unsupported")
-        && let Some(entry) = models::find(outcome.model)
+        && let Some(entry) = models::find(model)
         && history.functions().iter().any(|name| entry.functions.iter().all(|known| known.name != name))
     {
-        let detail = suggestion(history, Some(outcome.model)).unwrap_or_else(|| cause.detail.clone());
-        cause.detail = format!("{detail}; {}; {ADVICE}", renaming_advice(history, Some(outcome.model)));
+        let detail = suggestion(history, Some(model), mapping).unwrap_or_else(|| cause.detail.clone());
+        cause.detail = format!("{detail}; {}; {ADVICE}", renaming_advice(history, Some(model), mapping));
     }
-    result
 }
 
 impl Source<'_> {
@@ -184,11 +190,13 @@ impl Source<'_> {
 }
 
 /// If no model knows the operations, they may only have other names.
-pub(crate) fn explain(error: &QueryError, history: &History) -> String {
+pub(crate) fn explain(error: &QueryError, history: &History, mapping: &HistoryMapping) -> String {
     match error {
-        QueryError::AmbiguousModel { candidates, .. } if candidates.is_empty() => {
-            let detail = suggestion(history, None).unwrap_or_else(|| error.to_string());
-            format!("{detail}; {}; {ADVICE}", renaming_advice(history, None))
+        QueryError::AmbiguousModel { candidates, functions } if candidates.is_empty() => {
+            let functions = functions.iter().flat_map(|name| mapping.recorded_names(name)).map(str::to_owned).collect();
+            let error = QueryError::AmbiguousModel { functions, candidates: Vec::new() };
+            let detail = suggestion(history, None, mapping).unwrap_or_else(|| error.to_string());
+            format!("{detail}; {}; {ADVICE}", renaming_advice(history, None, mapping))
         }
         // The name is from the folder of a run.
         QueryError::UnknownModel { name, .. } if ModelProgram::is_name(name) => {

@@ -3,20 +3,22 @@
 use causet_checkers::history::History;
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::vocabulary::operations::{COLLECTIONS, DOUBTFUL, SYNONYMS};
+use causet_formats::HistoryMapping;
 
 /// A suggestion for operations that the model (or, without one, every model) does not know; `None` if their names are
 /// not similar to known ones.
-pub(crate) fn suggestion(history: &History, model: Option<&str>) -> Option<String> {
+pub(crate) fn suggestion(history: &History, model: Option<&str>, mapping: &HistoryMapping) -> Option<String> {
     let functions: Vec<&str> = history.functions().iter().collect();
     let entry = best_model(&functions, model)?;
     let (name, meant) =
         functions.iter().find_map(|name| Some((name, meant(entry, name).filter(|meant| meant != name)?)))?;
     let all: Vec<&str> = entry.functions.iter().map(|function| function.name).collect();
+    let name = mapping.recorded_names(name).join("`, `");
     Some(format!("`{name}`: did you mean `{meant}`? The model `{}` has {}", entry.id, all.join(", ")))
 }
 
 /// The line of causet.toml that gives the operations a model's names. Where none is similar, the user has to fill it in.
-pub(crate) fn renaming_advice(history: &History, model: Option<&str>) -> String {
+pub(crate) fn renaming_advice(history: &History, model: Option<&str>, mapping: &HistoryMapping) -> String {
     const MAX_NAMES: usize = 8;
 
     let functions: Vec<&str> = history.functions().iter().collect();
@@ -31,7 +33,9 @@ pub(crate) fn renaming_advice(history: &History, model: Option<&str>) -> String 
     let mut pairs = Vec::new();
     for name in functions.iter().filter(|name| !entry.is_some_and(|entry| has(entry, name))).take(MAX_NAMES) {
         let guess = entry.and_then(|entry| guessed(entry, name)).unwrap_or("…");
-        pairs.push(format!("{} = \"{guess}\"", serde_json::Value::from(*name)));
+        for recorded in mapping.recorded_names(name) {
+            pairs.push(format!("{} = \"{guess}\"", serde_json::Value::from(recorded)));
+        }
     }
     format!(
         "if only the names differ from a model's (`causet list models`), set `operations = {{ {} }}` in [history], \

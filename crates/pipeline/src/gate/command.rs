@@ -11,6 +11,8 @@ use std::path::PathBuf;
 pub struct CommandHistories {
     /// Files that are not to be checked, because they are left from an earlier run.
     pub leftovers: BTreeSet<PathBuf>,
+    /// Files beside the histories that are something else.
+    pub other_files: BTreeSet<PathBuf>,
     /// The results for histories that the tests have checked themselves.
     pub asserted: Vec<CheckResult>,
 }
@@ -18,5 +20,9 @@ pub struct CommandHistories {
 impl CommandHistories {
     pub(super) fn is_leftover(&self, place: &InputPlace) -> bool {
         matches!(place, InputPlace::File { path, .. } if self.leftovers.contains(path))
+    }
+
+    pub(super) fn is_other_file(&self, place: &InputPlace) -> bool {
+        matches!(place, InputPlace::File { path, .. } if self.other_files.contains(path))
     }
 }

@@ -164,6 +164,7 @@ impl Run<'_> {
             let name = beside(self.plan.loaded.folder(), input.as_ref());
             let go_on = || self.context.stopped().is_none();
             let (mut found, errors) = input::expand(std::slice::from_ref(&name), &self.inputs.ignore, &go_on);
+            found.retain(|place| !self.plan.command.is_other_file(place));
             let leftovers = found.extract_if(.., |place| self.plan.command.is_leftover(place)).count();
             if found.is_empty() || !found.iter().all(exists) {
                 let place = format!("{}, {}", self.config(), self.plan.loaded.position(&input.span()));

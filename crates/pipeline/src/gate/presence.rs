@@ -2,9 +2,11 @@
 
 use super::Run;
 use super::plan::{Plan, beside};
+use crate::{Context, Inputs};
 use causet_formats::input::{self, IgnoreRules, InputPlace};
 use causet_gate::config::DataKind;
 use causet_report::outcome::{Coverage, Issue, Judge, OmissionEffect};
+use std::path::Path;
 use toml::Spanned;
 
 /// Whether there is any data of each kind among the inputs.
@@ -27,6 +29,13 @@ pub fn existing(paths: &[String], ignore: &IgnoreRules) -> Vec<InputPlace> {
     let (mut places, _) = input::expand(paths, ignore, &|| true);
     places.retain(|place| exists(place) && !matches!(place, InputPlace::Ignored { .. }));
     places
+}
+
+/// Whether a file is in a format of histories, however damaged, or has spans with operations.
+pub fn is_history(path: &Path, context: &Context) -> bool {
+    let data = crate::read(&Inputs::new([path.to_string_lossy()]), context);
+    let mut formats = data.inputs.iter().filter_map(|input| causet_formats::by_id(&input.format));
+    formats.any(|format| !format.has_traces()) || !crate::check::why::operations_of(&data.spans, &[]).is_empty()
 }
 
 impl Plan {
@@ -52,9 +61,10 @@ impl Run<'_> {
     fn has_data(&self, paths: &[String]) -> bool {
         let (places, errors) = input::expand(paths, &self.inputs.ignore, &|| self.context.stopped().is_none());
         let mut places = places.iter().filter(|place| !matches!(place, InputPlace::Ignored { .. }));
+        let command = &self.plan.command;
         // A folder that can't be read is not absent.
         errors.iter().any(|error| std::path::Path::new(&error.path).exists())
-            || places.any(|place| exists(place) && !self.plan.command.is_leftover(place))
+            || places.any(|place| exists(place) && !command.is_leftover(place) && !command.is_other_file(place))
     }
 
     /// Skips the checks of optional data that is absent, unless there is no data at all. The verdict names what is skipped.

@@ -65,11 +65,15 @@ impl Ruling {
 
     /// What was decided, and then what was not; `None` without a verdict, or if an error came before any judge.
     pub fn ground(&self) -> Option<String> {
+        // A missing history explains much of the rest, so it comes first.
+        let missing = self.coverage.iter().filter(|it| it.judge() == Judge::Checks && it.what_was_decided().is_none());
+        let missing = missing.flat_map(Coverage::omissions).map(|omission| omission.reason);
         let decided = self.coverage.iter().filter_map(Coverage::what_was_decided);
         let omitted = self.coverage.iter().flat_map(Coverage::omissions).map(|omission| omission.reason);
 
         let mut known = BTreeSet::new();
-        let parts: Vec<String> = decided.chain(omitted).filter(|part| known.insert(part.clone())).collect();
+        let parts: Vec<String> =
+            missing.chain(decided).chain(omitted).filter(|part| known.insert(part.clone())).collect();
         (!parts.is_empty()).then(|| parts.join("; "))
     }
 }

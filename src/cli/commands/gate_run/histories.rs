@@ -58,41 +58,45 @@ impl HistoryFiles {
         Self(files)
     }
 
-    pub(super) fn since(&self, earlier: &Self) -> FileChanges {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Tells the plan which of these files to check, and returns what the verdict has to say about them.
+    pub(super) fn select(mut self, earlier: &Self, plan: &mut Plan, has_spans: bool, context: &Context) -> Selection {
+        // Without a configuration, nobody has said that the directory is for histories.
+        if plan.loaded.path == Path::new(Gate::DEFAULTS) {
+            let others = self.0.extract_if(.., |path, version| {
+                let is_empty = version.as_ref().is_some_and(|version| version.bytes == 0);
+                if is_empty { has_spans } else { !presence::is_history(path, context) }
+            });
+            plan.command.other_files = others.map(|(path, _)| path).collect();
+        }
+
         let unchanged = self.0.iter().filter(|(path, version)| earlier.0.get(*path) == Some(version));
         let leftovers: BTreeSet<PathBuf> = unchanged.map(|(path, _)| path.clone()).collect();
-        FileChanges { has_new_files: self.0.len() > leftovers.len(), leftovers }
-    }
-}
+        let has_history = self.0.len() > leftovers.len() || !plan.command.asserted.is_empty();
 
-/// What the command has done to those files.
-pub(super) struct FileChanges {
-    pub has_new_files: bool,
-    leftovers: BTreeSet<PathBuf>,
-}
-
-impl FileChanges {
-    /// Tells the plan which files to check, and returns what the verdict has to say about them.
-    pub(super) fn apply(self, plan: &mut Plan, has_spans: bool, context: &Context) -> Coverage {
         let mut coverage = Coverage::given(Judge::Inputs, 0);
-        let leftovers = self.leftovers.len() as u64;
-        if !has_spans {
-            coverage.name(leftovers, "history file", "of an earlier run skipped");
-            plan.command.leftovers = self.leftovers;
-        } else if plan.loaded.path == Path::new(Gate::DEFAULTS) {
-            // A job with spans and without a configuration has not asked for a check of histories.
-            plan.checks.clear();
-            plan.loaded.config.checks.clear();
-            plan.loaded.config.optional.clear();
-            if self.has_new_files {
-                context.warn("the files in histories/ are not checked; `causet init` adds a check for them");
-            }
+        // Beside spans, an earlier step of the job may have recorded the histories on purpose.
+        if has_spans && !plan.loaded.config.run.fresh_histories {
+            coverage.name(leftovers.len() as u64, "old history file", "not written by the command");
         } else {
-            // Beside spans, an earlier step of the job may have recorded the histories on purpose.
-            coverage.name(leftovers, "history file", "not written by the command");
+            coverage.name(leftovers.len() as u64, "history file", "of an earlier run skipped");
+            plan.command.leftovers = leftovers;
         }
-        coverage
+
+        let others = Vec::from_iter(plan.command.other_files.iter().map(|path| path.display().to_string()));
+        coverage.list(&others, "file", "not recognized as a history");
+        Selection { has_history, coverage }
     }
+}
+
+/// The histories that count for a run.
+pub(super) struct Selection {
+    /// Whether the command wrote or asserted one.
+    pub has_history: bool,
+    pub coverage: Coverage,
 }
 
 /// An assertion that passed. One that fails makes its test fail, unless the test expects that.

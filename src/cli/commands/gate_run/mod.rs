@@ -15,9 +15,10 @@ use crate::pipeline::{Context, Inputs, kept};
 use crate::report::counted;
 use crate::units::duration;
 use causet_analyses::compare::structure::{MergedFile, StructureFile};
-use causet_report::outcome::{Answer, Gap, Gate, InputError, Report};
+use causet_gate::config::DataKind;
+use causet_report::outcome::{Answer, Coverage, Gap, Gate, InputError, Judge, OmissionEffect, Report};
 use folder::RunFolder;
-use histories::HistoryFiles;
+use histories::{HistoryFiles, Selection};
 use recorder::{Recorder, Requests};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -110,9 +111,9 @@ impl RunArguments {
 
         plan.command.asserted = histories::take_assertions(&folder.assertions)
             .map_err(|error| format!("{}: {error}", folder.assertions.display()))?;
-        let changes = HistoryFiles::now(&plan, &inputs).since(&earlier_files);
-        let has_history = changes.has_new_files || !plan.command.asserted.is_empty();
-        let coverage = changes.apply(&mut plan, spans > 0, context);
+        let files = HistoryFiles::now(&plan, &inputs);
+        let has_files = !files.is_empty();
+        let Selection { has_history, coverage } = files.select(&earlier_files, &mut plan, spans > 0, context);
 
         plan.use_traces(&self.store());
         let mut report = plan.run(&inputs, context);
@@ -130,19 +131,23 @@ impl RunArguments {
             gaps.extend(kept::losses_in(&self.out).into_iter().map(|reason| gap(Answer::Unknown, reason)));
         }
 
-        if spans == 0 && context.stopped().is_none() {
-            let paths = plan.history_paths();
-            if !has_history && !paths.is_empty() {
-                gaps.push(gap(Answer::Empty, format!("the command wrote no history to {}", paths.join(", "))));
-            }
-            // The report has a summary of the traces if it has judged them.
-            if report.analysis.summary.is_some() || !has_history && paths.is_empty() {
-                let cause = if has_lost_variables { NOT_LOADED } else { NO_REQUESTS };
-                gaps.push(gap(Answer::Empty, format!("no span arrived{cause} {USE_AN_SDK}")));
-            }
+        let paths = plan.history_paths();
+        let is_complete = context.stopped().is_none();
+        // The report has a summary of the traces if it has judged them.
+        if spans == 0 && is_complete && (report.analysis.summary.is_some() || !has_history && paths.is_empty()) {
+            let cause = if has_lost_variables { NOT_LOADED } else { NO_REQUESTS };
+            gaps.push(gap(Answer::Empty, format!("no span arrived{cause} {USE_AN_SDK}")));
         }
 
         let gate = report.gate.get_or_insert_default();
+        let is_required = !plan.loaded.config.optional.contains(&DataKind::Histories);
+        let needs_history = spans == 0 || !plan.command.leftovers.is_empty() || is_required && !has_files;
+        if needs_history && !has_history && !paths.is_empty() && is_complete {
+            let mut checks = Coverage::given(Judge::Checks, 0);
+            checks.note(format!("the command wrote no history to {}", paths.join(", ")), OmissionEffect::Empty);
+            gaps.splice(0..0, checks.gaps(program));
+            gate.coverage.insert(0, checks);
+        }
         if !coverage.omissions().is_empty() {
             gate.cover(program, coverage);
         }

@@ -114,7 +114,10 @@ pub(crate) fn proposed(records: &[Value]) -> Option<String> {
         return None;
     }
     let own = columns.named(Role::SpanId, "span spanid sid rpcid id");
-    let own = own.or_else(|| columns.take(|columns, path| columns.is_referred_to(path, &trace)))?;
+    let own = own.or_else(|| columns.take(|columns, path| columns.is_referred_to(path, &trace)));
+    // With one row for each trace, its id serves for the span too.
+    let is_unique = BTreeSet::from_iter(columns.values(&trace)).len() == records.len();
+    let own = own.or_else(|| (is_unique && role_of(&trace) == Some(Role::TraceId)).then(|| trace.clone()))?;
     let ids: BTreeSet<&Value> = columns.values(&own).into_iter().collect();
     let has_ids = |columns: &Columns<'_>, path: &str| {
         let values = columns.values(path);
