@@ -276,7 +276,7 @@ export class HistoryView {
     if (keys[selected.key].initial === null) return null;
     if (place < 0 && selected !== stuck) {
       const isLate = stuck && run.columns.status[selected.at] === RETURNED;
-      return html("p", { class: "dim" }, isLate ? `The longest valid order ends before this operation, at ${label[stuck.at]}.` : "It takes no effect in the order that is shown.");
+      return html("p", { class: "dim" }, isLate ? `The longest valid linearization ends before this operation, at ${label[stuck.at]}.` : "It takes no effect in the order that is shown.");
     }
     const first = clamp(place < 0 ? Infinity : place - 2, 0, Math.max(order.length - (stuck ? 4 : 5), 0));
     /** @param {Operation} operation @param {string} number @param {string} after */
@@ -288,7 +288,7 @@ export class HistoryView {
     const before = html("tr", { class: "dim" }, html("td"), html("td"), html("td", {}, first === 0 ? "at first" : "…"), html("td", {}, run.stateBefore(selected.key, first)));
     const head = html("tr", {}, ...["step", "process", "operation", "state after it"].map((name) => html("th", {}, name)));
     const buttons = html("span", { class: "group" }, button("‹", () => this.step(-1), "Previous step"), button("›", () => this.step(1), "Next step"));
-    return html("div", {}, html("h3", {}, stuck ? "An order that gets as far as any " : "A valid order ", buttons), html("table", { class: "order" }, head, before, ...rows));
+    return html("div", {}, html("h3", {}, stuck ? "Longest valid linearization " : "A valid order ", buttons), html("table", { class: "order" }, head, before, ...rows));
   }
 
   /** After the scene, the size or the colors have changed. */
