@@ -32,10 +32,16 @@ pub(super) fn section(
         &ticks,
         None,
     ));
-    put!(
-        out,
-        "<p class=\"note\">A blue line marks the leader. A fault is red if it harmed clients, and yellow if not.</p>"
-    );
+
+    let has_leader = account.lanes.iter().take(most).any(|server| !server.leads.is_empty());
+    let legend = [
+        has_leader.then_some("A blue line marks the leader."),
+        (!faults.is_empty()).then_some("A fault is red if it harmed clients, and yellow if not."),
+    ];
+    let legend: Vec<&str> = legend.into_iter().flatten().collect();
+    if !legend.is_empty() {
+        put!(out, "<p class=\"note\">{}</p>", legend.join(" "));
+    }
 
     for (fault, number) in faults.iter().zip(1..) {
         put!(out, "<p id=\"fault-{number}\">{}.</p>", caption(fault, card_of(fault)));
