@@ -1,8 +1,8 @@
 // The history view: its controls, the selection, and the steps around it with their states.
 
 import { Viewport, button, clamp, count, counted, duration, facts, fill, html, menu, moment, onKeys, onWidth, remember, scale, toggle } from "./dom.js";
-import { FAILED, PENDING, RETURNED, Run, Scene } from "./lanes.js";
-import { caption, measures, paint, paintOverview } from "./paint.js";
+import { FAILED, LEGIBLE_ZOOM, PENDING, RETURNED, Run, Scene } from "./lanes.js";
+import { measures, paint, paintOverview } from "./paint.js";
 
 /** @typedef {import("./lanes.js").Operation} Operation */
 
@@ -12,7 +12,7 @@ const LEGEND = [
   ["pending", "pending: may take effect at any later time", ({ status }) => status.includes(PENDING)],
   ["failed", "failed", ({ status }) => status.includes(FAILED)],
   ["marked", "counterexample", ({ marks }) => marks.length > 0],
-  ["point", "takes effect", ({ keys }) => keys.some(({ initial }) => initial !== null)],
+  ["point", "linearization point", ({ keys }) => keys.some(({ initial }) => initial !== null)],
   ["fault", "fault", ({ faults }) => faults.length > 0],
 ];
 const HISTORY_KEYS = "Drag to pan, Ctrl + wheel to zoom. Keys: arrows select, + − 0 zoom, [ ] step, c counterexample.";
@@ -36,6 +36,8 @@ export class HistoryView {
   mark;
   number = 0;
   isDue = false;
+  /** Only grows while the user pans or steps, so that the buttons below the timeline stay under the pointer. */
+  calloutRows = 0;
 
   /** @param {import("./data.js").Data} data @param {(root: Element) => void} link Leads links to spans. */
   constructor(data, link) {
@@ -46,7 +48,6 @@ export class HistoryView {
     const board = html("div", { class: "board" }, map, this.canvas);
     this.element = html("div", { class: "history" }, this.tools, board, this.legend, this.inspector, this.note);
     this.listen(map);
-    this.open(0);
     onWidth(this.canvas, () => this.refresh());
   }
 
@@ -68,7 +69,7 @@ export class HistoryView {
       const operation = this.hit(event);
       const x = this.place(event.clientX);
       const faults = this.scene.faults.filter(({ from, to }) => from <= x && x <= to).map(({ label }) => label);
-      canvas.title = operation ? caption(this.scene, operation) : faults.join("\n");
+      canvas.title = operation ? this.scene.caption(operation) : faults.join("\n");
       canvas.style.cursor = operation ? "pointer" : "";
     };
     /** @param {number} along @param {number} across */
@@ -107,7 +108,7 @@ export class HistoryView {
     return operation && operation.from <= this.place(event.clientX + 4) && operation.to >= this.place(event.clientX - 4) ? operation : undefined;
   }
 
-  /** Shows a history, at its first counterexample. @param {number} number */
+  /** Shows a history, at its first counterexample or else at its start. The zoom depends on the width, so mount the view first. @param {number} number */
   open(number) {
     const { histories, allHistories } = this.data;
     const columns = histories[number];
@@ -138,7 +139,7 @@ export class HistoryView {
     const others = allHistories > histories.length ? ` The page has ${histories.length} of ${count(allHistories)} histories.` : "";
     this.note.textContent = `${shown < columns.total ? part : `All ${counted(shown, "operation")} of ${columns.name}.`}${others} ${HISTORY_KEYS}`;
     if (run !== this.scene.run) this.scene = new Scene(run, -1, false);
-    this.view.reset(this.scene.start, this.scene.end);
+    this.rewind();
     this.refresh();
     if (columns.marks.length > 0) this.jump(columns.marks[0]);
     else this.inspect();
@@ -151,18 +152,37 @@ export class HistoryView {
     this.scene = new Scene(old.run, key, timed);
     this.keyMenu.selectedIndex = key + 1;
     if (key >= 0 && this.selected?.key !== key) this.selected = undefined;
-    view.reset(this.scene.start, this.scene.end);
-    if (visible.length > 0 && visible.length < old.operations.length) this.fit(visible, 0);
+    this.rewind();
+    if (visible.length === old.operations.length) view.whole();
+    else if (visible.length > 0) this.fit(visible, 0);
     this.refresh();
     this.inspect();
   }
 
-  /** @param {Operation[]} operations @param {number} context Calls and returns to add on each side. */
+  /** The longest range of the order axis in which every label is legible. It allows for a scrollbar that has yet to appear. */
+  legibleRange() {
+    return Math.max(this.track().width / scale() - 16, 200) / LEGIBLE_ZOOM;
+  }
+
+  /** Shows the start of a new scene. In real time no zoom suits all labels, so it shows everything. */
+  rewind() {
+    const { start, end, timed } = this.scene;
+    this.view.reset(start, end);
+    if (!timed) this.view.show(start, start + this.legibleRange());
+  }
+
+  /**
+   * Shows operations, with as much around them as keeps the labels legible.
+   * @param {Operation[]} operations @param {number} context In real time, the calls and returns to add on each side.
+   */
   fit(operations, context) {
     const { scene } = this;
     const from = operations.reduce((least, each) => Math.min(least, each.from), Infinity);
     const to = operations.reduce((most, each) => Math.max(most, each.ret < Infinity ? each.to : each.from), -Infinity);
-    const margin = context && Math.max((to - from) / 8, ((scene.end - scene.start) / scene.operations.length / 2) * context);
+
+    const margin = scene.timed
+      ? context && Math.max((to - from) / 8, ((scene.end - scene.start) / scene.operations.length / 2) * context)
+      : Math.max((to - from) / 30, (this.legibleRange() - (to - from)) / 2);
     this.view.show(from - margin, to + margin);
   }
 
@@ -179,6 +199,7 @@ export class HistoryView {
     const key = run.columns.keys.length > 1 && operations.every(({ key }) => key === operations[0].key) ? operations[0].key : -1;
     if (key !== shown) this.arrange(key, timed);
     this.mark = mark;
+    this.calloutRows = 0;
     this.selected = run.byIndex.get(mark.failed ?? -1) ?? operations.at(-1);
     this.fit(operations, 4);
     this.inspect();
@@ -293,6 +314,7 @@ export class HistoryView {
 
   /** After the scene, the size or the colors have changed. */
   refresh() {
+    this.calloutRows = 0;
     if (this.overview.clientWidth > 0) paintOverview(this.overview, this.scene);
     this.repaint();
   }
@@ -302,13 +324,13 @@ export class HistoryView {
     this.isDue = true;
     requestAnimationFrame(() => {
       this.isDue = false;
-      const { scene, view, selected, mark } = this;
+      const { scene, view, selected, mark, calloutRows } = this;
       const present = (/** @type {number | null} */ index) => {
         const operation = scene.run.byIndex.get(index ?? -1);
         return operation && (scene.key < 0 || operation.key === scene.key) ? [operation] : [];
       };
       const marked = (mark?.operations ?? []).flatMap(present);
-      paint(this.canvas, { scene, view, selected, marked, failed: present(mark?.failed ?? null)[0], key: this.key() });
+      this.calloutRows = paint(this.canvas, { scene, view, selected, marked, failed: present(mark?.failed ?? null)[0], key: this.key(), calloutRows });
       const [left, width] = [view.from - view.least, view.to - view.from].map((length) => `${(100 * length) / (view.most - view.least)}%`);
       Object.assign(this.frame.style, { left, width });
     });

@@ -1,6 +1,7 @@
 // The geometry of a history: its operations in lanes, on an axis of order or of time, and where each takes effect.
 
 import { bisect, clamp } from "./dom.js";
+import { legibleWidth } from "./labels.js";
 
 export const [RETURNED, PENDING, FAILED] = [0, 1, 2];
 
@@ -9,6 +10,8 @@ const OWN_LANES = 8;
 const MOST_LANES = 300;
 /** A pending operation keeps its lane until it takes effect, if that is within this many calls and returns. */
 const PATIENCE = 60;
+/** Pixels per unit of the order axis at the zoom where every label is legible. Calls and returns are at least one unit apart. */
+export const LEGIBLE_ZOOM = 12;
 
 /**
  * @typedef {object} Operation
@@ -49,6 +52,8 @@ export class Run {
       this.operations.sort((a, b) => a.call - b.call);
     }
     this.byIndex = new Map(this.operations.map((operation) => [operation.index, operation]));
+    /** The indices of the operations at which counterexamples fail. */
+    this.violating = new Set(columns.marks.map(({ failed }) => failed));
     this.times = columns.times.some(Boolean) ? columns.times.map((step) => (time += step)) : [];
     // Small times count from the start of the run.
     const base = columns.origin > 0 && columns.origin < 1e12 ? columns.origin : 0;
@@ -102,19 +107,26 @@ export class Scene {
     this.key = key;
     this.timed = timed;
     this.operations = key < 0 ? run.operations : run.operations.filter((operation) => operation.key === key);
-    /** The ranks of one key's calls and returns: each gets one step. */
+    /** The ranks of one key's calls and returns; null with all keys, where no rank is skipped. */
     this.ranks = key < 0 ? null : Float64Array.from(new Set(this.operations.flatMap(({ call, ret }) => (ret < Infinity ? [call, ret] : [call])))).sort();
     const [first, last] = this.ranks ? [this.ranks[0], this.ranks[this.ranks.length - 1]] : [0, run.last];
-    const margin = Math.max((this.x(last) - this.x(first)) / 50, 0.5);
-    this.start = this.x(first) - margin;
-    this.end = this.x(last) + margin * 2;
     this.lanes = this.pack();
+    /** The place of each event (a call or a return) on the order axis, and then the end of the axis. */
+    this.places = this.stretch(this.event(last) + 1);
+
+    const margin = timed ? Math.max((this.x(last) - this.x(first)) / 50, 0.5) : 0.5;
+    this.start = this.x(first) - margin;
+    this.end = this.x(timed ? last : last + 1) + margin * 2;
     for (const lane of this.lanes) {
       lane.forEach((operation, at) => {
+        const end = this.barEnd(operation, lane[at + 1]);
         operation.from = this.x(operation.call);
-        operation.to = operation.ret < Infinity ? this.x(operation.ret + (operation.ret === operation.call && !timed ? 0.5 : 0)) : at + 1 < lane.length ? this.x(lane[at + 1].call) : this.end;
+        operation.to = end < Infinity ? this.x(end) : this.end;
+        // An instantaneous operation extends halfway to the next event.
+        if (end === operation.call && !timed) operation.to = (operation.from + this.places[this.event(end) + 1]) / 2;
       });
     }
+
     /** Faults, each in the first of a few rows that is free. */
     const ends = [-Infinity, -Infinity, -Infinity, -Infinity];
     this.faults = run.columns.faults.toSorted((a, b) => a.from - b.from).map(({ kind, nodes, from, to }) => {
@@ -126,21 +138,67 @@ export class Scene {
     this.faultRows = ends.filter((end) => end > -Infinity).length;
   }
 
+  /** The label of an operation. @param {Operation} operation */
+  caption({ at, key, index }) {
+    const { columns: { keys, label }, violating } = this.run;
+    const prefix = this.key < 0 && keys.length > 1 ? `${keys[key].name}: ` : "";
+    return `${prefix}${label[at]}${violating.has(index) ? " ✗" : ""}`;
+  }
+
+  /** The rank at which a bar ends: a pending operation lasts until the next in its lane. @param {Operation} operation @param {Operation | undefined} next */
+  barEnd({ ret }, next) {
+    return ret < Infinity ? ret : (next?.call ?? Infinity);
+  }
+
+  /**
+   * Places each event as far left as the labels of the bars that end there allow, as Porcupine does. With even spacing, the shortest
+   * operation would dictate the zoom.
+   * @param {number} events
+   */
+  stretch(events) {
+    const bars = this.lanes.flatMap((lane) => lane.map((operation, at) => {
+      const end = this.barEnd(operation, lane[at + 1]);
+      const [from, to] = [this.event(operation.call), end < Infinity ? this.event(end) : events];
+      const width = legibleWidth(this.caption(operation)) / LEGIBLE_ZOOM + 0.5;
+      return to > from ? { from, to, width } : { from, to: from + 1, width: 2 * width };
+    }));
+    bars.sort((a, b) => a.to - b.to);
+
+    const places = new Float64Array(events + 1);
+    for (let event = 1, at = 0; event <= events; event++) {
+      places[event] = places[event - 1] + 1;
+      for (; bars[at]?.to === event; at++) places[event] = Math.max(places[event], places[bars[at].from] + bars[at].width);
+    }
+    return places;
+  }
+
+  /** The number of the last event at or before a rank. @param {number} rank */
+  event(rank) {
+    const { ranks, run } = this;
+    return Math.max(ranks ? bisect(ranks.length, (at) => ranks[at] <= rank) - 1 : Math.min(Math.floor(rank), run.last), 0);
+  }
+
+  /** The number of the last event at or before a place on the order axis. @param {number} x */
+  eventAt(x) {
+    return Math.max(bisect(this.places.length - 1, (at) => this.places[at] <= x) - 1, 0);
+  }
+
   /** The place of a rank, which may have a fraction. @param {number} rank */
   x(rank) {
-    const { ranks, run: { rising } } = this;
+    const { ranks, places, run: { rising } } = this;
     if (this.timed) {
       const at = clamp(Math.floor(rank), 0, rising.length - 1);
       return rising[at] + ((rising[at + 1] ?? rising[at]) - rising[at]) * Math.max(rank - at, 0);
     }
-    if (!ranks) return rank;
-    const at = Math.max(bisect(ranks.length, (each) => ranks[each] <= rank) - 1, 0);
-    return at + clamp((rank - ranks[at]) / ((ranks[at + 1] ?? ranks[at] + 1) - ranks[at]), -0.5, 1);
+
+    const at = this.event(rank);
+    const share = ranks ? (rank - ranks[at]) / ((ranks[at + 1] ?? ranks[at] + 1) - ranks[at]) : rank - at;
+    return places[at] + (places[at + 1] - places[at]) * clamp(share, 0, 1);
   }
 
-  /** The time of the call or return at a place on the axis of order. @param {number} x */
-  timeAt(x) {
-    return this.run.rising[this.ranks ? this.ranks[x] : x];
+  /** @param {number} event */
+  timeOf(event) {
+    return this.run.rising[this.ranks ? this.ranks[event] : event];
   }
 
   pack() {

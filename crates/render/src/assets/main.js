@@ -79,7 +79,11 @@ function enhance(data) {
     traceOf = new Map(data.traces.flatMap(({ id, spans }) => [id, ...spans.map((span) => span.id)].map((key) => [key, id])));
     drawExplanations(data.why, linkSpans);
     offerFaultDiagrams(data.faultDiagrams, linkSpans);
-    if (data.histories.length > 0) mount("history", (historyView = new HistoryView(data, linkSpans)).element);
+    if (data.histories.length > 0) {
+      historyView = new HistoryView(data, linkSpans);
+      mount("history", historyView.element);
+      historyView.open(0);
+    }
     data.histories.forEach(({ marks }, number) => {
       for (const { card } of marks) document.getElementById(card)?.querySelector(".actions")?.prepend(html("a", { href: `#history=${number}&mark=${card}` }, "Show in the history"));
     });

@@ -1,6 +1,7 @@
 // Paints a history and its overview on canvases. The work depends on the pixels, not on the number of operations.
 
-import { bisect, clamp, precisely, scale, shorten, ticks } from "./dom.js";
+import { bisect, clamp, count, precisely, scale, shorten, ticks } from "./dom.js";
+import { CHARACTER, PADDING, elide, legibleWidth, stackCallouts, textWidth } from "./labels.js";
 import { FAILED, PENDING } from "./lanes.js";
 
 /** @typedef {import("./lanes.js").Operation} Operation */
@@ -14,9 +15,15 @@ import { FAILED, PENDING } from "./lanes.js";
  * @property {Operation | undefined} failed
  * @property {Operation | undefined} selected
  * @property {number} key The key whose states are shown; -1: none.
+ * @property {number} calloutRows The rows to reserve for callouts, even if fewer are needed.
  */
 
-const [AXIS, ROW, CHARACTER] = [22, 20, 7.25];
+const [AXIS, ROW, TICK_GAP] = [22, 20, 110];
+/** The thinnest bar that can hold text. */
+const TEXT_HEIGHT = 13;
+/** Lanes shrink to fit the first height while their labels stay legible, and to fit the second in any case. */
+const [USUAL_HEIGHT, MOST_HEIGHT] = [560, 2400];
+const MOST_CALLOUTS = 12;
 const MONO = "12px ui-monospace, monospace";
 
 /** Sizes a canvas; its unit is a pixel at the smallest font. @param {HTMLCanvasElement} canvas @param {number} height */
@@ -40,28 +47,27 @@ export function measures(scene, width) {
   const longest = processes.reduce((most, name) => Math.max(most, name.length), 5);
   const states = AXIS + scene.faultRows * ROW;
   const top = states + (keys.some((key) => key.initial !== null) ? ROW + 10 : 4);
-  const lane = clamp(Math.floor(560 / scene.lanes.length), 6, 34);
+  const lane = Math.floor(Math.min(clamp(USUAL_HEIGHT / scene.lanes.length, TEXT_HEIGHT + 5, 34), MOST_HEIGHT / scene.lanes.length));
   return { left: Math.min(longest * (processes.length > scene.lanes.length ? 12 : 7) + 14, width / 6), states, top, lane, height: top + lane * scene.lanes.length + 6 };
-}
-
-/** The text of an operation. @param {Scene} scene @param {Operation} operation */
-export function caption(scene, operation) {
-  const { keys, label } = scene.run.columns;
-  return scene.key < 0 && keys.length > 1 ? `${keys[operation.key].name}: ${label[operation.at]}` : label[operation.at];
 }
 
 class Painter {
   /** @param {HTMLCanvasElement} canvas @param {Picture} picture */
   constructor(canvas, picture) {
     this.picture = picture;
-    this.at = measures(picture.scene, canvas.clientWidth / scale());
-    const { pen, width, colors, sans } = prepare(canvas, this.at.height);
+    this.width = canvas.clientWidth / scale();
+    this.at = measures(picture.scene, this.width);
+    this.density = (this.width - this.at.left) / (picture.view.to - picture.view.from);
+    this.thick = clamp(TEXT_HEIGHT + 3, this.at.lane - 10, this.at.lane - 2);
+    /** The operations whose bars have room for a linearization point. @type {Operation[]} */
+    this.distinct = [];
+
+    this.callouts = stackCallouts(this.neededCallouts(), this.at.left, this.width);
+    this.calloutRows = Math.max(picture.calloutRows, ...this.callouts.map(({ row, lines }) => row + lines.length));
+    const { pen, colors, sans } = prepare(canvas, this.at.height + (this.calloutRows && this.calloutRows * ROW + 8));
     this.pen = pen;
-    this.width = width;
     this.colors = colors;
     this.sans = sans;
-    this.density = (width - this.at.left) / (picture.view.to - picture.view.from);
-    this.thick = this.at.lane > 16 ? this.at.lane - 10 : this.at.lane - 2;
   }
 
   /** @param {number} place */
@@ -81,28 +87,45 @@ class Painter {
     this.pen.globalAlpha = 1;
   }
 
+  /** The visible width between two places. @param {number} from @param {number} to */
+  room(from, to) {
+    return Math.min(to, this.width) - Math.max(from, this.at.left);
+  }
+
   /** Writes as much as fits between two places. @param {string} text @param {string} color @param {number} from @param {number} to @param {number} y */
   write(text, color, from, to, y) {
-    const start = Math.max(from, this.at.left) + 5;
-    const room = Math.floor((Math.min(to, this.width) - start - 2) / CHARACTER);
-    if (room < Math.min(text.length, 4)) return;
+    const room = this.room(from, to) - PADDING;
+    if (room < Math.min(text.length, 4) * CHARACTER) return;
     Object.assign(this.pen, { fillStyle: this.colors[color], font: MONO });
-    this.pen.fillText(shorten(text, room), start, y + 0.5);
+    this.pen.fillText(elide(text, room), Math.max(from, this.at.left) + 5, y + 0.5, room);
+  }
+
+  /** Ticks at round times, or at events: the order axis has no times between them. */
+  axisTicks() {
+    const { view, scene } = this.picture;
+    const even = ticks(view.from, view.to, (this.width - this.at.left) / TICK_GAP, scene.timed);
+    if (scene.timed) return even;
+
+    const range = scene.timeOf(scene.eventAt(view.to)) - scene.timeOf(scene.eventAt(view.from));
+    const snapped = [...new Set(even.map(({ at }) => scene.eventAt(at)))].map((event) => ({
+      at: scene.places[event],
+      label: scene.run.times.length > 0 ? precisely(scene.timeOf(event), range) : count(event),
+    }));
+    return snapped.filter(({ at, label }, number) => at >= view.from && ((snapped[number + 1]?.at ?? Infinity) - at) * this.density > legibleWidth(label));
   }
 
   axis() {
-    const { pen, picture: { view, scene } } = this;
-    const range = (scene.timeAt(Math.floor(view.to)) ?? scene.run.rising.at(-1)) - (scene.timeAt(Math.ceil(view.from)) ?? 0);
-    for (const { at, label } of ticks(view.from, view.to, (this.width - this.at.left) / 110, scene.timed)) {
-      this.box("line", Math.round(this.x(at)), 4, 1, this.at.height, 0.55);
+    const { pen, picture: { scene } } = this;
+    for (const { at, label } of this.axisTicks()) {
+      this.box("line", Math.round(this.x(at)), 4, 1, this.at.height - 4, 0.55);
       Object.assign(pen, { fillStyle: this.colors.dim, font: this.sans });
-      const time = scene.timed ? undefined : scene.timeAt(at);
-      pen.fillText(time === undefined ? (scene.timed || scene.run.times.length === 0 ? label : "") : precisely(time, range), this.x(at) + 5, AXIS / 2);
+      pen.fillText(label, this.x(at) + 5, AXIS / 2);
     }
+
     for (const { label, row, from, to } of scene.faults) {
       const [start, end, y] = [this.x(from), this.x(to), AXIS + row * ROW];
       if (end < 0 || start > this.width) continue;
-      this.box("fault", start, y, Math.max(end - start, 1.5), this.at.height, 0.07);
+      this.box("fault", start, y, Math.max(end - start, 1.5), this.at.height - y, 0.07);
       this.box("fault", start, y, Math.max(end - start, 1.5), ROW - 2, 0.13);
       this.box("fault", start, y, 1.5, ROW - 2);
       this.write(label, "fault", start, end, y + ROW / 2 - 1);
@@ -115,7 +138,7 @@ class Painter {
     const [from, y] = [this.x(operation.from), this.y(operation)];
     const length = Math.max(this.x(operation.to) - from - 1, isStrong ? 4 : 1);
     // A pending operation goes on as a line.
-    const width = operation.ret < Infinity || isStrong ? length : Math.min(length, 220);
+    const width = operation.ret < Infinity || isStrong ? length : Math.min(length, 250);
     if (width < length) this.box(color, from + width, y + thick / 2 - 0.5, length - width, 1, 0.5);
     const status = scene.run.columns.status[operation.at];
     if (width < 4) return this.box(color, from, y, width, thick, 0.6);
@@ -129,16 +152,22 @@ class Painter {
     pen.stroke();
     pen.globalAlpha = 1;
     pen.setLineDash([]);
-    if (thick >= 13) this.write(caption(scene, operation), status === FAILED ? "dim" : "ink", from, from + width, y + thick / 2);
+    if (width >= 10) this.distinct.push(operation);
+
+    // A fragment such as "get…" would hide the value that a counterexample is about; a callout has the label instead.
+    const text = scene.caption(operation);
+    if (thick < TEXT_HEIGHT || (isStrong && this.room(from, from + width) < legibleWidth(text))) return;
+    this.write(text, status === FAILED ? "dim" : "ink", from, from + width, y + thick / 2);
   }
 
   lanes() {
     const { scene, view } = this.picture;
+    const marked = new Set(this.picture.marked);
     for (const lane of scene.lanes) {
       let at = Math.max(bisect(lane.length, (each) => lane[each].from <= view.from) - 1, 0);
       while (at < lane.length && lane[at].from <= view.to) {
         const operation = lane[at];
-        this.bar(operation, ["path", "odd", "dim"][scene.run.columns.status[operation.at]], false);
+        if (!marked.has(operation)) this.bar(operation, ["path", "odd", "dim"][scene.run.columns.status[operation.at]], false);
         // Of those that begin in the same pixel, the last one may be long.
         const pixel = operation.from + 1 / this.density;
         at = Math.max(at + 1, lane[at + 2]?.from < pixel ? bisect(lane.length, (each) => lane[each].from < pixel) - 1 : 0);
@@ -187,11 +216,12 @@ class Painter {
     pen.globalAlpha = 1;
   }
 
+  /** The linearization points of all keys. Linearizability is local, so the orders of the keys combine into a valid one. */
   points() {
     const { pen, picture: { scene } } = this;
     Object.assign(pen, { fillStyle: this.colors.good, strokeStyle: this.colors.paper, lineWidth: 1 });
-    for (const operation of this.steps().shown ?? []) {
-      if (scene.x(operation.point) > operation.to) continue;
+    for (const operation of new Set([...this.distinct, ...(this.steps().shown ?? [])])) {
+      if (Number.isNaN(operation.point) || scene.x(operation.point) > operation.to) continue;
       pen.beginPath();
       pen.arc(this.x(scene.x(operation.point)), this.y(operation), Math.min(3.5, this.thick / 2), 0, 7);
       pen.fill();
@@ -199,50 +229,59 @@ class Painter {
     }
   }
 
-  /** The counterexample and the selection. If they are few, a label that does not fit its bar stands next to it. */
+  /** The counterexample and the selection. */
   marks() {
-    const { pen, thick, picture: { scene, marked, failed, selected } } = this;
+    const { pen, picture: { marked, selected } } = this;
     for (const operation of marked) this.bar(operation, "bad", true);
-    /** @type {[number, number, number][]} */
-    const taken = marked.map((operation) => [this.x(operation.from), this.x(operation.to), this.y(operation)]);
-    for (const operation of new Set([failed, selected, ...(marked.length <= 12 ? marked : [])])) {
-      if (!operation) continue;
-      const [from, to, y] = [this.x(operation.from), this.x(operation.to), this.y(operation)];
-      if (to < this.at.left || from > this.width) continue;
-      if (operation === selected) {
-        Object.assign(pen, { strokeStyle: this.colors.ink, lineWidth: 2 });
-        pen.beginPath();
-        pen.roundRect(from - 2, y - 2, Math.max(to - from, 5) + 3, thick + 4, 5);
-        pen.stroke();
-      }
-      const [mark, most] = [operation === failed ? " ✗" : "", Math.min(32, Math.floor(this.width / 20))];
-      const whole = shorten(caption(scene, operation), most);
-      const widthOf = (/** @type {string} */ text) => (text + mark).length * CHARACTER + 9;
-      const room = thick < 13 ? 0 : Math.min(to, this.width) - Math.max(from, this.at.left);
-      if (room > widthOf(whole) && mark) this.write("✗", "bad", Math.min(to, this.width) - 20, to + 9, y + thick / 2);
-      if (room > Math.min(widthOf(whole) - 16, 90)) continue;
+    if (!selected) return;
 
-      const isFree = (/** @type {number} */ x, /** @type {number} */ width) =>
-        x >= this.at.left && x + width <= this.width && !this.hasBar(x, x + width, y) && taken.every(([a, b, top]) => Math.abs(top - y) > 18 || x > b || x + width < a);
-      // A shorter label may fit, but it must say more than the bar does.
-      const least = Math.max(Math.min(whole.length, 4), Math.floor(room / CHARACTER));
-      const texts = Array.from({ length: whole.length - least + 1 }, (_, cut) => shorten(whole, whole.length - cut));
-      const places = texts.flatMap((text) => [Math.max(to, from + 4) + 4, from - widthOf(text) - 4].map((x) => ({ text, x, width: widthOf(text) })));
-      const place = places.find(({ x, width }) => isFree(x, width));
-      if (!place) continue;
-
-      taken.push([place.x, place.x + place.width, y]);
-      this.box(marked.includes(operation) ? "bad" : "ink", place.x, y + thick / 2 - 9, place.width, 18);
-      this.write(place.text + mark, "paper", place.x - 1, place.x + place.width + 4, y + thick / 2);
-    }
+    const [from, to] = [this.x(selected.from), this.x(selected.to)];
+    Object.assign(pen, { strokeStyle: this.colors.ink, lineWidth: 2 });
+    pen.beginPath();
+    pen.roundRect(from - 2, this.y(selected) - 2, Math.max(to - from, 5) + 3, this.thick + 4, 5);
+    pen.stroke();
   }
 
-  /** Whether a label would cover an operation that is drawn as a bar, and not as a mere stroke. @param {number} left @param {number} right @param {number} y */
-  hasBar(left, right, y) {
-    const lane = this.picture.scene.lanes[Math.floor((y - this.at.top) / this.at.lane)] ?? [];
-    const [first, end] = [left, right].map((x) => bisect(lane.length, (at) => this.x(lane[at].from) < x));
-    const isBar = (/** @type {Operation} */ { from, to }) => this.x(to) > left && this.x(to) - this.x(from) >= 5;
-    return this.thick >= 13 && lane.slice(Math.max(first - 1, 0), end).some(isBar);
+  /** Callouts for the selection and the counterexample, where a bar can't hold its whole label. Operations near the violation have priority. */
+  neededCallouts() {
+    const { scene, marked, failed, selected } = this.picture;
+    const { processes, process } = scene.run.columns;
+    const distance = (/** @type {Operation} */ { from }) => Math.abs(from - (failed?.from ?? 0));
+    const candidates = new Set([failed, selected, ...marked.toSorted((a, b) => distance(a) - distance(b))]);
+
+    return [...candidates].flatMap((operation) => {
+      if (!operation) return [];
+      const [from, to, label] = [this.x(operation.from), this.x(operation.to), scene.caption(operation)];
+      const fits = this.thick >= TEXT_HEIGHT && this.room(from, to - 1) - PADDING >= textWidth(label);
+      if (fits || this.room(from, to) < 0) return [];
+
+      return {
+        text: `${label} (process ${shorten(processes[process[operation.at]], 20)})`,
+        color: marked.includes(operation) ? "bad" : "ink",
+        x: Math.round(Math.max(from, this.at.left) + Math.min(this.room(from, to) / 2, PADDING)),
+        y: this.y(operation) + this.thick,
+      };
+    }).slice(0, MOST_CALLOUTS);
+  }
+
+  /** Callouts are bare text outside the lanes, because any box in a lane reads as an operation. */
+  annotate() {
+    const { pen, callouts } = this;
+    const top = (/** @type {number} */ row) => this.at.height + 4 + row * ROW;
+    for (const { color, x, y, row } of callouts) this.box(color, x, y, 1, top(row) + 2 - y);
+
+    // The halo interrupts a leader line that has to cross text at the right edge.
+    pen.save();
+    Object.assign(pen, { font: MONO, strokeStyle: this.colors.paper, lineWidth: 7, lineJoin: "round" });
+    for (const { color, lines, from, row } of callouts) {
+      pen.fillStyle = this.colors[color];
+      lines.forEach((line, at) => {
+        const [x, y] = [from + PADDING / 2, top(row + at) + ROW / 2];
+        pen.strokeText(line, x, y, textWidth(line));
+        pen.fillText(line, x, y, textWidth(line));
+      });
+    }
+    pen.restore();
   }
 
   names() {
@@ -259,15 +298,17 @@ class Painter {
   }
 }
 
-/** @param {HTMLCanvasElement} canvas @param {Picture} picture */
+/** Returns the number of rows reserved for callouts. @param {HTMLCanvasElement} canvas @param {Picture} picture */
 export function paint(canvas, picture) {
   const painter = new Painter(canvas, picture);
   painter.axis();
   painter.states();
+  painter.annotate();
   painter.lanes();
   painter.marks();
   painter.points();
   painter.names();
+  return painter.calloutRows;
 }
 
 /** The whole scene: calls by outcome, faults, and all counterexamples. @param {HTMLCanvasElement} canvas @param {Scene} scene */

@@ -9,13 +9,14 @@ use std::sync::LazyLock;
 const STYLE: &str = include_str!("../assets/report.css");
 
 /// The modules of the script, each after those that it imports.
-const MODULES: [&str; 18] = [
+const MODULES: [&str; 19] = [
     include_str!("../assets/dom.js"),
     include_str!("../assets/data.js"),
     include_str!("../assets/lookup.js"),
     include_str!("../assets/box.js"),
     include_str!("../assets/region.js"),
     include_str!("../assets/dots.js"),
+    include_str!("../assets/labels.js"),
     include_str!("../assets/lanes.js"),
     include_str!("../assets/paint.js"),
     include_str!("../assets/history.js"),
