@@ -99,3 +99,7 @@ test("a compact counterexample has its labels in its bars", () => visit(check(hi
   assert.ok(bars.some(({ label }) => /^get → \d+ ✗$/.test(label)));
   assert.match(await page.locator(".inspector").innerText(), /Longest valid linearization/);
 }));
+
+test("the heading says which property holds", () => visit(VALID["one key"], 1280, async (page) => {
+  assert.equal(await page.locator("h1").innerText(), "holds: linearizable kv");
+}));

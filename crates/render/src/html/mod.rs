@@ -38,7 +38,7 @@ mod why;
 pub(super) use parts::{Links, name, table};
 
 use super::cases::{Case, Level, cases, describe};
-use super::headline::{coverage, headline};
+use super::headline::{condition, coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, counted, share};
 use super::opening::{self, Kind};
@@ -47,6 +47,7 @@ use super::{Look, Renderer, Syntax, filtered, lattice};
 use crate::outcome::{Answer, Confidence, Problem, Report, Severity, Source, Summary, Weight};
 use cards::Card;
 use parts::{Fold, NAME, Page, prose};
+use std::collections::BTreeSet;
 
 pub(super) const RENDERER: Renderer = Renderer::new("html", include_str!("../docs/html.md"), Syntax::Markup, render);
 
@@ -274,11 +275,37 @@ fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Sett
 fn summary(report: &Report) -> String {
     match report.glance.races.len() as u64 {
         0 if cause(report).is_some() => crate::headline::beside_a_problem(report),
-        0 => headline(report),
+        0 => with_properties(report).unwrap_or_else(|| headline(report)),
         races => {
             format!("{}; {}", counted(races, "race"), crate::headline::beside_a_problem(report))
         }
     }
+}
+
+/// The headline of a pass, with the properties that hold: `holds: linearizable kv; 3 results`.
+fn with_properties(report: &Report) -> Option<String> {
+    const NAMED: usize = 3;
+
+    // The headline has the result of `strongest` already. A report passes despite a known or tolerated violation, but that
+    // property does not hold.
+    let results = report.results.iter();
+    let mut properties: BTreeSet<String> =
+        results.clone().filter(|result| result.levels.is_empty()).map(lattice::question).collect();
+    for result in results.filter(|result| result.answer != Answer::Holds) {
+        properties.remove(&lattice::question(result));
+    }
+    if properties.is_empty() {
+        return None;
+    }
+
+    let mut names = properties.iter().take(NAMED).map(String::as_str).collect::<Vec<_>>().join(", ");
+    if properties.len() > NAMED {
+        names = format!("{names} and {} more", properties.len() - NAMED);
+    }
+
+    let (plain, verdict, caveat) = (headline(report), Answer::Holds.id(), condition(report));
+    let totals = plain.strip_prefix(verdict)?.strip_prefix(caveat.as_str())?.replacen(':', ";", 1);
+    Some(format!("{verdict}: {names}{caveat}{totals}"))
 }
 
 fn cause(report: &Report) -> Option<String> {
