@@ -49,8 +49,10 @@ pub mod verdict;
 pub mod vocabulary;
 
 pub use budget::Shrink;
-#[doc(hidden)]
 pub use query::separate_starts;
+#[doc(hidden)]
+#[doc(hidden)]
+pub use query::{Caveat, CaveatCause};
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;

@@ -1,7 +1,7 @@
 //! Each test is compared with itself: changes for the worse fail, and nothing else does.
 
 use crate::kit::by_test::request;
-use crate::kit::{Desk, Draws, Random, attribute};
+use crate::kit::{Desk, Draws, Random};
 use serde_json::{Value, json};
 use std::fs;
 use std::path::PathBuf;

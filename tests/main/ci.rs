@@ -1,7 +1,7 @@
 //! Tests the CI files: each test runs the commands that the files contain.
 
 use crate::kit::workflows::{bash, run_blocks};
-use crate::kit::{Desk, Launch, Ran, shell, skip_without};
+use crate::kit::{Desk, skip_without};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;

@@ -1,9 +1,6 @@
 //! Small inputs as users bring them, each with its right verdict: `testdata/field/*/cases.json`.
 
-use crate::kit::Desk;
 use crate::kit::field::run;
-use serde::Deserialize;
-use std::fs;
 
 #[test]
 fn batches_workflows_and_streams() {
@@ -159,4 +156,9 @@ fn fields_that_change_the_meaning() {
 #[test]
 fn snapshots_and_fates_of_transactions() {
     run("transactions");
+}
+
+#[test]
+fn counterexamples_that_prove_their_conclusion() {
+    run("arguments");
 }

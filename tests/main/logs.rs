@@ -2,13 +2,8 @@
 
 use crate::kit::logs::{START, events, load, protobuf};
 use crate::kit::{Desk, attribute};
-use causet::pipeline::{Context, Data, Inputs, read};
 use causet::store::{SpanLog, SpanLogs};
-use opentelemetry_proto::tonic::common::v1::{AnyValue, any_value};
-use opentelemetry_proto::tonic::logs::v1::{LogRecord, LogsData, ResourceLogs, ScopeLogs};
-use prost::Message;
 use serde_json::{Value, json};
-use std::path::Path;
 
 const MS: u64 = 1_000_000;
 

@@ -12,6 +12,7 @@ mod claims;
 mod classes;
 mod cli;
 mod collector;
+mod conclusions;
 mod configuration;
 mod conventions;
 mod critical_paths;

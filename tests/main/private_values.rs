@@ -1,12 +1,8 @@
 //! Plants secrets in every private source, and searches all outputs for them.
 
-use crate::kit::secrets::{CONFIG, MARK, SECRET_NUMBER, SOURCES, STATEMENTS, leak, request, traces, unpacked};
-use crate::kit::{Desk, attribute, run_in};
-use base64::prelude::{BASE64_STANDARD, Engine};
-use causet::statistics::mixed;
-use serde_json::{Value, json};
+use crate::kit::secrets::{CONFIG, MARK, leak, traces, unpacked};
+use crate::kit::{Desk, run_in};
 use std::fs;
-use std::io::Read;
 use std::path::Path;
 
 fn project(seed: u64) -> Desk {

@@ -9,11 +9,7 @@
 use crate::kit::verdicts::{Facts, assert_kept, listed_facts};
 use crate::kit::{files_of_type, run_in};
 use causet::outcome::{Report, Severity};
-use rayon::prelude::*;
-use serde::Deserialize;
-use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Each folder of recordings, with one of normal operation.

@@ -1,208 +1,201 @@
-//! The conclusion of an argument: the anomaly that it shows, and the step that says so.
+//! The conclusion of an argument, as data: the anomaly, the wrong operation, and a sentence that refers to operations by index.
 //!
-//! It is read from the steps, so a counterexample that a program has built, or that an earlier release has stored, has one too:
+//! The released counterexamples can't get another field, so a conclusion travels among their steps, as *parts*:
 //!
-//! | the argument | anomaly | sentence |
-//! |---|---|---|
-//! | has a step `anomaly`, such as "stale-read: get returned 1, but …" | the id before the colon | the rest |
-//! | begins with a broken invariant, such as `wrong-total` | the kind of that step | that step |
-//! | is any other | `no-valid-order` | what the model rejected, or else the first step |
+//! | kind | `from` | `to` | `text` |
+//! |---|---|---|---|
+//! | `conclusion` | the wrong operation | the one that contradicts it | the id of the anomaly |
+//! | `clause` | the same | the operation that the clause ends with | its words |
+//! | `legal` | the same | | the legal results |
+//!
+//! Only this module knows that. Programs and the `because` of a JSON report get the steps without the parts.
 
+use super::AnomalyName;
 use crate::history::Value;
+use crate::verdict::{Because, Counterexample, Verdict};
 
 /// What precedes the legal results at the end of a sentence.
-pub(crate) const LEGAL_RESULTS: &str = "; it could have returned ";
+const LEGAL_RESULTS: &str = "; it could have returned ";
 
 /// The kinds of steps that only say what an argument presupposes.
 const PREMISES: [&str; 4] = ["weaker-level", "initial-value", "assumption", "clocks"];
 
-/// The kinds of steps that are anomalies under their own name.
-const INVARIANTS: [&str; 35] = [
-    "duplicate",
-    "diverged",
-    "unavailable",
-    "non-monotonic",
-    "out-of-bounds",
-    "wrong-sum",
-    "wrong-total",
-    "negative-balance",
-    "nil-balance",
-    "inconsistent-offsets",
-    "nonmonotonic-send",
-    "nonmonotonic-poll",
-    "poll-skip",
-    "stale-revision",
-    "revision-reused",
-    "future-revision",
-    "revision-gap",
-    "wrong-revision",
-    "missed-write",
-    "wrong-read",
-    "wrong-count",
-    "wrong-branch",
-    "wrong-error",
-    "no-lease",
-    "compacted",
-    "watch-order",
-    "watch-duplicate",
-    "watch-gap",
-    "watch-split",
-    "watch-filter",
-    "watch-event",
-    "watch-previous",
-    "future-read",
-    "failed-recovery",
-    "unsynced-write",
-];
-
-/// What went wrong in a violation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AnomalyName<'a> {
-    /// A read returned a value that had been replaced before it was called.
-    StaleRead,
-    /// An acknowledged write is missing from a read, and no later read has it.
-    LostWrite,
-    /// A read returned a value that no operation had written.
-    UnwrittenRead,
-    /// A read returned a value that only a failed operation had written.
-    AbortedRead,
-    /// A value left a queue or stack more often than it entered.
-    DuplicateDelivery,
-    /// Two processes held a lock at the same time.
-    TwoLockHolders,
-    /// No other name fits.
-    NoValidOrder,
-    /// An anomaly of transactions, or a broken invariant, by its id.
-    Other(&'a str),
-}
-
-impl<'a> AnomalyName<'a> {
-    const COMMON: [Self; 7] = [
-        Self::StaleRead,
-        Self::LostWrite,
-        Self::UnwrittenRead,
-        Self::AbortedRead,
-        Self::DuplicateDelivery,
-        Self::TwoLockHolders,
-        Self::NoValidOrder,
-    ];
-
-    /// The name in JSON, baselines and suppressions.
-    pub fn id(self) -> &'a str {
-        match self {
-            Self::StaleRead => "stale-read",
-            Self::LostWrite => "lost-write",
-            Self::UnwrittenRead => "unwritten-read",
-            Self::AbortedRead => "aborted-read",
-            Self::DuplicateDelivery => "duplicate-delivery",
-            Self::TwoLockHolders => "two-lock-holders",
-            Self::NoValidOrder => "no-valid-order",
-            Self::Other(id) => id,
-        }
-    }
-
-    /// The ids of all anomalies but those of transactions.
-    pub(crate) fn ids_of_operations() -> impl Iterator<Item = &'a str> + Clone {
-        Self::COMMON.map(Self::id).into_iter().chain(INVARIANTS)
-    }
-
-    pub(crate) fn with_id(id: &'a str) -> Self {
-        Self::COMMON.into_iter().find(|anomaly| anomaly.id() == id).unwrap_or(Self::Other(id))
-    }
-
-    /// The anomaly that a step states if an argument begins with it.
-    fn of_step(kind: &'a str) -> Option<Self> {
-        match kind {
-            "stale" | "replaced" => Some(Self::StaleRead),
-            "lost" => Some(Self::LostWrite),
-            "never-written" | "unwritten" => Some(Self::UnwrittenRead),
-            "read-before-write" => Some(Self::Other("future-read")),
-            "G1a" => Some(Self::Other(kind)),
-            "recovers" => Some(Self::Other("failed-recovery")),
-            "synced-before-ack" => Some(Self::Other("unsynced-write")),
-            _ => Self::ids_of_operations().find(|id| *id == kind).map(Self::with_id),
-        }
-    }
-
-    /// The name in words, with the key unless that is nil: `stale read of "a"`.
-    pub fn title(self, key: &Value) -> String {
-        let (name, preposition) = match self {
-            Self::StaleRead => ("stale read", "of"),
-            Self::LostWrite => ("lost write", "to"),
-            Self::UnwrittenRead => ("read of an unwritten value", "from"),
-            Self::AbortedRead => ("aborted read", "of"),
-            Self::DuplicateDelivery => ("duplicate delivery", "from"),
-            Self::TwoLockHolders => ("two lock holders", "of"),
-            Self::NoValidOrder => ("no valid order", "for"),
-            Self::Other(id) => (id, "in"),
-        };
-        match key {
-            Value::Nil => name.to_owned(),
-            // "stale read of 3" would read as the value.
-            Value::Int(_) => format!("{name} {preposition} key {key}"),
-            _ => format!("{name} {preposition} {key}"),
-        }
-    }
-}
-
-/// The kind and the text of a step, whichever type holds them.
+/// A step of an argument, whichever type holds it.
 #[derive(Clone, Copy, Debug)]
-pub struct StepWords<'a> {
-    /// The kind of step.
+#[doc(hidden)]
+pub struct StepView<'a> {
     pub kind: &'a str,
-    /// The step in words.
+    pub from: u32,
+    pub to: Option<u32>,
     pub text: &'a str,
 }
 
-/// The step of an argument that says what went wrong.
-#[derive(Clone, Copy, Debug)]
-pub struct ConcludingStep<'a> {
-    /// The anomaly.
-    pub anomaly: AnomalyName<'a>,
-    /// The evidence in one sentence.
-    pub sentence: &'a str,
-    /// The position of the step in the argument.
+/// Words that refer to operations, so that a report can say where each one is.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Sentence(Vec<Clause>);
+
+#[derive(Clone, Debug)]
+struct Clause {
+    text: String,
+    operation: Option<u32>,
+}
+
+impl Sentence {
+    /// Begins with words about an operation.
+    pub(crate) fn about(operation: impl Into<Option<u32>>, text: impl Into<String>) -> Self {
+        Self::default().cite(operation, text)
+    }
+
+    /// Adds words that end with the name of an operation.
+    pub(crate) fn cite(mut self, operation: impl Into<Option<u32>>, text: impl Into<String>) -> Self {
+        self.0.push(Clause { text: text.into(), operation: operation.into() });
+        self
+    }
+
+    pub(crate) fn say(self, text: impl Into<String>) -> Self {
+        self.cite(None, text)
+    }
+}
+
+/// What went wrong in a violation.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Conclusion {
+    /// The id of the anomaly.
+    pub anomaly: String,
+    /// The wrong operation.
+    pub operation: u32,
+    /// The operation that contradicts it.
+    pub other: Option<u32>,
+    pub(crate) sentence: Sentence,
+    /// The results that it could have returned, as a list.
+    pub(crate) legal: Option<String>,
+}
+
+impl Conclusion {
+    /// The kind of a step that marks an anomaly which 0.1.6 called `no-valid-order`, as its baselines and suppressions still do.
+    pub const FORMERLY_UNNAMED: &str = "formerly-unnamed";
+
+    pub(crate) fn new(anomaly: AnomalyName<'_>, operation: u32, other: Option<u32>, sentence: Sentence) -> Self {
+        Self { anomaly: anomaly.id().to_owned(), operation, other, sentence, legal: None }
+    }
+
+    /// Whether steps of this kind are parts of a conclusion, and not of the argument.
+    pub fn is_part(kind: &str) -> bool {
+        matches!(kind, "conclusion" | "clause" | "legal")
+    }
+
+    /// The conclusion of some steps; `None` if these are only premises.
+    pub fn among(steps: &[StepView<'_>]) -> Option<Self> {
+        Self::from_parts(steps).or_else(|| Self::from_released(steps))
+    }
+
+    /// The position of the step that only repeats the conclusion.
+    pub fn headline(steps: &[StepView<'_>]) -> Option<usize> {
+        let concluding = ConcludingStep::among(steps)?;
+        (concluding.position == 0 || concluding.anomaly.is_some() || steps[concluding.position].kind == "anomaly")
+            .then_some(concluding.position)
+    }
+
+    /// The conclusion in one line. `locate` says where an operation is, as in `line 7`.
+    pub fn line(&self, key: &Value, locate: impl Fn(u32) -> Option<String>) -> String {
+        format!("{}: {}", self.name().title(key), self.evidence(locate))
+    }
+
+    fn evidence(&self, locate: impl Fn(u32) -> Option<String>) -> String {
+        let mut text = String::new();
+        for clause in &self.sentence.0 {
+            text += &clause.text;
+            text.extend(clause.operation.and_then(&locate).map(|place| format!(" ({place})")));
+        }
+        text + &self.legal_results()
+    }
+
+    /// The end of the sentence.
+    pub(crate) fn legal_results(&self) -> String {
+        self.legal.as_ref().map(|list| format!("{LEGAL_RESULTS}{list}")).unwrap_or_default()
+    }
+
+    pub(crate) fn name(&self) -> AnomalyName<'_> {
+        AnomalyName::with_id(&self.anomaly)
+    }
+
+    /// The step `anomaly`, followed by the parts.
+    pub(crate) fn steps(&self) -> Vec<Because> {
+        let text = format!("{}: {}", self.anomaly, self.evidence(|_| None));
+        [vec![Because { kind: "anomaly", from: self.operation, to: self.other, text }], self.parts()].concat()
+    }
+
+    pub(crate) fn parts(&self) -> Vec<Because> {
+        let part = |kind, to, text: &String| Because { kind, from: self.operation, to, text: text.clone() };
+        let mut parts = vec![part("conclusion", self.other, &self.anomaly)];
+        parts.extend(self.sentence.0.iter().map(|clause| part("clause", clause.operation, &clause.text)));
+        parts.extend(self.legal.iter().map(|list| part("legal", None, list)));
+        parts
+    }
+
+    pub(crate) fn from_parts(steps: &[StepView<'_>]) -> Option<Self> {
+        let of_kind = |kind| steps.iter().filter(move |step| step.kind == kind);
+        let head = of_kind("conclusion").next()?;
+        let sentence = of_kind("clause").fold(Sentence::default(), |sentence, step| sentence.cite(step.to, step.text));
+        let legal = of_kind("legal").next().map(|step| step.text.to_owned());
+        Some(Self { legal, ..Self::new(AnomalyName::with_id(head.text), head.from, head.to, sentence) })
+    }
+
+    /// Parses the steps of a stored report or of a program, which have only the words "ID: FROM, but TO had …".
+    fn from_released(steps: &[StepView<'_>]) -> Option<Self> {
+        let ConcludingStep { position, anomaly } = ConcludingStep::among(steps)?;
+        let StepView { kind, from, to, text } = steps[position];
+        let (anomaly, text) = match text.split_once(": ") {
+            Some((id, rest)) if kind == "anomaly" || id == kind => (AnomalyName::with_id(id), rest),
+            _ => (anomaly.unwrap_or(AnomalyName::NoValidOrder), text),
+        };
+
+        let only = |text: &str, words: &str| text.find(words).filter(|&at| text.rfind(words) == Some(at));
+        let (observed, rest) = text.split_at(only(text, ", but ").or(text.find(LEGAL_RESULTS)).unwrap_or(text.len()));
+        let sentence = match only(rest, " had ") {
+            Some(end) => Sentence::about(from, observed).cite(to, &rest[..end]).say(&rest[end..]),
+            None => Sentence::about(from, observed).say(rest),
+        };
+        Some(Self::new(anomaly, from, to, sentence))
+    }
+}
+
+/// The step of an argument that says what went wrong, judging by the kinds of the steps.
+pub(crate) struct ConcludingStep<'a> {
     pub position: usize,
-    /// Whether the argument can be read without it, once the conclusion is shown above.
-    pub is_headline: bool,
+    /// The anomaly that its kind names, such as `wrong-total`.
+    pub anomaly: Option<AnomalyName<'a>>,
 }
 
 impl<'a> ConcludingStep<'a> {
-    /// Finds it among the steps; `None` if these are only premises.
-    pub fn among(steps: impl Iterator<Item = StepWords<'a>> + Clone) -> Option<Self> {
-        let mut steps = steps.enumerate().filter(|(_, step)| !PREMISES.contains(&step.kind));
-        let (position, first) = steps.clone().next()?;
-
-        if let Some((position, step)) = steps.clone().find(|(_, step)| step.kind == "anomaly") {
-            let named = step.text.split_once(": ").map(|(id, rest)| (AnomalyName::with_id(id), rest));
-            let (anomaly, sentence) = named.unwrap_or((AnomalyName::NoValidOrder, step.text));
-            return Some(Self { anomaly, sentence, position, is_headline: true });
-        }
-        if let Some(anomaly) = AnomalyName::of_step(first.kind) {
-            let unlabeled = first.text.strip_prefix(&format!("{}: ", anomaly.title(&Value::Nil)));
-            return Some(Self { anomaly, sentence: unlabeled.unwrap_or(first.text), position, is_headline: true });
-        }
-
-        let (position, step) = steps.find(|(_, step)| step.kind == "refused").unwrap_or((position, first));
-        Some(Self { anomaly: AnomalyName::NoValidOrder, sentence: step.text, position, is_headline: position == 0 })
+    pub(crate) fn among(steps: &[StepView<'a>]) -> Option<Self> {
+        let find = |kind: &str| steps.iter().position(|step| step.kind == kind);
+        let first = steps.iter().position(|step| !PREMISES.contains(&step.kind))?;
+        Some(match (find("anomaly"), AnomalyName::of_step(steps[first].kind)) {
+            (Some(position), _) => Self { position, anomaly: None },
+            (None, None) => Self { position: find("refused").unwrap_or(first), anomaly: None },
+            (None, anomaly) => Self { position: first, anomaly },
+        })
     }
+}
 
-    /// The conclusion in one line. `from` and `to` say where the step's operations are, as in ` (line 7)`, and may be empty.
-    ///
-    /// A sentence about two operations has the form "FROM, but TO had …". If a value makes that ambiguous, or in any other
-    /// sentence, only `from` is shown, at the end or before the legal results.
-    pub fn line(&self, key: &Value, from: &str, to: &str) -> String {
-        let title = self.anomaly.title(key);
-        let clauses = self.sentence.split_once(", but ").filter(|(_, rest)| !rest.contains(", but "));
-        let Some((observed, objection)) = clauses else {
-            let (observed, legal) =
-                self.sentence.split_at(self.sentence.find(LEGAL_RESULTS).unwrap_or(self.sentence.len()));
-            return format!("{title}: {observed}{from}{legal}");
-        };
+impl Counterexample {
+    #[doc(hidden)]
+    pub fn steps(&self) -> Vec<StepView<'_>> {
+        self.because
+            .iter()
+            .map(|step| StepView { kind: step.kind, from: step.from, to: step.to, text: &step.text })
+            .collect()
+    }
+}
 
-        match objection.split_once(" had ").filter(|(_, rest)| !rest.contains(" had ")) {
-            Some((other, rest)) => format!("{title}: {observed}{from}, but {other}{to} had {rest}"),
-            None => format!("{title}: {observed}{from}, but {objection}"),
+impl Verdict {
+    /// The verdict as programs get it.
+    pub(crate) fn without_parts(mut self) -> Self {
+        if let Self::Violated(examples) = &mut self {
+            examples.iter_mut().for_each(|example| example.because.retain(|step| !Conclusion::is_part(step.kind)));
         }
+        self
     }
 }

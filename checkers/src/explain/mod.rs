@@ -6,14 +6,17 @@
 pub(crate) mod alternatives;
 mod conclusion;
 pub(crate) mod etcd;
+mod names;
 mod timeline;
 
 #[doc(hidden)]
 pub use crate::query::assert_linearizable;
-pub(crate) use conclusion::LEGAL_RESULTS;
+pub(crate) use conclusion::{ConcludingStep, Sentence};
 #[doc(hidden)]
-pub use conclusion::{AnomalyName, ConcludingStep, StepWords};
+pub use conclusion::{Conclusion, StepView};
 pub use etcd::etcd_words;
+#[doc(hidden)]
+pub use names::AnomalyName;
 pub use timeline::{Style, timeline};
 
 use crate::history::{History, Status, Value};
@@ -89,20 +92,15 @@ pub(crate) fn shorten(text: String) -> String {
     }
 }
 
-/// The step of a counterexample that says what went wrong.
-pub(crate) fn concluding_step(counterexample: &Counterexample) -> Option<ConcludingStep<'_>> {
-    ConcludingStep::among(counterexample.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text }))
-}
-
 /// A counterexample as text: the conclusion, the explanation and the timeline.
 pub fn text(history: &History, counterexample: &Counterexample, style: Style) -> String {
-    let conclusion = concluding_step(counterexample);
-    let mut text = conclusion.map(|step| step.line(&counterexample.partition, "", "") + "\n").unwrap_or_default();
+    let steps = counterexample.steps();
+    let conclusion = Conclusion::among(&steps).map(|it| it.line(&counterexample.partition, |_| None) + "\n");
+    let mut text = conclusion.unwrap_or_default();
 
-    let headline = conclusion.filter(|step| step.is_headline).map(|step| step.position);
-    let steps = &counterexample.because;
+    let headline = Conclusion::headline(&steps);
     for (position, depth) in case_depths(steps.iter().map(|step| step.kind)).enumerate() {
-        if Some(position) != headline {
+        if Some(position) != headline && steps[position].kind != Conclusion::FORMERLY_UNNAMED {
             text.push_str(&format!("{}- {}\n", "  ".repeat(depth), steps[position].text));
         }
     }

@@ -22,6 +22,24 @@ impl History {
         }
     }
 
+    /// Gives a part the start of its whole history, which may be unknown.
+    pub(crate) fn starting_like(mut self, whole: &Self) -> Self {
+        self.begins_late = whole.begins_late;
+        self.recording.is_cache = whole.recording.is_cache;
+        self.recording.is_excerpt = whole.recording.is_excerpt;
+        self
+    }
+
+    /// Lets a process of its own call one operation of [`History::only`], no later than `call`.
+    pub(crate) fn with_call(mut self, index: usize, call: i64) -> Self {
+        let operation = &mut self.all[index];
+        operation.call = operation.call.min(call);
+        operation.process = self.processes.push("earlier".into());
+        self.inferred.extend(self.inferred.first().map(|_| false));
+        self.slack.extend(self.slack.first().map(|_| 0));
+        self
+    }
+
     /// Puts operations that are concurrent with all others before those of [`History::only`]. Each has its own process.
     pub(crate) fn after_pending(mut self, count: usize) -> Self {
         let Some(first) = self.all.iter().min_by_key(|operation| operation.call) else { return self };

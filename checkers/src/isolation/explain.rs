@@ -5,8 +5,9 @@ use super::findings::{Finding, Oddity};
 use super::levels::Level;
 use super::shrink::shrink;
 use super::transactions::Chain;
-use super::words::{ENGINE, Narrator};
+use super::words::{ENGINE, Narrator, headline};
 use crate::budget::{Budget, CheckStage, Meter};
+use crate::explain::AnomalyName;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample};
 
 /// The maximum number of steps for shrinking a counterexample: about a second.
@@ -88,7 +89,13 @@ impl<'h> IsolationAnalysis<'h> {
             false if made.history.steps().is_lowered => "no order of the writes explains all reads and predicate reads",
             false => "values were written more than once, and no order of the writes explains all reads",
         };
-        let mut because = vec![Because { kind: "anomaly", from: made.span(0).operation, to: None, text: text.into() }];
+        let contested = (0..made.keys.len() as u32).map(|key| Vec::from_iter(made.chains(key))).max_by_key(Vec::len);
+        let writes = contested.iter().flatten().take(PAIRS);
+        let writes = Vec::from_iter(
+            writes.map(|chain| format!("{} {}", narrator.name(chain.first), narrator.wrote(chain.start))),
+        );
+
+        let mut because = headline(AnomalyName::NoValidOrder.id(), made.span(0).operation, text, &writes.join("; "));
         because.extend(narrator.introductions());
         let mut cases = Vec::new();
         let limits = Budget { steps: Some(PAIR_STEPS), ..budget.clone() };

@@ -99,7 +99,7 @@ impl IsolationAnalysis<'_> {
         let init = (0..history.len() as u32).find(|&index| history.function(index as usize) == "init");
         let shown = history.only(example.operations.iter().copied().chain(init));
         let again = Table::new(&shown, self.initial.or(history.initial())).ok()?.wrong_result();
-        Some(again.is_some_and(|again| again.because[0].text == example.because[0].text))
+        Some(again?.because.last()?.kind == example.because.last()?.kind)
     }
 }
 

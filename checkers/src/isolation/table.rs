@@ -10,7 +10,7 @@
 
 use super::levels::{Anomaly, Level};
 use super::predicate::Predicate;
-use super::words::{ENGINE, bare, step_words};
+use super::words::{ENGINE, bare, headline, step_words};
 use crate::history::{Action, History, NIL, Status, Step, Steps, Value, commit_version, parts, predicate_read, steps};
 use crate::intern::{Ids, intern};
 use crate::models::Unsupported;
@@ -159,12 +159,12 @@ impl<'h> Table<'h> {
                 };
                 let all = steps(self.history.operation(from)).into_iter().flatten();
                 let said = Vec::from_iter(all.filter_map(|step| step_words(step, true))).join(", ");
-                let because = [
-                    ("anomaly", format!("{kind}: {summary}")),
-                    ("transaction", format!("T1 (process {}): {said}", self.history.process(from as usize))),
-                    (kind, format!("T1 read where {}, but {detail}", self.predicates[*predicate as usize])),
-                ];
-                let because = because.map(|(kind, text)| Because { kind, from, to: None, text }).into();
+                let introduction = format!("T1 (process {}): {said}", self.history.process(from as usize));
+                let evidence = format!("T1 read where {}, but {detail}", self.predicates[*predicate as usize]);
+
+                let mut because = headline(kind, from, summary, &evidence);
+                let steps = [("transaction", introduction), (kind, evidence)];
+                because.extend(steps.map(|(kind, text)| Because { kind, from, to: None, text }));
                 return Some(Counterexample {
                     operations: vec![from],
                     minimal: true,

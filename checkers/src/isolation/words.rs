@@ -4,7 +4,7 @@ use super::findings::{Cycle, Finding, Link, Oddity, Relation};
 use super::levels::{Anomaly, LevelScope};
 use super::predicate::Predicate;
 use super::transactions::{NONE, Transactions};
-use crate::explain::brief;
+use crate::explain::{AnomalyName, Conclusion, Sentence, brief};
 use crate::history::{Action, Status, Value, commit_version, parts, predicate_read, steps};
 use crate::models::store::entries;
 use crate::order::Sort;
@@ -12,6 +12,9 @@ use crate::verdict::{Because, Counterexample};
 
 /// The engine that finds them.
 pub(crate) const ENGINE: &str = "dependencies";
+
+/// The maximum number of dependencies in a headline.
+const MAX_IN_HEADLINE: usize = 2;
 
 /// The maximum number of steps that are shown of one transaction.
 const MAX_STEPS: usize = 12;
@@ -201,6 +204,12 @@ pub fn step_words(step: &Value, has_result: bool) -> Option<String> {
     })
 }
 
+/// The first steps of a counterexample: the anomaly, what it means, and the evidence with its keys and values.
+pub(super) fn headline(id: &str, operation: u32, summary: &str, evidence: &str) -> Vec<Because> {
+    let sentence = Sentence::default().say(summary).say(if evidence.is_empty() { "" } else { ": " }).say(evidence);
+    Conclusion::new(AnomalyName::with_id(id), operation, None, sentence).steps()
+}
+
 /// A key without quotes.
 pub(super) fn bare(name: &Value) -> String {
     name.as_str().map_or_else(|| name.to_string(), |text| text.trim_start_matches([':', '\'']).to_owned())
@@ -261,13 +270,24 @@ impl Transactions<'_> {
                 ("G2", "transactions missed each other's writes in a cycle, through a predicate read (phantom)")
             }
             (Anomaly::GSingle, true) => ("G-single", "a predicate read missed a write that is before it (phantom)"),
+            // Only the time or the session puts the reader after the write, so its reads agree with each other.
+            (Anomaly::GSingle, _) if cycle.scope != LevelScope::Plain => {
+                ("G-single", "a transaction read an old snapshot (stale read)")
+            }
             (anomaly, _) => (anomaly.id(), anomaly.summary()),
         };
         let name = format!("{name}{}", cycle.scope.suffix());
         let first = self.span(cycle.links[0].from).operation;
-        let headline = Because { kind: "anomaly", from: first, to: None, text: format!("{name}: {summary}") };
-        let steps = cycle.links.iter().map(|link| narrator.link(link));
-        let because = std::iter::once(headline).chain(narrator.introductions()).chain(steps).collect();
+
+        // What was missed is the best evidence, and the order of time or of a session has no key.
+        let mut on_keys = Vec::from_iter(
+            cycle.links.iter().filter(|link| !matches!(link.relation, Relation::Session | Relation::Time)),
+        );
+        on_keys.order_by_key(|link| !matches!(link.relation, Relation::Rw { .. } | Relation::Seen { .. }));
+        let evidence = Vec::from_iter(on_keys.iter().take(MAX_IN_HEADLINE).map(|link| narrator.link(link).text));
+
+        let mut because = headline(&name, first, summary, &evidence.join("; "));
+        because.extend(narrator.introductions().chain(cycle.links.iter().map(|link| narrator.link(link))));
         let (operations, minimal) = (narrator.operations(), cycle.minimal);
         Counterexample { operations, minimal, because, engine: ENGINE, ..Counterexample::default() }
     }
@@ -278,15 +298,16 @@ impl Transactions<'_> {
         let narrator = Narrator::new(self, std::iter::once(finding.transaction).chain(other).collect());
         let anomaly = finding.oddity.anomaly();
         let is_missed = |version| narrator.is_missed(finding.transaction, version);
-        let text = match finding.oddity {
+        let (id, summary) = match finding.oddity {
             Oddity::Unrepeatable { first, second } if is_missed(first) || is_missed(second) => {
-                "G-single: a row appeared or vanished between two reads of a transaction (phantom)".to_owned()
+                ("G-single", "a row appeared or vanished between two reads of a transaction (phantom)")
             }
-            _ => format!("{}: {}", anomaly.id(), anomaly.summary()),
+            _ => (anomaly.id(), anomaly.summary()),
         };
-        let headline = Because { kind: "anomaly", from: self.span(finding.transaction).operation, to: None, text };
-        let because =
-            std::iter::once(headline).chain(narrator.introductions()).chain([narrator.finding(finding)]).collect();
+
+        let evidence = narrator.finding(finding);
+        let mut because = headline(id, evidence.from, summary, &evidence.text);
+        because.extend(narrator.introductions().chain([evidence]));
         let operations = narrator.operations();
         Counterexample { operations, minimal: true, because, engine: ENGINE, ..Counterexample::default() }
     }
@@ -311,6 +332,13 @@ impl Narrator<'_, '_> {
         let text = self.oddity(transaction, other, oddity);
         let operation = |one| self.made.span(one).operation;
         Because { kind: oddity.anomaly().id(), from: operation(transaction), to: other.map(operation), text }
+    }
+
+    fn lists_read(&self, transaction: u32, key: u32) -> String {
+        let all = steps(self.made.history.operation(self.made.span(transaction).operation)).into_iter().flatten();
+        let name = self.made.keys[key as usize].name;
+        let reads = all.filter_map(parts).filter(|(action, own, _)| *action == Action::Read && *own == name);
+        Vec::from_iter(reads.map(|(_, _, list)| brief(list))).join(", then ")
     }
 
     fn oddity(&self, transaction: u32, other: Option<u32>, oddity: &Oddity) -> String {
@@ -347,8 +375,12 @@ impl Narrator<'_, '_> {
             Oddity::Duplicate { key: name, value } => {
                 format!("{who} read {} more than once in {}", self.made.value(value), key(name))
             }
-            Oddity::Incompatible { key: name, .. } => {
-                format!("neither of the lists that {who} and {other} read in {} begins with the other one", key(name))
+            Oddity::Incompatible { key: name, other: reader } => {
+                let [first, second] = [transaction, reader].map(|one| self.lists_read(one, name));
+                format!(
+                    "{who} read {} = {first} and {other} read {second}, but neither begins with the other",
+                    key(name)
+                )
             }
             Oddity::Torn { version, missing } => {
                 let (read, missing) = (self.version(version), self.wrote(missing));

@@ -1,9 +1,13 @@
 //! Runs a query on a history: selects the model, splits the history by key, checks the parts in parallel, and combines
 //! the verdicts in order of the keys.
 //!
-//! A check has four layers, from the inside: the property's own method (`judge`), initial values that were not recorded
-//! ([`starts`], [`initial`], [`partial`]), results and values that the recording leaves open ([`recorded`]), and what other levels imply
-//! ([`lattice`]).
+//! [`Prepared::check`] has three steps:
+//!
+//! | step | what it does | modules |
+//! |---|---|---|
+//! | settle | runs the property's method from each possible start, or asks other levels | [`starts`], [`initial`], [`recorded`], [`lattice`] |
+//! | allow for gaps | withholds what operations that were not recorded could explain | [`losses`], [`partial`] |
+//! | conclude | names each anomaly, and makes its counterexample a proof | [`anomalies`], [`proof`] |
 
 mod anomalies;
 mod clocks;
@@ -16,6 +20,7 @@ mod lattice;
 mod left_over;
 mod losses;
 mod partial;
+mod proof;
 mod recheck;
 mod recorded;
 mod replay;
@@ -33,6 +38,7 @@ pub use happens_before::HappensBefore;
 pub use initial::separate_starts;
 pub(crate) use losses::unknown_change;
 pub use replay::Replay;
+pub use warnings::{Caveat, CaveatCause};
 
 use crate::budget::{Budget, Shrink};
 use crate::explain::{Style, text};
@@ -205,6 +211,7 @@ pub struct Prepared<'a> {
     transactions: OnceLock<Result<IsolationAnalysis<'a>, Unsupported>>,
     /// By level: the result of a short search, made because it could settle another level.
     trials: Mutex<BTreeMap<&'static str, Outcome>>,
+    is_for_report: bool,
 }
 
 /// Selects the model of a history and splits its operations by key. See [`crate::prepare`].
@@ -249,6 +256,7 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         starts: None,
         transactions,
         trials,
+        is_for_report: false,
     };
 
     if history.begins_late() && prepared.has_unknown_starts() {
@@ -269,9 +277,42 @@ impl Prepared<'_> {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
         })?;
-        let outcome = self.unless_lost(property, self.settle(property));
+
+        let settled = self.settle(property);
+        let outcome = self.allow_for_gaps(property, settled);
+        Ok(self.conclude(property, outcome))
+    }
+
+    /// Lets counterexamples keep the parts of their [conclusions](crate::explain::Conclusion), which reports are made from.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_report(self) -> Self {
+        Self { is_for_report: true, ..self }
+    }
+
+    fn allow_for_gaps(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+        let outcome = self.unless_lost(property, outcome);
         let outcome = self.unless_changed_unseen(property, outcome);
-        Ok(self.with_anomalies(property, self.unless_sampled(property, outcome)))
+        self.unless_sampled(property, outcome)
+    }
+
+    fn conclude(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
+        // The counterexamples of these come from the checks of other levels.
+        let is_concluded = matches!(property.decide, Decide::Between(..) | Decide::Strongest);
+        if !is_concluded && let Verdict::Violated(examples) = &mut outcome.verdict {
+            let violations = examples.len();
+            for example in examples {
+                self.add_conclusion(property, example, violations);
+                self.complete_proof(property, example);
+            }
+        }
+
+        if self.is_for_report { outcome } else { Outcome { verdict: outcome.verdict.without_parts(), ..outcome } }
+    }
+
+    /// The operations of the object with this key; none if there is no such object.
+    fn operations_on(&self, key: &Value) -> &[u32] {
+        self.objects.binary_search_by(|(own, _)| own.cmp(key)).map_or(&[], |at| &self.objects[at].1)
     }
 
     /// The id of the model.

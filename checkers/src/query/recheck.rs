@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 /// The steps for one counterexample.
-const STEPS: u64 = 1 << 15;
+pub(super) const STEPS: u64 = 1 << 15;
 
 /// Rechecks the counterexamples of a verdict.
 pub(super) fn recheck(

@@ -6,59 +6,92 @@ use crate::explain::words;
 use crate::history::{Action, OPEN, Operation, Status, Value};
 use crate::properties::{self, Subject, TimeUse, invariants};
 use crate::vocabulary::is_unset;
+use CaveatCause::*;
+
+/// Something that a reader of a verdict should know.
+#[doc(hidden)]
+pub struct Caveat {
+    pub cause: CaveatCause,
+    pub text: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum CaveatCause {
+    Sampled,
+    NothingTested,
+    EqualTimes,
+    UncheckedResults,
+    UncheckedOperations,
+    ToleratedAnomaly,
+    UnknownStart,
+    RefusedChanges,
+    StoredResults,
+}
+
+impl CaveatCause {
+    fn says(self, text: impl Into<String>) -> Caveat {
+        Caveat { cause: self, text: text.into() }
+    }
+}
 
 impl Prepared<'_> {
-    /// The end of the warning about a history in which no result could be checked.
-    #[doc(hidden)]
-    pub const NOTHING_TESTED: &'static str = "so nothing was tested";
-
     /// What a reader of the verdict on a property should know, one sentence each.
     pub fn warnings(&self, property: &str) -> Vec<String> {
-        let Some(property) = properties::find(property) else { return Vec::new() };
-        let history = self.history;
-        let mut warnings = Vec::new();
-        if history.is_sampled() {
-            warnings.push("the traces are sampled, so only a part of the operations was checked".to_owned());
-        }
-        if self.observes_nothing() {
-            let has_reads = self.keys().any(|key| self.resolving_read(key).is_some());
-            let reason = if has_reads { "each read only resolved the start of its key" } else { "no read returned" };
-            warnings.push(format!("{reason}, {}", Self::NOTHING_TESTED));
-        } else if self.has_no_values() {
-            warnings.push(format!("no write and no read has a value, {}", Self::NOTHING_TESTED));
-        }
-        if (property.time != TimeUse::None || property.id == "strongest") && self.has_one_time() {
-            warnings.push(
-                "all calls and returns have the same time, so no operation precedes one of another process".to_owned(),
-            );
-        }
-        // Otherwise the verdict says so.
-        for &index in self.recorded.readings.unchecked.iter().filter(|_| self.unread_results().is_none()) {
-            let (function, model) = (history.function(index as usize), self.entry.id);
-            warnings.push(format!(
-                "the model {model} does not check the results of `{function}`, as in `{}`",
-                words(history, index)
-            ));
-        }
-        let subject = Subject { history, model: &*self.model, objects: &self.objects, shrink: self.query.shrink };
-        warnings.extend(invariants::tolerated(&subject, property.id));
-        warnings.extend(invariants::unchecked(history, property.id));
-        warnings
+        self.warned(property).into_iter().map(|caveat| caveat.text).collect()
     }
 
     /// How results were interpreted for which the model has no rule, one sentence each.
     pub fn assumptions(&self) -> Vec<String> {
+        self.assumed().into_iter().map(|caveat| caveat.text).collect()
+    }
+
+    /// The [warnings](Self::warnings) with their causes.
+    #[doc(hidden)]
+    pub fn warned(&self, property: &str) -> Vec<Caveat> {
+        let Some(property) = properties::find(property) else { return Vec::new() };
+        let history = self.history;
+        let mut warnings = Vec::new();
+        if history.is_sampled() {
+            warnings.push(Sampled.says("the traces are sampled, so only a part of the operations was checked"));
+        }
+        if self.observes_nothing() {
+            let has_reads = self.keys().any(|key| self.resolving_read(key).is_some());
+            let reason = if has_reads { "each read only resolved the start of its key" } else { "no read returned" };
+            warnings.push(NothingTested.says(format!("{reason}, so nothing was tested")));
+        } else if self.has_no_values() {
+            warnings.push(NothingTested.says("no write and no read has a value, so nothing was tested"));
+        }
+        if (property.time != TimeUse::None || property.id == "strongest") && self.has_one_time() {
+            let text = "all calls and returns have the same time, so no operation precedes one of another process";
+            warnings.push(EqualTimes.says(text));
+        }
+
+        // Otherwise the verdict says so.
+        for &index in self.recorded.readings.unchecked.iter().filter(|_| self.unread_results().is_none()) {
+            let (function, model, example) = (history.function(index as usize), self.entry.id, words(history, index));
+            let text = format!("the model {model} does not check the results of `{function}`, as in `{example}`");
+            warnings.push(UncheckedResults.says(text));
+        }
+
+        let subject = Subject { history, model: &*self.model, objects: &self.objects, shrink: self.query.shrink };
+        warnings.extend(invariants::tolerated(&subject, property.id).into_iter().map(|it| ToleratedAnomaly.says(it)));
+        warnings.extend(invariants::unchecked(history, property.id).map(|text| UncheckedOperations.says(text)));
+        warnings
+    }
+
+    /// The [assumptions](Self::assumptions) with their causes.
+    #[doc(hidden)]
+    pub fn assumed(&self) -> Vec<Caveat> {
+        let starts = self.starts.as_ref().and_then(Starts::assumption).map(|text| UnknownStart.says(text));
         let refused = self.recorded.refused.first().map(|&index| {
             let (example, count) = (words(self.history, index), self.recorded.refused.len());
-            format!("a change that returned false did not happen, as in `{example}` ({count} in all)")
+            RefusedChanges
+                .says(format!("a change that returned false did not happen, as in `{example}` ({count} in all)"))
         });
-        let stored = "a write stored the value that it returned, not the one that it was called with";
-        let starts = self.starts.as_ref().and_then(Starts::assumption);
-        starts
-            .into_iter()
-            .chain(refused)
-            .chain(self.recorded.readings.stores_results.then(|| stored.to_owned()))
-            .collect()
+        let stored =
+            StoredResults.says("a write stored the value that it returned, not the one that it was called with");
+        starts.into_iter().chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).collect()
     }
 
     /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields

@@ -165,9 +165,7 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
     let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
     let subject = format!("{} {}", outcome.property, outcome.model);
     match outcome.verdict {
-        Verdict::Holds(_) if prepared.observes_nothing() => {
-            Err(format!("no read returned, {}", crate::Prepared::NOTHING_TESTED))
-        }
+        Verdict::Holds(_) if prepared.observes_nothing() => Err("no read returned, so nothing was tested".to_owned()),
         Verdict::Holds(_) => Ok(()),
         Verdict::Unknown(cause) => Err(format!("unknown: {subject}: {cause}")),
         Verdict::Violated(counterexamples) => {

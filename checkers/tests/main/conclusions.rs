@@ -5,7 +5,7 @@ use crate::generate::{self, Random, Shape, Use};
 use crate::weak::untimed;
 use crate::{oracle, sized};
 use causet_checkers::budget::Shrink;
-use causet_checkers::explain::{ConcludingStep, StepWords};
+use causet_checkers::explain::Conclusion;
 use causet_checkers::history::expiry::expired_read;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{
@@ -38,10 +38,9 @@ impl Concluded {
     fn with_verdict(history: History, verdict: Verdict) -> Option<Self> {
         let Verdict::Violated(mut examples) = verdict else { return None };
         let example = examples.remove(0);
-        let steps = example.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text });
-        let step = ConcludingStep::among(steps).unwrap();
-        let (anomaly, line) = (step.anomaly.id().to_owned(), step.line(&example.partition, "", ""));
-        let (from, to) = (example.because[step.position].from, example.because[step.position].to);
+        let conclusion = Conclusion::among(&example.steps()).unwrap();
+        let line = conclusion.line(&example.partition, |_| None);
+        let Conclusion { anomaly, operation: from, other: to, .. } = conclusion;
         Some(Self { history, example, anomaly, line, from, to })
     }
 
@@ -191,6 +190,16 @@ fn names_of_registers_meet_their_definitions() {
         assert_true(
             &found,
             match &*found.anomaly {
+                "lost-update" => {
+                    let replaced = |write| found.written(write).and(found.seen(write));
+                    replaced(from).is_some() && replaced(from) == replaced(to.unwrap())
+                }
+                "stale-read" if found.example.because.iter().any(|step| step.kind == Conclusion::FORMERLY_UNNAMED) => {
+                    let newer = to.unwrap();
+                    !is_unwritten(from)
+                        && found.before(newer, from)
+                        && found.written(newer).or(found.seen(newer)) != found.seen(from)
+                }
                 "stale-read" => found.is_replaced(from, to.unwrap()) && !is_lost,
                 "lost-write" => found.is_replaced(from, to.unwrap()) && is_lost,
                 "unwritten-read" => is_unwritten(from),

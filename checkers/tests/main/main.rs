@@ -16,6 +16,7 @@ mod limits;
 mod metamorphic;
 mod online;
 mod oracle;
+mod proofs;
 mod quick_start;
 mod ranges;
 mod recorded;

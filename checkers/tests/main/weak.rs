@@ -6,7 +6,7 @@
 use crate::agree::{NIL, SHAPES, Use, answers, calls, cases, int, or_nil, puts_and_takes, values};
 use crate::generate::{self, Random};
 use crate::{oracle, sized};
-use causet_checkers::explain::{self, AnomalyName, ConcludingStep, StepWords, Style};
+use causet_checkers::explain::{self, AnomalyName, Conclusion, StepView, Style};
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model};
 use causet_checkers::properties::implies;
@@ -237,9 +237,8 @@ pub fn judge_legal_results(history: &History, property: &str, holds: &dyn Fn(&[A
         return false;
     };
     let (example, operations) = (&found[0], history.operations());
-    let steps = example.because.iter().map(|step| StepWords { kind: step.kind, text: &step.text });
-    let conclusion = ConcludingStep::among(steps).unwrap();
-    let blamed = example.because[conclusion.position].from as usize;
+    let conclusion = Conclusion::among(&example.steps()).unwrap();
+    let blamed = conclusion.operation as usize;
     let listed = example.because.iter().find_map(|step| step.text.split_once("could have returned "));
     let listed = listed.map(|(_, list)| list.replace(" or ", ", "));
 
@@ -270,7 +269,7 @@ pub fn judge_legal_results(history: &History, property: &str, holds: &dyn Fn(&[A
 
     // A conclusion without a name may be about any read of the counterexample.
     let mut reads = vec![blamed];
-    if listed.is_none() && conclusion.anomaly == AnomalyName::NoValidOrder {
+    if listed.is_none() && conclusion.anomaly == AnomalyName::NoValidOrder.id() {
         reads.extend(example.operations.iter().map(|&index| index as usize));
     }
     reads.retain(is_at_fault);
@@ -335,8 +334,9 @@ fn an_unwritten_element_of_a_set_is_named() {
 
 #[test]
 fn the_position_of_a_read_precedes_its_legal_results() {
-    let steps = [StepWords { kind: "anomaly", text: "no-valid-order: get returned 1; it could have returned 2 or 3" }];
-    let line = ConcludingStep::among(steps.into_iter()).unwrap().line(&NIL, " (line 5)", "");
+    let text = "no-valid-order: get returned 1; it could have returned 2 or 3";
+    let steps = [StepView { kind: "anomaly", from: 0, to: None, text }];
+    let line = Conclusion::among(&steps).unwrap().line(&NIL, |_| Some("line 5".to_owned()));
     assert!(line.ends_with("get returned 1 (line 5); it could have returned 2 or 3"), "{line}");
 }
 

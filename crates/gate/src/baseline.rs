@@ -4,7 +4,7 @@
 //! The entry of a violation has its anomaly after the fingerprint, as in `3f2a…/stale-read`, and accepts no other anomaly. Entries of
 //! 0.1.5 and earlier have only the fingerprint, and accept any.
 
-use crate::outcome::{Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
+use crate::outcome::{AnomalyIds, Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
 use causet_report::compat;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -66,7 +66,7 @@ impl KnownIssues {
         for issue in report.issues() {
             match anomalies.get(issue.fingerprint.as_str()) {
                 None => entries.push(issue),
-                Some(found) => entries.extend(found.iter().map(|anomaly| Issue {
+                Some(found) => entries.extend(self.ids_of(found, &issue).iter().map(|anomaly| Issue {
                     place: format!("{} ({anomaly})", issue.place),
                     fingerprint: format!("{}/{anomaly}", issue.fingerprint),
                     ..issue.clone()
@@ -74,6 +74,14 @@ impl KnownIssues {
             }
         }
         entries
+    }
+
+    /// An anomaly keeps the id that an earlier release has stored for it.
+    fn ids_of<'a>(&self, anomalies: &'a BTreeSet<AnomalyIds>, issue: &Issue) -> BTreeSet<&'a str> {
+        let is_stored = |id: &&str| {
+            self.entries.iter().any(|entry| entry.fingerprint.split_once('/') == Some((&issue.fingerprint, id)))
+        };
+        anomalies.iter().map(|anomaly| anomaly.former.filter(is_stored).unwrap_or(&anomaly.current)).collect()
     }
 
     /// Excuses known problems in a report. Returns the entries that match nothing in it.

@@ -46,6 +46,12 @@ impl Expression {
         !concerns_checks(&self.0)
     }
 
+    /// Whether the findings of a rule can change its verdict.
+    #[doc(hidden)]
+    pub fn counts_findings(&self, rule: &str, is_informational: bool) -> bool {
+        counts_findings(&self.0, rule, is_informational)
+    }
+
     /// What the spans of a subject show about it.
     #[doc(hidden)]
     pub fn evidence(&self, subject: &Observed<'_>) -> Result<Evidence, SyntaxError> {
@@ -62,6 +68,19 @@ impl Expression {
             return Ok(empty("there are no spans"));
         }
         Judge { evidence, results }.node(&self.0, Answer::Holds)
+    }
+}
+
+fn counts_findings(node: &Node, rule: &str, is_informational: bool) -> bool {
+    let counts = |node: &Node| counts_findings(node, rule, is_informational);
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(counts),
+        NodeKind::Not(inner) => counts(inner),
+        NodeKind::Compare(_, left, right) => counts(left) || counts(right),
+        NodeKind::Call(name, arguments) if name == "findings" => {
+            !is_informational || matches!(&arguments[..], [Node { kind: NodeKind::Text(named), .. }] if named == rule)
+        }
+        NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..) => false,
     }
 }
 

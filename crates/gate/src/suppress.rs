@@ -3,8 +3,8 @@
 
 use crate::config::{Loaded, Suppress};
 use crate::outcome::{
-    Answer, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, Problem, RaceKind, Report,
-    Source, SpanRef, Warning,
+    AnomalyIds, Answer, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, Problem, RaceKind,
+    Report, Source, SpanRef, Warning,
 };
 use crate::registry::suggest;
 use causet_checkers::explain::AnomalyName;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use toml::Value;
 
 /// The ids of anomalies, by the fingerprint of their violation.
-type Anomalies = BTreeMap<String, BTreeSet<String>>;
+type Anomalies = BTreeMap<String, BTreeSet<AnomalyIds>>;
 
 /// A valid suppression.
 #[derive(Clone)]
@@ -160,7 +160,8 @@ impl Suppression {
             Source::Finding(finding) => self.covers(&finding.rule, &finding.span),
             Source::Check(result) | Source::Violation(result, _) => {
                 let found = anomalies.get(&problem.fingerprint());
-                let has_anomaly = self.anomaly.as_ref().is_none_or(|id| found.is_some_and(|found| found.contains(id)));
+                let has_anomaly =
+                    self.anomaly.as_ref().is_none_or(|id| found.into_iter().flatten().any(|ids| ids.include(id)));
                 problem.answer == Answer::Violated && has_anomaly && fits(&self.input, &result.input) && !names_spans
             }
             Source::Race(_) | Source::Pair(_) | Source::Expectation(_) => problem.entry.is_some_and(|entry| {
@@ -184,7 +185,8 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
             .map(|problem| problem.fingerprint())
             .collect();
         // Some races have the names of anomalies.
-        let means_anomaly = matches.is_empty() && anomalies.values().any(|ids| ids.contains(&suppression.rule));
+        let means_anomaly =
+            matches.is_empty() && anomalies.values().flatten().any(|ids| ids.include(&suppression.rule));
         let Some(gate) = &mut report.gate else { return };
         let expired = suppression.until.filter(|until| *until < today);
         // A race does not strike in every run, and the verbs for races check nothing else.
@@ -212,7 +214,7 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
         for key in matches {
             // A violation with several anomalies needs a suppression for each.
             if let Some((anomaly, others)) = suppression.anomaly.as_ref().zip(unaccepted.get_mut(&key)) {
-                others.remove(anomaly);
+                others.retain(|ids| !ids.include(anomaly));
                 if !others.is_empty() {
                     continue;
                 }

@@ -236,7 +236,9 @@ fn judge_history(
             start_is_known: true,
             ..Query::default()
         };
-        let outcome = causet_checkers::check(&history, &query).map_err(|error| error.to_string())?;
+        let outcome = causet_checkers::prepare(&history, &query)
+            .and_then(|prepared| prepared.for_report().check(query.property))
+            .map_err(|error| error.to_string())?;
         let about =
             Circumstances { partitions: outcome.partitions as u64, undecided: &outcome.unknown, ..about.clone() };
         if !outcome.violated.is_empty() || matches!(outcome.verdict, causet_checkers::verdict::Verdict::Violated(_)) {

@@ -12,11 +12,10 @@ mod truth;
 mod values;
 
 use crate::inputs::archives::zip;
+use crate::kit::Desk;
 use crate::kit::why::{assert_well_formed, texts, violated};
-use crate::kit::{Desk, run_in, skip_without};
-use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
+use causet::outcome::{Mechanism, WhyBasis};
 use std::fs;
-use std::path::Path;
 
 #[test]
 fn a_read_of_a_failed_write_has_not_missed_a_concurrent_one() {

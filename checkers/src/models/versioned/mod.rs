@@ -132,7 +132,27 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     build: |options| VersionedKv::new(options).map(erase),
 };
 
+/// The versions that a successful change names. 0 stands for an absent key.
+pub(crate) struct ChangedVersions {
+    pub replaced: Option<Value>,
+    pub created: Option<Value>,
+}
+
 impl VersionedKv {
+    pub(crate) fn versions_of_change(&self, history: &crate::history::History, index: u32) -> Option<ChangedVersions> {
+        let Ok(Op::Change { value, condition, outcome: Outcome::Applied(created) }) =
+            self.parse_recorded(history, index)
+        else {
+            return None;
+        };
+        let replaced = match condition {
+            Condition::Version(version) => Some(version),
+            Condition::Absent => Some(Value::Int(0)),
+            _ => None,
+        };
+        Some(ChangedVersions { replaced, created: if value.is_some() { created } else { Some(Value::Int(0)) } })
+    }
+
     /// The model with these options; `auto` is `opaque` and `none`.
     ///
     /// # Errors

@@ -85,13 +85,10 @@ pub(super) enum Bounds {
     Sufficient,
 }
 
-/// The end of a sentence that lists the legal sums, if there are several.
-fn legal_sums(ranges: &[SumRange]) -> String {
-    if matches!(ranges, [only] if only.first == only.last) {
-        return String::new();
-    }
-    let sums = ranges.iter().flat_map(|range| consecutive(range.first, range.last));
-    format!("; it could have returned {}", alternatives(sums))
+/// The list of the legal sums, if there are several.
+fn legal_sums(ranges: &[SumRange]) -> Option<String> {
+    let is_single = matches!(ranges, [only] if only.first == only.last);
+    (!is_single).then(|| alternatives(ranges.iter().flat_map(|range| consecutive(range.first, range.last))))
 }
 
 /// Every sum includes the additions that had returned, and at most those that had been called.
@@ -109,16 +106,14 @@ pub(super) fn out_of_bounds(ops: Operations<'_>, initial: i64, bounds: Bounds) -
         let end = read.ret.saturating_add(1);
         let least = i128::from(initial) + up_returned.before(read.call) + down_called.before(end);
         let most = i128::from(initial) + up_called.before(end) + down_returned.before(read.call);
-        let mut text = match sum {
+        let text = match sum {
             _ if sum < least => format!("{} is too low: the sum was at least {least}", ops.name(index)),
             _ if sum > most => format!("{} is too high: the sum was at most {most}", ops.name(index)),
             _ => continue,
         };
-        if bounds == Bounds::Sufficient {
-            text += &legal_sums(&[SumRange { first: least, last: most }]);
-        }
+        let legal = legal_sums(&[SumRange { first: least, last: most }]).filter(|_| bounds == Bounds::Sufficient);
 
-        let breach = with_additions(ops, ops.blame("out-of-bounds", index, text), read);
+        let breach = with_additions(ops, ops.blame("out-of-bounds", index, text).listing(legal), read);
         return Err(with_failure(ops, breach, read, sum - sum.clamp(least, most)));
     }
     Ok(())
@@ -237,11 +232,10 @@ pub(super) fn final_sums(ops: Operations<'_>, initial: i64, reads: &[u32]) -> Ch
             text += &format!("; no choice of timed-out additions ({}) explains it", pending.len());
         }
         // Otherwise, some of the sums are possible only for later reads.
-        if ops.of(ADDS).all(|(_, add)| add.call <= read.ret || add.call > end) {
-            text += &legal_sums(&possible);
-        }
+        let legal =
+            legal_sums(&possible).filter(|_| ops.of(ADDS).all(|(_, add)| add.call <= read.ret || add.call > end));
 
-        let breach = with_additions(ops, ops.blame("wrong-sum", index, text), read);
+        let breach = with_additions(ops, ops.blame("wrong-sum", index, text).listing(legal), read);
         return Err(with_failure(ops, breach, read, sum - acknowledged));
     }
     Ok(())

@@ -125,7 +125,7 @@ impl<'h> Logs<'h> {
         } else {
             return Ok(());
         };
-        Err(ops.blame(kind, by, format!("{kind}: {text}")).showing([other]))
+        Err(ops.blame(kind, by, text).showing([other]))
     }
 
     /// Every message that was polled had been sent.
@@ -139,7 +139,7 @@ impl<'h> Logs<'h> {
                 Some(send) if send.status == Status::Fail => ("G1a", "its send failed"),
                 Some(_) => continue,
             };
-            let text = format!("{kind}: a poll returned message {} of key {key}, but {why}", brief(message));
+            let text = format!("a poll returned message {} of key {key}, but {why}", brief(message));
             return Err(self.ops.blame(kind, poll, text).showing(timely));
         }
         Ok(())
@@ -156,10 +156,8 @@ impl<'h> Logs<'h> {
             return Ok(());
         }
         let messages = values_are(lost.iter().map(|one| one.message));
-        let text = format!(
-            "lost-write: {messages} lost in key {key}: never polled, unlike the later message at offset {}",
-            last.offset
-        );
+        let text =
+            format!("{messages} lost in key {key}: never polled, unlike the later message at offset {}", last.offset);
         Err(self
             .ops
             .blame("lost-write", log.polled[last.message], text)
@@ -210,12 +208,12 @@ impl<'h> Logs<'h> {
         let jump = format!("process {process} went from offset {} to {} of key {key}", last.offset, next.offset);
         if next.offset <= last.offset {
             let kind = if function == "send" { "nonmonotonic-send" } else { "nonmonotonic-poll" };
-            return Err(self.ops.blame(kind, next.by, format!("{kind}: {jump}")).showing([last.by]));
+            return Err(self.ops.blame(kind, next.by, jump).showing([last.by]));
         }
         let between = self.by_key[key].by_offset.range(last.offset + 1..next.offset);
         let skipped: Vec<_> = between.map(|(_, one)| one).filter(|_| function == "poll").collect();
         let Some(first) = skipped.first() else { return Ok(()) };
-        let text = format!("poll-skip: {jump}, so {} skipped", values_are(skipped.iter().map(|one| one.message)));
+        let text = format!("{jump}, so {} skipped", values_are(skipped.iter().map(|one| one.message)));
         Err(self.ops.blame("poll-skip", next.by, text).showing([last.by, first.by]))
     }
 }

@@ -12,7 +12,7 @@ mod set;
 
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse, implies};
 use crate::budget::Budget;
-use crate::explain::{brief, words};
+use crate::explain::{AnomalyName, Conclusion, Sentence, brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::isolation::{Anomaly, Level};
 use crate::models::{Bank, Counter, FifoQueue, Kafka, Set, UnorderedQueue};
@@ -112,6 +112,27 @@ impl Breach {
         if let Self::Violated(example) = &mut self {
             example.because.push(Because { kind, from: example.because[0].from, to: Some(other), text });
             example.operations.push(other);
+        }
+        self
+    }
+
+    /// Lists the results that the blamed operation could have returned.
+    fn listing(mut self, legal: Option<String>) -> Self {
+        if let Self::Violated(example) = &mut self
+            && legal.is_some()
+        {
+            let Because { kind, from, ref text, .. } = example.because[0];
+            let conclusion = Conclusion::new(AnomalyName::with_id(kind), from, None, Sentence::about(from, text));
+            example.because.extend(Conclusion { legal, ..conclusion }.parts());
+        }
+        self
+    }
+
+    /// Adds the argument and the operations of a second violation.
+    fn besides(mut self, other: Checked) -> Self {
+        if let (Self::Violated(example), Err(Self::Violated(other))) = (&mut self, other) {
+            example.because.extend(other.because);
+            example.operations.extend(other.operations);
         }
         self
     }

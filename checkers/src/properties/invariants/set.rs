@@ -160,12 +160,14 @@ pub(super) fn plausible(ops: Operations<'_>, is_linearizable: bool) -> Checked {
         return Ok(());
     }
     let elements = Elements::new(ops);
+    let last = elements.last_read().filter(|_| is_linearizable);
+    let losses = last.map_or(Ok(()), |last| elements.all_in(last, true));
     if let Some((read, text)) = elements.repetition() {
-        return Err(ops.blame("duplicate", read, text));
+        return Err(ops.blame("duplicate", read, text).besides(losses));
     }
-    let Some(last) = elements.last_read().filter(|_| is_linearizable) else { return Ok(()) };
-    elements.all_in(last, true)?;
-    elements.first_stale_read().map_or(Ok(()), |read| elements.all_in(read, false))
+
+    losses?;
+    last.and_then(|_| elements.first_stale_read()).map_or(Ok(()), |read| elements.all_in(read, false))
 }
 
 /// Whether each of these final reads has all known elements.

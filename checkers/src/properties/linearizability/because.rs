@@ -32,7 +32,7 @@ use crate::verdict::Because;
 const ORDERED: usize = 12;
 
 /// The maximum number of operations to show; more explain nothing.
-pub(super) const SHOWN: usize = 24;
+pub(crate) const SHOWN: usize = 24;
 
 /// The input for explaining a failure.
 pub(crate) struct Scene<'a> {
@@ -87,7 +87,7 @@ impl Scene<'_> {
         }
         let mut because = Vec::new();
         if is_reduced || operations.len() > SHOWN {
-            because.push(core(failed, &mut operations, self.all));
+            because.push(core_or_excerpt(failed, &mut operations, self.all));
         }
         if because.iter().any(|step| step.kind == "core") {
             let later = fates.iter().filter(|step| step.kind == "removed-later");
@@ -130,10 +130,9 @@ impl Scene<'_> {
         self.history.process(index as usize)
     }
 
-    /// Which operations returned before which others were called. What follows from two steps is omitted, and what reads
-    /// the same is merged.
+    /// Which operations returned before which others were called. What follows from two steps is omitted.
     fn order(&self, operations: &[u32], steps: &mut Vec<Because>) {
-        let mut found: Vec<(Because, usize)> = Vec::new();
+        let mut found = Vec::new();
         for &later in operations {
             let earlier = operations.iter().filter(|&&earlier| self.precedes(earlier, later));
             for &earlier in earlier {
@@ -141,28 +140,23 @@ impl Scene<'_> {
                 if operations.iter().copied().any(|other| between(&other)) {
                     continue;
                 }
-                let mut names = [earlier, later].map(|index| self.quote(index));
-                let is_collection = || self.model.moved(self.history, earlier).is_some();
-                if names[0] == names[1] && is_collection() {
+                if self.quote(earlier) == self.quote(later) && self.model.moved(self.history, earlier).is_some() {
                     continue; // How often the value was inserted and removed says more.
                 }
-                if names[0] == names[1] {
-                    names = [earlier, later]
-                        .map(|index| format!("{} of process {}", self.quote(index), self.process(index)));
-                }
-                let text = format!("{} returned before {} was called", names[0], names[1]);
-                match found.iter_mut().find(|(step, _)| step.text == text) {
-                    Some((_, count)) => *count += 1,
-                    None => found.push((Because { kind: "returned-before", from: earlier, to: Some(later), text }, 1)),
-                }
+
+                let [first, second] = [earlier, later].map(|index| self.name_among(operations, index));
+                let text = format!("{first} returned before {second} was called");
+                found.push(Because { kind: "returned-before", from: earlier, to: Some(later), text });
             }
         }
-        steps.extend(found.into_iter().take(ORDERED).map(|(mut step, count)| {
-            if count > 1 {
-                step.text.push_str(&format!(" ({count} such pairs)"));
-            }
-            step
-        }));
+        steps.extend(found.into_iter().take(ORDERED));
+    }
+
+    /// The label of an operation, with its process if another one has the same label.
+    fn name_among(&self, operations: &[u32], index: u32) -> String {
+        let label = self.quote(index);
+        let has_twin = operations.iter().any(|&other| other != index && self.quote(other) == label);
+        if has_twin { format!("{label} of process {}", self.process(index)) } else { label }
     }
 
     /// Whether one operation returned before another was called; those of one process may touch.
@@ -310,10 +304,10 @@ impl Scene<'_> {
         let key = &self.history.operation(from).key;
         let failures = (self.history.len() as u32..).zip(self.history.failures()).filter(|(_, op)| op.key == *key);
         let failed = failures.map(|(index, _)| index).find(|&index| writes(index));
-        let failed = failed.map_or_else(String::new, |index| {
+        let failure = failed.map_or_else(String::new, |index| {
             format!("; {} of process {} failed", self.quote(index), self.process(index))
         });
-        step("never-written", None, format!("{what} was never {written}{failed}"))
+        step("never-written", None, format!("{what} was never {written}{failure}"))
     }
 
     /// The change before the failing operation, shown next to it if it fails alone.
@@ -326,20 +320,25 @@ impl Scene<'_> {
 
 /// Says that an operation was not possible, because of what the state was.
 pub fn refused(history: &History, index: u32, is_pure: bool, was: &str) -> Because {
+    let [claim, conjunction] = refusal(history, index, is_pure);
+    Because { kind: "refused", from: index, to: None, text: format!("{claim}{conjunction}{was}") }
+}
+
+/// How such a step begins: the words for the operation, and those that lead to the state.
+pub(crate) fn refusal(history: &History, index: u32, is_pure: bool) -> [String; 2] {
     let op = history.operation(index);
     // Omit the output of a change that returned null.
-    let text = if !op.output.is_nil() || (op.input.is_nil() && is_pure) {
+    if !op.output.is_nil() || (op.input.is_nil() && is_pure) {
         let (name, output) = (history.function(index as usize), shorten(op.output.to_string()));
-        format!("`{name}` returned {output}, but {was}")
+        [format!("`{name}` returned {output}"), ", but ".to_owned()]
     } else {
-        format!("`{}` was not possible: {was}", words(history, index))
-    };
-    Because { kind: "refused", from: index, to: None, text }
+        [format!("`{}`", words(history, index)), " was not possible: ".to_owned()]
+    }
 }
 
 /// What the operations shown have to do with the violation, out of so many. If they are too many, keeps those that were
 /// called last.
-pub(crate) fn core(from: u32, operations: &mut Vec<u32>, all: usize) -> Because {
+pub(super) fn core_or_excerpt(from: u32, operations: &mut Vec<u32>, all: usize) -> Because {
     let core = operations.len();
     if core > SHOWN {
         operations.retain(|&index| index != from);
@@ -348,6 +347,11 @@ pub(crate) fn core(from: u32, operations: &mut Vec<u32>, all: usize) -> Because 
         let text = format!("the violation depends on up to {core} operations; the last {SHOWN} of them are shown");
         return Because { kind: "excerpt", from, to: None, text };
     }
+    self::core(from, core, all)
+}
+
+/// Says that `core` operations out of `all` have no valid order.
+pub(crate) fn core(from: u32, core: usize, all: usize) -> Because {
     let rest = match all - core {
         0 => String::new(),
         1 => ", whatever order the other one took".into(),

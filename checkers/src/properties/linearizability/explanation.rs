@@ -89,7 +89,7 @@ impl Partition<'_> {
     ) -> Counterexample {
         let ret = |index: &u32| Some(self.history.operation(*index).ret).filter(|&ret| ret != OPEN);
         let failed_at = because.first().map(|step| step.from).or_else(|| operations.iter().copied().max_by_key(ret));
-        let core = failed_at.map(|failed| because::core(failed, &mut operations, self.all));
+        let core = failed_at.map(|failed| because::core_or_excerpt(failed, &mut operations, self.all));
         operations.sort_unstable();
         let (because, partition) = (core.into_iter().chain(because).collect(), self.key.clone());
         Counterexample { partition, operations, failed_at, because, engine, ..Default::default() }

@@ -86,7 +86,7 @@ fn explain(subject: &Subject<'_>, objects: &[&Object], core: Core) -> Counterexa
         }
     }
     operations.order_by_number(|&index| (history.operation(index).call, index));
-    let mut steps = vec![because::core(failed, &mut operations, history.len())];
+    let mut steps = vec![because::core_or_excerpt(failed, &mut operations, history.len())];
     steps.extend(core.is_limited.then(|| Because::limit(failed)));
 
     let name = |index: u32| format!("`{}` on {}", words(history, index), brief(&object(index).0));

@@ -28,6 +28,7 @@ pub use crate::search::Engine;
 #[doc(hidden)]
 pub use crate::search::{AnyStream, Settled, Stream, Ticket};
 pub use because::refused;
+pub(crate) use because::{SHOWN, core, refusal};
 pub(crate) use joint::TIED_KEYS;
 pub(crate) use shown::has_order;
 #[doc(hidden)]

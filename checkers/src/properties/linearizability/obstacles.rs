@@ -22,7 +22,13 @@ impl Scene<'_> {
         let obstacles: Vec<_> = self.states.iter().map(|&state| table.obstacles(state, class)).collect();
         let (was, values) = if obstacles.iter().any(Vec::is_empty) || self.states.len() >= STATES {
             let states = self.states.iter().map(|&state| table.describe(state));
-            (format!("the {} was {}", table.noun(), list(states)), Vec::new())
+            // The search knows only the states at the return, which must not pass for all that the operation could have seen.
+            let is_concurrent =
+                |other: u32| other != index && !self.precedes(other, index) && !self.precedes(index, other);
+            let may_have_changed =
+                self.problem.items.iter().any(|it| !table.is_pure(it.class) && is_concurrent(it.index));
+            let when = if may_have_changed { " by the time it returned" } else { "" };
+            (format!("the {} was {}{when}", table.noun(), list(states)), Vec::new())
         } else {
             self.obstacles(&obstacles, shown)
         };

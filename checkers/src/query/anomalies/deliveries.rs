@@ -7,8 +7,8 @@
 //! | duplicate delivery | a value was removed at least twice, and more often than it was inserted |
 //! | lost write | the collection was empty after an acknowledged insertion, whose value no operation can have removed |
 
-use super::{Occurrence, Violated, short};
-use crate::explain::AnomalyName;
+use super::{Violated, short};
+use crate::explain::{AnomalyName, Conclusion, Sentence};
 use crate::history::Value;
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ struct Traffic {
     removals: Vec<u32>,
 }
 
-pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Occurrence> {
+pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Conclusion> {
     let mut by_value: BTreeMap<Value, Traffic> = BTreeMap::new();
     for &index in object.indices {
         if let Some(value) = inserted(object, index) {
@@ -54,7 +54,7 @@ fn is_drain(object: &Violated<'_>, index: u32) -> bool {
 }
 
 /// A removal for which there is no insertion left.
-fn surplus(object: &Violated<'_>, removal: u32, value: &Value, traffic: &Traffic) -> Option<Occurrence> {
+fn surplus(object: &Violated<'_>, removal: u32, value: &Value, traffic: &Traffic) -> Option<Conclusion> {
     let history = object.history;
     let claim = format!("{} returned {}", history.function(removal as usize), short(value));
     if !object.begins_late && traffic.insertions.iter().all(|&insertion| object.precedes(removal, insertion)) {
@@ -65,18 +65,24 @@ fn surplus(object: &Violated<'_>, removal: u32, value: &Value, traffic: &Traffic
     let mut others = traffic.removals.iter().copied().filter(|&other| other != removal);
     let other = others.rfind(|&other| !object.precedes(removal, other))?;
     let (function, process) = (history.function(other as usize), history.process(other as usize));
-    let mut sentence = format!("{claim}, but {function} of process {process} had returned it too");
+    let mut sentence = Sentence::about(removal, claim)
+        .cite(other, format!(", but {function} of process {process}"))
+        .say(" had returned it too");
     if traffic.insertions.len() > 1 {
-        sentence += &format!("; it went in {} times and came out {}", traffic.insertions.len(), traffic.removals.len());
+        sentence = sentence.say(format!(
+            "; it went in {} times and came out {}",
+            traffic.insertions.len(),
+            traffic.removals.len()
+        ));
     }
 
     let anomaly = AnomalyName::DuplicateDelivery;
     let is_surplus = traffic.removals.len() > traffic.insertions.len();
-    is_surplus.then_some(Occurrence { anomaly, operation: removal, other: Some(other), sentence })
+    is_surplus.then(|| Conclusion::new(anomaly, removal, Some(other), sentence))
 }
 
 /// An insertion whose value no removal returned.
-fn lost(object: &Violated<'_>, insertion: u32) -> Option<Occurrence> {
+fn lost(object: &Violated<'_>, insertion: u32) -> Option<Conclusion> {
     let is_removal = |index: &u32| inserted(object, *index).is_none();
     let later =
         object.indices.iter().copied().filter(|&index| object.is_ok(index) && object.must_see(insertion, index));
@@ -87,7 +93,6 @@ fn lost(object: &Violated<'_>, insertion: u32) -> Option<Occurrence> {
         return None;
     }
 
-    let (result, objection) = (object.result(empty), object.had_completed(insertion, empty));
-    let sentence = format!("{result}, but {objection}, and its value was never delivered");
-    Some(Occurrence { anomaly: AnomalyName::LostWrite, operation: empty, other: Some(insertion), sentence })
+    let sentence = object.missed(object.result(empty), insertion, empty).say(", and its value was never delivered");
+    Some(Conclusion::new(AnomalyName::LostWrite, empty, Some(insertion), sentence))
 }

@@ -14,10 +14,9 @@
 //! and either of two replicas may be the one that diverged. `kafka` has no sequential rule, and an external model can judge
 //! only recorded operations.
 
-use super::{Candidates, MAX_COMBINATIONS, Occurrence, Violated, candidates, short};
+use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, short};
 use crate::budget::{Budget, Shrink};
 use crate::explain::alternatives::{MAX_LISTED, alternatives, consecutive};
-use crate::explain::{AnomalyName, LEGAL_RESULTS, concluding_step};
 use crate::history::{Complete, Completion, History, HistoryBuilder, Value};
 use crate::models::{FirstObservations, Start};
 use crate::properties::linearizability::{Engine, decide_with, refused};
@@ -33,7 +32,7 @@ pub(super) const MAX_STEPS: u64 = 1_000_000;
 
 /// The legal results of a read.
 pub(super) struct LegalResults {
-    read: u32,
+    pub(super) read: u32,
     values: BTreeSet<Value>,
     /// False if the candidates were only examples, or if some of them were not judged.
     pub(super) is_complete: bool,
@@ -76,28 +75,6 @@ impl LegalResults {
         self.values.len() > 1
     }
 
-    /// Lists them in the conclusion, unless that is about another operation.
-    pub(super) fn add_to(&self, occurrence: &mut Option<Occurrence>, object: &Violated<'_>) {
-        let occurrence = occurrence.get_or_insert_with(|| Occurrence {
-            anomaly: AnomalyName::NoValidOrder,
-            operation: self.read,
-            other: None,
-            sentence: object.result(self.read),
-        });
-        if occurrence.operation == self.read {
-            occurrence.sentence += &format!("{LEGAL_RESULTS}{self}");
-        }
-    }
-
-    /// Lists them in the conclusion that an invariant has given.
-    pub(super) fn add_to_conclusion(&self, example: &mut Counterexample) {
-        let Some(position) = concluding_step(example).map(|step| step.position) else { return };
-        let step = &mut example.because[position];
-        if step.from == self.read {
-            step.text += &format!("{LEGAL_RESULTS}{self}");
-        }
-    }
-
     /// Lets the argument name these, in place of the values at the read's return.
     pub(super) fn state_in(&self, example: &mut Counterexample, history: &History) {
         let step = refused(history, self.read, true, &format!("the value was {self}"));
@@ -126,7 +103,7 @@ impl Prepared<'_> {
     /// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
     /// first, so a weaker level lists those of the `culprit` of a named anomaly, or else looks for one.
     pub(super) fn legal_results(&self, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
-        if self.query.shrink == Shrink::Off {
+        if self.query.shrink == Shrink::Off || object.indices.is_empty() {
             return None;
         }
 
@@ -152,10 +129,6 @@ impl Prepared<'_> {
         let starts = self.possible_starts(object, &others)?;
 
         let candidates = candidates::of(object, self.entry.family, read, &starts)?;
-        if candidates.values.len() < 2 {
-            let values = BTreeSet::from_iter(candidates.values);
-            return Some(LegalResults { read, values, is_complete: candidates.is_exhaustive });
-        }
 
         let affordable = MAX_OPERATIONS / (starts.len() * others.len()).max(1);
         let tried = candidates.values.len().min(affordable).min(MAX_COMBINATIONS);
@@ -174,7 +147,7 @@ impl Prepared<'_> {
     }
 
     /// Whether a variant of the object's history has the property from one of the starts; `None` if that is unknown.
-    fn holds_from_any_start(
+    pub(super) fn holds_from_any_start(
         &self,
         object: &Violated<'_>,
         history: &History,
@@ -201,30 +174,12 @@ impl Prepared<'_> {
     }
 
     /// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
-    fn possible_starts(&self, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
+    pub(super) fn possible_starts(&self, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
         if object.knows_start() {
             return Some(vec![Start::Absent]);
         }
         let observe = if object.begins_late { FirstObservations::of } else { FirstObservations::in_file };
         self.has_single_values().then(|| observe(object.model, self.history, operations).candidates)
-    }
-}
-
-/// Whether the state may have changed while the failed operation ran.
-pub(super) fn overlaps_change(object: &Violated<'_>) -> bool {
-    object.example.failed_at.is_some_and(|failed| {
-        object.not_after(failed).any(|other| !object.precedes(other, failed) && !object.only_reads(other))
-    })
-}
-
-/// A search knows only the states at the failed operation's return. Says so, lest they pass for all that it could have seen.
-pub(super) fn date_states(example: &mut Counterexample) {
-    for step in example.because.iter_mut().filter(|step| step.kind == "refused") {
-        if [", but the ", "not possible: the "].iter().any(|states| step.text.contains(states))
-            && !example.states.is_empty()
-        {
-            step.text += " by the time it returned";
-        }
     }
 }
 
@@ -241,7 +196,7 @@ fn with_result(object: &Violated<'_>, read: u32, result: &Value) -> Option<Histo
             // Weak registers judge each read alone, so another wrong read must not count against this one.
             true if !object.is_about_linearizability() && object.only_reads(index) => continue,
             true => Completion::Ok(operation.output.clone()),
-            false if object.only_reads(index) => continue,
+            false if object.changed_nothing(index) => continue,
             false => Completion::Info,
         };
 

@@ -1,7 +1,7 @@
 //! Two lock holders: when an acquisition returned, another process had acquired the lock more often than it had begun to release it.
 
-use super::{Occurrence, Violated};
-use crate::explain::AnomalyName;
+use super::Violated;
+use crate::explain::{AnomalyName, Conclusion, Sentence};
 use crate::properties::TimeUse;
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ struct Holder {
     releases: usize,
 }
 
-pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Occurrence> {
+pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Conclusion> {
     let history = object.history;
     let acquisition = history.operation(suspect);
     if history.function(suspect as usize) != "acquire" || object.property.time == TimeUse::None {
@@ -39,6 +39,8 @@ pub(super) fn anomaly(object: &Violated<'_>, suspect: u32) -> Option<Occurrence>
     let others = holders.into_values().flat_map(|holder| holder.acquisitions);
     let other = others.max_by_key(|&index| history.operation(index).ret)?;
     let (second, first) = (history.process(suspect as usize), history.process(other as usize));
-    let sentence = format!("process {second} acquired the lock, but process {first} had not released it");
-    Some(Occurrence { anomaly: AnomalyName::TwoLockHolders, operation: suspect, other: Some(other), sentence })
+    let sentence = Sentence::about(suspect, format!("process {second} acquired the lock"))
+        .cite(other, format!(", but process {first}"))
+        .say(" had not released it");
+    Some(Conclusion::new(AnomalyName::TwoLockHolders, suspect, Some(other), sentence))
 }

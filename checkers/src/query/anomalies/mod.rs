@@ -10,29 +10,32 @@
 //! counterexample only says which operations to examine. If no definition fits, no step is added. Transactions and most
 //! invariants are named where they are found.
 //!
-//! [`reads`] has the definitions for values and sets, [`deliveries`] for queues and stacks, and [`locks`] for locks. [`legal`]
+//! [`reads`] has the definitions for values and sets, [`deliveries`] for queues and stacks, and [`locks`] for locks. [`entangled`]
+//! has those that apply if no other does. [`legal`]
 //! finds the results that an operation could have returned, among the [`candidates`].
 
 mod candidates;
 mod deliveries;
+mod entangled;
 mod ids;
 mod legal;
 mod locks;
 mod observed;
 mod reads;
+mod updates;
 mod weaker;
 
 use super::Prepared;
 use super::clocks::duration;
 use crate::budget::Stop;
-use crate::explain::{AnomalyName, brief, concluding_step, shorten, words};
+use crate::explain::{AnomalyName, ConcludingStep, Conclusion, Sentence, StepView, brief, shorten, words};
 use crate::history::expiry::expired_read;
 use crate::history::{History, Status, Value};
-use crate::models::{AnyModel, Options};
+use crate::models::{AnyModel, Options, UnorderedQueue};
 use crate::order::Sort;
-use crate::properties::linearizability::TIED_KEYS;
+use crate::properties::linearizability::{TIED_KEYS, refusal};
 use crate::properties::{PropertyEntry, TimeUse};
-use crate::verdict::{Because, Counterexample, Outcome, Verdict};
+use crate::verdict::{Because, Counterexample};
 use legal::LegalResults;
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -68,36 +71,20 @@ struct Violated<'a> {
     stop: &'a Stop,
 }
 
-/// An operation that meets the definition of an anomaly.
-struct Occurrence {
-    anomaly: AnomalyName<'static>,
-    operation: u32,
-    /// The operation that contradicts it.
-    other: Option<u32>,
-    /// It has the form that [`crate::explain::ConcludingStep::line`] describes.
-    sentence: String,
-}
-
 impl Prepared<'_> {
-    /// The outcome with the anomaly of each counterexample.
-    pub(super) fn with_anomalies(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
-        if let Verdict::Violated(examples) = &mut outcome.verdict {
-            let violations = examples.len();
-            // The definitions are about one key, and each of several tied keys is valid alone.
-            for example in examples.iter_mut().filter(|example| example.engine != TIED_KEYS) {
-                self.name_anomaly(property, example, violations);
-            }
-        }
-        outcome
-    }
-
-    fn name_anomaly(&self, property: &'static PropertyEntry, example: &mut Counterexample, violations: usize) {
-        let Ok(at) = self.objects.binary_search_by(|(key, _)| key.cmp(&example.partition)) else { return };
+    /// Adds the conclusion to the steps of one of so many violations.
+    pub(super) fn add_conclusion(
+        &self,
+        property: &'static PropertyEntry,
+        example: &mut Counterexample,
+        violations: usize,
+    ) {
         let object = Violated {
             history: self.history,
             model: self.model.cold(),
             options: Options(&self.options),
-            indices: &self.objects[at].1,
+            // The definitions are about one key, and each of several tied keys is valid alone.
+            indices: if example.engine == TIED_KEYS { &[] } else { self.operations_on(&example.partition) },
             example,
             property,
             begins_late: self.history.begins_late() && !self.query.start_is_known,
@@ -105,62 +92,92 @@ impl Prepared<'_> {
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
-        let named = concluding_step(example).filter(|step| step.anomaly != AnomalyName::NoValidOrder);
-        let culprit = named.map(|step| example.because[step.position].from);
-        if is_named(self.history, example) {
-            if let Some(legal) = self.legal_results(&object, culprit).filter(LegalResults::are_several) {
-                legal.add_to_conclusion(example);
+        let Some(position) = ConcludingStep::among(&example.steps()).map(|step| step.position) else { return };
+        let stated = object.stated_in(position);
+        let has_name = stated.name() != AnomalyName::NoValidOrder;
+
+        let is_final = is_final(self.history, example.because[position].kind, has_name);
+        let defined = if is_final { None } else { object.occurrence(self.entry.family) };
+        let newly_named = if defined.is_some() || has_name { None } else { self.entangled(&object) };
+        let was_unnamed = newly_named.is_some();
+        let mut defined = defined.or(newly_named);
+
+        let culprit = defined.as_ref().or(has_name.then_some(&stated)).map(|conclusion| conclusion.operation);
+        let legal = self.legal_results(&object, culprit).filter(LegalResults::are_several);
+        if let Some(legal) = legal.as_ref().filter(|_| !is_final && (defined.is_some() || !has_name)) {
+            let result = Sentence::about(legal.read, object.result(legal.read));
+            defined.get_or_insert(Conclusion::new(AnomalyName::NoValidOrder, legal.read, None, result));
+            if self.has_single_values() && legal.is_complete && object.is_about_linearizability() {
+                legal.state_in(example, self.history);
             }
-            return;
         }
 
-        let mut occurrence = object.occurrence(self.entry.family);
-        match self.legal_results(&object, occurrence.as_ref().map(|occurrence| occurrence.operation).or(culprit)) {
-            Some(legal) if legal.are_several() => {
-                // A name that the method has given must not be replaced with "no valid order".
-                if occurrence.is_none() && culprit.is_some() {
-                    return legal.add_to_conclusion(example);
-                }
-
-                legal.add_to(&mut occurrence, &object);
-                if self.has_single_values() && legal.is_complete && object.is_about_linearizability() {
-                    legal.state_in(example, self.history);
-                } else if !legal.is_complete {
-                    legal::date_states(example);
-                }
-            }
-            Some(legal) if legal.is_complete => {}
-            _ if legal::overlaps_change(&object) => legal::date_states(example),
-            _ => {}
+        let is_defined = defined.is_some();
+        let mut conclusion = defined.unwrap_or(stated);
+        if let Some(legal) = legal.filter(|legal| legal.read == conclusion.operation) {
+            conclusion.legal = Some(legal.to_string());
         }
 
-        let Some(Occurrence { anomaly, operation, other, sentence }) = occurrence else { return };
-        let text = format!("{}: {sentence}", anomaly.id());
-        example.because.retain(|step| step.kind != "context" || (step.from != operation && Some(step.from) != other));
-        example.because.push(Because { kind: "anomaly", from: operation, to: other, text });
+        if is_defined {
+            example.because.retain(|step| step.kind != "anomaly" && !Conclusion::is_part(step.kind));
+            if was_unnamed {
+                let text = "a baseline or suppression for no-valid-order accepts this too".to_owned();
+                example.because.push(Because {
+                    kind: Conclusion::FORMERLY_UNNAMED,
+                    from: conclusion.operation,
+                    to: None,
+                    text,
+                });
+            }
+            example.because.extend(conclusion.steps());
+        } else {
+            example.because[position].text += &conclusion.legal_results();
+            example.because.retain(|step| !Conclusion::is_part(step.kind));
+            example.because.extend(conclusion.parts());
+        }
     }
 }
 
-/// Whether the method that found the violation has said all that the definitions here could say.
-fn is_named(history: &History, example: &Counterexample) -> bool {
-    concluding_step(example).is_some_and(|step| match example.because[step.position].kind {
+/// Whether a concluding step of this kind says all that the definitions here could say.
+fn is_final(history: &History, kind: &str, has_name: bool) -> bool {
+    match kind {
         "anomaly" => true,
         "duplicate" | "future-read" | "read-before-write" | "replaced" => false,
         // The invariant of sets looks only at whole reads, so it can't tell whether an element came back.
         "lost" => history.functions().find("contains").is_none(),
-        _ => step.anomaly != AnomalyName::NoValidOrder,
-    })
+        _ => has_name,
+    }
 }
 
 impl Violated<'_> {
+    /// The conclusion of the method that found the violation. `position` is that of its concluding step.
+    fn stated_in(&self, position: usize) -> Conclusion {
+        let steps = self.example.steps();
+        Conclusion::from_parts(&steps).unwrap_or_else(|| {
+            let StepView { kind, from, to, text } = steps[position];
+            let [claim, _] = refusal(self.history, from, kind == "refused" && self.only_reads(from));
+            let sentence = match text.strip_prefix(&claim).filter(|_| kind == "refused") {
+                Some(objection) => Sentence::about(from, claim).say(objection),
+                // Without a failed operation, no line is more to blame than the others.
+                None => Sentence::about(self.example.failed_at.and(Some(from)), text),
+            };
+            Conclusion::new(AnomalyName::of_step(kind).unwrap_or(AnomalyName::NoValidOrder), from, to, sentence)
+        })
+    }
+
     /// The first suspect that meets the definition of an anomaly for this family of models.
-    fn occurrence(&self, family: &str) -> Option<Occurrence> {
+    fn occurrence(&self, family: &str) -> Option<Conclusion> {
         let definition = match family {
             "register" | "kv" | "map" | "versioned-kv" | "multi-register" | "set" | "list" => reads::anomaly,
             "fifo-queue" | "stack" | "priority-queue" => deliveries::anomaly,
             "mutex" | "owner-mutex" | "reentrant-mutex" | "fenced-lock" => locks::anomaly,
             _ => return None,
         };
+        self.first_to_meet(definition)
+    }
+
+    fn first_to_meet(&self, definition: impl Fn(&Self, u32) -> Option<Conclusion>) -> Option<Conclusion> {
+        self.passes.set(0);
         let suspects = self.suspects().into_iter().filter(|suspect| self.indices.binary_search(suspect).is_ok());
         suspects.take_while(|_| self.allows_pass()).find_map(|suspect| definition(self, suspect))
     }
@@ -209,6 +226,12 @@ impl Violated<'_> {
         self.model.only_reads(self.history, index).unwrap_or(false)
     }
 
+    /// Whether its result shows that an operation had no effect. A bag's empty removal is no read, since it settles earlier drains.
+    fn changed_nothing(&self, index: u32) -> bool {
+        let is_removal = self.model.as_any().is::<UnorderedQueue>() && deliveries::inserted(self, index).is_none();
+        self.only_reads(index) || is_removal && self.is_ok(index) && deliveries::removed(self, index).is_empty()
+    }
+
     fn precedes(&self, earlier: u32, later: u32) -> bool {
         self.history.returned_before(earlier, later)
     }
@@ -230,20 +253,21 @@ impl Violated<'_> {
     }
 
     /// A result with a value that no operation had produced, unless a failed one did.
-    fn unexplained(&self, operation: u32, claim: &str, verb: &str, produces: impl Fn(u32) -> bool) -> Occurrence {
+    fn unexplained(&self, operation: u32, claim: &str, verb: &str, produces: impl Fn(u32) -> bool) -> Conclusion {
         let key = &self.history.operation(operation).key;
         let failures = (self.history.len() as u32..).zip(self.history.failures());
         let mut failures = failures.filter(|(_, failure)| failure.key == *key).map(|(index, _)| index);
         let other = failures.find(|&index| !self.precedes(operation, index) && produces(index));
 
-        let (anomaly, objection) = match other {
+        let claim = Sentence::about(operation, claim);
+        let (anomaly, sentence) = match other {
             Some(failure) => {
-                let call = self.words(failure);
-                (AnomalyName::AbortedRead, format!("{} had failed", call.trim_end_matches(" → failed")))
+                let call = format!(", but {}", self.call(failure));
+                (AnomalyName::AbortedRead, claim.cite(failure, call).say(" had failed"))
             }
-            None => (AnomalyName::UnwrittenRead, format!("no operation had {verb} that value")),
+            None => (AnomalyName::UnwrittenRead, claim.say(format!(", but no operation had {verb} that value"))),
         };
-        Occurrence { anomaly, operation, other, sentence: format!("{claim}, but {objection}") }
+        Conclusion::new(anomaly, operation, other, sentence)
     }
 
     fn words(&self, index: u32) -> String {
@@ -253,8 +277,8 @@ impl Violated<'_> {
         shorten(words(self.history, index))
     }
 
-    /// "get returned 1", or "cas [1, 2] succeeded".
-    fn result(&self, index: u32) -> String {
+    /// An operation without its result: "cas [1, 2]".
+    fn call(&self, index: u32) -> String {
         let operation = self.history.operation(index);
         let mut call = self.history.function(index as usize).to_owned();
         if !operation.key.is_nil() && (self.history.joins_keys() || operation.key != self.example.partition) {
@@ -263,19 +287,26 @@ impl Violated<'_> {
         if !operation.input.is_nil() && operation.input != operation.output || call == "cas" {
             call += &format!(" {}", short(&operation.input));
         }
+        call
+    }
 
+    /// "get returned 1", or "cas [1, 2] succeeded".
+    fn result(&self, index: u32) -> String {
+        let (operation, call) = (self.history.operation(index), self.call(index));
         match self.history.function(index as usize) {
             "cas" if operation.output != Value::Bool(false) => format!("{call} succeeded"),
             _ => format!("{call} returned {}", short(&operation.output)),
         }
     }
 
-    /// "put 2 had completed 3 ms earlier".
-    fn had_completed(&self, earlier: u32, later: u32) -> String {
+    /// "CLAIM, but put 2 had completed 3 ms earlier". The claim is about the later operation.
+    fn missed(&self, claim: String, earlier: u32, later: u32) -> Sentence {
         let times = self.history.time_ns(earlier as usize).zip(self.history.time_ns(later as usize));
         let gap = times.map(|((_, ret), (call, _))| call.saturating_sub(ret)).filter(|&gap| gap > 0);
         let gap = gap.map(|gap| duration(gap).replace(".00 ", " ").replace(".0 ", " ") + " ");
-        format!("{} had completed {}earlier", self.words(earlier), gap.unwrap_or_default())
+        Sentence::about(later, claim)
+            .cite(earlier, format!(", but {}", self.words(earlier)))
+            .say(format!(" had completed {}earlier", gap.unwrap_or_default()))
     }
 }
 

@@ -9,8 +9,8 @@
 //! | unwritten read | there is no source, and it is not the initial value |
 //! | aborted read | the same, but a failed operation would have written it |
 
-use super::{Occurrence, Violated, short};
-use crate::explain::AnomalyName;
+use super::{Violated, short};
+use crate::explain::{AnomalyName, Conclusion};
 use crate::history::Value;
 use crate::models::Access;
 use std::collections::BTreeSet;
@@ -36,7 +36,7 @@ struct Event<'a> {
     effect: Effect<'a>,
 }
 
-pub(super) fn anomaly(object: &Violated<'_>, read: u32) -> Option<Occurrence> {
+pub(super) fn anomaly(object: &Violated<'_>, read: u32) -> Option<Conclusion> {
     observations(object, read).into_iter().take_while(|_| object.allows_pass()).find_map(|seen| {
         let events = object.not_after(read).flat_map(|index| events(object, index, &seen.place)).collect();
         let past = Past { object, seen, events };
@@ -188,7 +188,7 @@ impl<'a> Past<'a> {
         self.events.iter().filter(|event| self.is_source(event))
     }
 
-    fn unwritten(&self) -> Option<Occurrence> {
+    fn unwritten(&self) -> Option<Conclusion> {
         let Self { object, seen, .. } = self;
         // Another read may only be shown because it saw the initial value.
         let is_due = object.is_blamed(seen.read) || !object.infers_start();
@@ -263,16 +263,19 @@ impl<'a> Past<'a> {
         })
     }
 
-    fn missed(&self, event: &Event<'_>) -> Occurrence {
+    fn missed(&self, event: &Event<'_>) -> Conclusion {
         let read = self.seen.read;
-        let mut sentence = format!("{}, but {}", self.claim(), self.object.had_completed(event.index, read));
-        let mut anomaly = AnomalyName::StaleRead;
-        if let Some(write) = self.lost_write(event) {
-            anomaly = AnomalyName::LostWrite;
-            let write = if write == event.index { "it".to_owned() } else { self.object.words(write) };
-            sentence += &format!(", and no later read saw {write}");
-        }
-        Occurrence { anomaly, operation: read, other: Some(event.index), sentence }
+        let sentence = self.object.missed(self.claim(), event.index, read);
+        let lost = self.lost_write(event);
+        let sentence = match lost {
+            None if super::updates::lost_update(self.object, read).is_some() => sentence.say(" (lost update)"),
+            None => sentence,
+            Some(write) if write == event.index => sentence.say(", and no later read saw it"),
+            Some(write) => sentence.cite(write, format!(", and no later read saw {}", self.object.words(write))),
+        };
+
+        let anomaly = if lost.is_some() { AnomalyName::LostWrite } else { AnomalyName::StaleRead };
+        Conclusion::new(anomaly, read, Some(event.index), sentence)
     }
 
     /// The acknowledged write behind a missed event, if neither the read nor any later one shows it.

@@ -58,7 +58,7 @@ fn wrong_results(example: &Violation) -> impl Iterator<Item = u32> {
 
 fn is_new(example: &Violation, result: &CheckResult) -> bool {
     let mut of_key = result.counterexamples.iter().filter(|known| known.partition == example.partition);
-    of_key.all(|known| known.conclusion().anomaly != example.conclusion().anomaly)
+    of_key.all(|known| known.anomaly() != example.anomaly())
 }
 
 fn add_if_new(example: &Violation, result: &mut CheckResult) {

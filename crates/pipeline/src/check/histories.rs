@@ -271,8 +271,8 @@ impl CheckOptions {
         let options = [&of_run, source.model_options, &self.model_options].concat();
         let query = self.query(&options, session, source, context);
         let prepare = || match session {
-            Some(session) => Ok(session.model().prepare(history, &query)),
-            None => prepare(history, &query),
+            Some(session) => Ok(session.model().prepare(history, &query).for_report()),
+            None => prepare(history, &query).map(Prepared::for_report),
         };
         let mut cause = context.stopped().or(lost);
         let (mut prepared, first_result) = (None, report.results.len());
@@ -316,8 +316,8 @@ impl CheckOptions {
             }
             let is_judged = context.stopped().is_none() && unchecked(property).is_none();
             if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| is_judged) {
-                report.remark(source.input, RemarkKind::Assumption, prepared.assumptions());
-                report.remark(source.input, RemarkKind::Warning, prepared.warnings(property));
+                report.add_caveats(source.input, RemarkKind::Assumption, prepared.assumed());
+                report.add_caveats(source.input, RemarkKind::Warning, prepared.warned(property));
             }
         }
         let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));

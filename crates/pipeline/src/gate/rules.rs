@@ -36,8 +36,7 @@ impl Rules for ConfiguredRules<'_> {
     fn is_counted(&self, rule: &str) -> bool {
         // An informational finding only counts for an expectation that names its rule.
         let is_informational = rule == Finding::FAULTY_SERVER && self.plan.thresholds.fault_severity().is_none();
-        let mut expressions = self.plan.loaded.config.expectations.iter().map(|expect| expect.that.as_ref());
-        expressions.any(|that| that.contains(rule) || !is_informational && that.contains("findings"))
+        self.plan.expectations.iter().any(|expectation| expectation.that.counts_findings(rule, is_informational))
     }
 
     fn adjust(&self, findings: &mut [compat::Finding]) {

@@ -149,7 +149,7 @@ fn facts(out: &mut String, case: &Case<'_>, most: usize) {
 }
 
 fn counterexample(out: &mut String, title: &str, example: &Violation, most: usize, has_room: bool) {
-    argument::argument(out, &Vec::from_iter(example.steps().map(|(step, _)| step.clone())), most);
+    argument::argument(out, &Vec::from_iter(example.steps().map(|(step, _)| step)), most);
     let faults: String = meanwhile(example).iter().map(|line| format!("<li>{}</li>", name(line))).collect();
     if !faults.is_empty() {
         put!(out, "<ul class=\"faults\">{faults}</ul>");

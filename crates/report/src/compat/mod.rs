@@ -7,10 +7,10 @@
 /// Converts between the two forms of a struct. Fields in `nested` have two forms themselves. `complete` fills the fields that only
 /// the inner form has.
 macro_rules! mirror {
-    ($name:ident { $($same:ident),* } $(, nested { $($nested:ident),* })? $(, complete $complete:path)?) => {
+    ($name:ident { $($same:ident),* } $(, nested { $($nested:ident),* })? $(, complete $complete:path)? $(, release $release:path)?) => {
         impl From<crate::outcome::$name> for $name {
             fn from(inner: crate::outcome::$name) -> Self {
-                Self { $($same: inner.$same,)* $($($nested: super::Convert::convert(inner.$nested),)*)? }
+                $($release)?(Self { $($same: inner.$same,)* $($($nested: super::Convert::convert(inner.$nested),)*)? })
             }
         }
 

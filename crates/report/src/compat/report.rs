@@ -51,8 +51,17 @@ pub struct Report {
 
 mirror!(
     Report { command, cause, errors, inputs, results, fail_on, filtered, diff, order, lab, next },
-    nested { analysis, gate }
+    nested { analysis, gate },
+    release without_parts
 );
+
+/// Programs print every step of an argument.
+fn without_parts(mut report: Report) -> Report {
+    for example in report.results.iter_mut().flat_map(|result| &mut result.counterexamples) {
+        example.because.retain(|step| !step.is_part());
+    }
+    report
+}
 
 impl Report {
     /// An empty report of a command.

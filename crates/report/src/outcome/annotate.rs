@@ -1,13 +1,22 @@
 //! Adds remarks, repairs, unread fields and explanations to a report, each once.
 
+use super::remarks::RemarkCause;
 use super::{Answer, CheckResult, Remark, RemarkKind, Repair, Report, UnreadField, Why};
+use causet_checkers::Caveat;
 
 const MAX_HINTED_FIELDS: usize = 3;
 
 impl Report {
     /// Adds remarks on an input, except those that it has already.
     pub fn remark(&mut self, input: &str, kind: RemarkKind, texts: impl IntoIterator<Item = String>) {
-        self.add_remarks(texts.into_iter().map(|text| Remark { input: input.to_owned(), kind, text }));
+        self.add_remarks(texts.into_iter().map(|text| Remark { input: input.to_owned(), kind, text, cause: None }));
+    }
+
+    /// Adds the remarks of a checker.
+    pub fn add_caveats(&mut self, input: &str, kind: RemarkKind, caveats: Vec<Caveat>) {
+        let remark =
+            |Caveat { cause, text }| Remark { input: input.to_owned(), kind, text, cause: Some(RemarkCause(cause)) };
+        self.add_remarks(caveats.into_iter().map(remark));
     }
 
     /// Adds the repairs of further traces.
@@ -34,7 +43,8 @@ impl Report {
         }
     }
 
-    pub(super) fn add_remarks(&mut self, remarks: impl IntoIterator<Item = Remark>) {
+    /// Adds those that it lacks.
+    pub fn add_remarks(&mut self, remarks: impl IntoIterator<Item = Remark>) {
         for remark in remarks {
             if !self.remarks.contains(&remark) {
                 self.remarks.push(remark);

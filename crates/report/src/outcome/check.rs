@@ -11,7 +11,7 @@ use causet_checkers::order::Sort;
 use causet_checkers::properties::linearizability::PER_KEY;
 use causet_checkers::verdict::{self, Verdict};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The verdict on one property of one history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -52,7 +52,7 @@ pub struct CheckResult {
     /// Why the verdict is unknown; otherwise null.
     pub cause: Option<Unknown>,
     /// One counterexample for each key that violates the property.
-    #[serde(serialize_with = "with_conclusions")]
+    #[serde(serialize_with = "with_conclusions", deserialize_with = "with_parts")]
     #[schemars(with = "Vec<Concluded<'static>>")]
     pub counterexamples: Vec<Violation>,
     /// How far the property holds, if it is a matter of degree. `per-key` counts keys that are linearizable one by one, and
@@ -163,7 +163,11 @@ struct Concluded<'a> {
     /// The operations of the counterexample.
     operations: Vec<MarkedOperation<'a>>,
     /// The argument, step by step.
-    because: &'a [Reason],
+    because: Vec<&'a Reason>,
+    /// The conclusion as data: its anomaly (`conclusion`), its words up to each operation that it mentions (`clause`), and the
+    /// `legal` results.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    conclusion_parts: Vec<&'a Reason>,
     /// Identifies the violation across runs. It depends on the property, the model, the input, the key and the function
     /// of the failed operation.
     fingerprint: &'a str,
@@ -188,6 +192,7 @@ impl<'a> Concluded<'a> {
         let marked =
             operations.iter().map(|operation| MarkedOperation { operation, context: violation.is_context(operation) });
         let conclusion = violation.conclusion();
+        let (conclusion_parts, because) = because.iter().partition(|step| step.is_part());
         Self {
             conclusion,
             partition,
@@ -196,15 +201,32 @@ impl<'a> Concluded<'a> {
             states,
             operations: marked.collect(),
             because,
+            conclusion_parts,
             fingerprint,
             faults,
         }
     }
 }
 
-/// Writes each violation with its conclusion and context marks, for which the released structs have no fields. Reading ignores them.
+/// Writes each violation with its conclusion and context marks, for which the released structs have no fields.
 fn with_conclusions<S: Serializer>(violations: &[Violation], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_seq(violations.iter().map(Concluded::new))
+}
+
+fn with_parts<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Violation>, D::Error> {
+    #[derive(Deserialize)]
+    struct Stored {
+        #[serde(flatten)]
+        violation: Violation,
+        #[serde(default)]
+        conclusion_parts: Vec<Reason>,
+    }
+
+    let joined = |mut stored: Stored| {
+        stored.violation.because.extend(stored.conclusion_parts);
+        stored.violation
+    };
+    Ok(Vec::deserialize(deserializer)?.into_iter().map(joined).collect())
 }
 
 /// One operation of a counterexample.

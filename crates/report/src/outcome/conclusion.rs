@@ -1,35 +1,78 @@
 //! The one line that says what went wrong in a violation. Every format leads with it.
 
-use super::{Conclusion, Position, Reason, Report, Violation};
-use causet_checkers::explain::{AnomalyName, ConcludingStep, StepWords};
+use super::{Conclusion, Position, Reason, Report, ViolatingOperation, Violation};
+use causet_checkers::explain::{self, AnomalyName, StepView};
 use causet_checkers::history::Value;
 use causet_checkers::verdict::case_depths;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// An anomaly as baselines and suppressions know it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct AnomalyIds {
+    pub current: String,
+    /// The id that an earlier release gave it.
+    pub former: Option<&'static str>,
+}
+
+impl AnomalyIds {
+    pub fn include(&self, id: &str) -> bool {
+        self.current == id || self.former == Some(id)
+    }
+}
 
 impl Violation {
     /// What went wrong.
     pub fn conclusion(&self) -> Conclusion {
         let key = self.partition.as_deref().unwrap_or(&Value::Nil);
-        let Some(step) = self.concluding_step() else {
+        let Some(conclusion) = explain::Conclusion::among(&self.views()) else {
             let anomaly = AnomalyName::NoValidOrder;
             return Conclusion { anomaly: anomaly.id().to_owned(), text: anomaly.title(key) };
         };
 
-        // Without a failed operation, as in a cycle of transactions, no line is more to blame than the others.
-        let Reason { from, to, .. } = self.because[step.position];
-        let [from, to] = [self.failed_at.and(Some(from)), to].map(|index| self.location(index).unwrap_or_default());
-        Conclusion { anomaly: step.anomaly.id().to_owned(), text: step.line(key, &from, &to) }
+        let text = conclusion.line(key, |index| self.location(self.operation(index.into())?));
+        Conclusion { anomaly: conclusion.anomaly, text }
+    }
+
+    #[doc(hidden)]
+    pub fn anomaly(&self) -> AnomalyIds {
+        let was_unnamed = self.because.iter().any(|step| step.kind == explain::Conclusion::FORMERLY_UNNAMED);
+        AnomalyIds { current: self.conclusion().anomaly, former: was_unnamed.then_some(AnomalyName::NoValidOrder.id()) }
     }
 
     /// The steps to show below the conclusion, each with the number of cases that it is nested in. Context is marked at its operation.
     #[doc(hidden)]
-    pub fn steps(&self) -> impl Iterator<Item = (&Reason, usize)> {
-        let headline = self.concluding_step().filter(|step| step.is_headline).map(|step| step.position);
+    pub fn steps(&self) -> impl Iterator<Item = (Reason, usize)> {
+        let headline = explain::Conclusion::headline(&self.views());
+        let is_mark =
+            |step: &Reason| step.is_part() || matches!(&*step.kind, "context" | explain::Conclusion::FORMERLY_UNNAMED);
+
         let steps = self.because.iter().zip(case_depths(self.because.iter().map(|step| &*step.kind)));
         steps
             .enumerate()
-            .filter(move |(position, (step, _))| Some(*position) != headline && step.kind != "context")
-            .map(|(_, step)| step)
+            .filter(move |(position, (step, _))| Some(*position) != headline && !is_mark(step))
+            .map(|(_, (step, depth))| (self.told_apart(step), depth))
+    }
+
+    /// A step that says which operations it means, where others have the same label. Transactions have numbers.
+    fn told_apart(&self, step: &Reason) -> Reason {
+        let is_about_operations = (step.to.is_some() || step.kind == "refused") && !self.is_of_transactions();
+        // "1 was written by process a" does not mention the read.
+        let from = Some(step.from).filter(|_| !step.kind.ends_with("-by"));
+
+        let mut places = Vec::new();
+        for own in from.into_iter().chain(step.to).filter_map(|index| self.operation(index)) {
+            let is_twin = |other: &ViolatingOperation| {
+                other.index != own.index
+                    && (&other.function, &other.input, &other.output) == (&own.function, &own.input, &own.output)
+            };
+            if is_about_operations && self.operations.iter().any(is_twin) {
+                places.extend(self.location(own).map(|place| format!("{}: {place}", own.function)));
+            }
+        }
+
+        let suffix = if places.is_empty() { String::new() } else { format!(" ({})", places.join("; ")) };
+        Reason { text: step.text.clone() + &suffix, ..step.clone() }
     }
 
     /// Whether the argument is about transactions.
@@ -38,16 +81,27 @@ impl Violation {
         self.because.iter().any(|step| step.kind == "transaction")
     }
 
-    fn concluding_step(&self) -> Option<ConcludingStep<'_>> {
-        ConcludingStep::among(self.because.iter().map(|step| StepWords { kind: &step.kind, text: &step.text }))
+    fn views(&self) -> Vec<StepView<'_>> {
+        self.because
+            .iter()
+            .map(|Reason { kind, from, to, text }| StepView {
+                kind,
+                from: *from as u32,
+                to: to.map(|to| to as u32),
+                text,
+            })
+            .collect()
     }
 
-    /// Where an operation of the counterexample is, as in ` (line 7)`.
-    fn location(&self, index: Option<u64>) -> Option<String> {
-        let operation = self.operations.iter().find(|operation| Some(operation.index) == index)?;
+    fn operation(&self, index: u64) -> Option<&ViolatingOperation> {
+        self.operations.iter().find(|operation| operation.index == index)
+    }
+
+    /// Where an operation of the counterexample is, as in `line 7`.
+    fn location(&self, operation: &ViolatingOperation) -> Option<String> {
         // One line of OTLP has many spans.
         if let Some(span) = &operation.span_id {
-            return Some(format!(" (span {span})"));
+            return Some(format!("span {span}"));
         }
 
         let place = operation.place.as_ref()?;
@@ -55,20 +109,27 @@ impl Violation {
         let file =
             if places.all(|other| other.input == place.input) { String::new() } else { format!("{}, ", place.input) };
         Some(match place.position {
-            Position::Line(line) => format!(" ({file}line {line})"),
-            Position::Row(row) => format!(" ({file}row {row})"),
-            Position::Byte(byte) => format!(" ({file}byte {byte})"),
+            Position::Line(line) => format!("{file}line {line}"),
+            Position::Row(row) => format!("{file}row {row}"),
+            Position::Byte(byte) => format!("{file}byte {byte}"),
         })
+    }
+}
+
+impl Reason {
+    /// Whether it is a part of the conclusion, and no step of the argument.
+    pub(crate) fn is_part(&self) -> bool {
+        explain::Conclusion::is_part(&self.kind)
     }
 }
 
 impl Report {
     /// The ids of the anomalies by the fingerprint of their violation. All anomalies of one key share it.
     #[doc(hidden)]
-    pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<String>> {
-        let mut anomalies: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<AnomalyIds>> {
+        let mut anomalies: BTreeMap<String, BTreeSet<AnomalyIds>> = BTreeMap::new();
         for example in self.results.iter().flat_map(|result| &result.counterexamples) {
-            anomalies.entry(example.fingerprint.clone()).or_default().insert(example.conclusion().anomaly);
+            anomalies.entry(example.fingerprint.clone()).or_default().insert(example.anomaly());
         }
         anomalies
     }

@@ -139,7 +139,8 @@ pub struct Gap {
 
 impl Coverage {
     /// The omissions that withhold the pass.
-    pub(crate) fn gaps(&self, place: &str) -> Vec<Gap> {
+    #[doc(hidden)]
+    pub fn gaps(&self, place: &str) -> Vec<Gap> {
         let gaps = self.omissions().into_iter().filter_map(|omission| {
             let gap = Gap::new(omission.effect.answer()?, place, omission.detail.unwrap_or(omission.reason));
             Some(Gap { judge: Some(self.judge()), ..gap })

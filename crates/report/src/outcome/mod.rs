@@ -61,6 +61,7 @@ pub use check::{
 pub use clocks::{Causality, ClockComparison, ClockEntry, ComparedSpan, Diagrams, EventClock, OrderClocks, SpaceTime};
 #[doc(hidden)]
 pub use completeness::Completeness;
+pub use conclusion::AnomalyIds;
 pub use coverage::{Coverage, Judge, Omission, OmissionEffect};
 #[doc(hidden)]
 pub use exhibit::{

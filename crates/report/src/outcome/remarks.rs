@@ -1,5 +1,6 @@
 //! What a report says beside its results: remarks, repairs and the events of spans.
 
+use causet_checkers::CaveatCause;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +39,46 @@ pub struct Remark {
     pub kind: RemarkKind,
     /// The remark in one sentence.
     pub text: String,
+    /// Why a checker made it; `None` for other remarks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub cause: Option<RemarkCause>,
+}
+
+/// Why a checker made a remark.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[doc(hidden)]
+pub struct RemarkCause(#[serde(with = "CauseId")] pub CaveatCause);
+
+/// The id of a remark's cause.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "CaveatCause", rename_all = "kebab-case")]
+enum CauseId {
+    Sampled,
+    NothingTested,
+    EqualTimes,
+    UncheckedResults,
+    UncheckedOperations,
+    ToleratedAnomaly,
+    UnknownStart,
+    RefusedChanges,
+    StoredResults,
+}
+
+impl Remark {
+    pub(super) fn says_nothing_was_tested(&self) -> bool {
+        match self.cause {
+            Some(RemarkCause(cause)) => cause == CaveatCause::NothingTested,
+            // The reports of 0.1.6 and earlier have no causes.
+            None => self.text.ends_with("so nothing was tested"),
+        }
+    }
+
+    /// Whether it can be true of a part of a history, and false of the whole.
+    #[doc(hidden)]
+    pub fn is_about_all_operations(&self) -> bool {
+        matches!(self.cause, Some(RemarkCause(CaveatCause::NothingTested | CaveatCause::EqualTimes)))
+    }
 }
 
 /// The kinds of [`Remark`].

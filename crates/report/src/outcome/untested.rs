@@ -1,7 +1,6 @@
 //! Histories in which no result could be checked, such as those in which every read timed out. They hold whatever the store did.
 
 use super::{Answer, CheckResult, Report, Unknown};
-use causet_checkers::Prepared;
 use causet_checkers::properties;
 use std::collections::BTreeSet;
 
@@ -40,10 +39,7 @@ impl Report {
 
     fn is_untested(&self, result: &CheckResult) -> bool {
         result.answer != Answer::Violated
-            && self
-                .remarks
-                .iter()
-                .any(|remark| remark.text.ends_with(Prepared::NOTHING_TESTED) && remark.input == result.input)
+            && self.remarks.iter().any(|remark| remark.says_nothing_was_tested() && remark.input == result.input)
             && properties::find(&result.property).is_some_and(|property| property.needs_results())
     }
 }

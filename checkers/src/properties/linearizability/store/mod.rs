@@ -203,7 +203,7 @@ impl Partition<'_> {
         let mut operations = self.acting(&store.restricted(keys), ops, self.history.operation(*failed).ret);
         let text = format!("no valid order of the operations before it allows `{}`", words(self.history, *failed));
         let refused = Because { kind: "refused", from: *failed, to: None, text };
-        let mut because = vec![because::core(*failed, &mut operations, self.all), refused];
+        let mut because = vec![because::core_or_excerpt(*failed, &mut operations, self.all), refused];
         because.extend(on_keys(keys, *failed));
         operations.sort_unstable();
         let (partition, failed_at) = (self.key.clone(), Some(*failed));

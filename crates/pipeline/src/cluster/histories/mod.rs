@@ -63,7 +63,7 @@ pub fn check(
         if parts.iter().any(|part| !part.errors.is_empty()) {
             continue;
         }
-        remarks(&parts).into_iter().for_each(|remark| report.remark(&remark.input, remark.kind, [remark.text]));
+        report.add_remarks(remarks(&parts));
         parts.iter().for_each(|part| report.add_unread(part.unread_fields.clone()));
         let start =
             models::find(&plan.model).and_then(|model| model.options.iter().find(|option| option.guess.is_some()));
@@ -230,15 +230,16 @@ fn with_best_start(result: CheckResult, attempts: Vec<((String, SentValue), Chec
     result
 }
 
-/// The remarks of partitions. One that quotes no operation is about a whole history, and only true if all make it. Of the
-/// others, the first of each kind is kept.
+/// The remarks of partitions. One about all operations is only true if all partitions make it. Of the others, the first
+/// with each cause is kept.
 fn remarks(parts: &[Checked]) -> Vec<Remark> {
-    let kind = |remark: &Remark| remark.text.split(|c: char| c == '`' || c.is_ascii_digit()).next().map(str::to_owned);
     let mut kept: Vec<Remark> = Vec::new();
     for remark in parts.iter().flat_map(|part| &part.remarks) {
         if parts.iter().all(|part| part.remarks.contains(remark)) {
             kept.push(remark.clone());
-        } else if kind(remark).as_ref() != Some(&remark.text) && kept.iter().all(|known| kind(known) != kind(remark)) {
+        } else if !remark.is_about_all_operations()
+            && kept.iter().all(|known| known.cause.is_none() || known.cause != remark.cause)
+        {
             kept.push(filled!(Remark {
                 text: format!("{}, in one of {} partitions", remark.text, parts.len()),
                 ..remark.clone()

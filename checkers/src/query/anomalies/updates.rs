@@ -1,0 +1,73 @@
+//! Lost updates: two conditional writes replaced the same value or version, and it was not written again between them.
+
+use super::{Violated, short};
+use crate::explain::{AnomalyName, Conclusion, Sentence};
+use crate::history::Value;
+use crate::models::{Access, VersionedKv};
+
+pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusion> {
+    let expected = replaced_by(object, write)?;
+    let has_returned = |index: u32| object.history.operation(index).ret <= object.history.operation(write).ret;
+    let rivals = object.not_after(write).filter(|&other| has_returned(other));
+    let rivals = Vec::from_iter(rivals.filter(|&other| replaced_by(object, other).as_ref() == Some(&expected)));
+
+    // If it was written again in between, each of the two may have replaced its own.
+    let may_restore = |rival: u32| {
+        let sources = Vec::from_iter(object.not_after(write).filter(|&other| may_write(object, other, &expected)));
+        let is_only_source = sources.len() == 1 && expected != Replaced::Value(object.model.blank());
+        !is_only_source
+            && sources.iter().any(|&source| !object.precedes(source, rival) || !object.precedes(source, write))
+    };
+    let rival = rivals
+        .into_iter()
+        .max_by_key(|&rival| object.history.operation(rival).call)
+        .filter(|&rival| !may_restore(rival))?;
+
+    let what = match expected {
+        Replaced::Value(value) => short(&value),
+        Replaced::Version(version) => format!("version {}", short(&version)),
+    };
+    let sentence = Sentence::about(rival, object.call(rival))
+        .cite(write, format!(" and {}", object.call(write)))
+        .say(format!(" both replaced {what}"));
+    Some(Conclusion::new(AnomalyName::LostUpdate, write, Some(rival), sentence))
+}
+
+#[derive(PartialEq)]
+enum Replaced {
+    Value(Value),
+    Version(Value),
+}
+
+/// What an operation expected, if it is a conditional write that succeeded and changed something.
+fn replaced_by(object: &Violated<'_>, index: u32) -> Option<Replaced> {
+    let Violated { history, model, .. } = *object;
+    let versioned = model.as_any().downcast_ref::<VersionedKv>();
+    if let Some(version) = versioned.and_then(|model| model.versions_of_change(history, index)?.replaced) {
+        return Some(Replaced::Version(version));
+    }
+
+    match &model.footprint(history, index).ok()??[..] {
+        [Access::Read { place: Value::Nil, value: old }, Access::Write { value: new, .. }] => {
+            (object.is_ok(index) && old != new).then(|| Replaced::Value(old.clone()))
+        }
+        _ => None,
+    }
+}
+
+fn may_write(object: &Violated<'_>, index: u32, replaced: &Replaced) -> bool {
+    let Violated { history, model, .. } = *object;
+    match replaced {
+        Replaced::Value(value) => match model.footprint(history, index) {
+            Ok(Some(accesses)) => {
+                accesses.into_iter().filter_map(Access::into_written).any(|written| written == *value)
+            }
+            _ => !object.only_reads(index),
+        },
+        Replaced::Version(version) => {
+            let change =
+                model.as_any().downcast_ref::<VersionedKv>().and_then(|it| it.versions_of_change(history, index));
+            change.is_some_and(|change| change.created.as_ref() == Some(version))
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! Makes a counterexample stand alone: it shows every operation that it mentions, and those that are not context are
+//! violated as a history of their own, under the same options.
+//!
+//! [`super::recheck`] has confirmed it from the start state that the whole history suggests. A reader who has only the
+//! counterexample may not know that state, so it gains the operations that reveal it, or else becomes an excerpt.
+
+use super::{Prepared, Query};
+use crate::budget::Shrink;
+use crate::explain::Conclusion;
+use crate::order::Sort;
+use crate::properties::linearizability::{SHOWN, core};
+use crate::properties::{PropertyEntry, TimeUse};
+use crate::verdict::{CauseKind, Counterexample, Verdict};
+use std::collections::BTreeSet;
+
+impl Prepared<'_> {
+    pub(super) fn complete_proof(&self, property: &'static PropertyEntry, example: &mut Counterexample) {
+        let mut cited = BTreeSet::new();
+        let mut shown = BTreeSet::from_iter(example.operations.iter().copied());
+        for step in &example.because {
+            shown.extend(step.to.into_iter().chain([step.from]));
+            cited.extend(step.to.filter(|_| Conclusion::is_part(step.kind)));
+        }
+        example.because.retain(|step| step.kind != "context" || !cited.contains(&step.from));
+
+        if self.can_judge_alone(property, example) {
+            let context = example.because.iter().filter(|step| step.kind == "context").map(|step| step.from);
+            let context = BTreeSet::from_iter(context);
+            let candidates = context.iter().chain(self.operations_on(&example.partition)).take(SHOWN);
+            match self.missing_premises(property, &(&shown - &context), candidates.copied()) {
+                Some(needed) => {
+                    example.because.retain(|step| step.kind != "context" || !needed.contains(&step.from));
+                    shown.extend(needed);
+                }
+                None => example.mark_as_excerpt(),
+            }
+        }
+
+        if shown.len() > example.operations.len() {
+            example.minimal = false;
+            example.operations = Vec::from_iter(shown);
+            example.operations.order_by_number(|&index| (self.history.operation(index).call, index));
+            self.recount(property, example);
+        }
+    }
+
+    /// Transactions have no context and a recheck of their own. A part of a history has no times, and other indices.
+    fn can_judge_alone(&self, property: &PropertyEntry, example: &Counterexample) -> bool {
+        !self.has_transactions()
+            && self.custom.is_none()
+            && property.time != TimeUse::Duration
+            && example.because.iter().all(|step| step.kind != "excerpt")
+    }
+
+    /// As few of the candidates as make the core violated; `None` if all of them do not.
+    fn missing_premises(
+        &self,
+        property: &'static PropertyEntry,
+        core: &BTreeSet<u32>,
+        mut candidates: impl Iterator<Item = u32>,
+    ) -> Option<Vec<u32>> {
+        let mut needed = Vec::new();
+        while !self.is_violated_by(property, core.iter().chain(&needed)) {
+            needed.push(candidates.find(|index| !core.contains(index) && !needed.contains(index))?);
+        }
+
+        for at in (0..needed.len().saturating_sub(1)).rev() {
+            if self.is_violated_by(property, core.iter().chain(&needed).filter(|&&index| index != needed[at])) {
+                needed.remove(at);
+            }
+        }
+        Some(needed)
+    }
+
+    fn is_violated_by<'i>(&self, property: &'static PropertyEntry, operations: impl Iterator<Item = &'i u32>) -> bool {
+        let part = self.history.only(operations.copied()).starting_like(self.history);
+        let budget = self.query.budget.for_explanation(Some(super::recheck::STEPS), 0);
+        let query = Query {
+            model: Some(self.entry.id),
+            options: &self.options,
+            shrink: Shrink::Off,
+            budget,
+            ..self.query.clone()
+        };
+
+        match self.again(&part, &query).map(|part| part.settle(property).verdict) {
+            Ok(Verdict::Violated(_)) => true,
+            // A limit casts no doubt on the recheck.
+            Ok(Verdict::Unknown(cause)) => !matches!(cause.kind, CauseKind::MissingData | CauseKind::Unsupported),
+            Ok(Verdict::Holds(_)) | Err(_) => false,
+        }
+    }
+
+    /// Corrects the number of operations that the argument says it shows.
+    fn recount(&self, property: &PropertyEntry, example: &mut Counterexample) {
+        let object = self.operations_on(&example.partition);
+        let all = object.len() + example.operations.iter().filter(|index| object.binary_search(index).is_err()).count();
+        let is_counted = property.id == "linearizable" && !self.has_transactions();
+        if let Some(step) = example.because.iter_mut().find(|step| is_counted && step.kind == "core") {
+            *step = core(step.from, example.operations.len(), all);
+        }
+    }
+}

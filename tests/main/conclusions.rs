@@ -1,0 +1,67 @@
+//! The first line of a violation: its name, its line numbers, and who accepts it.
+
+use crate::kit::{Desk, run};
+use serde_json::{Value, json};
+
+fn conclusion(history: &str) -> Value {
+    let report = Desk::with(&[("h", history)]).run("check h --json").exits(1).json();
+    report["results"][0]["counterexamples"][0]["conclusion"].clone()
+}
+
+#[test]
+fn no_value_moves_a_line_number() {
+    let words = ["a", "b, but c", "d had e", "; it could have returned 1", "lost-write: f"];
+    for (old, new) in
+        words.iter().flat_map(|old| words.iter().filter(move |new| *new != old).map(move |new| (old, new)))
+    {
+        let lines = [
+            json!({"process": 0, "f": "write", "input": old, "call": 0, "return": 1}),
+            json!({"process": 0, "f": "write", "input": new, "call": 2, "return": 3}),
+            json!({"process": 1, "f": "read", "output": old, "call": 4, "return": 5}),
+        ];
+        let text = format!(
+            "stale read: read returned {old:?} (line 3), but write {new:?} (line 2) had completed 1 ns earlier"
+        );
+        assert_eq!(
+            conclusion(&lines.map(|line| format!("{line}\n")).concat()),
+            json!({"anomaly": "stale-read", "text": text})
+        );
+    }
+}
+
+#[test]
+fn two_writes_that_match_one_version_are_a_lost_update() {
+    let found = conclusion(causet_checkers::models::find("versioned-kv").unwrap().example.history);
+    assert_eq!(found["anomaly"], "lost-update");
+    assert!(found["text"].as_str().unwrap().ends_with(r#"(line 3) both replaced version "e1""#), "{found}");
+}
+
+#[test]
+fn equal_operations_are_told_apart() {
+    run("check testdata/field/arguments/proof-with-two-equal-reads.jsonl")
+        .exits(1)
+        .says_all(&["was called (read: line 2)", "was called (read: line 4)"]);
+}
+
+#[test]
+fn what_accepted_an_unnamed_anomaly_accepts_its_name_and_no_other() {
+    for (history, anomaly, code) in [
+        ("inversion.jsonl", "stale-read", 0),
+        ("stale-read-in-a-transaction.edn", "stale-read", 0),
+        ("two-swaps-from-one-value.jsonl", "lost-update", 0),
+        ("words-in-a-value.jsonl", "stale-read", 1),
+    ] {
+        let check = "[[check]]\ninputs = 'h'\n";
+        let suppression = "[[suppress]]\nrule = 'linearizable'\nanomaly = 'no-valid-order'\nreason = 'known'";
+        let desk = Desk::with(&[("causet.toml", [check, suppression].concat())]);
+        desk.copy(format!("testdata/field/arguments/{history}"), "h");
+        desk.run("gate").exits(code);
+
+        desk.write("causet.toml", check);
+        desk.run("baseline write").exits(0);
+        let baseline = desk.read("causet-baseline.json");
+        assert!(baseline.contains(anomaly), "{baseline}");
+        desk.write("causet-baseline.json", baseline.replace(anomaly, "no-valid-order"));
+        assert_eq!(desk.run("gate").exits(code).text.contains("no longer occurs"), code == 1);
+    }
+}
