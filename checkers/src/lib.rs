@@ -49,10 +49,8 @@ pub mod verdict;
 pub mod vocabulary;
 
 pub use budget::Shrink;
-pub use query::separate_starts;
 #[doc(hidden)]
-#[doc(hidden)]
-pub use query::{Caveat, CaveatCause};
+pub use query::{Caveat, CaveatCause, separate_starts};
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;

@@ -65,3 +65,28 @@ fn what_accepted_an_unnamed_anomaly_accepts_its_name_and_no_other() {
         assert_eq!(desk.run("gate").exits(code).text.contains("no longer occurs"), code == 1);
     }
 }
+
+fn serial(function: &str, operations: &[[Value; 2]]) -> String {
+    let line = |(at, [input, output]): (usize, &[Value; 2])| {
+        let function = if input.is_null() { "read" } else { function };
+        json!({"process": at, "f": function, "input": input, "output": output, "call": 2 * at, "return": 2 * at + 1})
+    };
+    operations.iter().enumerate().map(|operation| format!("{}\n", line(operation))).collect()
+}
+
+#[test]
+fn a_duplicate_keeps_its_name_beside_a_lost_element() {
+    let found =
+        conclusion(&serial("add", &[[json!(1), json!(null)], [json!(2), json!(null)], [json!(null), json!([1, 1])]]));
+    assert_eq!(found["anomaly"], "duplicate");
+    assert!(found["text"].as_str().unwrap().contains("2 is lost"), "{found}");
+}
+
+#[test]
+fn only_a_consistent_snapshot_is_a_stale_read() {
+    let both = |step, x, y| [(); 2].map(|()| json!([[step, "x", x], [step, "y", y]]));
+    for (y, is_stale) in [(1, true), (2, false)] {
+        let found = conclusion(&serial("txn", &[both("w", 1, 1), both("w", 2, 2), both("r", 1, y)]));
+        assert_eq!(found["text"].as_str().unwrap().contains("stale read"), is_stale, "{found}");
+    }
+}

@@ -170,6 +170,9 @@ fn each_written_page_of_the_reference_is_a_topic_with_an_id_of_its_own() {
 const MERGED_TOPICS: &[(&str, &str)] = &[
     ("backends", "These backends silently truncate search results"),
     ("blame", "Spans don't record deadlines, so Causet infers them"),
+    ("certificates", "You can verify a verdict without trusting Causet"),
+    ("vector-clocks", "vector clock"),
+    ("wgl", "Wing"),
     ("causal-order", "Every answer states which kind it relies on"),
     ("cause-search", "Permutation tests treat each request as one observation"),
     ("client-file", "a write that is applied twice is reported"),

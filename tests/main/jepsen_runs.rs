@@ -158,7 +158,7 @@ fn logs_deliver_in_order() {
         (vec![send(0, 4, 1), poll(1, "[0 1] [1 4] [2 2] [3 3]")], 1, "nonmonotonic-send"),
         (vec![send(1, 4, 3)], 1, "inconsistent-offsets"),
         (vec![all.clone(), poll(1, "[4 3]")], 1, "duplicate"),
-        (vec![poll(1, "[0 1]"), poll(2, "[3 3]")], 1, "lost-write: 2 is lost"),
+        (vec![poll(1, "[0 1]"), poll(2, "[3 3]")], 1, "lost write: 2 is lost"),
         (vec![poll(1, "[0 1] [2 2]")], 0, "1 of 3 messages were acknowledged, but never polled"),
         (vec![r#"2 fail send [[:send "k" 4]]"#.to_owned(), all.clone(), poll(9, "[4 4]")], 1, "G1a"),
         (vec![r#"2 info send [[:send "k" 4]]"#.to_owned(), all.clone(), poll(9, "[4 4]")], 0, ""),

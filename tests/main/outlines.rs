@@ -154,7 +154,7 @@ fn the_rules_have_not_changed_unnoticed() {
 
     let hash = results.iter().fold(1, |hash, &result| causet::statistics::mixed(hash) ^ u64::from(result));
     assert!(
-        [hash, OUTLINE_RULES] == [0x0, 0xce64_582f_bb26_6d93],
+        [hash, OUTLINE_RULES] == [0xecc4_512c_aa29_c261, 0xce64_582f_bb26_6d93],
         "spans are judged differently now: put {hash:#x} here, and into OUTLINE_RULES"
     );
 }

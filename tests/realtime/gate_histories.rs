@@ -320,11 +320,15 @@ fn old_histories_beside_spans_are_named_or_rejected() {
 #[test]
 fn other_files_are_only_named_without_a_configuration() {
     let folder = &project();
-    let others = "mkdir -p histories; echo 'import os' > histories/a.py; cp good histories/spans.json";
+    let others = "mkdir -p histories; echo notes > histories/a.txt; cp good histories/spans.json";
     for (more, code) in [("true", 4), ("./send good", 0), (&records("fresh"), 0), (&records("stale"), 1)] {
-        gate_script(folder, &[], &format!("{others}; {more}")).exits(code).says("histories/a.py, histories/spans.json");
+        gate_script(folder, &[], &format!("{others}; {more}"))
+            .exits(code)
+            .says("histories/a.txt, histories/spans.json");
     }
     gate_script(folder, &[], "./send good; head -c -20 stale > histories/kv.jsonl").exits(3);
+    gate_script(folder, &[], "./send good; gzip < stale | head -c 30 > histories/kv.jsonl").exits(2);
+    gate_script(folder, &[], "./send good; : > histories/kv.jsonl").exits(4);
 
     folder.run("init").exits(0);
     gate_script(folder, &[], &format!("{others}; {}", records("fresh"))).exits(2);

@@ -99,7 +99,10 @@ impl Conclusion {
 
     /// The conclusion in one line. `locate` says where an operation is, as in `line 7`.
     pub fn line(&self, key: &Value, locate: impl Fn(u32) -> Option<String>) -> String {
-        format!("{}: {}", self.name().title(key), self.evidence(locate))
+        // That of transactions cites no second write, and keeps Elle's spelling.
+        let is_of_transactions = self.name() == AnomalyName::LostUpdate && self.other.is_none();
+        let name = if is_of_transactions { AnomalyName::Other(&self.anomaly) } else { self.name() };
+        format!("{}: {}", name.title(key), self.evidence(locate))
     }
 
     fn evidence(&self, locate: impl Fn(u32) -> Option<String>) -> String {

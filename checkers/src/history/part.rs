@@ -1,12 +1,22 @@
 //! A few operations as a history of their own, to recheck a counterexample.
 
 use super::{History, OPEN, Operation, Status, Value};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl History {
     /// The operations at these indices, in the order of the history. Names keep their numbers. What is only for display is
     /// dropped, and transactions need [`History::with_steps`].
     pub(crate) fn only(&self, indices: impl IntoIterator<Item = u32>) -> Self {
+        let Self { processes, slack, inferred, .. } = self;
+        Self {
+            processes: processes.clone(),
+            slack: slack.clone(),
+            inferred: inferred.clone(),
+            ..self.without_processes(indices)
+        }
+    }
+
+    fn without_processes(&self, indices: impl IntoIterator<Item = u32>) -> Self {
         let all: Vec<Operation> =
             BTreeSet::from_iter(indices).into_iter().map(|index| self.operation(index).clone()).collect();
         Self {
@@ -14,23 +24,30 @@ impl History {
             pending: all.iter().filter(|operation| operation.status != Status::Fail && operation.ret == OPEN).count(),
             all,
             functions: self.functions.clone(),
-            processes: self.processes.clone(),
             initial: self.initial.clone(),
-            slack: self.slack.clone(),
-            inferred: self.inferred.clone(),
             ..Self::default()
         }
     }
 
-    /// Gives a part the start of its whole history, which may be unknown.
-    pub(crate) fn starting_like(mut self, whole: &Self) -> Self {
-        self.begins_late = whole.begins_late;
-        self.recording.is_cache = whole.recording.is_cache;
-        self.recording.is_excerpt = whole.recording.is_excerpt;
-        self
+    /// Like [`History::only`], but with the start of the whole history and only its own processes, which are numbered anew.
+    pub(crate) fn part(&self, indices: &[u32]) -> Self {
+        let mut part = self.without_processes(indices.iter().copied());
+        part.begins_late = self.begins_late;
+        part.recording.is_cache = self.recording.is_cache;
+        part.recording.is_excerpt = self.recording.is_excerpt;
+
+        let mut numbers = BTreeMap::new();
+        for Operation { process, .. } in &mut part.all {
+            *process = *numbers.entry(*process).or_insert_with(|| {
+                part.slack.extend(self.slack.get(*process as usize));
+                part.inferred.extend(self.inferred.get(*process as usize));
+                part.processes.push(self.processes.get(*process).into())
+            });
+        }
+        part
     }
 
-    /// Lets a process of its own call one operation of [`History::only`], no later than `call`.
+    /// Lets a process of its own call one operation of a [part](History::part), no later than `call`.
     pub(crate) fn with_call(mut self, index: usize, call: i64) -> Self {
         let operation = &mut self.all[index];
         operation.call = operation.call.min(call);

@@ -206,7 +206,8 @@ pub fn step_words(step: &Value, has_result: bool) -> Option<String> {
 
 /// The first steps of a counterexample: the anomaly, what it means, and the evidence with its keys and values.
 pub(super) fn headline(id: &str, operation: u32, summary: &str, evidence: &str) -> Vec<Because> {
-    let sentence = Sentence::default().say(summary).say(if evidence.is_empty() { "" } else { ": " }).say(evidence);
+    let sentence =
+        Sentence::default().say(summary).say(if evidence.is_empty() { "" } else { ": " }).cite(operation, evidence);
     Conclusion::new(AnomalyName::with_id(id), operation, None, sentence).steps()
 }
 
@@ -264,6 +265,11 @@ impl Transactions<'_> {
         let narrator = Narrator::new(self, cast);
         let is_phantom =
             |link: &Link| matches!(link.relation, Relation::Rw { read, .. } if narrator.is_missed(link.from, read));
+        let reader = cycle.links.iter().find(|link| matches!(link.relation, Relation::Rw { .. })).map(|link| link.from);
+        let is_late = cycle
+            .links
+            .iter()
+            .any(|link| Some(link.to) == reader && matches!(link.relation, Relation::Session | Relation::Time));
         // Adya's G2-item has only anti-dependencies on items.
         let (name, summary) = match (cycle.anomaly, cycle.links.iter().any(is_phantom)) {
             (Anomaly::WriteSkew | Anomaly::G2Item, true) => {
@@ -271,9 +277,7 @@ impl Transactions<'_> {
             }
             (Anomaly::GSingle, true) => ("G-single", "a predicate read missed a write that is before it (phantom)"),
             // Only the time or the session puts the reader after the write, so its reads agree with each other.
-            (Anomaly::GSingle, _) if cycle.scope != LevelScope::Plain => {
-                ("G-single", "a transaction read an old snapshot (stale read)")
-            }
+            (Anomaly::GSingle, _) if is_late => ("G-single", "a transaction read an old snapshot (stale read)"),
             (anomaly, _) => (anomaly.id(), anomaly.summary()),
         };
         let name = format!("{name}{}", cycle.scope.suffix());

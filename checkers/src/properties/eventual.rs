@@ -31,7 +31,7 @@ pub(super) static STRONG: PropertyEntry = PropertyEntry {
     summary: "replicas that have received the same updates are in the same state",
     documentation: "Needs to know which updates each replica had received. Record that with the model `append-log`: each \
         replica is a process, and its `read` returns the log of the updates that it has applied. Two reads that return the \
-        same updates must return them in the same order. The result is unknown for other models: their reads show a state, \
+        same updates must return them in the same order, and `append` is only counted. The result is unknown for other models: their reads show a state, \
         but not the updates behind it.",
     time: TimeUse::None,
     weaker: None,
@@ -173,13 +173,18 @@ fn update(entry: &Value) -> Option<&Value> {
     entry.as_pair().map(|(_, update)| update)
 }
 
-fn decide_strong(subject: &Subject<'_>, (key, indices): &Object, _: &Budget) -> Verdict {
+fn decide_strong(subject: &Subject<'_>, object: &Object, _: &Budget) -> Verdict {
+    let (key, indices) = object;
     let &Subject { history, model, .. } = subject;
     if !model.as_any().is::<AppendLog>() {
         let detail = "it is not recorded which updates each replica had received; record the log of each replica as \
                       `read` operations of the model append-log, with the replica as the process";
         return missing(detail.into());
     }
+    if let Some(cause) = super::invariants::unsupported(subject, object) {
+        return Verdict::Unknown(cause);
+    }
+
     // By input and updates: a read that returned them.
     let mut states: BTreeMap<(&Value, Vec<&Value>), u32> = BTreeMap::new();
     for &op in indices {

@@ -62,11 +62,12 @@ impl KnownIssues {
             anomalies.remove(entry.fingerprint.as_str());
         }
 
+        let stored = BTreeSet::from_iter(self.entries.iter().map(|entry| entry.fingerprint.as_str()));
         let mut entries = Vec::new();
         for issue in report.issues() {
             match anomalies.get(issue.fingerprint.as_str()) {
                 None => entries.push(issue),
-                Some(found) => entries.extend(self.ids_of(found, &issue).iter().map(|anomaly| Issue {
+                Some(found) => entries.extend(ids_of(found, &issue, &stored).iter().map(|anomaly| Issue {
                     place: format!("{} ({anomaly})", issue.place),
                     fingerprint: format!("{}/{anomaly}", issue.fingerprint),
                     ..issue.clone()
@@ -74,14 +75,6 @@ impl KnownIssues {
             }
         }
         entries
-    }
-
-    /// An anomaly keeps the id that an earlier release has stored for it.
-    fn ids_of<'a>(&self, anomalies: &'a BTreeSet<AnomalyIds>, issue: &Issue) -> BTreeSet<&'a str> {
-        let is_stored = |id: &&str| {
-            self.entries.iter().any(|entry| entry.fingerprint.split_once('/') == Some((&issue.fingerprint, id)))
-        };
-        anomalies.iter().map(|anomaly| anomaly.former.filter(is_stored).unwrap_or(&anomaly.current)).collect()
     }
 
     /// Excuses known problems in a report. Returns the entries that match nothing in it.
@@ -103,6 +96,12 @@ impl KnownIssues {
         }
         difference.gone.into_iter().cloned().collect()
     }
+}
+
+/// An anomaly keeps the id that an earlier release has stored for it.
+fn ids_of<'a>(anomalies: &'a BTreeSet<AnomalyIds>, issue: &Issue, stored: &BTreeSet<&str>) -> BTreeSet<&'a str> {
+    let is_stored = |id: &&str| stored.contains(&*format!("{}/{id}", issue.fingerprint));
+    anomalies.iter().map(|anomaly| anomaly.former.filter(is_stored).unwrap_or(&anomaly.current)).collect()
 }
 
 /// The fingerprint that the problem of an entry has in reports.

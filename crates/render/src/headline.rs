@@ -18,6 +18,16 @@ pub(super) fn beside_a_problem(report: &Report) -> String {
 fn headline_with(report: &Report, findings: Option<String>) -> String {
     let word = |answer: Answer| if lattice::is_only_partial(report) { lattice::PARTIAL } else { answer.id() };
     let verdict = report.answer().map(|answer| format!("{}{}", word(answer), condition(report)));
+    verdict.into_iter().chain(totals_with(report, findings)).collect::<Vec<_>>().join(": ")
+}
+
+/// The headline of a report in which these properties hold.
+pub(super) fn holding(report: &Report, properties: &str) -> String {
+    let totals = totals_with(report, findings(report)).map(|totals| format!("; {totals}"));
+    format!("{}: {properties}{}{}", Answer::Holds.id(), condition(report), totals.unwrap_or_default())
+}
+
+fn totals_with(report: &Report, findings: Option<String>) -> Option<String> {
     let mut parts = [
         findings,
         results(report).filter(|_| !matches!(&*report.command, "races" | "provoke")),
@@ -29,8 +39,7 @@ fn headline_with(report: &Report, findings: Option<String>) -> String {
         parts.swap(0, 1);
     }
     let parts = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
-    let parts = Some(parts).filter(|parts| !parts.is_empty());
-    verdict.into_iter().chain(parts).collect::<Vec<_>>().join(": ")
+    Some(parts).filter(|parts| !parts.is_empty())
 }
 
 /// What the verdict of the whole report rests on, or what limits it, to follow its word; empty if nothing.

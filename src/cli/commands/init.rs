@@ -95,11 +95,7 @@ pub(super) fn default_plan(traces: &str) -> Result<Plan, Vec<InputError>> {
 /// The plan for a command without a configuration, which may produce either kind of data.
 #[cfg(feature = "collect")]
 pub(super) fn plan_for_any_data() -> Result<Plan, Vec<InputError>> {
-    let mut plan =
-        plan(&Layout { traces: Some(TRACES), histories: Some(HISTORIES), optional: vec![TRACES, HISTORIES] })?;
-    // An earlier step of an existing job may write the histories.
-    plan.loaded.config.run.fresh_histories = false;
-    Ok(plan)
+    plan(&Layout { traces: Some(TRACES), histories: Some(HISTORIES), optional: vec![TRACES, HISTORIES] })
 }
 
 fn plan(layout: &Layout<'_>) -> Result<Plan, Vec<InputError>> {

@@ -16,6 +16,7 @@ const VALID: &[(&str, &str)] = &[
     ("counter", r#"[["add", 1, null], ["read", null, 1], ["read", null, 1], ["read", null, 1]]"#),
     ("set", r#"[["add", 1, null], ["read", null, [1]], ["read", null, [1]], ["read", null, [1]]]"#),
     ("fifo-queue", r#"[["enqueue", 1, null], ["dequeue", null, 1], ["dequeue", null, null], ["dequeue", null, null]]"#),
+    ("word-count", r#"[["count", "a", {"a": 1}], ["count", "b", {"b": 1}]]"#),
     ("bank", r#"[["read", null, {"a": 0, "b": 0}], ["read", null, {"a": 0, "b": 0}]]"#),
     ("list-append", r#"[["txn", [["append", 1, 1]], null], ["txn", [["r", 1, null]], [["r", 1, [1]]]]]"#),
 ];
@@ -138,4 +139,21 @@ fn init_names_the_columns_of_a_table_without_span_ids() {
     let desk = Desk::with(&[("requests.csv", (1..=6).map(row).collect::<String>())]);
     desk.run("init --from requests.csv").exits(0).says(r#"columns = ["trace_id", "start", "end", "name"]"#);
     assert_eq!(desk.run("analyze requests.csv --json").exits(0).json()["summary"]["traces"], 6);
+}
+
+#[test]
+fn a_default_process_turns_no_operation_into_a_marker() {
+    let desk = Desk::new();
+    desk.copy("testdata/field/homemade/marker-line-as-nemesis.toml", "causet.toml");
+    let valid = std::fs::read_to_string("testdata/field/homemade/marker-line-as-nemesis.jsonl").unwrap();
+    desk.write("h", valid + r#"{"type":"ok","f":"read","value":7}"#);
+    desk.run("check h").exits(3).says("has no process");
+}
+
+#[test]
+fn a_failure_that_repeats_an_earlier_input_is_not_that_of_the_pending_call() {
+    let events = [("invoke", 11), ("invoke", 12), ("fail", 11)];
+    let history =
+        history(&events.map(|(kind, value)| json!({"process": 0, "type": kind, "f": "write", "value": value})));
+    assert_eq!(history.pending(), 2);
 }

@@ -128,11 +128,10 @@ impl Breach {
         self
     }
 
-    /// Adds the argument and the operations of a second violation.
+    /// Adds the argument of a second violation. Its operations are shown only later, so that they do not rename the first.
     fn besides(mut self, other: Checked) -> Self {
         if let (Self::Violated(example), Err(Self::Violated(other))) = (&mut self, other) {
             example.because.extend(other.because);
-            example.operations.extend(other.operations);
         }
         self
     }
@@ -226,7 +225,8 @@ fn violation(
     (matches!(verdict, Verdict::Violated(_)) && unsupported(subject, object).is_none()).then_some(verdict)
 }
 
-fn unsupported(subject: &Subject<'_>, object: &Object) -> Option<Cause> {
+/// The first operation that the model does not support.
+pub(super) fn unsupported(subject: &Subject<'_>, object: &Object) -> Option<Cause> {
     let Subject { history, model, .. } = *subject;
     let refusal = |index: u32| match model.as_any().is::<Kafka>() {
         true => Kafka::refusal(history.function(index as usize)),
@@ -274,7 +274,7 @@ fn durable(subject: &Subject<'_>, object: &Object, _: &Budget) -> Verdict {
 /// Counts and names the operations that are irrelevant to a property by its definition.
 pub(crate) fn unchecked(history: &History, property: &str) -> Option<String> {
     let is_irrelevant: fn(&str) -> bool = match property {
-        "constant-total" => |function| function != "read",
+        "constant-total" | "strong-eventual" => |function| function != "read",
         "ordered-delivery" => |function| Kafka::CONTROLS.contains(&function),
         _ => return None,
     };

@@ -130,9 +130,10 @@ impl Scene<'_> {
         self.history.process(index as usize)
     }
 
-    /// Which operations returned before which others were called. What follows from two steps is omitted.
+    /// Which operations returned before which others were called. What follows from two steps is omitted, and what reads
+    /// the same is merged.
     fn order(&self, operations: &[u32], steps: &mut Vec<Because>) {
-        let mut found = Vec::new();
+        let mut found: Vec<(Because, usize)> = Vec::new();
         for &later in operations {
             let earlier = operations.iter().filter(|&&earlier| self.precedes(earlier, later));
             for &earlier in earlier {
@@ -140,23 +141,28 @@ impl Scene<'_> {
                 if operations.iter().copied().any(|other| between(&other)) {
                     continue;
                 }
-                if self.quote(earlier) == self.quote(later) && self.model.moved(self.history, earlier).is_some() {
+                let mut names = [earlier, later].map(|index| self.quote(index));
+                let is_collection = || self.model.moved(self.history, earlier).is_some();
+                if names[0] == names[1] && is_collection() {
                     continue; // How often the value was inserted and removed says more.
                 }
-
-                let [first, second] = [earlier, later].map(|index| self.name_among(operations, index));
-                let text = format!("{first} returned before {second} was called");
-                found.push(Because { kind: "returned-before", from: earlier, to: Some(later), text });
+                if names[0] == names[1] {
+                    names = [earlier, later]
+                        .map(|index| format!("{} of process {}", self.quote(index), self.process(index)));
+                }
+                let text = format!("{} returned before {} was called", names[0], names[1]);
+                match found.iter_mut().find(|(step, _)| step.text == text) {
+                    Some((_, count)) => *count += 1,
+                    None => found.push((Because { kind: "returned-before", from: earlier, to: Some(later), text }, 1)),
+                }
             }
         }
-        steps.extend(found.into_iter().take(ORDERED));
-    }
-
-    /// The label of an operation, with its process if another one has the same label.
-    fn name_among(&self, operations: &[u32], index: u32) -> String {
-        let label = self.quote(index);
-        let has_twin = operations.iter().any(|&other| other != index && self.quote(other) == label);
-        if has_twin { format!("{label} of process {}", self.process(index)) } else { label }
+        steps.extend(found.into_iter().take(ORDERED).map(|(mut step, count)| {
+            if count > 1 {
+                step.text.push_str(&format!(" ({count} such pairs)"));
+            }
+            step
+        }));
     }
 
     /// Whether one operation returned before another was called; those of one process may touch.
@@ -304,10 +310,10 @@ impl Scene<'_> {
         let key = &self.history.operation(from).key;
         let failures = (self.history.len() as u32..).zip(self.history.failures()).filter(|(_, op)| op.key == *key);
         let failed = failures.map(|(index, _)| index).find(|&index| writes(index));
-        let failure = failed.map_or_else(String::new, |index| {
+        let failed = failed.map_or_else(String::new, |index| {
             format!("; {} of process {} failed", self.quote(index), self.process(index))
         });
-        step("never-written", None, format!("{what} was never {written}{failure}"))
+        step("never-written", None, format!("{what} was never {written}{failed}"))
     }
 
     /// The change before the failing operation, shown next to it if it fails alone.

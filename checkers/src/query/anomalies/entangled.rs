@@ -7,16 +7,20 @@
 //!                         ├ get → 2 ┤
 //! ```
 //!
-//! Neither write precedes the other, and only the reads show that 1 replaced 2. In general, a read is stale if the counterexample
-//! would be linearizable had the read been called earlier.
+//! Neither write precedes the other, and only the reads show that 1 replaced 2. In general, a read is stale if the history up
+//! to the violation would be linearizable had the read been called earlier.
 
+use super::legal::MAX_STEPS;
 use super::{Violated, reads, updates};
 use crate::explain::{AnomalyName, Conclusion};
+use crate::history::Value;
 use crate::models::Access;
 use crate::order::Sort;
 use crate::query::Prepared;
-use crate::query::recheck::STEPS;
 use std::cmp::Reverse;
+
+/// Each read that is tried costs a search.
+const MAX_READS: usize = 4;
 
 impl Prepared<'_> {
     pub(super) fn entangled(&self, object: &Violated<'_>) -> Option<Conclusion> {
@@ -24,42 +28,77 @@ impl Prepared<'_> {
             // A level without real time or sessions allows stale reads.
             let is_ordered = object.example.because.iter().any(|step| matches!(step.kind, "realtime" | "session"));
             let stale = |object: &Violated<'_>, read| {
-                reads::anomaly(object, read).filter(|it| it.name() == AnomalyName::StaleRead)
+                reads::anomaly(object, read).filter(|it| it.name() == AnomalyName::StaleRead && !is_skewed(object, it))
             };
             return is_ordered.then(|| object.first_to_meet(stale)).flatten();
         }
 
         self.custom.is_none().then_some(())?;
-        object
-            .first_to_meet(updates::lost_update)
-            .or_else(|| object.first_to_meet(|object, read| self.stale_read(object, read)))
+        object.first_to_meet(updates::lost_update).or_else(|| self.stale_read(object))
     }
 
-    fn stale_read(&self, object: &Violated<'_>, read: u32) -> Option<Conclusion> {
+    fn stale_read(&self, object: &Violated<'_>) -> Option<Conclusion> {
         let history = self.history;
-        let last_access = |index: u32| object.model.footprint(history, index).ok()??.pop();
-        let Access::Read { value: seen, .. } = last_access(read)? else { return None };
-        if !self.has_single_values() || !object.is_about_linearizability() || !object.example.claims_core() {
+        let has_footprint = |&index: &u32| matches!(object.model.footprint(history, index), Ok(Some(_)));
+        if !self.has_single_values() || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint)
+        {
             return None;
         }
 
-        let mut shown = object.example.operations.clone();
-        shown.retain(|index| object.indices.binary_search(index).is_ok());
-        shown.sort_unstable();
-        let starts = self.possible_starts(object, object.indices)?;
-        let budget = self.query.budget.for_explanation(Some(STEPS), 0);
+        // Later results may be wrong too.
+        let failed = object.example.failed_at?;
+        let is_later =
+            |index: u32| !object.is_shown(index) && history.operation(index).ret >= history.operation(failed).ret;
+        let mut indices = object.indices.to_vec();
+        indices.retain(|&index| !is_later(index) || !object.precedes(failed, index) && !object.only_reads(index));
+        let mut prefix = history.part(&indices);
+        prefix
+            .forget_outcomes((0..).zip(&indices).filter(|(_, index)| is_later(**index)).map(|(position, _)| position));
 
-        let agrees = |index: u32| matches!(last_access(index), Some(Access::Read { value, .. } | Access::Write { value, .. }) if value == seen);
-        let mut earlier =
-            Vec::from_iter(shown.iter().copied().filter(|&other| object.precedes(other, read) && !agrees(other)));
-        earlier.order_by_key(|&other| Reverse(history.operation(other).ret));
+        let starts = self.possible_starts(object, &indices)?;
+        let budget = self.query.budget.for_explanation(Some(MAX_STEPS), 0);
+        let mut reads = object.suspects().into_iter().filter(|&index| object.only_reads(index)).take(MAX_READS);
+        reads.find_map(|read| {
+            let (position, seen) = (indices.binary_search(&read).ok()?, value_after(object, read)?);
+            let holds_if_overlapping = |other: u32| {
+                let variant = prefix.clone().with_call(position, history.operation(other).ret);
+                self.holds_from_any_start(object, &variant, &starts, &budget) == Some(true)
+            };
 
-        let position = shown.binary_search(&read).ok()?;
-        let missed = earlier.into_iter().find(|&other| {
-            let variant = history.only(shown.iter().copied()).with_call(position, history.operation(other).ret);
-            self.holds_from_any_start(object, &variant, &starts, &budget) == Some(true)
-        })?;
-        let sentence = object.missed(object.result(read), missed, read);
-        Some(Conclusion::new(AnomalyName::StaleRead, read, Some(missed), sentence))
+            let mut earlier = indices.clone();
+            earlier.retain(|&other| {
+                object.precedes(other, read) && value_after(object, other).is_some_and(|it| it != seen)
+            });
+            earlier.order_by_key(|&other| (Reverse(history.operation(other).ret), !object.is_shown(other)));
+            earlier.last().filter(|&&first| holds_if_overlapping(first))?;
+
+            let missed = *earlier.get(earlier.partition_point(|&other| !holds_if_overlapping(other)))?;
+            let sentence = object.missed(object.result(read), missed, read);
+            Some(Conclusion::new(AnomalyName::StaleRead, read, Some(missed), sentence))
+        })
     }
+}
+
+fn accesses(object: &Violated<'_>, index: u32) -> Vec<Access> {
+    object.model.footprint(object.history, index).ok().flatten().unwrap_or_default()
+}
+
+/// The value that an operation saw or left.
+fn value_after(object: &Violated<'_>, index: u32) -> Option<Value> {
+    match accesses(object, index).pop()? {
+        Access::Read { value, .. } | Access::Write { value, .. } => Some(value),
+        _ => None,
+    }
+}
+
+/// Whether a transaction saw a write that is no older than the one that it missed, and so read no snapshot.
+fn is_skewed(object: &Violated<'_>, stale: &Conclusion) -> bool {
+    let seen = accesses(object, stale.operation);
+    let newer = object
+        .not_after(stale.operation)
+        .filter(|&it| stale.other.is_some_and(|missed| it == missed || object.precedes(missed, it)));
+    newer.flat_map(|index| accesses(object, index)).any(|access| match access {
+        Access::Write { place, value } => seen.contains(&Access::Read { place, value }),
+        _ => false,
+    })
 }

@@ -122,10 +122,14 @@ impl Prepared<'_> {
 
     /// The legal results under a level for which only the object's operations up to the read's return matter.
     fn in_real_time(&self, object: &Violated<'_>, read: u32) -> Option<LegalResults> {
-        if self.history.has_slack() {
+        // In a file, an inferred initial value may itself be the wrong result.
+        if self.history.has_slack() || !object.knows_start() && !object.begins_late {
             return None;
         }
-        let others: Vec<u32> = object.not_after(read).take(MAX_OPERATIONS).collect();
+
+        let has_returned = |index: u32| self.history.operation(index).ret <= self.history.operation(read).ret;
+        let others = object.not_after(read).filter(|&other| has_returned(other) || !object.changed_nothing(other));
+        let others = Vec::from_iter(others.take(MAX_OPERATIONS));
         let starts = self.possible_starts(object, &others)?;
 
         let candidates = candidates::of(object, self.entry.family, read, &starts)?;

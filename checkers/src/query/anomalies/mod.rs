@@ -118,6 +118,10 @@ impl Prepared<'_> {
             conclusion.legal = Some(legal.to_string());
         }
 
+        if let Some(loss) = example.because[position + 1..].iter().find(|step| step.kind == "lost") {
+            conclusion.sentence = conclusion.sentence.cite(loss.from, format!("; {}", loss.text));
+        }
+
         if is_defined {
             example.because.retain(|step| step.kind != "anomaly" && !Conclusion::is_part(step.kind));
             if was_unnamed {

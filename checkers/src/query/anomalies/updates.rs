@@ -11,17 +11,18 @@ pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusio
     let rivals = object.not_after(write).filter(|&other| has_returned(other));
     let rivals = Vec::from_iter(rivals.filter(|&other| replaced_by(object, other).as_ref() == Some(&expected)));
 
-    // If it was written again in between, each of the two may have replaced its own.
-    let may_restore = |rival: u32| {
-        let sources = Vec::from_iter(object.not_after(write).filter(|&other| may_write(object, other, &expected)));
-        let is_only_source = sources.len() == 1 && expected != Replaced::Value(object.model.blank());
-        !is_only_source
-            && sources.iter().any(|&source| !object.precedes(source, rival) || !object.precedes(source, write))
-    };
-    let rival = rivals
-        .into_iter()
-        .max_by_key(|&rival| object.history.operation(rival).call)
-        .filter(|&rival| !may_restore(rival))?;
+    let rival = rivals.into_iter().max_by_key(|&rival| object.history.operation(rival).call)?;
+
+    // If it was there twice, each of the two may have replaced its own.
+    let is_earlier = |index: u32| object.precedes(index, rival) && object.precedes(index, write);
+    let changes = object.not_after(write).filter(|&other| !object.only_reads(other));
+    let (sources, others): (Vec<u32>, Vec<u32>) = changes.partition(|&other| may_write(object, other, &expected));
+    let overwrite = others.into_iter().filter(|&it| is_earlier(it)).max_by_key(|&it| object.history.operation(it).call);
+    let was_there = overwrite.is_none() && expected == Replaced::Value(object.model.blank())
+        || sources.iter().any(|&source| is_earlier(source) && overwrite.is_none_or(|it| !object.precedes(source, it)));
+    if usize::from(was_there) + sources.iter().filter(|&&source| !is_earlier(source)).count() > 1 {
+        return None;
+    }
 
     let what = match expected {
         Replaced::Value(value) => short(&value),

@@ -183,7 +183,8 @@ impl Tables {
             return self.calls.invoke(call, builder).map_err(|bad| bad.to_string());
         }
         self.calls.check_key(process, key.as_ref().filter(|key| !key.is_nil()))?;
-        if !self.is_literal {
+        self.calls.check_echo(process, &value, builder)?;
+        if !self.is_literal && kind == Kind::Ok {
             take_late_input(builder, process, function, kind, &value);
         }
         let completion = match kind {

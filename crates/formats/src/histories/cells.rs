@@ -1,6 +1,5 @@
 //! Reads single fields of a record: as a value, as a text, or as an error.
 
-use super::events::brief;
 use crate::options::history::{HistoryMapping, Meaning, OneOrMore, Shape};
 use crate::text::names::{field, fields, word};
 use causet_checkers::history::Value;
@@ -171,4 +170,13 @@ pub(super) fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
     // Go writes an error without exported fields as `{}`, but one with a code of 0 is none.
     let is_empty = fields(value).next().is_some() && fields(value).all(|(_, inner)| is_zero(inner));
     !is_zero(value) && !is_empty && !value.as_str().is_some_and(is_none)
+}
+
+/// The beginning of a value, for a message.
+pub(super) fn brief(value: &Value) -> String {
+    let text = value.to_string();
+    match text.char_indices().nth(60) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text,
+    }
 }

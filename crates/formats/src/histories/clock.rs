@@ -3,7 +3,7 @@
 //! Only the order of times counts, so one unit for all of them can be guessed freely. A duration in another unit than the call
 //! changes the verdict, so that is never guessed.
 
-use super::events::brief;
+use super::cells::brief;
 use super::infer::stated_unit;
 use super::jsonl_line::{Fields, is_endless};
 use super::kind::Kind;

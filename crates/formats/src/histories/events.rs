@@ -4,6 +4,7 @@
 //! it, usually the first. Every event that can't become part of the history is reported with its position.
 
 use super::calls::{Calls, Invocation};
+use super::cells::brief;
 use super::inventory::Inventory;
 use super::kind::Kind;
 use super::suspects::Suspects;
@@ -193,6 +194,7 @@ impl Events {
                 Invocation { process: &process, function: &function, key: key.unwrap_or_default(), input: value, time };
             return self.calls.invoke(call, history).map_err(|bad| bad.to_string());
         }
+        self.calls.check_echo(&process, &value, history)?;
         let is_split = kind == Kind::Ok || self.tuples != Some(true);
         if is_split && !self.is_literal {
             take_late_input(history, &process, &function, kind, &value);
@@ -210,15 +212,6 @@ impl Events {
         history.complete(&process, &function, completion, time).map_err(|bad| bad.to_string())?;
         self.calls.completed(&process);
         Ok(())
-    }
-}
-
-/// The beginning of a value, for a message.
-pub(super) fn brief(value: &Value) -> String {
-    let text = value.to_string();
-    match text.char_indices().nth(60) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text,
     }
 }
 

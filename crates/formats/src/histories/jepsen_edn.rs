@@ -3,7 +3,8 @@
 //! The maps may be one per line, in a vector or list, or records; [`Forms`] finds them. This module parses a single
 //! map, and [`Events`] builds the history.
 
-use super::events::{Event, Events, brief};
+use super::cells::brief;
+use super::events::{Event, Events};
 use super::kind::Kind;
 use crate::stream::at::At;
 use crate::syntax::edn::begins_operation;

@@ -4,7 +4,8 @@
 //! with a log level are counted and ignored, including their continuation lines (stack traces). All remaining lines are
 //! reported, because they may be damaged operations.
 
-use super::events::{Event, Events, brief};
+use super::cells::brief;
+use super::events::{Event, Events};
 use super::jepsen_edn::{function_name, process_name};
 use super::kind::Kind;
 use crate::stream::at::At;

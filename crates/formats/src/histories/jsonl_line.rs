@@ -1,7 +1,8 @@
 //! A single line of `jsonl` with causet's own names, independent of other lines. Any other line goes to the
 //! [mapper](super::mapper), which also says what is wrong with it.
 
-use super::events::{brief, same_transaction, split_tuple};
+use super::cells::brief;
+use super::events::{same_transaction, split_tuple};
 use super::kind::Kind;
 use crate::omitted_result::is_zero;
 use crate::syntax::json_tokens::Tokens;
@@ -173,7 +174,7 @@ impl<'a> Fields<'a> {
                     (Kind::Invoke, Some(_), Some(_), _) | (Kind::Ok, Some(_), _, Some(_)) => {
                         return Err("an event with two values: expected `value` alone".into());
                     }
-                    (Kind::Invoke, value, input, _) => value.or(input),
+                    (Kind::Invoke | Kind::Fail, value, input, _) => value.or(input),
                     (Kind::Ok, value, _, output) => value.or(output),
                     _ => None,
                 };

@@ -1,9 +1,8 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
 use super::advice::{FIRST_VERSION, Guess, quoted};
-use super::cells::{at, is_error, is_zero, name_of, process_of, text, value_at};
+use super::cells::{at, brief, is_error, is_zero, name_of, process_of, text, value_at};
 use super::clock::Clock;
-use super::events::brief;
 use super::evidence::Evidence;
 use super::infer;
 use super::infer::Inferred;
@@ -39,6 +38,8 @@ pub(super) struct Mapper {
     merges: bool,
     is_literal: bool,
     pending: PendingCalls,
+    /// By function: the first record that only the default of `process` has given to the nemesis.
+    markers: BTreeMap<String, At>,
     clock: Clock,
     /// The first word of an unknown outcome that the recorder may mean as a failure.
     doubtful: Option<String>,
@@ -85,6 +86,7 @@ impl Mapper {
             merges,
             is_literal,
             pending: PendingCalls::default(),
+            markers: BTreeMap::new(),
             clock,
             doubtful: None,
             reads_empty_text: false,
@@ -109,6 +111,10 @@ impl Mapper {
         let mapping = &self.inferred.mapping;
         let process = process_of(mapping, record)?;
         if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
+            let is_default = mapping.process_paths().iter().any(|path| at(record, Some(path), "process").is_none());
+            if let Some(name) = name_of(mapping, record).ok().flatten().filter(|_| is_default) {
+                self.markers.entry(mapping.function(&name).to_owned()).or_insert(at_record);
+            }
             return Ok(Says::Nemesis);
         }
         let name = name_of(mapping, record)?;
@@ -485,6 +491,11 @@ impl Mapper {
             into.history.set_initial(Value::str(""));
         }
         self.clock.report(into);
+        for (function, at) in self.markers {
+            if into.history.has_function(&function) || is_observation(&function) {
+                into.skipped.push(at, format!("`{function}` is an operation and no marker, but has no process"));
+            }
+        }
         let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
         source.unread_fields = self.unused.inventory.finish(&self.unused.suspects, Some(key), has_rows);
         if let Some((at, reason)) = self.unused.missing_answer() {

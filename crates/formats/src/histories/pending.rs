@@ -1,6 +1,6 @@
 //! The calls of a mapped history that have not returned.
 
-use super::events::brief;
+use super::cells::brief;
 use causet_checkers::history::Value;
 use foldhash::HashMap;
 use std::collections::BTreeMap;

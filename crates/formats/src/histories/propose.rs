@@ -3,7 +3,7 @@
 
 use super::advice::quoted;
 use super::assemble::Assembly;
-use super::events::brief;
+use super::cells::brief;
 use super::infer::{Inferred, Sample, flag, infer};
 use super::mapper::meaning_of_code;
 use super::refusal::Refusal;
@@ -122,6 +122,9 @@ pub(crate) fn section(records: &[Value]) -> String {
     }
     if mapping.process.is_none() && mapping.f.is_none() {
         text += "# If these are spans, write [spans] instead, with `trace-id`, `span-id`, `name`, `start`, and `end` or `duration`.\n";
+    }
+    if mapping.process.is_none() {
+        text += "# A client can be several fields, or have a default: process = [\"host\", \"thread|=main\"]\n";
     }
     if mapping.f.is_none() {
         text += "# If all records are the same operation, give its name as a constant: f = \"=txn\"\n";

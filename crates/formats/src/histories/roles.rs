@@ -1,7 +1,7 @@
 //! Fields beside the input and the output that state a condition, a version or an outcome. They become part of the operation,
 //! in the shapes that the models know. `roles` in [history] names them; usual names need no entry.
 
-use super::events::brief;
+use super::cells::brief;
 use super::evidence::{Evidence, last_name};
 use super::jsonl_line::Fields;
 use super::kind::Kind;

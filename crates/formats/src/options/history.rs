@@ -374,13 +374,17 @@ impl HistoryMapping {
         let process = self.process_paths().iter();
         let others = [&self.kind, &self.call].into_iter().flatten().chain(self.name_paths().first());
 
-        let mut required = process.clone().filter(|path| !has_default(path)).chain(others).peekable();
+        let mut required = process.clone().filter(|path| !has_default(path)).take(1).chain(others).peekable();
         if required.peek().is_some() {
             return required.all(has);
         }
         // A default alone is for records that lack a client, but have the name of an operation.
         if self.process.is_some() {
-            let has_any = |names: Words| names.iter().any(|name| field(record, name).is_some());
+            let has_any = |names: Words| {
+                names
+                    .iter()
+                    .any(|name| field(record, name).is_some() && !self.ignore.iter().any(|it| same_name(it, name)))
+            };
             let is_operation = self.constant_name().is_some() || has_any(FUNCTION);
             return process.clone().any(has) || is_operation && !has_any(PROCESS) && !has_any(&["span_id"]);
         }

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 pub struct CommandHistories {
     /// Files that are not to be checked, because they are left from an earlier run.
     pub leftovers: BTreeSet<PathBuf>,
-    /// Files beside the histories that are something else.
+    /// Files that count as absent, because no configuration says that they are inputs.
     pub other_files: BTreeSet<PathBuf>,
     /// The results for histories that the tests have checked themselves.
     pub asserted: Vec<CheckResult>,

@@ -4,6 +4,7 @@ use super::Run;
 use super::plan::{Plan, beside};
 use crate::{Context, Inputs};
 use causet_formats::input::{self, IgnoreRules, InputPlace};
+use causet_formats::{HEAD, Source};
 use causet_gate::config::DataKind;
 use causet_report::outcome::{Coverage, Issue, Judge, OmissionEffect};
 use std::path::Path;
@@ -31,8 +32,13 @@ pub fn existing(paths: &[String], ignore: &IgnoreRules) -> Vec<InputPlace> {
     places
 }
 
-/// Whether a file is in a format of histories, however damaged, or has spans with operations.
-pub fn is_history(path: &Path, context: &Context) -> bool {
+/// Whether a file is in a format of histories, has spans with operations, or is too corrupt to tell.
+pub fn may_be_history(path: &Path, context: &Context) -> bool {
+    let is_intact = Source::open(path).is_ok_and(|mut source| source.peek(HEAD).is_ok() && source.damage().is_none());
+    if !is_intact {
+        return true;
+    }
+
     let data = crate::read(&Inputs::new([path.to_string_lossy()]), context);
     let mut formats = data.inputs.iter().filter_map(|input| causet_formats::by_id(&input.format));
     formats.any(|format| !format.has_traces()) || !crate::check::why::operations_of(&data.spans, &[]).is_empty()

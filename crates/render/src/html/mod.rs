@@ -38,7 +38,7 @@ mod why;
 pub(super) use parts::{Links, name, table};
 
 use super::cases::{Case, Level, cases, describe};
-use super::headline::{condition, coverage, headline};
+use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
 use super::numbers::{count, counted, share};
 use super::opening::{self, Kind};
@@ -303,9 +303,8 @@ fn with_properties(report: &Report) -> Option<String> {
         names = format!("{names} and {} more", properties.len() - NAMED);
     }
 
-    let (plain, verdict, caveat) = (headline(report), Answer::Holds.id(), condition(report));
-    let totals = plain.strip_prefix(verdict)?.strip_prefix(caveat.as_str())?.replacen(':', ";", 1);
-    Some(format!("{verdict}: {names}{caveat}{totals}"))
+    (report.answer() == Some(Answer::Holds) && !lattice::is_only_partial(report))
+        .then(|| crate::headline::holding(report, &names))
 }
 
 fn cause(report: &Report) -> Option<String> {

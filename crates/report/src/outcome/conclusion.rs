@@ -56,7 +56,8 @@ impl Violation {
 
     /// A step that says which operations it means, where others have the same label. Transactions have numbers.
     fn told_apart(&self, step: &Reason) -> Reason {
-        let is_about_operations = (step.to.is_some() || step.kind == "refused") && !self.is_of_transactions();
+        let is_about_operations =
+            (step.to.is_some() && step.kind != "excerpt" || step.kind == "refused") && !self.is_of_transactions();
         // "1 was written by process a" does not mention the read.
         let from = Some(step.from).filter(|_| !step.kind.ends_with("-by"));
 
@@ -67,7 +68,8 @@ impl Violation {
                     && (&other.function, &other.input, &other.output) == (&own.function, &own.input, &own.output)
             };
             if is_about_operations && self.operations.iter().any(is_twin) {
-                places.extend(self.location(own).map(|place| format!("{}: {place}", own.function)));
+                let place = self.location(own).unwrap_or_else(|| format!("process {}", own.process));
+                places.push(format!("{}: {place}", own.function));
             }
         }
 

@@ -65,10 +65,12 @@ impl HistoryFiles {
     /// Tells the plan which of these files to check, and returns what the verdict has to say about them.
     pub(super) fn select(mut self, earlier: &Self, plan: &mut Plan, has_spans: bool, context: &Context) -> Selection {
         // Without a configuration, nobody has said that the directory is for histories.
-        if plan.loaded.path == Path::new(Gate::DEFAULTS) {
+        let is_configured = plan.loaded.path != Path::new(Gate::DEFAULTS);
+        if !is_configured {
             let others = self.0.extract_if(.., |path, version| {
+                // An empty file that the command wrote may be a history without operations.
                 let is_empty = version.as_ref().is_some_and(|version| version.bytes == 0);
-                if is_empty { has_spans } else { !presence::is_history(path, context) }
+                if is_empty { earlier.0.get(path) == Some(version) } else { !presence::may_be_history(path, context) }
             });
             plan.command.other_files = others.map(|(path, _)| path).collect();
         }
@@ -78,16 +80,23 @@ impl HistoryFiles {
         let has_history = self.0.len() > leftovers.len() || !plan.command.asserted.is_empty();
 
         let mut coverage = Coverage::given(Judge::Inputs, 0);
+        let others = Vec::from_iter(plan.command.other_files.iter().map(|path| path.display().to_string()));
+        if !others.is_empty() {
+            context.note("if an unrecognized file is a history with custom field names, run `causet init --from FILE`");
+        }
+        coverage.list(&others, "file", "not recognized as a history");
+
         // Beside spans, an earlier step of the job may have recorded the histories on purpose.
-        if has_spans && !plan.loaded.config.run.fresh_histories {
+        if has_spans && !is_configured {
+            coverage.name(leftovers.len() as u64, "old history file", "not checked");
+            plan.command.other_files.extend(leftovers);
+        } else if has_spans && !plan.loaded.config.run.fresh_histories {
             coverage.name(leftovers.len() as u64, "old history file", "not written by the command");
         } else {
             coverage.name(leftovers.len() as u64, "history file", "of an earlier run skipped");
             plan.command.leftovers = leftovers;
         }
 
-        let others = Vec::from_iter(plan.command.other_files.iter().map(|path| path.display().to_string()));
-        coverage.list(&others, "file", "not recognized as a history");
         Selection { has_history, coverage }
     }
 }

@@ -143,8 +143,10 @@ impl RunArguments {
         let is_required = !plan.loaded.config.optional.contains(&DataKind::Histories);
         let needs_history = spans == 0 || !plan.command.leftovers.is_empty() || is_required && !has_files;
         if needs_history && !has_history && !paths.is_empty() && is_complete {
+            let message = format!("the command wrote no history to {}", paths.join(", "));
+            context.warn(&message);
             let mut checks = Coverage::given(Judge::Checks, 0);
-            checks.note(format!("the command wrote no history to {}", paths.join(", ")), OmissionEffect::Empty);
+            checks.note(message, OmissionEffect::Empty);
             gaps.splice(0..0, checks.gaps(program));
             gate.coverage.insert(0, checks);
         }
