@@ -17,6 +17,14 @@ export function instrumentDatabases(
   pg: { Client: { prototype: object } },
 ): void;
 
+/** Sampling by key: with either option, every command on the selected keys is recorded, whatever the trace sampler decides. */
+export interface RedisOptions {
+  /** A pattern in which `*` matches any text. */
+  keys?: string;
+  /** The fraction of the matching keys, from 0.0001 to 1. */
+  keyRatio?: number;
+}
+
 /**
  * Records the arguments and results of Redis commands, pipelines and transactions, for consistency checks and `causet races`.
  * Call it after the SDK has started. Commands without a parent span are then traced too. Further calls do nothing.
@@ -27,4 +35,5 @@ export function instrumentDatabases(
 export function instrumentRedis(
   instrumentations: Instrumentation | (Instrumentation | Instrumentation[])[],
   library: object,
+  options?: RedisOptions,
 ): void;

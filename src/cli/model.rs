@@ -103,7 +103,7 @@ impl Reporting {
     }
 }
 
-fn option(text: &str) -> Result<(String, Value), String> {
+pub(super) fn option(text: &str) -> Result<(String, Value), String> {
     let expected = || format!("--model-option {text}: expected NAME=VALUE, such as initial=0");
     let (name, value) = text.split_once('=').ok_or_else(expected)?;
     Ok((name.to_owned(), json_value(value).unwrap_or_else(|| Value::str(value))))

@@ -162,3 +162,8 @@ fn snapshots_and_fates_of_transactions() {
 fn counterexamples_that_prove_their_conclusion() {
     run("arguments");
 }
+
+#[test]
+fn libraries_on_redis() {
+    run("redis");
+}

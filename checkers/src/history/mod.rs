@@ -6,7 +6,7 @@
 
 mod builder;
 #[doc(hidden)]
-pub mod expiry;
+pub mod commands;
 mod numbers;
 mod operation;
 mod ordering;
@@ -25,7 +25,6 @@ pub(crate) use steps::{Action, LIST, NIL, Step, Steps, commit_version, parts, pr
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A list of distinct names, addressed by index.
@@ -326,29 +325,6 @@ impl History {
     #[must_use]
     pub fn recorded(self, recording: Recording) -> Self {
         Self { recording, ..self.beginning_late() }
-    }
-
-    /// The history with stand-ins for its private values, if it has any. Reads and writes only compare values, so the verdict
-    /// stays as long as different values get different stand-ins.
-    #[doc(hidden)]
-    pub fn redacted(&self, stand_in: impl Fn(&Value) -> Value) -> Option<Self> {
-        if !self.recording.has_private_values {
-            return None;
-        }
-
-        // Other functions may compute with the values of their key, or of any key if they name none.
-        let only_compares = |it: &&Operation| matches!(self.functions.get(it.function), "get" | "put" | "delete");
-        let computed: BTreeSet<&Value> = self.all.iter().filter(|it| !only_compares(it)).map(|it| &it.key).collect();
-        let mut history = (!computed.contains(&Value::Nil)).then(|| self.clone())?;
-
-        for operation in history.all.iter_mut().filter(|operation| !computed.contains(&operation.key)) {
-            match self.functions.get(operation.function) {
-                "get" => operation.output = stand_in(&operation.output),
-                "put" => operation.input = stand_in(&operation.input),
-                _ => {}
-            }
-        }
-        Some(history)
     }
 
     pub(crate) fn recording(&self) -> &Recording {

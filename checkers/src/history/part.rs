@@ -17,9 +17,11 @@ impl History {
     }
 
     fn without_processes(&self, indices: impl IntoIterator<Item = u32>) -> Self {
-        let all: Vec<Operation> =
-            BTreeSet::from_iter(indices).into_iter().map(|index| self.operation(index).clone()).collect();
+        let indices = BTreeSet::from_iter(indices);
+        let all: Vec<Operation> = indices.iter().map(|&index| self.operation(index).clone()).collect();
+        let commands = indices.iter().filter(|_| self.has_commands());
         Self {
+            fields: commands.map(|&index| self.fields(index as usize).clone()).collect(),
             failed: all.iter().filter(|operation| operation.status == Status::Fail).count(),
             pending: all.iter().filter(|operation| operation.status != Status::Fail && operation.ret == OPEN).count(),
             all,
@@ -33,8 +35,7 @@ impl History {
     pub(crate) fn part(&self, indices: &[u32]) -> Self {
         let mut part = self.without_processes(indices.iter().copied());
         part.begins_late = self.begins_late;
-        part.recording.is_cache = self.recording.is_cache;
-        part.recording.is_excerpt = self.recording.is_excerpt;
+        part.recording = self.recording.of_keys(part.all.iter().map(|operation| &operation.key));
 
         let mut numbers = BTreeMap::new();
         for Operation { process, .. } in &mut part.all {

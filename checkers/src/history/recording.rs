@@ -1,7 +1,7 @@
 //! How much of a running system a history covers: the period that it was cut to, and the periods in which operations were lost.
 
 use super::{OPEN, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A period in which operations may be missing from a history. Times are in nanoseconds, and both ends are included.
@@ -47,14 +47,35 @@ pub struct Recording {
     pub is_excerpt: bool,
     /// Whether the operations are commands of a server such as Redis: values are its raw bytes, and keys may expire.
     pub is_cache: bool,
+    /// The keys in such a server, if the history has other operations too.
+    pub cache_keys: BTreeSet<Value>,
+    /// The earliest time at which a value from before the history may expire, if that is known.
+    pub start_deadline: Option<i64>,
+    /// Whether keys may vanish at any time, as with the option `evicts`.
+    pub evicts: bool,
+    /// By process that sends commands: its host, if that is recorded.
+    pub hosts: BTreeMap<String, Arc<str>>,
     /// Whether reports must not show the values that were stored.
     pub has_private_values: bool,
     pub losses: Vec<Loss>,
+    /// Whether some of them apply even to a lenient check.
+    pub has_certain_losses: bool,
     /// The losses that concern only one key, such as a command that no model understands.
     pub losses_by_key: BTreeMap<Value, Vec<Loss>>,
 }
 
 impl Recording {
+    /// What applies to some of the keys, without losses and hosts.
+    pub(crate) fn of_keys<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Self {
+        Self {
+            cache_keys: keys.into_iter().filter(|key| self.cache_keys.contains(key)).cloned().collect(),
+            hosts: BTreeMap::new(),
+            losses: Vec::new(),
+            losses_by_key: BTreeMap::new(),
+            ..*self
+        }
+    }
+
     /// The losses that concern any of some keys.
     pub(crate) fn losses_of<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> impl Iterator<Item = &Loss> {
         self.losses.iter().chain(keys.into_iter().filter_map(|key| self.losses_by_key.get(key)).flatten())

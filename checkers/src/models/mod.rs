@@ -30,6 +30,7 @@ mod multi_register;
 mod mutex;
 pub(crate) mod prefixes;
 mod priority_queue;
+pub(crate) mod redis;
 mod register;
 mod results;
 mod semaphore;

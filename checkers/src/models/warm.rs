@@ -3,6 +3,7 @@
 use super::cas_register::one_value_methods;
 use super::kv::Op;
 use super::map::ConcurrentMap;
+use super::redis::RedisString;
 use super::results::with_results;
 use super::{Access, AnyModel, BadOption, Call, Kv, Model, ModelEntry, Options, Transitions, Unsupported};
 use crate::budget::Stop;
@@ -82,6 +83,11 @@ impl dyn AnyModel + '_ {
 }
 
 impl WarmKeys {
+    fn parser(&self, history: &History, index: u32) -> &dyn AnyModel {
+        let own = history.has_commands().then(|| self.of(&history.operation(index).key));
+        own.filter(|model| model.as_any().is::<RedisString>()).unwrap_or(&*self.cold)
+    }
+
     fn of(&self, key: &Value) -> &dyn AnyModel {
         &**self.warm.get(key).unwrap_or(&self.cold)
     }
@@ -106,7 +112,11 @@ impl AnyModel for WarmKeys {
     }
 
     fn footprint(&self, history: &History, index: u32) -> Result<Option<Vec<Access>>, Unsupported> {
-        self.cold.footprint(history, index)
+        self.parser(history, index).footprint(history, index)
+    }
+
+    fn only_reads(&self, history: &History, index: u32) -> Result<bool, Unsupported> {
+        self.parser(history, index).only_reads(history, index)
     }
 
     fn footprints(&self, history: &History, indices: &[u32]) -> Result<Vec<Option<Vec<Access>>>, Refused> {

@@ -3,6 +3,7 @@
 use super::follow::Follower;
 use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS, size};
 use super::window::Window;
+use crate::history::commands::is_command;
 use crate::history::{History, HistoryBuilder, Status, Value, is_joint};
 use crate::models::ModelEntry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -71,9 +72,10 @@ impl Object {
         let is = |functions: &[&str]| self.has_only(functions) && model.is_none_or(|model| knows(model, functions));
         let is_kv =
             model.is_some_and(|model| model.id == "kv") && self.has_only(&[&VALUE_FUNCTIONS[..], &["append"]].concat());
+        let is_string = self.window.is_in_cache() && self.operations.iter().all(|it| is_command(&it.function));
         if self.follower.is_some() {
             Content::Other
-        } else if !self.is_no_value && (is_kv || is(&VALUE_FUNCTIONS)) {
+        } else if !self.is_no_value && (is_kv || is_string || is(&VALUE_FUNCTIONS)) {
             Content::Value
         } else if is(&[ADDING, REMOVING].concat()) {
             Content::Elements

@@ -1,8 +1,9 @@
 //! An operation that has arrived.
 
-use crate::history::expiry::Command;
+use crate::history::commands;
 use crate::history::{Complete, Completion, HistoryBuilder, OPEN, Status, Value};
 use crate::models::ModelEntry;
+use std::sync::Arc;
 use std::time::Duration;
 
 #[derive(Clone)]
@@ -13,6 +14,9 @@ pub(super) struct LiveOperation {
     pub function: String,
     pub input: Value,
     pub output: Value,
+    /// Those of a [command](commands).
+    pub fields: Value,
+    pub host: Option<Arc<str>>,
     pub status: Status,
     pub call: i64,
     pub ret: i64,
@@ -73,6 +77,7 @@ impl LiveOperation {
         let ret = (self.ret < OPEN && !is_running).then_some(self.ret);
         let (key, input, call) = (key.clone(), self.input.clone(), *call);
         builder.set_position(self.id);
+        builder.set_fields(self.fields.clone());
         // It was accepted when it arrived.
         let _ = builder.operation(Complete { process, function, key, input, call, ret, completion });
     }
@@ -81,7 +86,9 @@ impl LiveOperation {
     pub(super) fn written(&self) -> Option<&Value> {
         match &*self.function {
             "write" | "put" => Some(&self.input),
-            "delete" => Some(&Value::Nil),
+            "delete" | commands::REMOVE | commands::TAKE => Some(&Value::Nil),
+            commands::INCREMENT => Some(&self.output),
+            function if commands::takes_value(function) => Some(&self.input),
             "cas" => self.input.as_pair().map(|(_, new)| new),
             _ => None,
         }
@@ -112,7 +119,10 @@ impl LiveOperation {
 
     /// Whether it replaces the value without looking at it.
     pub(super) fn overwrites(&self) -> bool {
-        matches!(&*self.function, "write" | "put" | "delete") && !self.is_refusal
+        matches!(
+            &*self.function,
+            "write" | "put" | "delete" | commands::REMOVE | commands::TAKE | commands::UNKNOWN_WRITE
+        ) && !self.is_refusal
     }
 
     /// Whether it overwrites, and does not even tell whether there was a value.
@@ -123,12 +133,18 @@ impl LiveOperation {
     /// Whether it may have changed a value.
     pub(super) fn may_change(&self) -> bool {
         let is_failed_cas = self.function == "cas" && self.output == Value::Bool(false);
-        !self.is_read() && !is_failed_cas && !self.is_refusal && self.status != Status::Fail
+        !self.is_read()
+            && self.function != commands::EXISTS
+            && !is_failed_cas
+            && !self.is_refusal
+            && self.status != Status::Fail
     }
 
     /// Whether it tells the value that it leaves.
     pub(super) fn determines(&self) -> bool {
-        self.has_returned() && (self.overwrites() || self.found().is_some())
+        let returns_total = self.function == commands::INCREMENT && !self.output.is_nil();
+        let has_acquired = self.function == commands::SET_IF_ABSENT && self.is_fresh_write();
+        self.has_returned() && (self.overwrites() || returns_total || has_acquired || self.found().is_some())
     }
 
     /// Its return, or its call if it has none.
@@ -141,9 +157,25 @@ impl LiveOperation {
         Self { status: Status::Info, ret: OPEN, output: Value::Nil, ..self.clone() }
     }
 
-    pub(super) fn as_command(&self) -> Option<Command<'_>> {
-        let Self { function, output, call, ret, .. } = self;
-        (self.status == Status::Ok).then_some(Command { function, output, call: *call, ret: *ret })
+    /// A command of which only the interval is left.
+    pub(super) fn as_unknown_write(&self) -> Self {
+        let function = commands::UNKNOWN_WRITE.to_owned();
+        Self { function, input: Value::Nil, output: Value::Nil, fields: Value::Nil, ..self.clone() }
+    }
+
+    /// The same without a result that depends on earlier operations, if it is a command that certainly replaced the value.
+    pub(super) fn as_blind_write(&self) -> Self {
+        let function = match &*self.function {
+            commands::REMOVE | commands::TAKE => "delete",
+            _ => return self.clone(),
+        };
+        Self { function: function.to_owned(), output: Value::Nil, ..self.clone() }
+    }
+
+    /// Whether it stored a value with a deadline of its own, or none.
+    pub(super) fn is_fresh_write(&self) -> bool {
+        matches!(&*self.function, "put" | "write")
+            || self.function == commands::SET_IF_ABSENT && self.output == Value::Bool(true)
     }
 
     /// Marks it as counted. Returns 1, or 0 if it already was.

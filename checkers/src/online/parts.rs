@@ -14,6 +14,8 @@ pub(super) fn parts(whole: &LiveOperation) -> Option<BTreeMap<Value, LiveOperati
         input: input.clone(),
         output: output.clone(),
         size: size_of::<LiveOperation>() + whole.process.len() + function.len() + size(input) + size(output),
+        fields: Value::Nil,
+        host: None,
         ..*whole
     };
 

@@ -22,6 +22,11 @@ pub trait Reporter {
     fn undecided(&self, _report: &Self::Report) -> Option<String> {
         None
     }
+    /// Whether a report would have a violation if the clocks of all hosts agreed.
+    #[doc(hidden)]
+    fn suspects_skew(&self, _report: &Self::Report) -> bool {
+        false
+    }
     /// Whether the checks trust the recorded times, and allow no difference between clocks.
     #[doc(hidden)]
     fn has_exact_clocks(&self) -> bool {
@@ -75,6 +80,9 @@ pub struct MonitorCounts {
     /// How often the verdict on a key or register was unknown.
     #[doc(hidden)]
     pub undecided: u64,
+    /// How often that was a violation unless clocks differ.
+    #[doc(hidden)]
+    pub skewed: u64,
     /// How often a limit made the monitor forget the state of a key.
     #[doc(hidden)]
     pub overflows: u64,
@@ -98,6 +106,7 @@ impl MonitorCounts {
         self.first_reads += later.first_reads;
         self.unanswered += later.unanswered;
         self.undecided += later.undecided;
+        self.skewed += later.skewed;
         self.overflows += later.overflows;
         self.forced_cuts += later.forced_cuts;
     }

@@ -5,7 +5,7 @@
 //! with `put 2`, which may still take effect.
 
 use super::operation::LiveOperation;
-use crate::history::expiry::{Expiries, Lifetime, Miss};
+use crate::history::commands::{APPEND, CommandField, EXPIRE, INCREMENT, UNKNOWN_WRITE, deadline};
 use crate::history::{History, HistoryBuilder, OPEN, Status, Value};
 use crate::order::Sort;
 use std::collections::BTreeSet;
@@ -17,8 +17,8 @@ pub(super) struct Carried {
     pub operations: Vec<LiveOperation>,
     /// Where the earlier segments end, if there are any.
     pub cut: Option<i64>,
-    /// Whether a TTL from before the recording is ruled out.
-    pub is_cold: bool,
+    /// See [`Segment::deadline_at`].
+    pub deadline: Option<i64>,
     /// The call of the last `put`, which ended all deadlines that were set before.
     pub last_put: Option<i64>,
 }
@@ -45,16 +45,31 @@ impl Segment {
         self.all().filter(|operation| operation.determines()).min_by_key(|operation| operation.ret)?.found()
     }
 
-    /// When the key may have expired, given all its recorded deadlines.
-    pub(super) fn expiries(&self, lifetimes: &[Lifetime], is_start_stated: bool) -> Expiries {
-        let commands: Vec<_> = self.all().filter_map(LiveOperation::as_command).collect();
-        let current: Vec<_> = lifetimes.iter().copied().filter(|it| Some(it.ret) >= self.carried.last_put).collect();
-        Expiries::new(&commands, &current, !self.carried.is_cold && !is_start_stated)
+    /// The earliest time at which the value at a cut may expire. `value` is that value, if it is known.
+    pub(super) fn deadline_at(&self, cut: i64, value: Option<&Value>, skew: i64) -> i64 {
+        let before = self.all().filter(|it| it.call < cut);
+        let inherits_deadline = |it: &LiveOperation| {
+            matches!(&*it.function, INCREMENT | APPEND) || CommandField::KeepsDeadline.of(&it.fields).is_some()
+        };
+        let value = value.filter(|_| !before.clone().any(inherits_deadline));
+        let is_other = |own: &Value| own.is_nil() || value.is_some_and(|value| value != own);
+
+        // No deadline that was set before one of these applies any longer.
+        let resets = before.clone().filter(|it| {
+            let renews = it.function == EXPIRE && !inherits_deadline(it);
+            it.ret.saturating_add(skew) < cut
+                && (it.overwrites() || it.is_fresh_write() || renews || it.found().is_some_and(is_other))
+        });
+        let last_reset = resets.map(|it| it.call.saturating_sub(skew)).max();
+
+        let current = before.filter(|it| Some(it.ret) >= last_reset && !it.written().is_some_and(is_other));
+        let deadlines = current.map(|it| if it.function == UNKNOWN_WRITE { i64::MIN } else { deadline(&it.fields) });
+        deadlines.fold(if last_reset.is_some() { OPEN } else { self.carried.deadline.unwrap_or(i64::MIN) }, i64::min)
     }
 
     /// The last operation that returned before a time, determines the value, and is concurrent with no other. What follows it
     /// depends on nothing before it, except on pending changes.
-    pub(super) fn anchor(&self, before: i64) -> Option<&LiveOperation> {
+    pub(super) fn anchor(&self, before: i64, skew: i64) -> Option<&LiveOperation> {
         let inherited = self.carried.operations.iter().filter(|operation| operation.has_returned());
         let mut latest_return = inherited.map(|operation| operation.ret).max();
         let mut returned = self.operations.iter().filter(|operation| operation.has_returned()).peekable();
@@ -62,7 +77,10 @@ impl Segment {
         let mut anchor = None;
         while let Some(operation) = returned.next() {
             let next_call = returned.peek().map_or(OPEN, |next| next.call);
-            if latest_return < Some(operation.call) && operation.ret < next_call.min(before) && operation.determines() {
+            if latest_return < Some(operation.call.saturating_sub(skew))
+                && operation.ret.saturating_add(skew) < next_call.min(before)
+                && operation.determines()
+            {
                 anchor = Some(operation);
             }
             latest_return = latest_return.max(Some(operation.ret));
@@ -72,14 +90,17 @@ impl Segment {
 
     /// The completed changes that were called before a time, and may have determined one of the last `versions` values.
     /// Without the reads beside them, they may allow more than the whole history does, but never less.
-    pub(super) fn last_changes(&self, cut: i64, versions: usize) -> Vec<LiveOperation> {
+    pub(super) fn last_changes(&self, cut: i64, versions: usize, skew: i64) -> Vec<LiveOperation> {
         let changes = self.all().filter(|it| it.call < cut && it.has_returned() && it.may_change());
-        let mut calls: Vec<i64> =
-            changes.clone().filter(|it| it.ret < cut && it.determines()).map(|it| it.call).collect();
+        let mut calls: Vec<i64> = changes
+            .clone()
+            .filter(|it| it.ret.saturating_add(skew) < cut && it.determines())
+            .map(|it| it.call)
+            .collect();
         calls.sort_unstable();
 
-        let last_call = calls.len().checked_sub(versions).map(|at| calls[at]);
-        changes.filter(|change| Some(change.ret) >= last_call).cloned().collect()
+        let last_call = calls.len().checked_sub(versions).map(|at| calls[at].saturating_sub(skew));
+        changes.filter(|change| Some(change.ret) >= last_call).map(LiveOperation::as_blind_write).collect()
     }
 
     /// The last read that returned before a time, if it began after all changes that had returned by then.
@@ -117,8 +138,12 @@ impl Segment {
 
         let mut spent = Vec::new();
         let mut tried = BTreeSet::new();
-        for change in pending.iter().filter(|change| tried.insert((&change.function, &change.input))) {
-            let is_equal = |at: &usize| pending[*at].function == change.function && pending[*at].input == change.input;
+        for change in pending.iter().filter(|change| tried.insert((&change.function, &change.input, &change.fields))) {
+            let is_equal = |at: &usize| {
+                pending[*at].function == change.function
+                    && pending[*at].input == change.input
+                    && pending[*at].fields == change.fields
+            };
             let (equal, others): (Vec<usize>, Vec<usize>) = (0..pending.len()).partition(is_equal);
 
             let mut trial = completed.clone();
@@ -137,25 +162,15 @@ impl Segment {
     }
 }
 
-/// The history of some operations, in which a read that found its key expired stands for the removal.
-pub(super) fn history<'a>(
-    key: &Value,
-    operations: impl Iterator<Item = &'a LiveOperation>,
-    expiries: Option<&Expiries>,
-) -> History {
+/// The history of some operations.
+pub(super) fn history<'a>(key: &Value, operations: impl Iterator<Item = &'a LiveOperation>) -> History {
     let mut operations: Vec<_> = operations.collect();
     operations.order_by_number(|operation| operation.call);
 
     let inferred: BTreeSet<&str> = operations.iter().filter(|it| it.is_inferred).map(|it| &*it.process).collect();
     let mut builder = HistoryBuilder::new();
     for operation in operations {
-        match expiries.and_then(|expiries| expiries.explain(&operation.as_command()?)) {
-            Some(Miss::AsDelete) => {
-                builder.set_fields(crate::history::expiry::expired_read());
-                LiveOperation { function: "delete".to_owned(), ..operation.clone() }.record(&mut builder, key, false);
-            }
-            miss => operation.record(&mut builder, key, miss == Some(Miss::Unchecked)),
-        }
+        operation.record(&mut builder, key, false);
     }
     builder.finish().with_inferred_processes(|process| inferred.contains(process))
 }

@@ -36,6 +36,12 @@ pub struct ClockBounds {
 }
 
 impl Clocks {
+    /// Whether they are exact by default, or because the user has stated a bound of zero.
+    #[doc(hidden)]
+    pub fn are_exact(&self) -> bool {
+        *self == Self::Exact || *self == Self::Within(ClockBounds::default())
+    }
+
     /// Fails if a history has no process that a bound is for.
     ///
     /// # Errors
@@ -67,6 +73,10 @@ impl Prepared<'_> {
     /// [`QueryError::UnknownProperty`] and [`QueryError::UnknownProcess`].
     pub fn check_with_clocks(&self, property: &str, clocks: &Clocks) -> Result<Outcome, QueryError> {
         let exact = self.check(property)?;
+        if let Some(property) = properties::find(property).filter(|_| *clocks == Clocks::Exact) {
+            return Ok(self.unless_skewed(property, exact));
+        }
+
         let (ranges, known) = match clocks {
             Clocks::Within(bounds) => (bounds.ranges(self.history)?, Vec::new()),
             Clocks::Measured(most) => measured(most),
@@ -74,7 +84,7 @@ impl Prepared<'_> {
         };
         // Uncertain clocks only remove violations; measured ones may be known to be wrong.
         let may_be_right = !matches!(clocks, Clocks::Measured(_));
-        if *clocks == Clocks::Exact
+        if clocks.are_exact()
             || properties::find(property).is_none_or(|entry| entry.time == TimeUse::None)
             || may_be_right && !is_violated(&exact)
         {

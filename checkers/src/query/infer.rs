@@ -3,6 +3,7 @@
 use super::{QueryError, build};
 use crate::budget::Stop;
 use crate::history::History;
+use crate::history::commands::is_command;
 use crate::models::{self, ConcurrentMap, Kafka, Lease, List, ModelEntry, Options, VersionSurvey};
 use std::ops::Range;
 
@@ -10,7 +11,7 @@ use std::ops::Range;
 /// on these functions), the first of them.
 pub(super) fn model(history: &History, options: Options<'_>, stop: &Stop) -> Result<&'static ModelEntry, QueryError> {
     let knows = |entry: &ModelEntry| {
-        history.functions().iter().all(|name| entry.function(name).is_some())
+        history.functions().iter().all(|name| entry.function(name).is_some() || entry.id == "kv" && history.has_commands() && is_command(name))
             // Queues have a `send` and a `poll` too, and databases a `txn`.
             && (entry.id != "kafka" || Kafka::recognizes(history))
     };

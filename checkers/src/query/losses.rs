@@ -7,6 +7,7 @@
 
 use super::Prepared;
 use super::partial::{extended, renumber};
+use super::redis::ATOMIC;
 use crate::Query;
 use crate::history::{History, Loss, OPEN, Period, Recording, Status};
 use crate::properties::PropertyEntry;
@@ -46,10 +47,8 @@ impl Prepared<'_> {
 
         let Some(reason) = reason else { return outcome };
         excused.sort();
-        outcome.excusing(
-            &excused,
-            &format!("{reason}, and a lost operation may explain a violation; `lenient` checks the rest"),
-        )
+        let advice = if recording.has_certain_losses { "" } else { "; `lenient` checks the rest" };
+        outcome.excusing(&excused, &format!("{reason}, and a lost operation may explain a violation{advice}"))
     }
 
     /// The outcome if an operation without a key, which the model lacks, may have changed any key or given it a deadline.
@@ -102,7 +101,7 @@ impl Prepared<'_> {
         let until = shown().map(|index| times(index).1).max().unwrap_or(OPEN);
 
         let mut from = i64::MIN;
-        if self.is_memoryless(property) {
+        if self.is_memoryless(property) && example.engine != ATOMIC {
             let observations = || shown().filter(|&index| !self.overwrites(index));
             let first = observations().map(|index| times(index).0).min().unwrap_or(i64::MIN);
             let writes = self.operations_of(example).iter().copied().filter(is_returned);
@@ -127,10 +126,9 @@ impl Prepared<'_> {
             whole.losses_of([&example.partition]).filter(|loss| period.is_affected_by(loss)).cloned().collect();
         let recording = Recording {
             is_excerpt: true,
-            is_cache: whole.is_cache,
-            has_private_values: whole.has_private_values,
+            start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
             losses,
-            ..Recording::default()
+            ..whole.of_keys([&example.partition])
         };
         Some(extended(self.history, &[], self.operations_of(example), period)?.recorded(recording))
     }
@@ -162,11 +160,11 @@ impl Prepared<'_> {
             let mut earlier = found.swap_remove(0);
             match prefix.loss_during(property, &earlier) {
                 Some(previous) if previous.from < until => until = previous.from,
-                None if !prefix.may_be_expiry(&earlier) => {
+                None => {
                     renumber(&mut earlier, &history, indices);
                     return Some(earlier);
                 }
-                _ => break,
+                Some(_) => break,
             }
         }
         None
@@ -209,7 +207,6 @@ impl Prepared<'_> {
                     }
                     since = pause.filter(|pause| *pause < next.from).or(next.until.checked_add(1))?;
                 }
-                None if rest.may_be_expiry(&later) => since = history.operation(later.failed_at?).call.max(since + 1),
                 None => {
                     renumber(&mut later, &history, indices);
                     return Some(later);
@@ -228,18 +225,5 @@ impl Prepared<'_> {
         times
             .into_iter()
             .fold(since, |pause, (call, ret)| if call < pause { pause.max(ret.saturating_add(1)) } else { pause })
-    }
-
-    /// Whether a violation is only a key that vanished before its first write. A lost command may have given it a TTL.
-    fn may_be_expiry(&self, example: &Counterexample) -> bool {
-        let is_empty = |index: u32| self.history.operation(index).output.is_nil();
-        if !self.history.recording().is_cache || !example.failed_at.is_some_and(is_empty) {
-            return false;
-        }
-
-        // A hit before the first write does not make a miss after it an expiry.
-        let is_hit = |index: u32| !is_empty(index) && self.history.function(index as usize) == "get";
-        let operations = example.operations.iter().copied().filter(|&index| !is_hit(index)).collect();
-        self.depends_on_start(&Counterexample { operations, ..Counterexample::default() })
     }
 }

@@ -23,6 +23,7 @@ mod partial;
 mod proof;
 mod recheck;
 mod recorded;
+mod redis;
 mod replay;
 mod results;
 mod rounds;
@@ -259,8 +260,12 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         is_for_report: false,
     };
 
-    if history.begins_late() && prepared.has_unknown_starts() {
-        let (starts, model) = prepared.resolve_starts(&|_| true, &query.budget);
+    let mut redis = prepared.redis_models(!prepared.has_unknown_starts());
+    let has_unknown_starts = history.begins_late() && prepared.has_unknown_starts();
+    if has_unknown_starts || !redis.is_empty() {
+        let (starts, mut model) =
+            prepared.resolve_starts(&|key| has_unknown_starts && !redis.contains_key(key), &query.budget);
+        model.warm.append(&mut redis);
         prepared.starts = Some(starts);
         prepared.model = if model.warm.is_empty() { model.cold } else { Box::new(model) };
     }
@@ -304,6 +309,7 @@ impl Prepared<'_> {
             for example in examples {
                 self.add_conclusion(property, example, violations);
                 self.complete_proof(property, example);
+                self.suggest_cause(example);
             }
         }
 
@@ -348,6 +354,7 @@ impl Prepared<'_> {
             Some(starts) => self.for_all_starts(starts, self.unless_valid_if_empty(property, outcome, budget)),
             None => self.with_preludes(property, self.with_another_start(property, outcome)),
         };
+        let outcome = self.with_atomic_batches(outcome, budget);
         self.as_recorded(self.without_later_aborts(property, outcome, budget), budget)
     }
 

@@ -203,6 +203,7 @@ pub(super) fn extended(history: &History, prelude: &[Presupposed], indices: &[u3
             },
         };
         builder.set_position(position);
+        builder.set_fields(history.fields(index as usize).clone());
         builder.operation(operation).ok()?;
     }
     let is_inferred = |name: &str| history.processes().find(name).is_some_and(|process| !history.orders_ties(process));

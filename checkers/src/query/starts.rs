@@ -8,6 +8,7 @@ use super::rounds::AFTER_VIOLATION;
 use super::{Prepared, build};
 use crate::budget::{Budget, Shrink};
 use crate::explain::words;
+use crate::history::commands::REMOVE;
 use crate::history::{History, OPEN, Status, Value};
 use crate::models::store::Store;
 use crate::models::{Access, AnyModel, FirstObservations, Options, Start, WarmKeys};
@@ -51,7 +52,19 @@ impl Prepared<'_> {
 
     /// The read of a key that only resolved its unknown start.
     pub(super) fn resolving_read(&self, key: &Value) -> Option<u32> {
-        self.starts.as_ref()?.0.get(key)?.observations.first_read
+        match self.starts.as_ref()?.0.get(key) {
+            Some(resolution) => resolution.observations.first_read,
+            None => self.redis_model(key)?.first_read(),
+        }
+    }
+
+    pub(super) fn assumed_starts(&self) -> Option<String> {
+        let reads = match self.objects.iter().filter_map(|(key, _)| self.resolving_read(key)).count() {
+            0 => return None,
+            1 => "1 read".to_owned(),
+            count => format!("{count} reads"),
+        };
+        Some(format!("each key starts in an unknown state; {reads} only resolved a start"))
     }
 
     /// Whether the objects are keys or registers, and nobody has said how they start.
@@ -170,8 +183,8 @@ impl Prepared<'_> {
 
     /// Whether an operation replaces the value without reading it, or even telling whether there was one.
     pub(super) fn overwrites(&self, index: u32) -> bool {
-        let tells_presence =
-            self.history.function(index as usize) == "delete" && !self.history.operation(index).output.is_nil();
+        let tells_presence = matches!(self.history.function(index as usize), "delete" | REMOVE)
+            && !self.history.operation(index).output.is_nil();
         !tells_presence
             && matches!(
                 self.model.footprint(self.history, index).ok().flatten().as_deref(),
@@ -192,7 +205,10 @@ impl Prepared<'_> {
         {
             return outcome;
         }
-        let if_empty = self.judge_with(property, self.model.cold(), Shrink::Off, budget);
+        let mut empty = self.resolve_starts(&|_| false, budget).1;
+        empty.warm = self.redis_models(true);
+        let model = if empty.warm.is_empty() { self.model.cold() } else { &empty };
+        let if_empty = self.judge_with(property, model, Shrink::Off, budget);
         if if_empty.violated.is_empty() { if_empty } else { outcome }
     }
 
@@ -259,14 +275,5 @@ impl Starts {
             Alternatives::Untried => history.begins_late() && resolution.observations.evidence.contains(&index),
             Alternatives::Undecided => true,
         })
-    }
-
-    pub(super) fn assumption(&self) -> Option<String> {
-        let reads = match self.0.values().filter(|resolution| resolution.observations.first_read.is_some()).count() {
-            0 => return None,
-            1 => "1 read".to_owned(),
-            count => format!("{count} reads"),
-        };
-        Some(format!("each key starts in an unknown state; {reads} only resolved a start"))
     }
 }

@@ -1,6 +1,5 @@
 //! What a verdict does not say: that the history tested nothing, or that something in it was not judged.
 
-use super::starts::Starts;
 use super::{Prepared, spelling};
 use crate::explain::words;
 use crate::history::{Action, OPEN, Operation, Status, Value};
@@ -27,6 +26,7 @@ pub enum CaveatCause {
     UnknownStart,
     RefusedChanges,
     StoredResults,
+    MissingCommands,
 }
 
 impl CaveatCause {
@@ -83,7 +83,7 @@ impl Prepared<'_> {
     /// The [assumptions](Self::assumptions) with their causes.
     #[doc(hidden)]
     pub fn assumed(&self) -> Vec<Caveat> {
-        let starts = self.starts.as_ref().and_then(Starts::assumption).map(|text| UnknownStart.says(text));
+        let starts = self.assumed_starts().into_iter().chain(self.expired_starts()).map(|text| UnknownStart.says(text));
         let refused = self.recorded.refused.first().map(|&index| {
             let (example, count) = (words(self.history, index), self.recorded.refused.len());
             RefusedChanges
@@ -91,7 +91,7 @@ impl Prepared<'_> {
         });
         let stored =
             StoredResults.says("a write stored the value that it returned, not the one that it was called with");
-        starts.into_iter().chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).collect()
+        starts.chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).collect()
     }
 
     /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields
@@ -132,7 +132,8 @@ impl Prepared<'_> {
             None => {
                 has_result[op.function as usize]
                     && self.resolving_read(&op.key) != Some(index)
-                    && (!op.output.is_nil() || self.model.only_reads(history, index).unwrap_or(true))
+                    && (!op.output.is_nil()
+                        || self.model.cold().only_reads(history, index).unwrap_or(!history.is_cache_key(&op.key)))
             }
         };
         // Locks are tested by the order of their changes alone.

@@ -6,7 +6,7 @@ use crate::weak::untimed;
 use crate::{oracle, sized};
 use causet_checkers::budget::Shrink;
 use causet_checkers::explain::Conclusion;
-use causet_checkers::history::expiry::expired_read;
+use causet_checkers::history::Recording;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{
     AppendLog, Bank, Call, CasRegister, Consensus, Counter, Etcd, FifoQueue, Kv, Lease, Model, Mutex, Options,
@@ -721,17 +721,14 @@ fn a_lost_write_is_named_even_if_only_a_read_shows_it() {
 #[test]
 fn an_expired_read_is_not_called_a_delete() {
     let mut builder = HistoryBuilder::new();
-    for (function, input, output) in [("put", 1.into(), NIL), ("delete", NIL, NIL), ("get", NIL, 1.into())] {
-        builder.set_fields(if function == "delete" { expired_read() } else { NIL });
+    for (function, input, output) in [("put", 1.into(), NIL), ("get", NIL, NIL), ("get", NIL, 1.into())] {
         builder.invoke("ann", function, "a".into(), input, None).unwrap();
         builder.complete("ann", function, Completion::Ok(output), None).unwrap();
     }
 
-    let line = Concluded::of(builder.finish(), &Query::default()).unwrap().line;
-    assert_eq!(
-        line,
-        r#"stale read of "a": get returned 1, but a read that found the key expired had completed earlier"#
-    );
+    let history = builder.finish().recorded(Recording { is_cache: true, evicts: true, ..Recording::default() });
+    let line = Concluded::of(history, &Query::default()).unwrap().line;
+    assert_eq!(line, r#"stale read of "a": get returned 1, but get → null had completed earlier"#);
 }
 
 #[test]

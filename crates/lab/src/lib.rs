@@ -37,6 +37,8 @@ pub use explore::{Exploration, Explored, explore};
 pub use judge::unchecked_results;
 pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 pub use mutants::{Row, kill};
+#[doc(hidden)]
+pub use restate::restate_history;
 pub use script::{Played, Script, play};
 pub use search::{FailedSeed, SearchResult, search};
 #[doc(hidden)]

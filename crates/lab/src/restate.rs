@@ -13,8 +13,8 @@
 //! So a key must not come back, and must not vanish without a deadline. When it expires is not judged, since faults may set the
 //! clocks of the servers to any time.
 
-use crate::node::{ClientOperation, Performed, Promise, Response};
-use causet_checkers::history::Value;
+use crate::node::{ClientOperation, NodeId, Performed, Promise, Response};
+use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,6 +39,55 @@ pub(crate) fn restate<'a>(promises: &'static [Promise], performed: &'a [Performe
     } else {
         Restated { promises, performed: performed.into() }
     }
+}
+
+/// The same for a stored history, with what it promises; `None` unless it has `exec` operations that can be restated.
+pub fn restate_history(history: &History) -> Option<(History, &'static Promise)> {
+    history.functions().find(EXEC)?;
+    let indices: Vec<usize> = history.by_call().collect();
+    let recorded: Vec<Performed> = indices.iter().map(|&index| performed_at(history, index)).collect::<Option<_>>()?;
+    let Restated { promises, performed: Cow::Owned(restated) } = restate(OF_KEYS, &recorded) else { return None };
+
+    let mut builder = HistoryBuilder::new();
+    for Performed { process, operation, call_ns, return_ns, outcome, span_id, .. } in restated {
+        builder.set_position(span_id);
+        let complete = Complete {
+            process: &process,
+            function: &operation.function,
+            key: operation.key.unwrap_or_default(),
+            input: operation.input,
+            call: call_ns.cast_signed(),
+            ret: return_ns.map(u64::cast_signed),
+            completion: match outcome {
+                Response::Ok(output) => Completion::Ok(output),
+                Response::Fail => Completion::Fail,
+                Response::Unknown => Completion::Info,
+            },
+        };
+        builder.operation(complete).ok()?;
+    }
+    Some((builder.finish(), promises.first()?))
+}
+
+/// An operation of a history, with its position in the place of a span.
+fn performed_at(history: &History, index: usize) -> Option<Performed> {
+    let operation = history.operation(index as u32);
+    let function = ["get", "put", EXEC].into_iter().find(|name| *name == history.function(index))?;
+    let key = Some(operation.key.clone()).filter(|key| !key.is_nil());
+    Some(Performed {
+        client: NodeId(0),
+        process: history.process(index).to_owned(),
+        operation: ClientOperation::new(function, key, operation.input.clone()),
+        call_ns: operation.call.try_into().ok()?,
+        return_ns: (operation.ret != OPEN).then_some(operation.ret.cast_unsigned()),
+        outcome: match operation.status {
+            Status::Ok => Response::Ok(operation.output.clone()),
+            Status::Fail => Response::Fail,
+            Status::Info => Response::Unknown,
+        },
+        attempts: Vec::new(),
+        span_id: history.position(index).unwrap_or(0),
+    })
 }
 
 /// A command on one key.

@@ -39,6 +39,10 @@ pub struct ClockDifference {
 impl TryFrom<String> for ClockDifference {
     type Error = String;
     fn try_from(text: String) -> Result<Self, String> {
+        if text.trim() == "0" {
+            return Ok(Self { text, general: time::Duration::ZERO, processes: Vec::new() });
+        }
+
         let (mut general, mut processes) = (None, Vec::<(String, time::Duration)>::new());
         for part in text.split(',') {
             let Some((process, value)) = part.rsplit_once('=') else {

@@ -129,3 +129,6 @@ pub(crate) fn renamings<'a>() -> impl Iterator<Item = (&'a str, &'a str)> {
         RENAMED.iter().flat_map(|keys| keys.iter().flat_map(move |key| keys.iter().map(move |other| (*key, *other))));
     pairs.filter(|(key, other)| key != other)
 }
+
+/// On a span by which a Redis hook says that its process is alive or has ended. It is no work of the application.
+pub(crate) const REDIS_MARK: &str = "causet.redis.mark";

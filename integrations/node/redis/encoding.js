@@ -10,7 +10,8 @@ const { createHash } = require("node:crypto");
 /**
  * @typedef {object} Span
  * @property {Record<string, unknown>} [attributes] Missing if the span is not sampled.
- * @property {(key: string, value: string | boolean) => unknown} setAttribute
+ * @property {(key: string, value: string | number | boolean) => unknown} setAttribute
+ * @property {{message?: string}} [status]
  * @property {() => void} end
  */
 /** @typedef {(span: Span, name: string, args: unknown[], reply: unknown) => void} ResponseHook */
@@ -40,10 +41,11 @@ function recordCommand(span, name, args) {
 /**
  * @param {Span} span
  * @param {unknown} name
+ * @param {unknown[]} args
  * @param {unknown} reply
  */
-function recordReply(span, name, reply) {
-  const output = span.attributes && result(String(name).toUpperCase(), reply);
+function recordReply(span, name, args, reply) {
+  const output = span.attributes && result(String(name).toUpperCase(), args, reply);
   if (output !== undefined) setWhole(span, "causet.op.output", JSON.stringify(output));
 }
 
@@ -51,16 +53,18 @@ function recordReply(span, name, reply) {
  * `true` stands for a reply that is not checked, and may be large or secret.
  *
  * @param {string} command
+ * @param {unknown[]} args
  * @param {unknown} reply
  */
-function result(command, reply) {
+function result(command, args, reply) {
   if (command === "MGET" && Array.isArray(reply)) {
     const values = reply.map(storedValue);
     return values.includes(undefined) ? undefined : values;
   }
-  if (["GET", "GETEX", "MGET"].includes(command)) return storedValue(reply);
+  const returnsOld = command === "SET" && args.slice(2).some((option) => String(option).toUpperCase() === "GET");
+  if (returnsOld || ["GET", "GETDEL", "GETEX", "GETSET", "MGET"].includes(command)) return storedValue(reply);
   if (isQueued(reply)) return "QUEUED";
-  return reply === null || reply === false || Number.isInteger(reply) ? reply : true;
+  return reply === null || reply === false || Number.isSafeInteger(reply) ? reply : true;
 }
 
 /**
@@ -114,4 +118,4 @@ function setWhole(span, key, text) {
   for (const statement of statementKeys(span)) span.setAttribute(statement, "TRUNCATED ?");
 }
 
-module.exports = { isQueued, recordCommand, recordReply };
+module.exports = { asText, isQueued, recordCommand, recordReply };

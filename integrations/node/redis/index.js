@@ -4,14 +4,19 @@
 
 const { hookIoredis } = require("./ioredis.js");
 const { hookNodeRedis } = require("./node-redis.js");
+const { Ledger } = require("./ledger.js");
+const { Selection } = require("./selection.js");
 
 /** @import { Client } from "./ioredis.js" */
 
 /** The instrumentations that have their hooks. */
 const hooked = new WeakSet();
 
+/** @type {Ledger | undefined} */
+let ledger;
+
 /** @type {typeof import("../types.js").instrumentRedis} */
-function instrumentRedis(instrumentations, library) {
+function instrumentRedis(instrumentations, library, options = {}) {
   const exported = /** @type {{prototype?: Client, default?: {prototype?: Client}, createClient?: unknown}} */ (library);
   const ioredis = [exported?.prototype, exported?.default?.prototype].find((prototype) => prototype?.sendCommand);
   if (!ioredis && !exported?.createClient) {
@@ -21,10 +26,16 @@ function instrumentRedis(instrumentations, library) {
   const name = `@opentelemetry/instrumentation-${ioredis ? "ioredis" : "redis"}`;
   const instrumentation = [instrumentations].flat(2).find((each) => each?.instrumentationName === name);
   if (!instrumentation) throw new TypeError(`instrumentRedis: the first argument must include an instance of ${name}`);
+
+  const selection = (options.keys ?? options.keyRatio) === undefined ? undefined : new Selection(options);
+  ledger ??= new Ledger(selection);
+  if (selection && selection.text !== ledger.selection?.text) {
+    throw new TypeError("instrumentRedis was already called with another selection of keys");
+  }
   if (hooked.has(instrumentation)) return;
 
-  if (ioredis) hookIoredis(instrumentation, ioredis);
-  else hookNodeRedis(instrumentation);
+  if (ioredis) hookIoredis(instrumentation, ioredis, ledger);
+  else hookNodeRedis(instrumentation, /** @type {import("./node-redis.js").Library} */ (library), ledger);
   hooked.add(instrumentation);
 }
 

@@ -5,11 +5,13 @@
 
 "use strict";
 
+const { randomUUID } = require("node:crypto");
 const { isQueued, recordCommand, recordReply } = require("./encoding.js");
 
 /** @import { ResponseHook, Span } from "./encoding.js" */
+/** @import { Ledger, Tracer } from "./ledger.js" */
 /** @import { Instrumentation } from "../types.js" */
-/** @typedef {{condition?: {select: number}, options: {db?: number}, sendCommand: Function}} Client */
+/** @typedef {{condition?: {select: number}, options: {db?: number, name?: string, sentinels?: unknown}, sendCommand: Function}} Client */
 /** @typedef {(span: Span, request: {cmdName: string, cmdArgs: unknown[]}) => void} RequestHook */
 /** @typedef {{requireParentSpan?: boolean, requestHook?: RequestHook, responseHook?: ResponseHook}} Config */
 /** @typedef {{span: Span, name: string, end: () => void}} QueuedSpan */
@@ -29,10 +31,57 @@ const clients = new WeakMap();
 const transactions = new WeakMap();
 
 /**
+ * The commands that have an open span. A client sends a command again once it has connected.
+ *
+ * @type {WeakSet<unknown[]>}
+ */
+const traced = new WeakSet();
+
+/** @type {{name?: string, args?: unknown[]} | undefined} The command whose span starts next. */
+let announced;
+
+/**
+ * @param {Tracer} tracer
+ * @param {Ledger} ledger
+ * @param {string} name
+ * @param {object} [options]
+ */
+function startSpan(tracer, ledger, name, options) {
+  const args = announced?.name === name ? announced.args : undefined;
+  announced = undefined;
+  if (!args) return tracer.startSpan(name, options);
+
+  if (traced.has(args)) {
+    // The first span records the effect, which must count only once.
+    const repetition = tracer.startSpan(name, options);
+    repetition.setAttribute("causet.op.status", "fail");
+    return repetition;
+  }
+
+  const entry = { words: [name, ...args] };
+  const span = ledger.startSpan(tracer, entry, name, options);
+  ledger.begin(entry);
+  traced.add(args);
+
+  const end = span.end.bind(span);
+  span.end = () => {
+    traced.delete(args);
+    end();
+  };
+  return span;
+}
+
+/**
  * @param {Instrumentation} instrumentation
  * @param {Client} prototype
+ * @param {Ledger} ledger
  */
-function hookIoredis(instrumentation, prototype) {
+function hookIoredis(instrumentation, prototype, ledger) {
+  const stockTracer = () => Reflect.get(Object.getPrototypeOf(instrumentation), "tracer", instrumentation);
+  /** @type {Tracer} */
+  const tracer = { startSpan: (name, options) => startSpan(stockTracer(), ledger, name, options) };
+  Object.defineProperty(instrumentation, "tracer", { value: tracer, configurable: true });
+
   const config = /** @type {Config} */ (instrumentation.getConfig());
   const { sendCommand } = prototype;
 
@@ -44,6 +93,7 @@ function hookIoredis(instrumentation, prototype) {
     // harmlessly on older servers, so there the application's choice stays.
     const current = /** @type {Config} */ (instrumentation.getConfig());
     current.requireParentSpan = config.requireParentSpan && /^(client|hello)$/i.test(command?.name ?? "");
+    announced = command;
     return sendCommand.call(this, command, ...rest);
   };
 
@@ -68,6 +118,8 @@ function onRequest(span, { cmdName, cmdArgs }) {
   const client = clients.get(cmdArgs);
   if (!client) return;
   span.setAttribute("db.namespace", String(client.condition?.select ?? client.options.db ?? 0));
+  // The name of a Sentinel service survives a failover.
+  if (client.options.sentinels && client.options.name) span.setAttribute("server.address", client.options.name);
 
   // No hook is called for an error.
   if (cmdName.toUpperCase() === "EXEC") {
@@ -89,7 +141,7 @@ function onResponse(span, name, args, reply) {
     return;
   }
 
-  recordReply(span, name, reply);
+  recordReply(span, name, args, reply);
   if (!client) return;
 
   if (name === "EXEC") endTransaction(client, reply);
@@ -102,13 +154,16 @@ function onResponse(span, name, args, reply) {
  * @param {unknown} replies `null` if the transaction was aborted, and `undefined` if its outcome is unknown.
  */
 function endTransaction(client, replies) {
-  const commands = [...(transactions.get(client)?.values() ?? [])];
+  const commands = [...(transactions.get(client) ?? [])];
   transactions.delete(client);
   const isCommitted = Array.isArray(replies) && replies.length === commands.length;
+  if (commands.length === 0) return;
 
-  for (const [index, spans] of commands.entries()) {
+  const transaction = randomUUID();
+  for (const [index, [args, spans]] of commands.entries()) {
     for (const { span, name, end } of spans) {
-      if (isCommitted && !(replies[index] instanceof Error)) recordReply(span, name, replies[index]);
+      span.setAttribute("causet.redis.transaction", transaction);
+      if (isCommitted && !(replies[index] instanceof Error)) recordReply(span, name, args, replies[index]);
       else span.setAttribute("causet.op.status", replies === null ? "fail" : "info");
       end();
     }

@@ -10,8 +10,10 @@ const { after, beforeEach, test } = require("node:test");
 const { IORedisInstrumentation } = require("@opentelemetry/instrumentation-ioredis");
 const { RedisInstrumentation } = require("@opentelemetry/instrumentation-redis");
 const { JsonTraceSerializer } = require("@opentelemetry/otlp-transformer");
-const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+const { AlwaysOffSampler, InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
 const { instrumentRedis } = require("../index.js");
+const { Ledger } = require("../redis/ledger.js");
+const { Selection } = require("../redis/selection.js");
 
 const exporter = new InMemorySpanExporter();
 const spanLimits = { attributeValueLengthLimit: 4000 };
@@ -117,7 +119,7 @@ for (const [library, connect] of Object.entries(LIBRARIES)) {
     await client.each(["set", "k", Buffer.from([0xff])], ["get", "k"]);
     await assert.rejects(client.each(["auth", "ann", "hunter2"]));
 
-    const statements = exporter.getFinishedSpans().map((span) => span.attributes["db.query.text"]);
+    const statements = exporter.getFinishedSpans().flatMap((span) => span.attributes["db.query.text"] ?? []);
     assert.deepEqual(statements.slice(-3), ["set k sha256:a8100ae6aa1940d0b663bb31cd466142", "get k", "auth ? ?"]);
     assert.equal(check().verdict, library === "ioredis" ? "holds" : "unknown");
   });
@@ -142,4 +144,30 @@ test("ioredis: a transaction may wait for the connection, and keys may have a pr
   assert.equal(check().verdict, "holds");
   await other.each(["get", "shop:j"]);
   assert.equal(check().verdict, "violated");
+});
+
+test("ioredis: a command that waits for the connection counts once", async (context) => {
+  const client = new ioredis.Redis(URL);
+  context.after(() => client.disconnect());
+  await Promise.all([client.incr("n"), client.getdel("n")]);
+  assert.deepEqual(check(), { verdict: "holds", operations: 2 });
+});
+
+test("node-redis: a transaction without spans is a known loss", async (context) => {
+  const script = { NUMBER_OF_KEYS: 0, SCRIPT: "return 1", parseCommand: (/** @type {unknown} */ parser) => void parser, transformReply() {} };
+  const client = await redis.createClient({ url: URL, scripts: { idle: redis.defineScript(script) } }).connect();
+  context.after(() => client.destroy());
+  await client.set("k", "a");
+  await client.multi().set("k", "b").idle().exec();
+  await client.get("k");
+  assert.equal(check().verdict, "unknown");
+});
+
+test("selected keys bypass the sampler, with the hash that Python gives them", () => {
+  const provider = new NodeTracerProvider({ sampler: new AlwaysOffSampler() });
+  const isRecorded = [0.222, 0.2221].map((keyRatio) => {
+    const ledger = new Ledger(new Selection({ keys: "a*", keyRatio }));
+    return "attributes" in ledger.startSpan(provider.getTracer("test"), { words: ["get", "a"] }, "get");
+  });
+  assert.deepEqual(isRecorded, [false, true]);
 });

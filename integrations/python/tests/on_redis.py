@@ -162,3 +162,39 @@ def test_it_may_precede_the_instrumentation_and_follows_the_stable_conventions()
     env = os.environ | {"CAUSET_FIRST": "1", "OTEL_SEMCONV_STABILITY_OPT_IN": "database,http"}
     command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", __file__, "-k", "standalone"]
     subprocess.run(command, env=env, check=True)
+
+
+def test_conditional_writes_counters_and_unloaded_scripts() -> None:
+    client = redis.from_url(URL)
+    client.pipeline().set("n", 1, nx=True).incr("n").append("n", "0").set("n", 5, get=True).getdel("n").execute()
+    with pytest.raises(redis.exceptions.NoScriptError):
+        client.evalsha("0" * 40, 1, "n")
+    client.set("n", "mine", nx=True, px=60_000)
+    assert check()["verdict"] == "holds"
+
+    untraced("DEL", "n")
+    client.set("n", "yours", nx=True, px=60_000)
+    assert check()["verdict"] == "violated"
+
+
+SAMPLED_CLIENT = """
+import os, sys, redis, causet
+from opentelemetry.instrumentation.redis import RedisInstrumentor
+from opentelemetry.sdk.trace import TracerProvider, export, sampling
+provider = TracerProvider(sampling.ALWAYS_OFF)
+exporter = export.ConsoleSpanExporter(formatter=lambda span: span.to_json(indent=None) + os.linesep)
+provider.add_span_processor(export.SimpleSpanProcessor(exporter))
+RedisInstrumentor().instrument(tracer_provider=provider)
+causet.instrument_redis(keys="a*", key_ratio=0.2221)
+client = redis.from_url(sys.argv[1])
+client.set("a", 1), client.set("b", "a")
+os.wait() if os.fork() else client.get("a")
+"""
+
+
+def test_selected_keys_bypass_the_sampler_and_a_fork_counts_anew() -> None:
+    lines = subprocess.check_output([sys.executable, "-c", SAMPLED_CLIENT, URL]).splitlines()
+    spans = [json.loads(line)["attributes"] for line in lines]
+    commands = [(span["db.query.text"], span["causet.redis.number"]) for span in spans if "db.query.text" in span]
+    assert commands == [("SET a 1", 1), ("GET a", 1)]
+    assert len({span["causet.redis.process"] for span in spans if span.get("causet.redis.mark") == "end"}) == 2

@@ -1,7 +1,7 @@
 //! A flush is a `delete` of every key in a cache. A key gets that operation when it is judged next, so idle keys cost nothing.
 
 use super::Monitor;
-use crate::history::expiry::Flush;
+use crate::history::commands::Flush;
 use crate::history::{Loss, OPEN, Status, Value};
 use crate::online::object::Object;
 use crate::online::operation::LiveOperation;
@@ -68,6 +68,8 @@ impl Arrived {
             function: "delete".to_owned(),
             input: Value::Nil,
             output: Value::Nil,
+            fields: Value::Nil,
+            host: None,
             status: if ret < OPEN { Status::Ok } else { Status::Info },
             call,
             ret,

@@ -10,13 +10,14 @@ use super::operation::{ADDING, LiveOperation, REMOVING, size};
 use super::parts::parts;
 use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
 use super::window::Judging;
-use crate::history::expiry::Lifetime;
+use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, UNKNOWN_WRITE};
 use crate::history::{History, Loss, OPEN, Status, Value, is_joint};
 use crate::models::{self, Call, ModelEntry, Options};
 use crate::properties::{self, TimeUse};
 use flushes::Flushes;
 use servers::Servers;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Bytes of the operations of all objects.
@@ -56,6 +57,8 @@ pub struct Monitor<R: Reporter> {
     /// Whether an operation without a key had a function that the model lacks.
     has_unknown_function: bool,
     flushes: Flushes,
+    /// The first two hosts that have sent commands.
+    hosts: BTreeSet<Arc<str>>,
     /// See [`crate::history::Recording::has_private_values`].
     has_private_values: bool,
     /// What arrives before this time may have run beside the last omission, and extends it.
@@ -102,6 +105,7 @@ impl<R: Reporter> Monitor<R> {
             doubts: BTreeMap::new(),
             has_unknown_function: false,
             flushes: Flushes::default(),
+            hosts: BTreeSet::new(),
             has_private_values: false,
             omitting_until: Duration::ZERO,
             has_seen_start: true,
@@ -148,7 +152,7 @@ impl<R: Reporter> Monitor<R> {
         let model = self.model;
         self.objects.retain(|_, object| object.content(model) == Content::Value);
         let operations = self.objects.values().flat_map(|object| &object.operations);
-        let unjudged = operations.filter(|operation| !operation.is_resumed).count() as u64;
+        let unjudged = operations.filter(|operation| !operation.is_counted).count() as u64;
         self.counts = MonitorCounts { received: unjudged, accepted: unjudged, ..MonitorCounts::default() };
         !self.objects.is_empty()
     }
@@ -165,6 +169,9 @@ impl<R: Reporter> Monitor<R> {
 
     fn add_all(&mut self, history: &History, id: &dyn Fn(u64) -> u64, now: Duration, judged_until: Option<i64>) {
         self.has_private_values |= history.recording().has_private_values;
+        if self.hosts.len() < 2 {
+            self.hosts.extend(history.recording().hosts.values().cloned());
+        }
         for index in 0..history.len() + history.failed() {
             let operation = history.operation(index as u32);
             let (call, ret) = history.time_ns(index).unwrap_or((operation.call, operation.ret));
@@ -175,12 +182,15 @@ impl<R: Reporter> Monitor<R> {
             // The check of one key would take it for a refusal, because it does not see the booleans of the others.
             let is_value = is_false && !self.may_refuse && !models::is_stated(&self.options) && is_store();
             let is_resumed = Some(if ret < OPEN { ret } else { call }) <= judged_until;
+            let is_command = history.is_cache_key(&operation.key);
             let arrived = LiveOperation {
                 process: process.to_owned(),
                 is_inferred: !history.orders_ties(operation.process),
                 function: function.to_owned(),
                 input: operation.input.clone(),
                 output: if is_value { Value::Nil } else { operation.output.clone() },
+                fields: if is_command { history.fields(index).clone() } else { Value::Nil },
+                host: history.recording().hosts.get(process).cloned(),
                 status: operation.status,
                 call,
                 ret,
@@ -188,7 +198,8 @@ impl<R: Reporter> Monitor<R> {
                 size: size_of::<LiveOperation>() + texts,
                 arrived: now,
                 is_refusal: is_false && self.may_refuse && models::all().iter().any(|model| model.can_refuse(function)),
-                is_counted: is_resumed,
+                // The caller counts the commands that can't be checked.
+                is_counted: is_resumed || function == UNKNOWN_WRITE,
                 is_resumed,
                 is_suspected: false,
             };
@@ -199,6 +210,9 @@ impl<R: Reporter> Monitor<R> {
                 self.add_joint(&operation.key, arrived, now);
             } else {
                 self.add_operation(&operation.key, arrived, now);
+            }
+            if is_command {
+                self.touch(&operation.key, now).window.place_in_cache();
             }
         }
     }
@@ -225,7 +239,8 @@ impl<R: Reporter> Monitor<R> {
         // A consumer may have waited for its element since long ago.
         let time =
             if operation.adds() || REMOVING.contains(&&*operation.function) { operation.ret } else { operation.call };
-        self.counts.received += 1;
+        let count = u64::from(operation.function != UNKNOWN_WRITE);
+        self.counts.received += count;
         self.touch(key, now);
         let object = self.objects.get_mut(key).expect("it was just touched");
         let is_forgotten = object.start.is_some_and(|start| time < start);
@@ -245,7 +260,7 @@ impl<R: Reporter> Monitor<R> {
         self.counts.late += u64::from(is_late);
         if !is_forgotten {
             object.is_changed = true;
-            self.counts.accepted += 1;
+            self.counts.accepted += count;
             object.operations.push(operation);
             return;
         }
@@ -270,17 +285,7 @@ impl<R: Reporter> Monitor<R> {
 
     /// Notes that a key has a deadline, so that finding no value proves nothing.
     pub fn may_expire(&mut self, key: &Value, now: Duration) {
-        self.add_lifetimes(
-            key,
-            &[Lifetime { call: OPEN, ret: OPEN, earliest: i64::MIN, replaces: false, is_applied: false }],
-            now,
-        );
-    }
-
-    /// Notes that a key is in a cache, and the deadlines that it got.
-    #[doc(hidden)]
-    pub fn add_lifetimes(&mut self, key: &Value, lifetimes: &[Lifetime], now: Duration) {
-        self.touch(key, now).window.add_lifetimes(lifetimes);
+        self.touch(key, now).window.allow_eviction();
     }
 
     /// Notes where a key was used. In several namespaces or on several writable servers, it may name several objects, and is
@@ -390,6 +395,7 @@ impl<R: Reporter> Monitor<R> {
             delay: self.delay,
             final_time: self.final_time,
             is_strict,
+            skew: if self.hosts.len() > 1 && object.window.is_in_cache() { PLAUSIBLE_SKEW_NANOS } else { 0 },
             is_start_stated: is_stated && self.has_seen_start,
             uses_real_time,
             may_lack_first_writes: self.losses.is_none() || self.has_evicted_keys && !is_strict,

@@ -142,14 +142,19 @@ impl Window {
         losses: Vec<Loss>,
         judging: &Judging<'_, R>,
     ) -> Judgment<R::Report> {
+        let on_hosts = operations.iter().filter(|_| judging.skew > 0);
         let recording = Recording {
             is_excerpt: segment.carried.cut.is_some() || !judging.is_start_stated,
             is_cache: self.is_in_cache(),
+            start_deadline: segment.carried.deadline,
+            has_certain_losses: self.is_in_cache(),
+            evicts: self.evicts,
+            hosts: on_hosts.filter_map(|it| Some((it.process.clone(), it.host.clone()?))).collect(),
             has_private_values: judging.has_private_values,
             losses,
             ..Recording::default()
         };
-        let history = history(judging.key, operations.iter().copied(), self.expiries(segment, judging).as_ref());
+        let history = history(judging.key, operations.iter().copied());
 
         let report = match judging.reporter.check(judging.key, history.recorded(recording)) {
             Ok(report) => report,

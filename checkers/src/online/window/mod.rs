@@ -14,7 +14,6 @@ use super::forgotten::ForgottenValues;
 use super::operation::LiveOperation;
 use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
 use super::segment::{Carried, Segment};
-use crate::history::expiry::{Expiries, Lifetime};
 use crate::history::{Loss, OPEN, Status, Value};
 use crate::order::Sort;
 use foldhash::fast::FixedState;
@@ -45,6 +44,8 @@ pub(super) struct Judging<'a, R: Reporter> {
     pub final_time: Option<i64>,
     /// Whether the only property is linearizability with exact clocks, so that overwritten values can be forgotten.
     pub is_strict: bool,
+    /// The difference between clocks that the checker allows for unasked. A cut must not rely on a closer order.
+    pub skew: i64,
     /// Whether the options state the start, and the monitor has seen everything since.
     pub is_start_stated: bool,
     /// Whether all properties respect real time, so that a later write of a value explains whatever an earlier one does.
@@ -83,8 +84,9 @@ pub(super) struct Window {
     forgotten: Option<i64>,
     /// The call and a hash of each operation, to recognize a repeated delivery.
     delivered: BTreeSet<(i64, u64)>,
-    /// The recorded deadlines, if it is the key of a cache.
-    lifetimes: Option<Vec<Lifetime>>,
+    is_in_cache: bool,
+    /// Whether it may vanish at any time.
+    evicts: bool,
     /// The periods in which something unknown may have changed this key.
     doubts: Vec<Loss>,
     forgotten_values: ForgottenValues,
@@ -99,10 +101,10 @@ pub(super) struct Window {
 
 impl Window {
     pub(super) fn add(&mut self, mut operation: LiveOperation, counts: &mut MonitorCounts) {
-        let LiveOperation { id, function, input, output, call, ret, .. } = &operation;
+        let LiveOperation { id, function, input, output, fields, call, ret, .. } = &operation;
         self.has_appends |= function == "append";
         let is_carried = || self.oldest().carried.operations.iter().any(|known| known.id == *id && known.call == *call);
-        let identity = (*call, FixedState::default().hash_one((id, function, input, output)));
+        let identity = (*call, FixedState::default().hash_one((id, function, input, output, fields)));
 
         if self.is_forgotten(*call) && is_carried() || !self.is_forgotten(*call) && !self.delivered.insert(identity) {
             counts.repeated += operation.count();
@@ -125,13 +127,17 @@ impl Window {
         }
     }
 
-    pub(super) fn add_lifetimes(&mut self, lifetimes: &[Lifetime]) {
-        self.lifetimes.get_or_insert_default().extend(lifetimes);
-        lifetimes.iter().for_each(|lifetime| self.note_late(lifetime.call));
+    pub(super) fn place_in_cache(&mut self) {
+        self.is_in_cache = true;
+    }
+
+    pub(super) fn allow_eviction(&mut self) {
+        self.place_in_cache();
+        self.evicts = true;
     }
 
     pub(super) fn is_in_cache(&self) -> bool {
-        self.lifetimes.is_some()
+        self.is_in_cache
     }
 
     /// Notes that something unknown may have changed the key within a period.
@@ -179,8 +185,7 @@ impl Window {
     pub(super) fn size(&self) -> usize {
         let closed: usize = self.closed.iter().map(|closed| closed.size).sum();
         let waiting: usize = self.waiting.iter().map(|operation| operation.size).sum();
-        let lifetimes = self.lifetimes.as_deref().map_or(0, size_of_val);
-        closed + self.open.size() + waiting + lifetimes + size_of_val(&self.doubts[..]) + self.forgotten_values.size()
+        closed + self.open.size() + waiting + size_of_val(&self.doubts[..]) + self.forgotten_values.size()
     }
 
     /// When there is something to do, unless an operation arrives before.
@@ -270,7 +275,8 @@ impl Window {
 
         match judgment {
             Judgment::Holds(_) => self.close_valid(judging),
-            Judgment::Undecided(_, reason) => {
+            Judgment::Undecided(report, reason) => {
+                judging.counts.skewed += u64::from(report.is_some_and(|it| judging.reporter.suspects_skew(&it)));
                 judging.counts.undecided += 1;
                 judging.events.extend(reason.map(MonitorEvent::Error));
                 self.close_undecided(judging);
@@ -289,13 +295,12 @@ impl Window {
     }
 
     fn check_open<R: Reporter>(&self, judging: &Judging<'_, R>) -> Judgment<R::Report> {
-        let running = self.waiting.iter().filter(|it| it.may_change() && Some(it.call) <= self.settled);
+        let running = self
+            .waiting
+            .iter()
+            .filter(|it| it.may_change() && Some(it.call.saturating_sub(judging.skew)) <= self.settled);
         let running: Vec<_> = running.map(LiveOperation::as_pending).collect();
         self.check(&self.open, self.open.all().chain(&running), judging)
-    }
-
-    fn expiries<R: Reporter>(&self, segment: &Segment, judging: &Judging<'_, R>) -> Option<Expiries> {
-        Some(segment.expiries(self.lifetimes.as_ref()?, judging.is_start_stated))
     }
 
     fn was_judged_by_earlier_run(&self, time: i64) -> bool {
@@ -361,7 +366,7 @@ impl Window {
 
     /// Closes as much of a valid segment as the later operations can do without.
     fn close_valid<R: Reporter>(&mut self, judging: &mut Judging<'_, R>) {
-        let anchor = self.open.anchor(self.first_unsettled_call()).filter(|_| judging.is_strict).cloned();
+        let anchor = self.open.anchor(self.first_unsettled_call(), judging.skew).filter(|_| judging.is_strict).cloned();
         let overlap = if judging.is_strict { OVERLAP } else { WEAK_OVERLAP };
 
         let operations = &self.open.operations;
@@ -386,7 +391,9 @@ impl Window {
 
         let state = match anchor {
             Some(anchor) => vec![anchor],
-            None => state_after([self.needed_changes(cut, judging), spent].concat(), cut),
+            None => {
+                self.state_after([self.needed_changes(cut, judging), spent].concat(), cut.saturating_sub(judging.skew))
+            }
         };
         self.close(cut, [pending, state].concat(), judging);
     }
@@ -397,7 +404,11 @@ impl Window {
         let earlier_cut = self.closed.back().map(|closed| closed.cut).or(self.forgotten).unwrap_or(i64::MIN);
         let cut = self.first_unsettled_call().min(judged_until).max(earlier_cut);
 
-        let mut carried = [self.open.pending(cut), state_after(self.needed_changes(cut, judging), cut)].concat();
+        let mut carried = [
+            self.open.pending(cut),
+            self.state_after(self.needed_changes(cut, judging), cut.saturating_sub(judging.skew)),
+        ]
+        .concat();
         carried.extend(self.open.last_observation(cut).filter(|_| keeps_observation).cloned());
         self.close(cut, carried, judging);
         self.closed.back_mut().expect("it was just closed").judged_until = judged_until;
@@ -419,7 +430,7 @@ impl Window {
         let last_return = self.open.all().filter(|it| it.has_returned()).map(|it| it.ret).max();
         match self
             .open
-            .anchor(self.first_unsettled_call())
+            .anchor(self.first_unsettled_call(), judging.skew)
             .filter(|it| judging.is_strict && Some(it.ret) == last_return)
         {
             Some(anchor) => {
@@ -432,10 +443,21 @@ impl Window {
 
     /// The completed changes before a cut that later reads may see.
     fn needed_changes<R: Reporter>(&self, cut: i64, judging: &Judging<'_, R>) -> Vec<LiveOperation> {
-        let recent = (!judging.is_strict).then(|| self.open.last_changes(cut, STALE_VERSIONS));
+        let recent = (!judging.is_strict).then(|| self.open.last_changes(cut, STALE_VERSIONS, judging.skew));
         recent
             .filter(|changes| changes.iter().all(LiveOperation::is_blind_write))
-            .unwrap_or_else(|| self.open.last_changes(cut, 1))
+            .unwrap_or_else(|| self.open.last_changes(cut, 1, judging.skew))
+    }
+
+    /// The operations that carry the state across a cut, given the last changes before it.
+    fn state_after(&self, changes: Vec<LiveOperation>, cut: i64) -> Vec<LiveOperation> {
+        if changes.iter().all(LiveOperation::is_blind_write) {
+            return changes;
+        }
+
+        // The others depend on what came before them, so the next observation has to resolve the state again.
+        let blurred = if self.is_in_cache { LiveOperation::as_unknown_write } else { LiveOperation::as_pending };
+        changes.iter().filter(|change| change.ret >= cut).map(blurred).collect()
     }
 
     /// A suspected read does not count: it reopens its segment, and so is judged with the reads beside it.
@@ -451,15 +473,16 @@ impl Window {
         }
         judging.counts.overflows += u64::from(excess > 0);
         if !judging.is_strict {
-            self.forgotten_values.add(&self.open, &state, cut, self.lifetimes.is_some());
+            self.forgotten_values.add(&self.open, &state, cut, self.is_in_cache);
         }
 
-        let puts =
-            self.open.all().filter(|it| matches!(&*it.function, "put" | "write") && it.has_returned() && it.ret < cut);
+        let puts = self.open.all().filter(|it| it.is_fresh_write() && it.has_returned() && it.ret < cut);
+        let is_read_last = state.iter().all(|it| !it.has_returned() || it.is_read());
+        let value = state.last().filter(|_| is_read_last).and_then(LiveOperation::found);
         let carried = Carried {
+            deadline: self.is_in_cache.then(|| self.open.deadline_at(cut, value, judging.skew)),
             operations: state,
             cut: Some(cut),
-            is_cold: self.expiries(&self.open, judging).is_none_or(|expiries| !expiries.is_warm_at(cut)),
             last_put: puts.map(|put| put.call).max().max(self.open.carried.last_put),
         };
 
@@ -487,12 +510,6 @@ impl Window {
         self.delivered = self.delivered.split_off(&(cut, 0));
         let last_put = self.oldest().carried.last_put;
         self.doubts.retain(|doubt| !is_strict || Some(doubt.until) >= last_put);
-        if let Some(lifetimes) = &mut self.lifetimes {
-            let renewal = lifetimes.iter().copied().filter(|it| it.replaces && it.ret < cut).max_by_key(|it| it.call);
-            lifetimes
-                .retain(|it| Some(it.ret) >= last_put && renewal.is_none_or(|renewal| !it.is_canceled_by(&renewal)));
-            lifetimes.dedup();
-        }
 
         // Most keys stay idle from here on.
         if self.closed.is_empty() && self.waiting.is_empty() {
@@ -509,13 +526,4 @@ impl Window {
 fn settles_at(operation: &LiveOperation, delay: Duration, has_appends: bool) -> Duration {
     let delays = if operation.is_suspected { WINDOW_DELAYS } else { 1 + u32::from(has_appends) };
     operation.arrived + delays * delay
-}
-
-/// The operations that carry the state across a cut, given the last changes before it.
-fn state_after(changes: Vec<LiveOperation>, cut: i64) -> Vec<LiveOperation> {
-    if changes.iter().all(LiveOperation::is_blind_write) {
-        return changes;
-    }
-    // The others depend on what came before them, so the next observation has to resolve the state again.
-    changes.iter().filter(|change| change.ret >= cut).map(LiveOperation::as_pending).collect()
 }

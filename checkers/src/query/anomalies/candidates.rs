@@ -5,6 +5,7 @@
 use super::deliveries::{inserted, removed};
 use super::{Candidates, MAX_COMBINATIONS, Violated, observed};
 use crate::history::Value;
+use crate::models::redis::RedisString;
 use crate::models::store::{KeyOp, Op, Store, entries};
 use crate::models::{Access, Bank, Model, Start};
 use crate::vocabulary::fields::VERSION;
@@ -21,6 +22,12 @@ pub(super) fn of(object: &Violated<'_>, family: &str, read: u32, starts: &[Start
     let recorded = &object.history.operation(read).output;
     let values = match (family, object.history.function(read as usize)) {
         ("kv" | "map", "get" | "multi-get" | "list") if is_store => in_store(object, read),
+        ("kv", "get") if object.model.as_any().is::<RedisString>() => {
+            // It may have vanished, or still have a start that another read has shown.
+            let reads = object.not_after(read).filter(|&index| object.only_reads(index));
+            let starts: Vec<_> = reads.map(|it| Start::Holding(object.history.operation(it).output.clone())).collect();
+            values(object, read, &starts).map(|values| values.into_iter().chain([Value::Nil]).collect())
+        }
         ("register" | "kv" | "map", "read" | "get") => values(object, read, starts),
         // A flag has only one alternative.
         ("map", "swap" | "load-and-delete") if !is_store && recorded.as_bool().is_none() => {

@@ -179,7 +179,7 @@ impl Prepared<'_> {
 
     /// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
     pub(super) fn possible_starts(&self, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
-        if object.knows_start() {
+        if object.knows_start() || self.redis_model(&object.example.partition).is_some() {
             return Some(vec![Start::Absent]);
         }
         let observe = if object.begins_late { FirstObservations::of } else { FirstObservations::in_file };
@@ -213,6 +213,7 @@ fn with_result(object: &Violated<'_>, read: u32, result: &Value) -> Option<Histo
             ret: has_returned.then_some(operation.ret),
             completion,
         };
+        builder.set_fields(history.fields(index as usize).clone());
         builder.operation(complete).ok()?;
     }
 

@@ -27,10 +27,11 @@ mod weaker;
 
 use super::Prepared;
 use super::clocks::duration;
+use super::redis::ATOMIC;
 use crate::budget::Stop;
 use crate::explain::{AnomalyName, ConcludingStep, Conclusion, Sentence, StepView, brief, shorten, words};
-use crate::history::expiry::expired_read;
 use crate::history::{History, Status, Value};
+use crate::models::redis::RedisString;
 use crate::models::{AnyModel, Options, UnorderedQueue};
 use crate::order::Sort;
 use crate::properties::linearizability::{TIED_KEYS, refusal};
@@ -79,12 +80,17 @@ impl Prepared<'_> {
         example: &mut Counterexample,
         violations: usize,
     ) {
+        let redis = self.redis_model(&example.partition).map(RedisString::literal);
         let object = Violated {
             history: self.history,
-            model: self.model.cold(),
+            model: redis.as_ref().map_or(self.model.cold(), |model| model),
             options: Options(&self.options),
             // The definitions are about one key, and each of several tied keys is valid alone.
-            indices: if example.engine == TIED_KEYS { &[] } else { self.operations_on(&example.partition) },
+            indices: if matches!(example.engine, TIED_KEYS | ATOMIC) {
+                &[]
+            } else {
+                self.operations_on(&example.partition)
+            },
             example,
             property,
             begins_late: self.history.begins_late() && !self.query.start_is_known,
@@ -227,7 +233,9 @@ impl Violated<'_> {
     }
 
     fn only_reads(&self, index: u32) -> bool {
-        self.model.only_reads(self.history, index).unwrap_or(false)
+        // A read of a Redis string is not pure if it reveals a value or an expiry.
+        self.history.has_commands() && self.history.function(index as usize) == "get"
+            || self.model.only_reads(self.history, index).unwrap_or(false)
     }
 
     /// Whether its result shows that an operation had no effect. A bag's empty removal is no read, since it settles earlier drains.
@@ -275,9 +283,6 @@ impl Violated<'_> {
     }
 
     fn words(&self, index: u32) -> String {
-        if *self.history.fields(index as usize) == expired_read() {
-            return "a read that found the key expired".to_owned();
-        }
         shorten(words(self.history, index))
     }
 

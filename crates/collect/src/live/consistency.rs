@@ -18,7 +18,7 @@ use causet_formats::json_value;
 use causet_pipeline::CheckOptions;
 use causet_pipeline::journal::wall_time;
 use causet_report::outcome::{InputError, Report};
-use causet_traces::extract::{Activity, Extraction, Scope, Sequences, Stream, extraction};
+use causet_traces::extract::{Activity, CommandNumbers, Extraction, Rule, Scope, Sequences, Stream, extraction};
 use causet_traces::store::SpanStore;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -48,6 +48,7 @@ pub(super) struct Consistency {
     /// The processes that were heard from soon after the start.
     early_activity: BTreeMap<String, Activity>,
     sequences: Sequences,
+    numbers: CommandNumbers,
     /// The start of the first span that withholds the pass of `causet check`.
     first_unusable: Option<i64>,
     /// Whether a span has arrived without its parent, which may have been an operation.
@@ -99,6 +100,7 @@ impl Consistency {
             shows_values: false,
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
+            numbers: CommandNumbers::default(),
             first_unusable: None,
             has_orphans: false,
             is_cache: true,
@@ -144,10 +146,14 @@ impl Consistency {
     }
 
     fn extract(&mut self, spans: &SpanStore, period: Period, now: Instant) -> Extraction {
-        let scope = Scope { period, is_start_known: false, keeps_doubted_keys: true };
+        let scope = Scope { period, has_redis_model: true };
         let mut extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
         extracted.has_private_values &= !self.shows_values;
         self.sequences.add(spans, &extracted);
+        if self.options.rules.iter().any(Rule::reads_statements) {
+            self.numbers.add(spans);
+            self.numbers.forget_oldest();
+        }
         if !self.options.lenient {
             self.note_incomplete(spans, &extracted);
         }
@@ -183,7 +189,10 @@ impl Consistency {
         let now = now - self.began;
         let malformed = extracted.unusable().len() as u64;
         Counters::add(&self.counters.malformed_operations, malformed);
+        Counters::add(&self.counters.unchecked_operations, malformed);
         self.summary.malformed += malformed;
+        self.summary.unselected += extracted.unselected;
+        self.summary.has_batches |= extracted.has_batches;
         self.summary.is_sampled |= extracted.is_sampled;
 
         let history = extracted.history().recorded(extracted.recording());
@@ -218,7 +227,9 @@ impl Consistency {
             let notice = format!("the keys of a span are not checked until they are written again: {}", doubt.reason);
             self.notices.push(MonitorEvent::Error(notice));
         }
-        extracted.lifetimes.iter().for_each(|(key, lifetimes)| self.monitor.add_lifetimes(key, lifetimes, now));
+        let unverified = extracted.doubts.iter().find(|doubt| !doubt.changes_state);
+        self.notices
+            .extend(unverified.map(|doubt| MonitorEvent::Error(format!("a span is not checked: {}", doubt.reason))));
         extracted.flushes.iter().for_each(|flush| self.monitor.add_flush(flush.clone(), now));
     }
 
@@ -238,11 +249,12 @@ impl Consistency {
 
     fn losses(&self) -> Vec<Loss> {
         if self.options.lenient {
-            return Vec::new();
+            return self.numbers.losses();
         }
 
         let journal = self.journal.get();
-        let mut losses = [&journal.losses[..], &self.sequences.gaps(), self.unread.as_slice()].concat();
+        let mut losses =
+            [&journal.losses[..], &self.sequences.gaps(), &self.numbers.losses(), self.unread.as_slice()].concat();
         losses.extend(journal.loss_at_start(&self.early_activity));
         if !self.sees_whole_keys {
             losses.push(Loss { from: i64::MIN, until: OPEN, reason: Undecided::SeveralInstances.to_string().into() });
@@ -260,6 +272,7 @@ impl Consistency {
         Counters::add(&self.counters.overflows, counts.overflows);
         Counters::add(&self.counters.late_operations, counts.late);
         self.summary.counts.merge(&counts);
+        self.count_missing(self.settled_time(now));
         self.has_overflowed |= counts.overflows > 0;
 
         let report = |event| {
@@ -278,6 +291,13 @@ impl Consistency {
         let reports: Vec<Report> = self.notices.drain(..).chain(events).filter_map(report).collect();
         reports.iter().for_each(|report| self.summary.add(report));
         reports
+    }
+
+    /// Counts the commands that should have arrived by now as unchecked.
+    fn count_missing(&mut self, until: i64) {
+        let new = self.numbers.missing(until).saturating_sub(self.summary.missing);
+        Counters::add(&self.counters.unchecked_operations, new);
+        self.summary.missing += new;
     }
 
     pub(super) fn has_early_operations(&self) -> bool {
@@ -326,6 +346,8 @@ impl Consistency {
         self.judge(now).iter().for_each(&mut publish);
 
         let mut summary = std::mem::take(&mut self.summary);
+        summary.missing = self.numbers.missing(OPEN);
+        summary.unfinished = self.numbers.unfinished();
         summary.waiting = self.monitor.waiting(now - self.began);
         summary.unsettled = self.monitor.unsettled();
         summary.settled_until = (summary.unsettled > 0).then_some(settled.max(self.judged_before));
@@ -375,7 +397,7 @@ impl Consistency {
 mod tests {
     use super::*;
     use causet_report::outcome::Answer;
-    use causet_traces::extract::{Rule, rule_set};
+    use causet_traces::extract::rule_set;
     use causet_traces::store::{Any, NewSpan, StoreBuilder};
 
     /// The attributes of a call of Redis: `COMMAND[ -> OUTPUT][ @KEY=VALUE]`.
@@ -504,8 +526,11 @@ mod tests {
     #[test]
     fn a_late_write_that_is_not_understood_takes_a_violation_back() {
         let spans = |late| {
-            let lines =
-                [&[(1, "SET n 1"), (2, "SET n 2"), (4, "GET n -> 1")][..], &[(4, "PING"); 15], &[(late, "DECR n")]];
+            let lines = [
+                &[(1, "SET n 1"), (2, "SET n 2"), (4, "GET n -> 1")][..],
+                &[(4, "PING"); 15],
+                &[(late, "INCRBYFLOAT n -1")],
+            ];
             lines.concat().into_iter().map(|(at, line)| (at, redis(line))).collect::<Vec<_>>()
         };
         assert_eq!(verdicts("database", &spans(3)), [Answer::Violated, Answer::Unknown]);

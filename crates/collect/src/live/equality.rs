@@ -446,3 +446,20 @@ fn a_missing_parent_never_gives_a_plain_pass() {
         assert_eq!(ruling.ground().unwrap().contains("missing"), parent == 9);
     }
 }
+
+#[test]
+fn a_lock_that_is_held_twice_is_found_across_segments() {
+    for (lifetime, has_release, is_violated) in [(60_000, false, true), (60_000, true, false), (3000, false, false)] {
+        let acquire = format!("SET k a NX PX {lifetime}");
+        let between = if has_release { "EVALSHA f00 1 k" } else { "PING" };
+        let steps = [(&*acquire, "true"), (between, "1"), ("GET k", "a"), (&acquire, "null"), (&acquire, "true")];
+        let calls = (1..).zip(steps).map(|(id, (command, output))| {
+            let time = 2 * DELAY * id;
+            Call { start: time, end: time, arrival: time, ..Call::serial(id, command, Some(output)) }
+        });
+
+        let mut watch = Watch { is_long: true, ..Watch::default() };
+        watch.run("linearizable", &Vec::from_iter(calls), 0, 14 * DELAY);
+        assert_eq!(watch.violated().len(), usize::from(is_violated), "{lifetime} {has_release}");
+    }
+}

@@ -120,7 +120,7 @@ impl Live {
         let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
         let privacy = context.privacy().for_another_report();
         let traces = Worker::start(ANALYZE_PERIOD, ANALYSIS_REST, move |task, now| match task {
-            Task::Add(spans) => traces.add(&spans, now),
+            Task::Add(spans) => traces.add(&spans.without_marks(), now),
             Task::AddLogs(records) => traces.add_logs(records),
             Task::Miss => traces.miss(now),
             Task::Resume(..) | Task::TimeOut(_) => {}

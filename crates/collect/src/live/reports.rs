@@ -1,12 +1,16 @@
 //! Judges the histories that a monitor cuts out of a stream with the pipeline of `causet check`.
 
 use causet_checkers::Clocks;
+use causet_checkers::history::commands::UNKNOWN_WRITE;
 use causet_checkers::history::{History, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
 use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
+
+/// Why a key that is valid so far is no pass. Its check goes on.
+const UNKNOWN_VALUE: &str = "a script or an unsupported write may have changed the key";
 
 /// Makes reports like those of `causet check`.
 pub(super) struct Reports(pub CheckOptions);
@@ -15,11 +19,17 @@ impl Reporter for Reports {
     type Report = Report;
 
     fn check(&self, key: &Value, history: History) -> Result<Report, String> {
+        let is_withheld = !self.0.lenient && history.functions().find(UNKNOWN_WRITE).is_some();
         let mut data = Data::default();
         data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
         data.histories.push((0, history));
         // What was received is judged even if the collector is to stop.
-        let report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
+        let mut report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
+        for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
+            result.answer = Answer::Unknown;
+            result.cause = Some(Unknown::new("missing-data", UNKNOWN_VALUE));
+        }
+
         match report.errors.first() {
             Some(error) => Err(error.message.clone()),
             None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),
@@ -36,12 +46,17 @@ impl Reporter for Reports {
     }
 
     fn undecided(&self, report: &Report) -> Option<String> {
-        let unknown = report.results.iter().find(|result| result.answer == Answer::Unknown)?;
-        Some(format!("no verdict on a key: {}", unknown.cause.as_ref().map_or("unknown", |cause| &cause.detail)))
+        let unknown = report.results.iter().filter(|result| result.answer == Answer::Unknown);
+        let mut reasons = unknown.map(|result| result.cause.as_ref().map_or("unknown", |cause| &cause.detail));
+        reasons.find(|reason| *reason != UNKNOWN_VALUE).map(|reason| format!("no verdict on a key: {reason}"))
+    }
+
+    fn suspects_skew(&self, report: &Report) -> bool {
+        report.results.iter().any(CheckResult::suspects_skew)
     }
 
     fn has_exact_clocks(&self) -> bool {
-        matches!(self.0.order, OperationOrder::Times(Clocks::Exact | Clocks::Auto))
+        self.0.order.trusts_times() || self.0.order == OperationOrder::Times(Clocks::Auto)
     }
 
     fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {

@@ -2,6 +2,7 @@
 
 use super::final_check::Undecided;
 use crate::counters::is_violation;
+use causet_checkers::history::commands::SKEW_SUSPECTED;
 use causet_checkers::online::MonitorCounts;
 use causet_report::outcome::{Coverage, Judge, OmissionEffect, Report};
 use causet_report::units::counted;
@@ -26,6 +27,12 @@ pub struct CheckSummary {
     /// Whether a parent that may have been an operation did not arrive with its child. The live check does not follow that up.
     pub(super) may_lack_parents: bool,
     pub(super) is_sampled: bool,
+    /// The numbered commands that never arrived, the clients without an end mark, and the calls outside a selection of keys.
+    pub(super) missing: u64,
+    pub(super) unfinished: u64,
+    pub(super) unselected: u64,
+    /// Whether there were commands on several keys, which the live check judges one by one.
+    pub(super) has_batches: bool,
     /// Whether a property relates several keys, which the live check judges one by one.
     pub(super) is_per_key: bool,
     /// Why the final check has not decided those either.
@@ -53,6 +60,7 @@ impl CheckSummary {
         self.counts.tested += left;
         self.settled_until = None;
         self.counts.undecided = 0;
+        self.counts.skewed = 0;
     }
 
     /// Notes that the final check has decided all spans together, with none from an earlier run left out.
@@ -62,6 +70,7 @@ impl CheckSummary {
         self.has_unusable_spans = false;
         self.may_lack_parents = false;
         self.is_per_key = false;
+        self.has_batches = false;
     }
 
     /// Whether `causet check` may refuse the pass although each key is valid.
@@ -72,7 +81,19 @@ impl CheckSummary {
     /// Whether there were operations, but none of them was checked.
     #[doc(hidden)]
     pub fn has_no_verdict(&self) -> bool {
-        self.counts.checked == 0 && self.left() + self.unsettled > 0
+        self.counts.checked == 0 && self.left() + self.unsettled + self.malformed > 0
+    }
+
+    /// Whether there was a violation unless clocks differ.
+    #[doc(hidden)]
+    pub fn suspects_skew(&self) -> bool {
+        self.counts.skewed > 0
+            || matches!(&self.undecided, Some(Undecided::Unknown(reason)) if reason == SKEW_SUSPECTED)
+    }
+
+    #[doc(hidden)]
+    pub fn has_operations(&self) -> bool {
+        self.operations() + self.malformed > 0
     }
 
     /// The number of operations that are left to the final check.
@@ -98,6 +119,12 @@ impl CheckSummary {
         coverage.name(counts.overflows, "key", "forgotten in whole or in part after an overflow");
         coverage.name(counts.first_reads, "read", "only resolved an unknown start");
         coverage.name(self.malformed, "span", "with a malformed operation");
+        coverage.name(self.missing, "command", "missing");
+        coverage.name(self.unfinished, "client", "recorded no end");
+        coverage.name(self.unselected, "call", "on keys that are not selected");
+        if self.suspects_skew() {
+            coverage.note(SKEW_SUSPECTED, OmissionEffect::Unknown);
+        }
         if counts.checked > 0 && counts.tested == 0 {
             coverage.note("no result could have been wrong", OmissionEffect::Unknown);
         }
@@ -113,7 +140,7 @@ impl CheckSummary {
         if counts.forced_cuts > 0 {
             coverage.note("keys that are never idle were checked in segments", OmissionEffect::Named);
         }
-        if self.is_per_key {
+        if self.is_per_key || self.has_batches {
             coverage.note("each key was checked alone", OmissionEffect::Named);
         }
         if self.is_sampled {

@@ -34,6 +34,12 @@ pub(crate) enum KnownOrder {
 }
 
 impl OperationOrder {
+    /// Whether it takes the recorded times as they are.
+    #[doc(hidden)]
+    pub fn trusts_times(&self) -> bool {
+        matches!(self, Self::Times(clocks) if clocks.are_exact())
+    }
+
     /// The order of these operations, which come from spans or from a history.
     pub(crate) fn of(&self, history: &History, spans: Option<&SpanStore>) -> Result<KnownOrder, String> {
         let traces = |option: &str| spans.ok_or(format!("{option} needs traces, but this is a history without them"));
@@ -50,8 +56,7 @@ pub fn clocks_within(difference: &ClockDifference) -> Clocks {
     let nanos = |duration: &Duration| i64::try_from(duration.as_nanos()).unwrap_or(i64::MAX);
     let of = |(process, most): &(String, Duration)| (process.clone(), nanos(most));
     let processes = difference.processes.iter().map(of).collect();
-    let bounds = ClockBounds { difference: nanos(&difference.general), processes };
-    if bounds == ClockBounds::default() { Clocks::Exact } else { Clocks::Within(bounds) }
+    Clocks::Within(ClockBounds { difference: nanos(&difference.general), processes })
 }
 
 /// The span of each operation, failed ones last.

@@ -14,8 +14,9 @@ use crate::inputs::read::read_streams;
 use crate::{Context, Data, Done, Inputs, Limits};
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
+use causet_checkers::models::{self, Options};
 use causet_checkers::{Clocks, Prepared, Query, prepare, properties};
-use causet_formats::input;
+use causet_formats::{input, json_value};
 use causet_gate::config::FailOn;
 use causet_platform::external::ModelSession;
 use causet_report::outcome::{
@@ -158,8 +159,13 @@ impl CheckRequest {
         }
         report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| RUNS_BACKWARDS.to_owned()));
         let is_built_in = self.program.is_none();
-        let (renamed, assumption) =
-            is_built_in.then(|| renamed(history, self.options.model.as_deref())).flatten().unzip();
+        let is_kv = is_built_in && self.options.model.as_deref().is_none_or(|model| model == "kv");
+        let restated = is_kv.then(|| causet_lab::restate_history(history)).flatten();
+        let history = restated.as_ref().map_or(history, |(history, _)| history);
+        let (renamed, assumption) = (is_built_in && !history.has_commands())
+            .then(|| renamed(history, self.options.model.as_deref()))
+            .flatten()
+            .unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
         let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
@@ -178,6 +184,14 @@ impl CheckRequest {
         options.model = options.model.or(workload.model);
         if !workload.properties.is_empty() {
             options.properties = workload.properties;
+        }
+        if let Some((_, promise)) = &restated {
+            options.model = Some(promise.model.to_owned());
+            for property in options.properties.iter_mut().filter(|property| *property == "linearizable") {
+                promise.property.clone_into(property);
+            }
+            let text = format!("the Redis commands in `exec` are checked as operations of {}", promise.model);
+            report.remark(&input.path, RemarkKind::Assumption, [text]);
         }
         report.remark(&input.path, RemarkKind::Assumption, workload.assumptions);
         report.remark(&input.path, RemarkKind::Warning, workload.warnings);
@@ -234,6 +248,11 @@ impl CheckOptions {
 
     pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
+        let comparable = match history.has_commands() && !self.has_redis_model(source) {
+            true => Some(history.without_deadlines(Options(&self.model_options), &json_value)),
+            false => history.with_comparable_values(&json_value),
+        };
+        let history = comparable.as_ref().unwrap_or(history);
         let redacted =
             source.program.is_none().then(|| redacted(history, &self.model_options, context.privacy())).flatten();
         let history = redacted.as_ref().unwrap_or(history);
@@ -246,6 +265,13 @@ impl CheckOptions {
         if source.run.as_ref().is_some_and(|run| run.inconclusive.is_some()) {
             super::recorded_run::withhold_passes(&mut report.results[first_result..]);
         }
+    }
+
+    /// Whether Redis commands are judged by their own rules. Other models and stated contents get plain reads and writes.
+    pub(super) fn has_redis_model(&self, source: &Source<'_>) -> bool {
+        let options = Options(&self.model_options);
+        let is_kv = self.model.as_deref().is_none_or(|id| models::find(id).is_some_and(|model| model.id == "kv"));
+        is_kv && source.program.is_none() && options.get("contents").is_none() && options.value("initial").is_nil()
     }
 
     pub(crate) fn circumstances<'a>(&'a self, source: &Source<'a>) -> Circumstances<'a> {
@@ -320,7 +346,7 @@ impl CheckOptions {
                 report.add_caveats(source.input, RemarkKind::Warning, prepared.warned(property));
             }
         }
-        let has_other_order = !matches!(order, KnownOrder::Times(Clocks::Exact));
+        let has_other_order = !matches!(&order, KnownOrder::Times(clocks) if clocks.are_exact());
         let how = filled!(CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order });
         let checked = Checked { history, carrier: source.spans, how, first_result };
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());

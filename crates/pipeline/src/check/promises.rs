@@ -2,9 +2,9 @@
 
 use super::recorded_run::{withhold_passes, without_final_reads};
 use super::request::CheckRequest;
-use crate::{Context, Data, Inputs, OperationOrder};
+use crate::{Context, Data, Inputs};
+use causet_checkers::Shrink;
 use causet_checkers::history::{History, OPEN, Status, Value};
-use causet_checkers::{Clocks, Shrink};
 use causet_formats::input::again;
 use causet_harness::runner::RunManifest;
 use causet_lab as lab;
@@ -89,8 +89,7 @@ impl CheckRequest {
         if is_inconclusive {
             withhold_passes(&mut part.results);
         }
-        let has_options = !self.options.model_options.is_empty()
-            || !matches!(self.options.order, OperationOrder::Times(Clocks::Exact));
+        let has_options = !self.options.model_options.is_empty() || !self.options.order.trusts_times();
         let unused =
             "the levels of a run are checked as in that run; options of the model and of clocks need --property";
         part.remark(history, RemarkKind::Warning, has_options.then(|| unused.to_owned()));

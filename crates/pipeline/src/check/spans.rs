@@ -5,14 +5,14 @@ use super::request::{CheckOptions, Source};
 use crate::Context;
 use crate::context::memory;
 use crate::inputs::proviso::Proviso;
-use causet_checkers::Shrink;
-use causet_checkers::history::{History, Loss, Recording, Value};
-use causet_checkers::models::Options;
+use causet_checkers::history::{History, Loss, OPEN, Period, Recording, Value};
+use causet_checkers::{Caveat, CaveatCause, Shrink};
 use causet_formats::json_value;
 use causet_gate::config::FailOn;
 use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
+use causet_report::units::counted;
 use causet_traces::calls::Family;
-use causet_traces::extract::{self, Doubt, Extraction, Scope};
+use causet_traces::extract::{self, CommandNumbers, Doubt, Extraction, Scope};
 use causet_traces::store::SpanStore;
 use std::collections::BTreeSet;
 
@@ -49,14 +49,9 @@ impl CheckOptions {
             return;
         }
 
-        let is_excerpt = source.period.since.is_some();
-        let is_stated = Options(&self.model_options).states_start() && !is_excerpt;
-        let scope = Scope {
-            period: source.period,
-            is_start_known: source.start_is_known || is_stated,
-            // Under a weaker level, the wrong values of such a key would hide the violations of the others.
-            keeps_doubted_keys: !self.lenient && self.property_ids().all(|id| id == "linearizable"),
-        };
+        // Under a weaker level, a key with unknown values would hide the violations of the others.
+        let has_redis_model = self.has_redis_model(&source) && self.property_ids().all(|id| id == "linearizable");
+        let scope = Scope { period: source.period, has_redis_model };
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, scope, None);
         if let Some(selected) = source.selected {
             extraction.select(selected);
@@ -76,6 +71,12 @@ impl CheckOptions {
         let mut losses =
             if may_lack_operations { Losses::of(spans, &extraction, source.period) } else { Losses::default() };
         let mut recording = extraction.recording();
+        let mut numbers = CommandNumbers::default();
+        if recording.is_cache || !recording.cache_keys.is_empty() {
+            numbers.add(spans);
+        }
+        recording.losses.extend(numbers.losses().into_iter().filter(|loss| source.period.is_affected_by(loss)));
+        recording.has_certain_losses = !recording.losses.is_empty() || !recording.losses_by_key.is_empty();
         recording.losses.extend_from_slice(source.losses);
         recording.losses.append(&mut losses.periods);
 
@@ -96,6 +97,8 @@ impl CheckOptions {
             extraction.unusable().into_iter().for_each(|(span, reason)| input.skipped.push(id(span), reason));
         }
         for result in &mut report.results[first..] {
+            // A baseline that accepts one violation must not accept those that clocks may explain.
+            result.undecided_counts |= history.has_several_hosts() && self.fail_on != FailOn::Never && !self.lenient;
             state_assumptions(result, &history, &extraction);
             if let Some(doubt) = extraction.doubts.first() {
                 let detail = format!("{}: {}; `lenient` checks the rest", id(doubt.span), doubt.reason);
@@ -110,7 +113,11 @@ impl CheckOptions {
 
         if !history.is_empty() {
             report.remark(source.input, RemarkKind::Warning, losses.warnings);
-            report.remark(source.input, RemarkKind::Assumption, unseen_ttls(&extraction));
+            report.add_caveats(
+                source.input,
+                RemarkKind::Warning,
+                missing_commands(&numbers, &extraction, source.period),
+            );
         } else if source.period != Default::default() {
             report.remark(
                 source.input,
@@ -186,9 +193,19 @@ impl CheckOptions {
     }
 }
 
-fn unseen_ttls(extraction: &Extraction) -> Option<String> {
-    let keys = causet_report::units::counted(extraction.unseen_ttls, "key");
-    (extraction.unseen_ttls > 0).then(|| format!("{keys} expired by a TTL that was set before the recording"))
+/// What the recording is known to lack. That blocks no pass, but the last line names it.
+fn missing_commands(numbers: &CommandNumbers, extraction: &Extraction, period: Period) -> Vec<Caveat> {
+    let before = period.since.map_or(0, |since| numbers.missing(since));
+    let counts = [
+        (numbers.missing(period.until.unwrap_or(OPEN)).saturating_sub(before), "command", "missing"),
+        (if period.until.is_none() { numbers.unfinished() } else { 0 }, "client", "recorded no end"),
+        (extraction.unselected, "call", "on keys that are not selected"),
+    ];
+    let texts = counts
+        .into_iter()
+        .filter(|(count, ..)| *count > 0)
+        .map(|(count, unit, what)| format!("{} {what}", counted(count, unit)));
+    texts.map(|text| Caveat { cause: CaveatCause::MissingCommands, text }).collect()
 }
 
 /// The keys that do not hold; nil if a result that does not hold names none.

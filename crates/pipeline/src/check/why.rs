@@ -221,7 +221,7 @@ fn has_traces(path: &Path) -> bool {
 }
 
 pub(crate) fn operations_of(spans: &SpanStore, rules: &[Rule]) -> History {
-    extract::extraction(spans, rules, &json_value, extract::Scope::default(), None).history()
+    extract::extract(spans, rules, json_value).history
 }
 
 /// A counterexample, and its result.

@@ -6,6 +6,7 @@
 use super::fault::FaultWindow;
 use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
 use causet_checkers::explain::{description, etcd_words};
+use causet_checkers::history::commands::SKEW_SUSPECTED;
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::order::Sort;
 use causet_checkers::properties::linearizability::PER_KEY;
@@ -103,6 +104,12 @@ impl CheckResult {
     #[doc(hidden)]
     pub fn is_per_key(&self) -> bool {
         self.measures.iter().any(|measure| measure.name == PER_KEY)
+    }
+
+    /// Whether it is a violation unless clocks differ. No leniency towards unknown verdicts pardons that.
+    #[doc(hidden)]
+    pub fn suspects_skew(&self) -> bool {
+        self.cause.as_ref().is_some_and(|cause| cause.detail == SKEW_SUSPECTED)
     }
 
     /// The fingerprints of the violations: one for each counterexample.
@@ -421,7 +428,9 @@ fn counterexample(history: &History, example: &verdict::Counterexample, about: &
         text: step.text.clone(),
     };
     let partition = (!example.partition.is_nil()).then(|| example.partition.clone().into());
-    let function = example.failed_at.map_or("", |at| history.function(at as usize));
+    // Up to 0.1.6, only a `get` of a Redis key could fail. Another command may now show the same violation first.
+    let is_command = history.is_cache_key(&example.partition) && about.property == "linearizable";
+    let function = example.failed_at.map_or("", |at| if is_command { "get" } else { history.function(at as usize) });
     Violation {
         fingerprint: about.fingerprint(partition.as_deref(), function),
         faults: Vec::new(),

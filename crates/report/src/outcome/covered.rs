@@ -9,6 +9,7 @@ use super::{
     InputAccount, InputState, Judge, LabReport, RemarkKind, Report, Unknown,
 };
 use crate::units::counted;
+use causet_checkers::CaveatCause;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Report {
@@ -84,6 +85,11 @@ impl Report {
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
         coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
+        for remark in
+            self.remarks.iter().filter(|it| it.cause.is_some_and(|cause| cause.0 == CaveatCause::MissingCommands))
+        {
+            coverage.note(remark.text.clone(), Named);
+        }
         if let Some(untested) = self.untested_histories() {
             coverage.note(untested, Named);
         }

@@ -63,6 +63,7 @@ enum CauseId {
     UnknownStart,
     RefusedChanges,
     StoredResults,
+    MissingCommands,
 }
 
 impl Remark {

@@ -5,6 +5,7 @@ use super::redis::Effect;
 use crate::semconv;
 use crate::statements::redis::{CommandLine, SpanCommands};
 use crate::store::{Any, StatusCode, StoredSpan};
+use causet_checkers::history::commands::parsed;
 use causet_checkers::history::{Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, DerefMut};
@@ -47,6 +48,8 @@ pub(super) struct ClientCall {
     pub steps: Steps,
     /// Whether it may take effect only at a later `EXEC`.
     pub may_be_queued: bool,
+    /// The name of its transaction, if it is known to be in one.
+    pub transaction: Option<Value>,
     /// Whether the span is for a whole pipeline or transaction.
     is_batch: bool,
     /// Whether the span says that it belongs to a transaction.
@@ -80,8 +83,11 @@ impl DerefMut for Steps {
 }
 
 /// An effect of a command, and the response to the command.
+#[derive(Clone)]
 pub(super) struct CommandEffect {
     pub command: Arc<str>,
+    /// The place of the command in its call.
+    pub line: usize,
     pub effect: Effect,
     pub response: Option<Value>,
 }
@@ -113,13 +119,20 @@ impl Reader<'_> {
         let stated = super::find(span, self.status);
         let status = match super::status(self.store, span, stated)? {
             _ if stated.is_none() && is_miss && span.end() != 0 => Status::Ok,
+            Status::Info if !is_batch && self.lacks_script(span) => Status::Fail,
             Status::Ok if stated.is_none() && self.attribute_text(span, &["error.type"]).is_some() => Status::Info,
             status => status,
         };
         let is_disputed = status == Status::Info && stated.is_none() && output.is_some() && span.end() != 0;
         let system = self.attribute_text(span, semconv::DB_SYSTEM).unwrap_or_default();
         let mut steps = steps(&lines, output, is_batch, system == "memcached", names);
-        if steps.len() > 1 && status == Status::Ok {
+        let is_wrapped = matches!(&lines[..], [first, inner @ .., last]
+            if first.name == "MULTI" && last.name == "EXEC" && inner.iter().all(|line| line.name != "EXEC"));
+        let transaction = match super::find(span, self.transaction) {
+            Some(name) => Some(self.value(name)),
+            None => (is_batch && (is_wrapped || framing.is_in_transaction)).then(|| span_name(span)),
+        };
+        if steps.len() > 1 && status == Status::Ok && (transaction.is_none() || !self.has_model) {
             self.doubt_order(&mut steps);
         }
         let doubt = doubt.or_else(|| lines.iter().any(|line| line.name == "DISCARD").then_some("may be discarded"));
@@ -128,7 +141,7 @@ impl Reader<'_> {
         }
         if size.is_some_and(|size| size > lines.len()) {
             let effect = Effect::anything("has commands that are not recorded");
-            steps.push(CommandEffect { command: names.intern("PIPELINE"), effect, response: None });
+            steps.push(CommandEffect { command: names.intern("PIPELINE"), line: lines.len(), effect, response: None });
         }
         Ok(ClientCall {
             span: span.index(),
@@ -137,6 +150,7 @@ impl Reader<'_> {
             status,
             is_disputed,
             steps: steps.try_into().map_or_else(Steps::Many, Steps::One),
+            transaction,
             is_batch,
             may_be_queued: false,
             is_in_transaction: framing.is_in_transaction,
@@ -170,11 +184,11 @@ impl Reader<'_> {
 
     fn reads_from(&self, read: &CommandEffect, write: &CommandEffect) -> bool {
         let written = match &write.effect {
-            Effect::Put { value, .. } => self.stored_value(Value::str(value)),
+            Effect::Put { value, options, .. } if options.is_plain() => self.loosely(&Value::str(value)),
             Effect::Delete { .. } => Value::Nil,
             _ => return false,
         };
-        read.response.clone().is_some_and(|response| self.stored_value(response) == written)
+        read.response.as_ref().is_some_and(|response| self.loosely(response) == written)
     }
 
     fn is_miss(&self, span: StoredSpan<'_>) -> bool {
@@ -201,14 +215,21 @@ impl Reader<'_> {
         }
     }
 
-    /// The value that a text stands for. The server stores bytes, so `1` and `"1"` are the same value. The text
-    /// `null` is a value too, unlike a missing key.
-    pub(super) fn stored_value(&self, mut value: Value) -> Value {
-        while let Some(inner) = value.as_str().and_then(self.parse).filter(|inner| *inner != value && !inner.is_nil()) {
-            value = inner;
-        }
-        value
+    /// A value in a form that is the same whether or not a hook has parsed it.
+    pub(super) fn loosely(&self, value: &Value) -> Value {
+        parsed(value, self.parse)
     }
+
+    /// Whether the server did not know a script, and so has run nothing. Clients then load it and try again.
+    fn lacks_script(&self, span: StoredSpan<'_>) -> bool {
+        let message = self.store.text(span.status_message());
+        message.starts_with("NOSCRIPT ") || message.starts_with("NoScriptError: ")
+    }
+}
+
+/// A name for the commands of a span.
+pub(super) fn span_name(span: StoredSpan<'_>) -> Value {
+    Value::list([span.id(), span.start()].map(|number| Value::Int(number.cast_signed())))
 }
 
 /// Replaces the JSON of Node's buffers by their text: the hook of ioredis gets responses before they are decoded.
@@ -263,7 +284,7 @@ fn steps(
                 }
                 (_, response) => response.cloned(),
             };
-            CommandEffect { command: names.intern(&line.name), effect, response }
+            CommandEffect { command: names.intern(&line.name), line: at, effect, response }
         };
         steps.extend(line.effects(is_memcached).into_iter().map(step));
     }
@@ -327,7 +348,17 @@ impl Connections {
         let needs_response = if call.is_batch { state.watches } else { call.is_in_transaction || is_open };
         // A pending operation may take effect later, or never, just like a queued one.
         let needs_response = needs_response && call.status == Status::Ok;
-        let is_unconfirmed = |step: &CommandEffect| step.response.as_ref().map_or(needs_response, is_queued);
+        let may_queue = !call.is_batch && call.transaction.is_none() && (call.is_in_transaction || is_open);
+        let is_unconfirmed = |step: &CommandEffect| {
+            // Outside of a transaction, `QUEUED` is a value like any other.
+            let returns_value = match &step.effect {
+                Effect::Put { options, .. } => options.returns_old,
+                effect => matches!(effect, Effect::Get { .. } | Effect::Update { argument: None, .. }),
+            };
+            step.response
+                .as_ref()
+                .map_or(needs_response, |response| is_queued(response) && (may_queue || !returns_value))
+        };
         call.may_be_queued = !call.is_batch && call.steps.iter().any(is_unconfirmed);
         doubt_steps(&mut call.steps, is_unconfirmed, "is in a transaction whose outcome is not recorded");
         let is_tracked = |selected: &String| match &call.database {

@@ -3,11 +3,14 @@
 //! An object is a key in one database of one group of servers ([`Servers`]). It has the name of its key, unless several
 //! objects share the key.
 
-use super::commands::{ClientCall, CommandEffect, Names};
-use super::redis::{Deadline, Effect, Reach};
+use super::commands::{ClientCall, CommandEffect, Names, span_name};
+use super::extraction::nanos;
+use super::redis::{Effect, NOT_MODELED, Reach};
 use super::servers::{Servers, is_acknowledged_write};
+use super::strings::StringOperation;
 use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
-use causet_checkers::history::expiry::{Flush, Lifetime};
+use crate::semconv;
+use causet_checkers::history::commands::{CommandField, Flush, UNKNOWN_WRITE};
 use causet_checkers::history::{Completion, Loss, OPEN, Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -17,12 +20,6 @@ use std::sync::Arc;
 const MAX_FLUSH_DELETIONS: usize = 1_000_000;
 /// The most keys that are listed for writes of unknown keys in one database. Further such writes are taken to reach all databases.
 const MAX_LISTED_KEYS: usize = 100_000;
-
-/// How much the clock of a server or another client is allowed to differ when a deadline is compared with it.
-const CLOCK_TOLERANCE_NANOS: i64 = 1_000_000_000;
-
-/// Servers round deadlines to milliseconds.
-const ROUNDING_NANOS: i64 = 2_000_000;
 
 /// A group of servers, and the index of a database.
 type Home<'a> = (&'a str, &'a str);
@@ -35,7 +32,6 @@ struct Keyspace<'a> {
     homes: BTreeMap<Arc<str>, Vec<Home<'a>>>,
     /// Whether more spans will come, so that other homes of a key may not be known yet.
     is_partial: bool,
-    lifetimes: BTreeMap<Value, Vec<Lifetime>>,
     /// The databases (`None`: all) whose keys are all in doubt already.
     doubted: BTreeSet<Option<&'a str>>,
     flush_deletions: usize,
@@ -47,10 +43,10 @@ pub(super) fn extract(
     reader: &Reader<'_>,
     spans: &[usize],
     is_replicated: bool,
-    stream: Option<&mut Stream>,
+    Stream { connections, selections }: &mut Stream,
+    is_partial: bool,
     out: &mut Extraction,
 ) {
-    let is_partial = stream.is_some();
     let mut names = Names::default();
     let mut calls = Vec::with_capacity(spans.len());
     for &span in spans {
@@ -59,8 +55,6 @@ pub(super) fn extract(
             Err(reason) => out.refused.push((span, reason)),
         }
     }
-    let mut own = Stream::default();
-    let connections = &mut stream.unwrap_or(&mut own).connections;
     for call in &calls {
         let span = reader.store.span(call.span);
         connections.observe(reader.processes.identity(span), span, call, !is_partial);
@@ -73,6 +67,9 @@ pub(super) fn extract(
         }
     }
     calls.retain(|call| call.status != Status::Fail);
+    out.unselected += selections.apply(&mut calls);
+    doubt_repetitions(reader, &mut calls);
+
     let mut keyspace = Keyspace::new(reader, &names, &calls, is_partial);
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
     let (first, scope) = (out.drafts.len(), out.scope);
@@ -83,14 +80,34 @@ pub(super) fn extract(
     {
         call.steps.iter().for_each(|step| keyspace.add(&call, step, out));
     }
-    if is_partial {
-        out.lifetimes.extend(out.drafts[first..].iter().map(|draft| (draft.operation.key.clone(), Vec::new())));
-        out.lifetimes.extend(keyspace.lifetimes);
-        return;
-    }
     out.doubts.extend(unrecorded);
-    drop(keyspace.homes);
-    out.explain_misses(first, &keyspace.lifetimes);
+}
+
+/// The instrumentation of ioredis gives a command two spans if it has to wait for the connection, and the hooks up to 0.1.6 do not
+/// tell them apart. So the second of two equal, overlapping calls of Node.js may not have happened.
+fn doubt_repetitions(reader: &Reader<'_>, calls: &mut [ClientCall]) {
+    let mut latest = BTreeMap::new();
+    for call in calls.iter_mut().filter(|call| call.status == Status::Ok) {
+        let span = reader.store.span(call.span);
+        let [step] = &mut *call.steps else { continue };
+        let is_deletion = matches!(step.effect, Effect::Delete { .. });
+        if !is_deletion && !step.effect.reads_and_writes()
+            || reader.store.text(span.process_identity().language) != "nodejs"
+            || reader.numbering.number(span).is_some()
+        {
+            continue;
+        }
+
+        let identity =
+            (span.resource_id().index(), reader.attribute_text(span, semconv::DB_STATEMENT), step.response.clone());
+        if latest.insert(identity, span).is_some_and(|other| other.start() <= span.end() && span.start() <= other.end())
+        {
+            step.response = None;
+            if matches!(step.effect, Effect::Update { argument: Some(_), .. }) {
+                call.status = Status::Info;
+            }
+        }
+    }
 }
 
 /// The key of an operation.
@@ -101,7 +118,7 @@ fn operation_key(effect: &Effect) -> Option<&str> {
 /// The words that certainly are keys.
 fn named_keys(effect: &Effect) -> impl Iterator<Item = &str> {
     let others = match effect {
-        Effect::Expire { key, .. } => std::slice::from_ref(key),
+        Effect::Expire { key, .. } | Effect::Exists { key, .. } => std::slice::from_ref(key),
         Effect::Opaque { reach, .. } => &reach.keys[..],
         _ => &[],
     };
@@ -127,8 +144,8 @@ impl<'a> Keyspace<'a> {
                 }
             }
         }
-        let (lifetimes, doubted) = Default::default();
-        Self { reader, names, servers, homes, is_partial, lifetimes, doubted, flush_deletions: 0, listed_keys: 0 }
+        let doubted = BTreeSet::new();
+        Self { reader, names, servers, homes, is_partial, doubted, flush_deletions: 0, listed_keys: 0 }
     }
 
     fn name(&self, key: &str, home: Home<'_>) -> Value {
@@ -162,21 +179,21 @@ impl<'a> Keyspace<'a> {
     fn add(&mut self, call: &ClientCall, step: &CommandEffect, out: &mut Extraction) {
         let reason = |why: &str| format!("`{}` {why}", step.command);
         match &step.effect {
-            Effect::Get { key, .. } | Effect::Put { key, .. } | Effect::Delete { key } | Effect::Expire { key, .. } => {
-                match (self.object(call, key), &step.effect) {
-                    (Some(object), Effect::Expire { deadline, replaces, .. }) => {
-                        let is_applied = &*step.command != "GETEX"
-                            && matches!(step.response, Some(Value::Int(1) | Value::Bool(true)));
-                        self.expire(call, object, *deadline, *replaces, is_applied);
-                    }
-                    (Some(object), _) => self.operation(call, step, object, out),
-                    (None, effect) => {
-                        let effect =
-                            effect.clone().doubted("ran on a server that may share its data with several others");
-                        self.add(call, &CommandEffect { command: step.command.clone(), effect, response: None }, out);
-                    }
-                }
+            Effect::Exists { .. } if !self.reader.has_model => {}
+            effect if effect.reads_and_writes() && !self.reader.has_model => {
+                self.add_doubted(call, step, NOT_MODELED, out);
             }
+            Effect::Get { key, .. }
+            | Effect::Put { key, .. }
+            | Effect::Delete { key, .. }
+            | Effect::Exists { key, .. }
+            | Effect::Update { key, .. }
+            | Effect::Expire { key, .. } => match self.object(call, key) {
+                Some(object) => self.operation(call, step, object, out),
+                None => {
+                    self.add_doubted(call, step, "ran on a server that may share its data with several others", out);
+                }
+            },
             Effect::Flush { all_databases } => self.flush(call, step, *all_databases, out),
             Effect::Opaque { reach, why } => self.opaque(call, reach, reason(why), out),
             Effect::Unjudged { key, why } => {
@@ -190,11 +207,16 @@ impl<'a> Keyspace<'a> {
     fn operation(&self, call: &ClientCall, step: &CommandEffect, key: Value, out: &mut Extraction) {
         let reader = self.reader;
         let span = reader.store.span(call.span);
-        let (function, input, output) = match &step.effect {
-            Effect::Get { .. } => ("get", Value::Nil, step.response.clone().map(|value| reader.stored_value(value))),
-            Effect::Put { value, .. } => ("put", reader.stored_value(Value::str(value)), Some(Value::Nil)),
-            _ => ("delete", Value::Nil, Some(Value::Nil)),
-        };
+        let mut operation = step.operation(nanos(span.start()));
+        let is_joint = call.steps.len() > 1 && matches!(&*step.command, "MSET" | "MGET");
+        let own_batch = || is_joint.then(|| Value::list([span_name(span), Value::Int(step.line as i64)]));
+        if let Some(batch) = call.transaction.clone().or_else(own_batch) {
+            out.has_batches = true;
+            let place = reader.numbering.number(span).unwrap_or(0).saturating_add(step.line as i64);
+            operation.fields.extend([CommandField::Batch.with(batch), CommandField::Step.with(place)]);
+        }
+
+        let (function, output) = (operation.function, &operation.output);
         if output.is_none()
             && call.status == Status::Ok
             && let Err(reason) = super::dropped(span, "causet.op.output")
@@ -212,27 +234,40 @@ impl<'a> Keyspace<'a> {
         if function == "get" && call.database.is_none() {
             out.assume(call.span, "spans without `db.namespace` are taken to use database 0");
         }
+        self.record(call, key, operation, out);
+    }
+
+    fn record(&self, call: &ClientCall, key: Value, operation: StringOperation, out: &mut Extraction) {
+        let StringOperation { function, input, output, fields } = operation;
+        let span = self.reader.store.span(call.span);
+        let process = self.reader.process(span);
+        let host = self.reader.store.text(span.process_identity().machine);
+        if !host.is_empty() && !out.hosts.contains_key(&process) {
+            out.hosts.insert(process.clone(), host.into());
+        }
+
         let disputed_output = output.clone().filter(|_| call.is_disputed && function == "get");
-        let completion = output.filter(|_| call.status == Status::Ok).map_or(Completion::Info, Completion::Ok);
-        let (process, function) = (reader.process(span), function.to_owned());
-        out.add(reader, span, SpanOperation { process, function, key, input, completion, disputed_output });
+        let has_run = call.status == Status::Ok && !call.may_be_queued;
+        let completion = output.filter(|_| has_run).map_or(Completion::Info, Completion::Ok);
+        let operation =
+            SpanOperation { process, function: function.to_owned(), key, input, completion, disputed_output };
+
+        let added = out.drafts.len();
+        out.add(self.reader, span, operation);
+        if let Some(draft) = out.drafts.get_mut(added) {
+            draft.command_fields = Some(if fields.is_empty() { Value::Nil } else { Value::map(fields) });
+        }
+    }
+
+    fn add_doubted(&mut self, call: &ClientCall, step: &CommandEffect, why: &'static str, out: &mut Extraction) {
+        let effect = step.effect.clone().doubted(why);
+        self.add(call, &CommandEffect { command: step.command.clone(), line: step.line, effect, response: None }, out);
     }
 
     /// When a call may have taken effect. A span without usable times may have run at any time.
     fn period(&self, call: &ClientCall) -> Range<i64> {
         let (start, end) = self.reader.interval(self.reader.store.span(call.span)).unwrap_or((0, None));
         start..end.filter(|end| *end >= start && call.status == Status::Ok && !call.may_be_queued).unwrap_or(OPEN)
-    }
-
-    fn expire(&mut self, call: &ClientCall, object: Value, deadline: Deadline, replaces: bool, is_applied: bool) {
-        let Range { start, end: ret } = self.period(call);
-        let earliest = match deadline {
-            Deadline::After(nanos) => start.saturating_add(nanos - (nanos / 10).min(CLOCK_TOLERANCE_NANOS)),
-            Deadline::At(nanos) => nanos.saturating_sub(CLOCK_TOLERANCE_NANOS),
-            Deadline::Never => OPEN,
-        };
-        let earliest = earliest.saturating_sub(ROUNDING_NANOS).max(start);
-        self.lifetimes.entry(object).or_default().push(Lifetime { call: start, ret, earliest, replaces, is_applied });
     }
 
     fn flush(&mut self, call: &ClientCall, step: &CommandEffect, all_databases: bool, out: &mut Extraction) {
@@ -280,8 +315,15 @@ impl<'a> Keyspace<'a> {
         }
         keys.extend(reach.keys.iter().chain(&reach.guesses).flat_map(|key| self.objects(key, database)));
 
+        if self.reader.has_model && (!reach.any_key || is_listed) {
+            for key in BTreeSet::from_iter(&keys) {
+                self.record(call, key.clone(), StringOperation::blind(UNKNOWN_WRITE), out);
+            }
+            return out.doubts.push(Doubt::unverified(call.span, keys, reason));
+        }
+
         let Range { start: from, end: until } = self.period(call);
-        let is_bounded = out.scope.keeps_doubted_keys && out.is_cache;
+        let is_bounded = self.reader.has_model && out.is_cache;
         let period = is_bounded.then(|| Loss { from, until, reason: reason.as_str().into() });
         out.doubts.push(Doubt {
             reaches_any_key: reach.any_key && !is_listed,

@@ -1,20 +1,23 @@
 //! The operations of spans before they become a history, and what could not be turned into operations.
 
 use super::commands::Connections;
+use super::selection::Selections;
 use super::{Extracted, Reader, SpanOperation};
 use crate::store::{SpanStore, StoredSpan};
-use causet_checkers::history::expiry::{Flush, Lifetime, expired_read};
+use causet_checkers::history::commands::{Flush, Parse};
 use causet_checkers::history::{
     Complete, Completion, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
 };
+use causet_checkers::models::Options;
 use causet_checkers::order::Sort;
 use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// An operation with its span and its interval.
 pub(super) struct Draft {
-    /// Whether it is a `delete` that stands for a read of an expired key.
-    pub is_expired_read: bool,
+    /// `None` unless it is a command of Redis or a server like it.
+    pub command_fields: Option<Value>,
     pub span: usize,
     pub call: i64,
     pub ret: Option<i64>,
@@ -67,17 +70,17 @@ pub struct Origin {
 #[doc(hidden)]
 pub struct Stream {
     pub(super) connections: Connections,
+    pub(super) selections: Selections,
 }
 
-/// Which operations are extracted, and what is known about the time before them.
+/// Which operations are extracted.
 #[derive(Clone, Copy, Default)]
 #[doc(hidden)]
 pub struct Scope {
     pub period: Period,
-    /// Otherwise, a key may have a TTL from before.
-    pub is_start_known: bool,
-    /// Whether the caller allows for [`Doubt::period`]. Otherwise, a key loses all its operations to a write that is not understood.
-    pub keeps_doubted_keys: bool,
+    /// Whether the caller has the model of Redis strings, and allows for [`Doubt::period`]. Otherwise, a key loses all its
+    /// operations to a write that is no `put` or `delete`.
+    pub has_redis_model: bool,
 }
 
 pub(super) fn nanos(time: u64) -> i64 {
@@ -102,8 +105,10 @@ pub struct Extraction {
     pub(super) scope: Scope,
     /// Whether all operations are commands of Redis or a server like it.
     pub is_cache: bool,
-    /// How many keys went missing although no recorded command explains that.
-    pub unseen_ttls: u64,
+    /// The calls on keys that some process does not record.
+    pub unselected: u64,
+    /// Whether some commands on several keys must take effect together.
+    pub has_batches: bool,
     /// As in [`Extracted`].
     pub refused: Vec<(usize, String)>,
     pub blind: Vec<String>,
@@ -117,8 +122,8 @@ pub struct Extraction {
     pub assumptions: BTreeMap<usize, Vec<Cow<'static, str>>>,
     /// Only of a stream, whose keys have their plain names: where each key was used.
     pub origins: Vec<(Value, Origin)>,
-    /// Only of a stream: the keys in such servers, with the deadlines that they got.
-    pub lifetimes: BTreeMap<Value, Vec<Lifetime>>,
+    /// See [`Recording::hosts`].
+    pub(super) hosts: BTreeMap<String, Arc<str>>,
     /// Only of a stream, whose other keys are not known here.
     pub flushes: Vec<Flush>,
     /// Whether a command has `causet.private`.
@@ -140,7 +145,7 @@ impl Extraction {
                     .push((span.index(), format!("`{function}` of process {process} returns before it was called")));
             }
             Ok((call, ret)) => {
-                self.add_within_period(Draft { span: span.index(), call, ret, operation, is_expired_read: false });
+                self.add_within_period(Draft { span: span.index(), call, ret, operation, command_fields: None });
             }
             Err(reason) => self.refused.push((span.index(), reason)),
         }
@@ -193,7 +198,10 @@ impl Extraction {
     /// What the spans tell about the recording of the history.
     #[doc(hidden)]
     pub fn recording(&self) -> Recording {
+        let commands = self.drafts.iter().filter(|draft| !self.is_cache && draft.command_fields.is_some());
         let mut recording = Recording {
+            cache_keys: commands.map(|draft| draft.operation.key.clone()).collect(),
+            hosts: self.hosts.clone(),
             is_excerpt: self.scope.period.since.is_some(),
             is_cache: self.is_cache,
             has_private_values: self.has_private_values,
@@ -243,14 +251,14 @@ impl Extraction {
     fn build(&self, drafts: impl Iterator<Item = impl Borrow<Draft>>, trusts_outputs: bool) -> History {
         let mut builder = HistoryBuilder::new();
         for draft in drafts {
-            let Draft { span, call, ret, operation, is_expired_read } = draft.borrow();
+            let Draft { span, call, ret, operation, command_fields } = draft.borrow();
             let SpanOperation { process, function, key, input, completion, disputed_output } = operation;
             let trusted = disputed_output.clone().filter(|_| trusts_outputs);
             let completion = trusted.map_or_else(|| completion.clone(), Completion::Ok);
             let (key, input) = (key.clone(), input.clone());
             builder.set_position(*span as u64);
-            if *is_expired_read {
-                builder.set_fields(expired_read());
+            if let Some(fields) = command_fields {
+                builder.set_fields(fields.clone());
             }
             // `add` has checked the interval.
             let _ = builder.operation(Complete { process, function, key, input, call: *call, ret: *ret, completion });
@@ -270,9 +278,13 @@ impl Extraction {
     }
 }
 
-impl From<Extraction> for Extracted {
-    fn from(extraction: Extraction) -> Self {
-        let (history, refused) = (extraction.history(), extraction.unusable());
+impl Extracted {
+    pub(super) fn new(extraction: Extraction, parse: Parse<'_>) -> Self {
+        let (mut history, refused) = (extraction.history(), extraction.unusable());
+        if extraction.drafts.iter().any(|draft| draft.command_fields.is_some()) {
+            history = history.recorded(extraction.recording()).without_deadlines(Options(&[]), parse);
+        }
+
         let spans = (0..).map_while(|index| history.position(index)).map(|span| span as u32).collect();
         let Extraction { blind, idle, conflict, .. } = extraction;
         Self { history, spans, refused, blind, idle, conflict }

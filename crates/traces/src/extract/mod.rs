@@ -6,20 +6,24 @@
 
 mod commands;
 mod database;
-mod expiry;
 mod extraction;
 mod losses;
 mod messaging;
+mod numbering;
 mod processes;
 mod redis;
 mod rules;
+mod selection;
 mod servers;
 mod sets;
+mod strings;
 
 #[doc(hidden)]
 pub use extraction::{Doubt, Extraction, Origin, Scope, Stream};
 #[doc(hidden)]
 pub use losses::{Activity, MissingParent, Sequences};
+#[doc(hidden)]
+pub use numbering::CommandNumbers;
 pub use rules::{Rule, TEMPLATES};
 pub use sets::RuleText;
 pub use sets::{RULE_SETS, RuleSet, rule_set};
@@ -76,7 +80,7 @@ struct SpanOperation {
 /// The operations of a store, in order of its spans.
 /// O(spans · rules). `parse` turns JSON text into a value; text that is not JSON is a string.
 pub fn extract(store: &SpanStore, rules: &[Rule], parse: impl Fn(&str) -> Option<Value>) -> Extracted {
-    extraction(store, rules, &parse, Scope::default(), None).into()
+    Extracted::new(extraction(store, rules, &parse, Scope::default(), None), &parse)
 }
 
 /// The same with all that is known about the operations. `stream`: if the store is only one part of a stream of spans.
@@ -86,15 +90,19 @@ pub fn extraction(
     rules: &[Rule],
     parse: &dyn Fn(&str) -> Option<Value>,
     scope: Scope,
-    mut stream: Option<&mut Stream>,
+    stream: Option<&mut Stream>,
 ) -> Extraction {
     let mut out = Extraction { scope, ..Extraction::default() };
     let is_partial = stream.is_some();
-    let reader = Reader::new(store, parse, is_partial);
+    let reader = Reader::new(store, parse, scope, is_partial);
+    let mut own = Stream::default();
+    let stream = stream.unwrap_or(&mut own);
+    out.refused.extend(stream.selections.add(store));
+
     for (convention, spans) in reader.read_spans(rules, &mut out) {
         match convention {
             Convention::Database { is_replicated } => {
-                database::extract(&reader, &spans, is_replicated, stream.as_deref_mut(), &mut out);
+                database::extract(&reader, &spans, is_replicated, stream, is_partial, &mut out);
             }
             Convention::Messaging { by_partition } => {
                 out.is_cache = false;
@@ -104,8 +112,11 @@ pub fn extraction(
     }
     out.finish(store);
     let sampling = Sampling::new(store);
-    out.is_sampled = out.drafts.iter().any(|draft| sampling.weight(store.span(draft.span)) > 1.0)
-        || !out.drafts.is_empty() && Sampling::is_sample_of_jaeger(store);
+    // Numbers show exactly what a sampler has dropped.
+    let mut unnumbered =
+        out.drafts.iter().map(|it| store.span(it.span)).filter(|span| reader.numbering.number(*span).is_none());
+    out.is_sampled = unnumbered.clone().any(|span| sampling.weight(span) > 1.0)
+        || unnumbered.next().is_some() && Sampling::is_sample_of_jaeger(store);
     if !is_partial {
         processes::keep_client_order(store, &mut out.drafts, |span| find(span, reader.process).is_some());
     }
@@ -174,13 +185,17 @@ struct Reader<'a> {
     status: Option<Sym>,
     process: Option<Sym>,
     thread: Option<Sym>,
+    transaction: Option<Sym>,
+    numbering: numbering::NumberKeys,
     framings: FramingKeys,
+    /// See [`Scope::has_redis_model`].
+    has_model: bool,
     /// Service and name of spans that carry operations, if attributes of other spans were dropped.
     carriers: HashSet<(Sym, Sym)>,
 }
 
 impl<'a> Reader<'a> {
-    fn new(store: &'a SpanStore, parse: &'a dyn Fn(&str) -> Option<Value>, is_partial: bool) -> Self {
+    fn new(store: &'a SpanStore, parse: &'a dyn Fn(&str) -> Option<Value>, scope: Scope, is_partial: bool) -> Self {
         let key = |name: &str| store.key(name);
         let function = key("causet.op.f");
         let is_whole = store.iter().all(|span| span.dropped()[0] == 0);
@@ -197,6 +212,9 @@ impl<'a> Reader<'a> {
             status: key("causet.op.status"),
             process: key("causet.op.process"),
             thread: key("thread.id"),
+            transaction: key("causet.redis.transaction"),
+            numbering: numbering::NumberKeys::new(store),
+            has_model: scope.has_redis_model,
             framings: FramingKeys::new(store),
         }
     }

@@ -1,6 +1,7 @@
 //! What a command of Redis, Valkey or Memcached does to string keys, as far as the text in a span shows it.
 
 use crate::statements::redis::{CommandClass, CommandLine};
+use causet_checkers::history::commands::{APPEND, INCREMENT, TAKE};
 
 /// What a command does.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,9 +14,23 @@ pub(super) enum Effect {
     Put {
         key: String,
         value: String,
+        options: SetOptions,
     },
+    /// `count`: the response that shows that this key was present.
     Delete {
         key: String,
+        count: Option<usize>,
+    },
+    /// `count`: the number of keys in the command.
+    Exists {
+        key: String,
+        count: usize,
+    },
+    /// Another write that the model has, with its function.
+    Update {
+        key: String,
+        function: &'static str,
+        argument: Option<String>,
     },
     /// `replaces`: whether an earlier deadline certainly ends.
     Expire {
@@ -43,6 +58,23 @@ pub(super) enum Effect {
     EndOfTransaction,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct SetOptions {
+    /// `None` with `KEEPTTL`.
+    pub deadline: Option<Deadline>,
+    /// `XX` or `NX`.
+    pub if_present: Option<bool>,
+    pub returns_old: bool,
+}
+
+impl SetOptions {
+    const NONE: Self = Self { deadline: Some(Deadline::Never), if_present: None, returns_old: false };
+
+    pub(super) fn is_plain(self) -> bool {
+        self.deadline.is_some() && self.if_present.is_none() && !self.returns_old
+    }
+}
+
 /// When a key expires, in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Deadline {
@@ -62,7 +94,7 @@ pub(super) struct Reach {
 }
 
 const REDACTED: &str = "is redacted";
-const NOT_MODELED: &str = "is not understood";
+pub(super) const NOT_MODELED: &str = "is not understood";
 const UNEXPECTED_ARGUMENTS: &str = "has arguments that are not understood";
 
 const SECOND: i64 = 1_000_000_000;
@@ -86,7 +118,22 @@ impl CommandLine {
             "MGET" if count > 0 => (0..count).map(|at| self.get(at, Some((at, count)))).collect(),
             "MGET" => vec![self.unjudged(REDACTED)],
             "GETEX" => self.get_and_expire(),
-            "SET" | "SETEX" | "PSETEX" => self.set().unwrap_or_else(|| vec![self.opaque([0], UNEXPECTED_ARGUMENTS)]),
+            "SET" | "SETEX" | "PSETEX" | "SETNX" | "GETSET" => {
+                vec![self.set().unwrap_or_else(|| self.opaque([0], UNEXPECTED_ARGUMENTS))]
+            }
+            // Memcached's commands of these names neither create a key nor go below zero.
+            "INCR" | "DECR" | "INCRBY" | "DECRBY" | "APPEND" | "GETDEL" if !is_memcached => {
+                vec![self.update().unwrap_or_else(|| self.opaque([0], UNEXPECTED_ARGUMENTS))]
+            }
+            "EXISTS" if !self.is_redacted() => {
+                self.arguments.iter().flatten().map(|key| Effect::Exists { key: key.clone(), count }).collect()
+            }
+            "LMOVE" | "BLMOVE" | "RPOPLPUSH" | "BRPOPLPUSH" | "SMOVE" if !self.is_redacted() && count > 1 => {
+                vec![self.opaque([0, 1], NOT_MODELED)]
+            }
+            "BLPOP" | "BRPOP" | "BZPOPMAX" | "BZPOPMIN" if !self.is_redacted() && count > 1 => {
+                vec![self.opaque(0..count - 1, NOT_MODELED)]
+            }
             "MSET" if count > 0 && count.is_multiple_of(2) => (0..count).step_by(2).map(|at| self.put(at)).collect(),
             "MSETNX" if count > 0 && count.is_multiple_of(2) => vec![self.opaque((0..count).step_by(2), NOT_MODELED)],
             "DEL" | "UNLINK" | "DELETE" if count > 0 => (0..count).map(|at| self.delete(at)).collect(),
@@ -134,16 +181,16 @@ impl CommandLine {
 
     /// Redis requires that a script gets its keys as arguments. One that gets none may write any key.
     fn script(&self) -> Effect {
-        let words = self.arguments.iter().flatten();
-        let pieces = words.clone().flat_map(|word| word.split(['\'', '"']));
-        let guesses = words.clone().cloned().chain(pieces.map(str::to_owned)).collect();
         let reach = match self.argument(1).and_then(|count| count.parse::<usize>().ok()) {
             Some(count) => {
                 let keys: Vec<String> = self.arguments.iter().skip(2).take(count).flatten().cloned().collect();
-                Reach { any_key: count == 0 || keys.len() < count, keys, guesses, any_database: false }
+                Reach { any_key: count == 0 || keys.len() < count, keys, ..Reach::default() }
             }
             // The source is not quoted, so it is unknown where the arguments begin.
             None => {
+                let words = self.arguments.iter().flatten();
+                let pieces = words.clone().flat_map(|word| word.split(['\'', '"']));
+                let guesses = words.clone().cloned().chain(pieces.map(str::to_owned)).collect();
                 let uses_keys = words.clone().any(|word| word.contains("KEYS"));
                 Reach { any_key: self.is_redacted() || !uses_keys, guesses, ..Reach::default() }
             }
@@ -157,25 +204,57 @@ impl CommandLine {
 
     fn put(&self, at: usize) -> Effect {
         let pair = self.argument(at).zip(self.argument(at + 1));
-        pair.map_or_else(|| self.opaque([at], REDACTED), |(key, value)| Effect::Put { key, value })
+        pair.map_or_else(
+            || self.opaque([at], REDACTED),
+            |(key, value)| Effect::Put { key, value, options: SetOptions::NONE },
+        )
     }
 
     fn delete(&self, at: usize) -> Effect {
-        self.argument(at).map_or_else(|| self.opaque([at], REDACTED), |key| Effect::Delete { key })
+        let count = Some(self.arguments.len()).filter(|_| self.name != "DELETE");
+        self.argument(at).map_or_else(|| self.opaque([at], REDACTED), |key| Effect::Delete { key, count })
     }
 
-    /// `SET`, `SETEX` or `PSETEX`, if it certainly replaces the value and its deadline.
-    fn set(&self) -> Option<Vec<Effect>> {
-        let (value, deadline) = match (&*self.name, self.arguments.len()) {
-            ("SET", 2) => (1, None),
-            ("SET", 4) => (1, Some(self.deadline(&self.argument(2)?, 3)?)),
-            ("SETEX", 3) => (2, Some(self.deadline("EX", 1)?)),
-            ("PSETEX", 3) => (2, Some(self.deadline("PX", 1)?)),
+    /// `SET` or one of its older forms.
+    fn set(&self) -> Option<Effect> {
+        let (value, options) = match (&*self.name, self.arguments.len()) {
+            ("SET", _) => (1, self.set_options()?),
+            ("SETEX", 3) => (2, SetOptions { deadline: Some(self.deadline("EX", 1)?), ..SetOptions::NONE }),
+            ("PSETEX", 3) => (2, SetOptions { deadline: Some(self.deadline("PX", 1)?), ..SetOptions::NONE }),
+            ("SETNX", 2) => (1, SetOptions { if_present: Some(false), ..SetOptions::NONE }),
+            ("GETSET", 2) => (1, SetOptions { returns_old: true, ..SetOptions::NONE }),
             _ => return None,
         };
-        let (key, value) = (self.argument(0)?, self.argument(value)?);
-        let expiry = deadline.map(|deadline| Effect::Expire { key: key.clone(), deadline, replaces: true });
-        Some([Effect::Put { key, value }].into_iter().chain(expiry).collect())
+        Some(Effect::Put { key: self.argument(0)?, value: self.argument(value)?, options })
+    }
+
+    fn set_options(&self) -> Option<SetOptions> {
+        let mut options = SetOptions::NONE;
+        let mut positions = 2..self.arguments.len();
+        while let Some(at) = positions.next() {
+            match &*self.argument(at)?.to_ascii_uppercase() {
+                "NX" => options.if_present = Some(false),
+                "XX" => options.if_present = Some(true),
+                "GET" => options.returns_old = true,
+                "KEEPTTL" => options.deadline = None,
+                unit => options.deadline = Some(self.deadline(unit, positions.next()?)?),
+            }
+        }
+        Some(options)
+    }
+
+    fn update(&self) -> Option<Effect> {
+        let amount = || self.argument(1)?.parse::<i64>().ok();
+        let (function, argument) = match (&*self.name, self.arguments.len()) {
+            ("INCR", 1) => (INCREMENT, Some("1".to_owned())),
+            ("DECR", 1) => (INCREMENT, Some("-1".to_owned())),
+            ("INCRBY", 2) => (INCREMENT, Some(amount()?.to_string())),
+            ("DECRBY", 2) => (INCREMENT, Some(amount()?.checked_neg()?.to_string())),
+            ("APPEND", 2) => (APPEND, Some(self.argument(1)?)),
+            ("GETDEL", 1) => (TAKE, None),
+            _ => return None,
+        };
+        Some(Effect::Update { key: self.argument(0)?, function, argument })
     }
 
     /// The deadline in an argument, with a unit as in the options of `SET`.
@@ -202,7 +281,7 @@ impl CommandLine {
         // Further arguments are conditions.
         let replaces = self.arguments.len() <= 2;
         match deadline {
-            Some(Deadline::After(..=0)) if replaces => Effect::Delete { key },
+            Some(Deadline::After(..=0)) if replaces => Effect::Delete { key, count: None },
             Some(deadline) => Effect::Expire { key, deadline, replaces },
             None => self.opaque([0], UNEXPECTED_ARGUMENTS),
         }
@@ -239,16 +318,21 @@ impl Effect {
     /// The key whose value it determines.
     pub(super) fn written_key(&self) -> Option<&str> {
         match self {
-            Self::Put { key, .. } | Self::Delete { key } => Some(key),
+            Self::Put { key, .. } | Self::Delete { key, .. } | Self::Update { key, .. } => Some(key),
             _ => None,
         }
+    }
+
+    /// Whether what it writes or returns depends on the value before it.
+    pub(super) fn reads_and_writes(&self) -> bool {
+        matches!(self, Self::Update { .. }) || matches!(self, Self::Put { options, .. } if !options.is_plain())
     }
 
     /// The same if it is unknown whether or when the command ran.
     pub(super) fn doubted(self, why: &'static str) -> Self {
         match self {
-            Self::Get { key, .. } => Self::Unjudged { key: Some(key), why },
-            Self::Put { key, .. } | Self::Delete { key } | Self::Expire { key, .. } => {
+            Self::Get { key, .. } | Self::Exists { key, .. } => Self::Unjudged { key: Some(key), why },
+            Self::Put { key, .. } | Self::Delete { key, .. } | Self::Update { key, .. } | Self::Expire { key, .. } => {
                 Self::Opaque { reach: Reach { keys: vec![key], ..Reach::default() }, why }
             }
             Self::Flush { .. } => Self::anything(why),

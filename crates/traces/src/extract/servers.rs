@@ -52,17 +52,16 @@ impl<'a> Servers<'a> {
         // By key and value: the server that was asked to write it, and when first; `None` if several were.
         let mut written: BTreeMap<(&str, Value), Option<(&str, u64)>> = BTreeMap::new();
         for (call, step) in steps() {
-            if let Effect::Put { key, value } = &step.effect {
+            if let Effect::Put { key, value, .. } = &step.effect {
                 let start = reader.store.span(call.span).start();
                 let server = names.server(call);
-                let only =
-                    written.entry((key, reader.stored_value(Value::str(value)))).or_insert(Some((server, start)));
+                let only = written.entry((key, reader.loosely(&Value::str(value)))).or_insert(Some((server, start)));
                 *only = only.filter(|(earlier, _)| *earlier == server).map(|(_, first)| (server, first.min(start)));
             }
         }
         for (call, step) in steps().filter(|(call, _)| call.status == Status::Ok) {
             let (Effect::Get { key, .. }, Some(value)) = (&step.effect, &step.response) else { continue };
-            let Some(only) = written.get(&(&**key, reader.stored_value(value.clone()))) else { continue };
+            let Some(only) = written.get(&(&**key, reader.loosely(value))) else { continue };
             let only = only.filter(|_| !value.is_nil());
             if let Some((writer, _)) = only.filter(|(_, start)| *start <= reader.store.span(call.span).end()) {
                 let (one, other) = (self.group(writer), self.group(names.server(call)));

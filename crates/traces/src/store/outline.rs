@@ -20,6 +20,7 @@ impl SpanStore {
         let mut ids = HashSet::default();
         let mut suspects = self.suspects(0).into_iter().map(|span| self.span(span as usize));
         suspects.all(|span| ids.insert((span.trace(), span.id())))
+            && self.marks().next().is_none()
             && self.repaired().defects.is_empty()
             && self.contradiction_fails.is_none()
     }

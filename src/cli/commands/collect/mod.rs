@@ -4,18 +4,19 @@ mod settings;
 
 use crate::cli::args::{Configuration, Global};
 use crate::cli::ids::Ids;
-use crate::cli::{limits, notes, output};
+use crate::cli::{limits, model, notes, output};
 use crate::collect::{
     Addresses, Announce, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Route,
     StoreOptions, TlsOptions,
 };
 use crate::detect::Settings;
 use crate::external::ModelProgram;
-use crate::pipeline::CheckOptions;
 use crate::pipeline::plan::Plan;
+use crate::pipeline::{CheckOptions, OperationOrder, clocks_within};
 use crate::registry::no_such;
 use crate::report::{last_line, news, news_as_json};
-use crate::units::{duration, size};
+use crate::units::{ClockDifference, duration, size};
+use causet_checkers::history::Value;
 use causet_checkers::verdict::CauseKind;
 use causet_gate::config::Loaded;
 use causet_gate::rules;
@@ -96,6 +97,12 @@ struct Judging {
     /// Model of the objects, such as kv [default: inferred from the operations]
     #[arg(long, value_name = "ID", value_parser = Ids::Of(&["models"]), hide_possible_values = true, requires = "check")]
     model: Option<String>,
+    /// Model option, such as evicts=true; the value is JSON; repeatable
+    #[arg(long, value_name = "NAME=VALUE", value_parser = model::option, requires = "check")]
+    model_option: Vec<(String, Value)>,
+    /// Report only violations that remain under this much clock skew, such as 5ms; 0 trusts the clocks of all hosts
+    #[arg(long, value_name = "DURATION", value_parser = clock_uncertainty)]
+    clock_uncertainty: Option<OperationOrder>,
     /// Wait this long for late spans before checking a trace, since exporters send spans in batches
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "10s")]
     max_delay: Duration,
@@ -240,6 +247,14 @@ fn listen(text: &str) -> Result<Listen, String> {
     }
 }
 
+fn clock_uncertainty(text: &str) -> Result<OperationOrder, String> {
+    let difference = ClockDifference::try_from(text.to_owned())?;
+    if !difference.processes.is_empty() {
+        return Err("the live check takes one bound for all processes, such as 5ms".to_owned());
+    }
+    Ok(OperationOrder::Times(clocks_within(&difference)))
+}
+
 fn addresses(listen: &[Listen]) -> Addresses {
     let mut addresses = CollectOptions::default().addresses;
     for (service, host, port) in listen {
@@ -280,7 +295,13 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         ..StoreOptions::new(folder)
     });
     let defaults = CollectOptions::default();
-    let (checks, thresholds) = questions(args, loaded)?;
+    let (mut checks, thresholds) = questions(args, loaded)?;
+    if let Some(order) = &args.live.clock_uncertainty {
+        if checks.is_empty() {
+            return Err("--clock-uncertainty needs --property, or a [[check]] in causet.toml".to_owned());
+        }
+        checks.iter_mut().for_each(|check| check.order = order.clone());
+    }
     let mut collector = Collector::new(CollectOptions {
         addresses: addresses(&args.listen),
         store,
@@ -338,12 +359,20 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             .iter()
             .zip(&collector.options.checks)
             .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
-        let violations = counting.clone().filter(|(summary, _)| summary.violations > 0).map(|_| Answer::Violated);
-        let has_verdicts = !counting.clone().any(|(summary, _)| summary.has_no_verdict());
-        let ruling = Ruling::new(violations, counting.map(|(summary, _)| summary.coverage()).collect());
+        let counting: Vec<_> = counting.map(|(summary, _)| summary).collect();
+        let has_verdicts = !counting.iter().any(|summary| summary.has_no_verdict() || summary.suspects_skew());
+        let shown = if counting.is_empty() {
+            summaries.iter().filter(|it| it.has_operations()).collect()
+        } else {
+            counting.clone()
+        };
+        let [ruling, shown] = [counting, shown].map(|summaries| {
+            let violations = summaries.iter().filter(|summary| summary.violations > 0).map(|_| Answer::Violated);
+            Ruling::new(violations, summaries.iter().map(|summary| summary.coverage()).collect())
+        });
 
         // Standard output has only problems.
-        last_line(&ruling).iter().for_each(|line| notes::note_formatted(line));
+        last_line(&shown).iter().for_each(|line| notes::note_formatted(line));
 
         // A correct system that is watched for a while may be idle, or cut off where it looks wrong.
         Ok(ruling.exit_code(Leniency { violated: false, unknown: has_verdicts, empty: true }))
@@ -373,7 +402,8 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
     if !properties.is_empty() {
         let rules = loaded.map(rules::rules).transpose().map_err(lines)?.unwrap_or_default();
         let (properties, model, rules) = (properties.clone(), model.clone(), Arc::new(rules));
-        let options = CheckOptions { properties, model, rules, ..CheckOptions::default() };
+        let model_options = args.live.model_option.clone();
+        let options = CheckOptions { properties, model, model_options, rules, ..CheckOptions::default() };
         options.validate()?;
         return Ok((vec![options], thresholds));
     }

@@ -13,10 +13,10 @@ use crate::check::request::{Source, known_as};
 use crate::check::suggest::renamed;
 use crate::check::workload::Workload;
 use crate::cluster::splits::{Shift, Survey};
-use crate::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
+use crate::{CheckOptions, CheckRequest, Context, Data};
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
-use causet_checkers::{Clocks, Query, prepare, properties};
+use causet_checkers::{Query, prepare, properties};
 use causet_formats::UNNAMED_PROCESS;
 use causet_report::outcome::{InputAccount, InputState, RemarkKind, Report};
 use causet_report::units::show_count;
@@ -48,7 +48,7 @@ pub(super) struct Planned {
 
 /// Refuses the options that need all keys together.
 pub(super) fn refuse_options(options: &CheckOptions) -> Result<(), String> {
-    if !matches!(options.order, OperationOrder::Times(Clocks::Exact)) {
+    if !options.order.trusts_times() {
         return Err(refusal("uncertain clocks and the causal order tie the operations of all keys together"));
     }
     if options.fail_fast {

@@ -44,7 +44,7 @@ pub fn is_optional(workload: &Workload) -> bool {
     is_same(workload, &MULTI_KEY) || sends_commands(workload)
 }
 
-/// Whether a workload sends commands of Redis. No model has these, so only the lab can judge its history.
+/// Whether a workload sends commands of Redis. No model has these, so the lab restates its history.
 pub fn sends_commands(workload: &Workload) -> bool {
     is_same(workload, &EXPIRY) || is_same(workload, &TRANSACTIONS)
 }

@@ -43,10 +43,31 @@ pub struct Repaired<'a> {
 const EPOCH_NS: u64 = 1_000_000_000_000_000;
 
 impl SpanStore {
+    /// The spans of the application, without those by which the Redis hooks mark the life of a process.
+    #[doc(hidden)]
+    pub fn without_marks(&self) -> Cow<'_, Self> {
+        match self.marks().next() {
+            None => Cow::Borrowed(self),
+            Some(_) => {
+                let mut keep = vec![true; self.len()];
+                self.marks().for_each(|span| keep[span] = false);
+                Cow::Owned(self.select(&keep))
+            }
+        }
+    }
+
+    /// The positions of those marks.
+    #[doc(hidden)]
+    pub fn marks(&self) -> impl Iterator<Item = usize> {
+        let key = self.key(crate::semconv::REDIS_MARK);
+        key.into_iter()
+            .flat_map(move |key| self.iter().filter(move |span| span.attribute(key).is_some()).map(|span| span.index()))
+    }
+
     /// Repairs ids, parents and times. O(spans) if nothing is wrong.
     #[doc(hidden)]
     pub fn repaired(&self) -> Repaired<'_> {
-        let mut repaired = Repaired { store: Cow::Borrowed(self), defects: Vec::new() };
+        let mut repaired = Repaired { store: self.without_marks(), defects: Vec::new() };
         repaired.apply(Defect::CutTraceId, ids::join_cut_traces);
         repaired.apply(Defect::SpanInParts, parts::merge);
         repaired.apply(Defect::SharedSpanId, ids::separate_shared);

@@ -42,7 +42,10 @@ class Command:
         """`True` stands for a reply that is not checked, and may be large or secret."""
         if self.name == "MGET" and isinstance(reply, list):
             return [self._stored_value(item) for item in reply]
-        if self.name in ("GET", "GETEX", "MGET"):
+        returns_old = self.name == "SET" and b"GET" in (option.upper() for option in self.arguments[2:])
+        if returns_old and isinstance(reply, bool):
+            return True
+        if returns_old or self.name in ("GET", "GETDEL", "GETEX", "GETSET", "MGET"):
             return self._stored_value(reply)
         if reply in ("QUEUED", b"QUEUED"):
             return "QUEUED"

@@ -6,19 +6,24 @@ The instrumentation's own hooks never see the commands of a pipeline, and can't 
 import json
 import logging
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
-from functools import cache, wraps
+from functools import wraps
 from importlib import import_module
 from inspect import iscoroutinefunction
 from types import FunctionType
 from typing import Any
 
 from opentelemetry import trace
+from opentelemetry.context import Context
 
+from causet._redis.clients import INSTRUMENTATION, commands_of, is_transaction, location, sdk_tracer
 from causet._redis.encoding import Command, ConvertedReplyError
+from causet._redis.ledger import Ledger
+from causet._redis.selection import Selection
 
-INSTRUMENTATION = "opentelemetry.instrumentation.redis"
+# The ledger of this process, once the hooks are installed.
+installed: list[Ledger] = []
 
 # A command may run others, as when it asks a sentinel for the primary.
 annotated_span: ContextVar[object] = ContextVar("causet_redis_span", default=None)
@@ -27,13 +32,11 @@ annotated_span: ContextVar[object] = ContextVar("causet_redis_span", default=Non
 class Call:
     """The span of a command or a pipeline."""
 
-    def __init__(self, span: Any, client: Any, args: Sequence[object], *, is_pipeline: bool) -> None:
+    def __init__(self, span: Any, client: Any, commands: list[Command], *, is_pipeline: bool) -> None:
+        self._commands = commands
         self._span = span
         self._is_pipeline = is_pipeline
         self._statement_keys = [key for key in ("db.query.text", "db.statement") if key in span.attributes]
-
-        encode = getattr(client, "cluster_client", getattr(client, "_client", client)).get_encoder().encode
-        self._commands = [Command(each, encode) for each in (queued_commands(client) if is_pipeline else [args])]
 
         span.set_attribute("causet.private", value=True)
         for key in self._statement_keys:
@@ -41,11 +44,18 @@ class Call:
         if not is_pipeline:
             span.set_attribute("db.redis.args_length", 1 + len(self._commands[0].arguments))
 
-        # The instrumentation omits the system for a cluster, and the database under the stable conventions.
+        # The instrumentation omits the system for a cluster.
         if "db.system" not in span.attributes:
             span.set_attribute("db.system.name", "redis")
-        options = getattr(getattr(client, "connection_pool", None), "connection_kwargs", {})
-        span.set_attribute("db.namespace", str(options.get("db") or 0))
+        if is_pipeline and is_transaction(client):
+            span.set_attribute("causet.redis.transaction", f"t{span.get_span_context().span_id:016x}")
+
+    def locate(self, client: Any) -> None:
+        """An asynchronous cluster knows its nodes only after its first command."""
+        attributes = location(client)
+        self._span.set_attributes(attributes)
+        if "net.peer.name" in self._span.attributes and "server.address" in attributes:
+            self._span.set_attribute("net.peer.name", attributes["server.address"])
 
     def succeed(self, response: Any) -> None:
         replies = response if self._is_pipeline else [response]
@@ -62,21 +72,14 @@ class Call:
         """The instrumentation marks neither a cancelled task nor a `WatchError` as an error."""
         # A lost connection also raises `WatchError`, perhaps after the commit.
         is_aborted = type(error).__name__ == "WatchError" and str(error) == "Watched variable changed."
-        self._span.set_attribute("causet.op.status", "fail" if is_aborted else "info")
+        lacks_script = type(error).__name__ == "NoScriptError" and not self._is_pipeline
+        self._span.set_attribute("causet.op.status", "fail" if is_aborted or lacks_script else "info")
 
     def _set_whole(self, key: str, text: str) -> None:
         """A value that the SDK's length limit cuts would look like another value."""
         self._span.set_attribute(key, text)
         if self._span.attributes.get(key) != text:
             self._span.set_attributes(dict.fromkeys(self._statement_keys, "TRUNCATED ?"))
-
-
-def queued_commands(pipeline: Any) -> list[Sequence[object]]:
-    """Where the queue is depends on the class and the version."""
-    owners = [getattr(pipeline, "_execution_strategy", None), pipeline]
-    names = ["command_queue", "_command_queue", "command_stack", "_command_stack"]
-    queue = next(getattr(owner, name) for owner in owners for name in names if hasattr(owner, name))
-    return [command.args if hasattr(command, "args") else command[0] for command in queue]
 
 
 @contextmanager
@@ -88,39 +91,84 @@ def contained() -> Iterator[None]:
         logging.getLogger("causet").warning("a Redis command was not recorded: %s", type(error).__name__)
 
 
-@contextmanager
-def recording(client: Any, args: Sequence[object], *, is_pipeline: bool) -> Iterator[Callable[[Any], None]]:
-    """Yields the function that takes the response."""
-    span = trace.get_current_span()
+def is_of_instrumentation(span: Any) -> bool:
     scope = getattr(span, "instrumentation_scope", None)
-    call = None
-    if scope and scope.name == INSTRUMENTATION and span.is_recording() and span is not annotated_span.get():
-        with contained():
-            call = Call(span, client, args, is_pipeline=is_pipeline)
-    if call is None:
-        yield lambda _: None
-        return
+    return bool(scope and scope.name == INSTRUMENTATION and span.is_recording())
 
-    outer = annotated_span.get()
+
+def is_suppressed() -> bool:
+    return not import_module("opentelemetry.instrumentation.utils").is_instrumentation_enabled()
+
+
+def start_unsampled(ledger: Ledger, commands: list[Command], *, is_pipeline: bool) -> Any:
+    """A span for selected commands that the sampler has dropped. It is a root, since its parent is not exported."""
+    attributes: dict[str, str | int] = {"db.query.text": "?"}
+    if is_pipeline:
+        attributes["db.redis.pipeline_length"] = len(commands)
+    name = "PIPELINE" if is_pipeline else commands[0].name
+    return ledger.tracer.start_span(name, Context(), trace.SpanKind.CLIENT, attributes)
+
+
+def begin(ledger: Ledger, client: Any, method: str, args: Sequence[object], cleanup: ExitStack) -> Call | None:
+    """Numbers a call, and records it if it has a span or needs one."""
+    if ledger.tracer is None and (tracer := sdk_tracer(getattr(client, method))):
+        ledger.attach(tracer)
+    ledger.announce()
+
+    is_pipeline = method == "execute"
+    commands = commands_of(client, args, is_pipeline=is_pipeline)
+    selected = sum(map(ledger.selection.includes, commands)) if ledger.selection else len(commands)
+
+    span: Any = trace.get_current_span()
+    if not is_of_instrumentation(span):
+        span = None
+        if ledger.selection and selected and ledger.tracer and not is_suppressed():
+            span = start_unsampled(ledger, commands, is_pipeline=is_pipeline)
+            cleanup.callback(span.end)
+    if selected:
+        cleanup.callback(ledger.finish, ledger.begin(selected), span)
+    if span is None:
+        return None
+
+    if ledger.selection:
+        span.set_attribute("causet.redis.keys", str(ledger.selection))
+    call = Call(span, client, commands, is_pipeline=is_pipeline)
+    cleanup.callback(call.locate, client)
+    return call
+
+
+@contextmanager
+def recording(client: Any, method: str, args: Sequence[object]) -> Iterator[Callable[[Any], None]]:
+    """Yields the function that takes the response."""
+    span, outer = trace.get_current_span(), annotated_span.get()
+    cleanup = ExitStack()
+    call = None
+    if span is not outer:
+        with contained():
+            call = begin(installed[0], client, method, args, cleanup)
+
     annotated_span.set(span)
     try:
-        yield call.succeed
+        yield call.succeed if call else lambda _: None
     except BaseException as error:
-        call.fail(error)
+        if call:
+            call.fail(error)
         raise
     finally:
         annotated_span.set(outer)
+        with contained():
+            cleanup.close()
 
 
-def recorded(method: Any, *, is_pipeline: bool) -> Any:
+def recorded(method: Any, name: str) -> Any:
     def function(client: Any, /, *args: Any, **kwargs: Any) -> Any:
-        with recording(client, args, is_pipeline=is_pipeline) as record:
+        with recording(client, name, args) as record:
             response = method(client, *args, **kwargs)
             record(response)
             return response
 
     async def coroutine(client: Any, /, *args: Any, **kwargs: Any) -> Any:
-        with recording(client, args, is_pipeline=is_pipeline) as record:
+        with recording(client, name, args) as record:
             response = await method(client, *args, **kwargs)
             record(response)
             return response
@@ -128,25 +176,31 @@ def recorded(method: Any, *, is_pipeline: bool) -> Any:
     return wraps(method)(coroutine if iscoroutinefunction(method) else function)
 
 
-def wrap_inside_span(owner: Any, name: str, *, is_pipeline: bool) -> None:
+def wrap_inside_span(owner: Any, name: str) -> None:
     """If OpenTelemetry came first, the method is a proxy of `wrapt`, and our wrapper goes beneath it."""
-    method = vars(owner)[name]
+    method, attribute = vars(owner)[name], name
     while hasattr(method, "__wrapped__"):
         # A proxy passes `isinstance`.
         if type(method) is not FunctionType:
-            owner, name = method, "__wrapped__"
+            owner, attribute = method, "__wrapped__"
         method = method.__wrapped__
-    setattr(owner, name, recorded(getattr(owner, name), is_pipeline=is_pipeline))
+    setattr(owner, attribute, recorded(getattr(owner, attribute), name))
 
 
-@cache
-def install() -> None:
+def install(selection: Selection | None) -> None:
+    if installed:
+        if selection not in (None, installed[0].selection):
+            raise ValueError("instrument_redis was already called with another selection of keys")
+        return
+
+    import_module("redis")
+    installed.append(Ledger(selection))
     for package in ("redis", "redis.asyncio"):
         client = import_module(f"{package}.client")
-        wrap_inside_span(client.Redis, "execute_command", is_pipeline=False)
-        wrap_inside_span(client.Pipeline, "immediate_execute_command", is_pipeline=False)
-        wrap_inside_span(client.Pipeline, "execute", is_pipeline=True)
+        wrap_inside_span(client.Redis, "execute_command")
+        wrap_inside_span(client.Pipeline, "immediate_execute_command")
+        wrap_inside_span(client.Pipeline, "execute")
 
         cluster = import_module(f"{package}.cluster")
-        wrap_inside_span(cluster.RedisCluster, "execute_command", is_pipeline=False)
-        wrap_inside_span(cluster.ClusterPipeline, "execute", is_pipeline=True)
+        wrap_inside_span(cluster.RedisCluster, "execute_command")
+        wrap_inside_span(cluster.ClusterPipeline, "execute")

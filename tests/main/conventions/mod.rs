@@ -1,5 +1,7 @@
 //! Operations from the spans of database and messaging clients, and from SDKs with coarse clocks.
 
+mod redis;
+
 use crate::kit::Random;
 use causet::extract::{Rule, RuleText, rule_set};
 use causet::outcome::Answer::{self, Holds, Unknown, Violated};
@@ -176,14 +178,9 @@ fn writes_that_are_understood_are_checked() {
 #[test]
 fn a_write_that_is_not_understood_makes_only_its_key_unknown() {
     for write in [
-        "INCR k",
-        "APPEND k x",
+        "INCRBYFLOAT k 1.5",
         "SETRANGE k 0 x",
-        "GETDEL k",
-        "GETSET k b",
-        "SETNX k b",
-        "SET k b XX",
-        "SET k b KEEPTTL",
+        "SET k b IFEQ a",
         "SET k two words",
         "SET k b EX 5 @db.redis.args_length=3",
         "SET k ?",
@@ -219,7 +216,7 @@ fn a_write_that_is_not_understood_makes_only_its_key_unknown() {
             }
         }
     }
-    let spans = script("SET j 1 | GET j -> 1 | INCR k", command);
+    let spans = script("SET j 1 | GET j -> 1 | SETBIT k 0 1", command);
     let lenient = result(&spans, &CheckOptions { lenient: true, ..set("database") });
     assert_eq!((lenient.answer, undecided(&lenient)), (Holds, vec!["k".to_owned()]));
     let levels = result(&spans, &CheckOptions { properties: vec!["strongest".to_owned()], ..set("database") });
@@ -434,7 +431,6 @@ impl Oracle {
 #[test]
 fn a_correct_server_is_never_violated() {
     let mut random = Random::new(1);
-    let mut holding = 0;
     for run in 0..100 {
         let mut databases = [Oracle::default(), Oracle::default()];
         let (mut now, mut spans) = (10 * MILLISECOND, Vec::new());
@@ -452,11 +448,8 @@ fn a_correct_server_is_never_violated() {
             spans.push(span);
         }
         let found = result(&spans, &set("database"));
-        let has_increments = spans.iter().any(|span| span.attributes["db.query.text"].starts_with("INCR"));
-        assert_eq!(found.answer, if has_increments { Unknown } else { Holds }, "run {run}: {found:?}");
-        holding += usize::from(!has_increments);
+        assert_eq!(found.answer, Holds, "run {run}: {found:?}");
     }
-    assert!(holding > 30, "{holding}");
 }
 
 #[test]

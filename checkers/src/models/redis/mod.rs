@@ -1,0 +1,240 @@
+//! A Redis string: what `kv` means for [commands](crate::history::commands) from spans.
+//!
+//! | situation | in the model |
+//! |---|---|
+//! | the start of a recording, a script, an unsupported write | the value is unknown, and may vanish at any time |
+//! | expiry | from its deadline on, the key may vanish before any command |
+//! | eviction, if the user allows for it | the key may vanish before any command |
+//!
+//! [`cell`] has the rule, [`survey`] what is known about a key in advance, and [`together`] the rule for atomic batches.
+
+mod cell;
+mod survey;
+mod together;
+
+pub(crate) use together::RedisKeys;
+
+use super::{Access, Call, Model, OptionDoc, Unsupported};
+use crate::history::commands::{self, CommandField, is_command, is_plain};
+use crate::history::{History, OPEN, Value};
+use crate::specification::call;
+use cell::{Cell, Change, Command, Content, Found};
+use survey::{Survey, interval, is_miss};
+
+pub(crate) const EVICTS: OptionDoc = OptionDoc {
+    name: "evicts",
+    summary: "whether a key in Redis spans may vanish at any time, as under `maxmemory`",
+    default: "false",
+    guess: None,
+};
+
+/// The model of one key of one history.
+#[derive(Clone)]
+pub(crate) struct RedisString {
+    /// `None` if the key starts absent.
+    start_deadline: Option<i64>,
+    evicts: bool,
+    survey: Survey,
+    /// Whether the value can be unknown only at the start.
+    has_only_known_writes: bool,
+    /// Whether states have real values, while the operations show stand-ins.
+    is_private: bool,
+    /// Whether each miss counts as a read in [`Model::accesses`].
+    is_literal: bool,
+}
+
+impl RedisString {
+    pub(crate) fn new(history: &History, indices: &[u32], starts_absent: bool, evicts: bool) -> Self {
+        let start_deadline = (!starts_absent).then(|| history.recording().start_deadline.unwrap_or(i64::MIN));
+        let mut functions = indices.iter().map(|&index| history.function(index as usize));
+        Self {
+            start_deadline,
+            evicts,
+            is_literal: false,
+            survey: Survey::new(history, indices, start_deadline),
+            has_only_known_writes: functions
+                .all(|it| is_plain(it) || matches!(it, commands::REMOVE | commands::EXPIRE | commands::EXISTS)),
+            is_private: indices
+                .first()
+                .is_some_and(|&it| CommandField::Private.of(history.fields(it as usize)).is_some()),
+        }
+    }
+
+    /// Whether a key needs this model. One with only plain commands and no sign of an expiry is a register, which has faster methods.
+    pub(crate) fn is_needed(&self, history: &History, indices: &[u32]) -> bool {
+        let function = |index: u32| history.function(index as usize);
+        indices.iter().any(|&index| !is_plain(function(index)) || self.may_show_expiry(history, index))
+            && indices.iter().all(|&index| is_command(function(index)))
+    }
+
+    pub(crate) fn may_show_expiry(&self, history: &History, index: u32) -> bool {
+        is_miss(history, index) && (self.evicts || self.survey.may_expire_during(&interval(history, index)))
+    }
+
+    /// The model for naming an anomaly, which may blame a miss.
+    pub(crate) fn literal(&self) -> Self {
+        Self { is_literal: true, ..self.clone() }
+    }
+
+    pub(crate) fn first_read(&self) -> Option<u32> {
+        self.survey.first_read
+    }
+
+    pub(crate) fn has_expired_start(&self) -> bool {
+        self.survey.has_expired_start && !self.evicts
+    }
+
+    /// Whether the result of a command shows that its key was absent.
+    pub(crate) fn found_nothing(&self, history: &History, index: u32) -> bool {
+        self.parse_recorded(history, index).is_ok_and(|command| match command.change {
+            Change::Increment { amount, total } => total == Some(amount),
+            _ => matches!(command.found, Found::NoString | Found::Value(Value::Nil)),
+        })
+    }
+
+    fn command(&self, call: &Call<'_>, fields: &Value, ret: i64) -> Result<Command, Unsupported> {
+        let private = CommandField::Private.of(fields).and_then(Value::as_pair);
+        let shown = private.and_then(|_| self.change(call, fields)).map(|change| {
+            Box::new(Command { found: self.found(call, fields), change, now: 0, may_show_expiry: false, shown: None })
+        });
+        let call = match private {
+            Some((input, output)) => Call { input, output: call.output.and(Some(output)), ..*call },
+            None => *call,
+        };
+        let found = self.found(&call, fields);
+        let change = self.change(&call, fields).ok_or_else(|| Unsupported("it is no command of Redis".to_owned()))?;
+
+        let is_timeless = match (&found, &change) {
+            (Found::Present | Found::Written(_), _) => true,
+            (Found::Value(value), _) => !value.is_nil(),
+            (Found::Anything, Change::Set { deadline, if_present, .. }) => deadline.is_some() && if_present.is_none(),
+            (Found::Anything, change) => matches!(change, Change::Nothing | Change::Delete | Change::Unknown),
+            (Found::NoString, _) => false,
+        };
+        let now = match is_timeless {
+            true => i64::MIN,
+            false if self.evicts => OPEN,
+            false => self.survey.last_deadline(ret),
+        };
+        Ok(Command { found, change, now, may_show_expiry: false, shown })
+    }
+
+    fn found(&self, call: &Call<'_>, fields: &Value) -> Found {
+        use commands::{EXISTS, EXPIRE, REMOVE, SET_IF_ABSENT, SET_IF_PRESENT, SWAP, TAKE};
+        let Some(output) = call.output else { return Found::Anything };
+
+        match (call.function, output) {
+            // A retry finds what its first attempt has left.
+            (TAKE, Value::Nil) => Found::Anything,
+            (SWAP, old) if old == call.input => Found::Anything,
+
+            ("get", Value::Nil) if CommandField::IgnoresType.of(fields).is_some() => Found::NoString,
+            ("get", seen) if self.has_only_known_writes && !seen.is_nil() && !self.survey.starts.contains(seen) => {
+                Found::Written(seen.clone())
+            }
+            ("get" | SWAP | TAKE, seen) => Found::Value(seen.clone()),
+            (SET_IF_ABSENT, Value::Bool(true)) | (SET_IF_PRESENT | EXISTS, Value::Bool(false)) => {
+                Found::Value(Value::Nil)
+            }
+            (SET_IF_PRESENT | EXISTS | EXPIRE | REMOVE, Value::Bool(true)) => Found::Present,
+            (EXPIRE, Value::Bool(false)) => Found::Value(Value::Nil),
+            _ => Found::Anything,
+        }
+    }
+
+    fn change(&self, call: &Call<'_>, fields: &Value) -> Option<Change> {
+        // Deadlines make no difference if a key may vanish anyway.
+        let deadline = if self.evicts { OPEN } else { commands::deadline(fields) };
+        let replaces_deadline = CommandField::KeepsDeadline.of(fields).is_none();
+        let number = call.output.and_then(Value::as_int);
+
+        Some(match call.function {
+            "get" | commands::EXISTS => Change::Nothing,
+            "delete" | commands::REMOVE | commands::TAKE => Change::Delete,
+            commands::INCREMENT => Change::Increment { amount: call.input.as_int()?, total: number },
+            commands::APPEND => Change::Append { tail: call.input.clone(), length: number },
+            commands::EXPIRE => {
+                Change::Expire { deadline, is_certain: replaces_deadline || call.output == Some(&Value::Bool(true)) }
+            }
+            commands::UNKNOWN_WRITE => Change::Unknown,
+            function if commands::takes_value(function) => Change::Set {
+                value: call.input.clone(),
+                deadline: replaces_deadline.then_some(deadline),
+                if_present: CommandField::IfPresent.of(fields).and_then(Value::as_bool),
+            },
+            _ => return None,
+        })
+    }
+}
+
+impl Model for RedisString {
+    type State = Cell;
+    type Op = Command;
+
+    fn parse(&self, call: &Call<'_>) -> Result<Command, Unsupported> {
+        self.command(call, &Value::Nil, OPEN)
+    }
+
+    fn parse_recorded(&self, history: &History, index: u32) -> Result<Command, Unsupported> {
+        let command =
+            self.command(&call(history, index), history.fields(index as usize), *interval(history, index).end())?;
+        Ok(Command { may_show_expiry: !self.is_literal && self.may_show_expiry(history, index), ..command })
+    }
+
+    fn initial(&self) -> Cell {
+        self.start_deadline.map_or(Cell::ABSENT, |deadline| Cell { content: Content::Unknown, deadline })
+    }
+
+    fn step(&self, cell: &Cell, command: &Command, next: &mut Vec<Cell>) {
+        match (&command.found, &command.change) {
+            (Found::Anything, Change::Nothing) => next.push(cell.clone()),
+            _ => cell.step(command, next),
+        }
+    }
+
+    /// Other reads may reveal a value, or that it has vanished.
+    fn is_pure(&self, command: &Command) -> bool {
+        command.change == Change::Nothing && matches!(command.found, Found::Anything | Found::Written(_))
+    }
+
+    fn accesses(&self, command: &Command) -> Option<Vec<Access>> {
+        // Weaker levels trace each value to a write, and the only sign of an expiry is the miss.
+        if command.may_show_expiry {
+            return Some(vec![Access::Write { place: Value::Nil, value: Value::Nil }]);
+        }
+
+        let command = command.shown.as_deref().unwrap_or(command);
+        let read = match &command.found {
+            Found::Value(value) | Found::Written(value) => Some(value.clone()),
+            Found::NoString => Some(Value::Nil),
+            Found::Anything | Found::Present => None,
+        };
+        let written = match &command.change {
+            Change::Nothing | Change::Expire { .. } => None,
+            Change::Delete => Some(Value::Nil),
+            Change::Set { value, deadline: Some(_), if_present: None } => Some(value.clone()),
+            Change::Set { value, if_present: Some(false), .. } if read == Some(Value::Nil) => Some(value.clone()),
+            _ => return None,
+        };
+
+        let read = read.map(|value| Access::Read { place: Value::Nil, value });
+        Some(read.into_iter().chain(written.map(|value| Access::Write { place: Value::Nil, value })).collect())
+    }
+
+    fn unwritten(&self) -> Value {
+        self.survey.starts.first().cloned().unwrap_or_default()
+    }
+
+    fn noun(&self) -> &'static str {
+        "value"
+    }
+
+    fn describe(&self, cell: &Cell) -> String {
+        match &cell.content {
+            Content::Known(value) if self.is_private && !value.is_nil() => "a redacted one".to_owned(),
+            Content::Known(value) => value.to_string(),
+            Content::Present => "present".to_owned(),
+            Content::Unknown => "unknown".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! Checks that `MSET`, `MGET` and `MULTI` … `EXEC` take effect at one moment, once each key is valid alone.
+//!
+//! A part of a batch that no other command on its key competes with can take effect at any moment of its interval. So only the
+//! keys of batches with two contended parts are searched together, and most recordings have few of those.
+
+use crate::budget::Budget;
+use crate::explain::words;
+use crate::history::commands::CommandField;
+use crate::history::{Status, Value};
+use crate::models::redis::RedisKeys;
+use crate::order::Sort;
+use crate::properties::{Subject, linearizability};
+use crate::query::Prepared;
+use crate::verdict::{Because, Counterexample, Outcome, Verdict};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The engine of the counterexamples.
+pub(in crate::query) const ATOMIC: &str = "atomic-batches";
+
+impl Prepared<'_> {
+    pub(in crate::query) fn with_atomic_batches(&self, mut outcome: Outcome, budget: &Budget) -> Outcome {
+        let is_finished = self.query.fail_fast && !outcome.violated.is_empty();
+        if !self.checks_commands() || outcome.property != linearizability::ENTRY.id || is_finished {
+            return outcome;
+        }
+
+        for group in self.connected(self.contended_batches(&outcome)) {
+            let verdict = self.decide_group(&group, budget);
+            match &verdict {
+                Verdict::Holds(_) => continue,
+                Verdict::Violated(found) => outcome.violated.push(found[0].partition.clone()),
+                Verdict::Unknown(_) => outcome.unknown.extend(group.keys.into_iter().map(|(key, _)| key)),
+            }
+            outcome.verdict = outcome.verdict.and(verdict);
+        }
+        outcome.violated.sort();
+        outcome.unknown.sort();
+        outcome
+    }
+
+    /// The contended parts of each batch on the valid keys, in order. A batch with an error may have been applied in part.
+    fn contended_batches(&self, outcome: &Outcome) -> Vec<Vec<u32>> {
+        let field = |field: CommandField, index: u32| field.of(self.history.fields(index as usize));
+        let mut batches: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
+        for (key, indices) in &self.objects {
+            let is_valid = outcome.violated.binary_search(key).is_err() && outcome.unknown.binary_search(key).is_err();
+            if !is_valid || indices.iter().all(|&index| field(CommandField::Batch, index).is_none()) {
+                continue;
+            }
+            for index in
+                self.contended(indices).into_iter().filter(|&it| self.history.operation(it).status == Status::Ok)
+            {
+                if let Some(batch) = field(CommandField::Batch, index) {
+                    batches.entry(batch).or_default().push(index);
+                }
+            }
+        }
+
+        let mut batches: Vec<Vec<u32>> = batches.into_values().filter(|parts| parts.len() > 1).collect();
+        batches.iter_mut().for_each(|parts| parts.order_by_key(|&index| (field(CommandField::Step, index), index)));
+        batches
+    }
+
+    /// The operations of a key that overlap others, unless all of those read the same value.
+    fn contended(&self, indices: &[u32]) -> Vec<u32> {
+        let history = self.history;
+        let is_read = |index: u32| history.function(index as usize) == "get";
+        let mut by_call = indices.to_vec();
+        by_call.retain(|&index| !is_read(index) || history.operation(index).status == Status::Ok);
+        by_call.order_by_number(|&index| history.operation(index).call);
+
+        let mut latest_return = i64::MIN;
+        let clusters = by_call.chunk_by(|&earlier, &later| {
+            latest_return = latest_return.max(history.operation(earlier).ret);
+            history.operation(later).call <= latest_return
+        });
+        let contended = clusters.filter(|cluster| {
+            let first = &history.operation(cluster[0]).output;
+            cluster.len() > 1 && cluster.iter().any(|&it| !is_read(it) || history.operation(it).output != *first)
+        });
+        contended.flatten().copied().collect()
+    }
+
+    /// The groups of keys that batches connect.
+    fn connected(&self, mut batches: Vec<Vec<u32>>) -> Vec<RedisKeys> {
+        let mut by_key: BTreeMap<&Value, Vec<usize>> = BTreeMap::new();
+        for (batch, parts) in batches.iter().enumerate() {
+            parts.iter().for_each(|&index| by_key.entry(&self.history.operation(index).key).or_default().push(batch));
+        }
+
+        let mut groups = Vec::new();
+        while let Some(&first) = by_key.keys().next() {
+            let mut group = RedisKeys { keys: Vec::new(), batches: BTreeMap::new() };
+            let mut reached = vec![first];
+            while let Some(key) = reached.pop() {
+                let Some(own) = by_key.remove(key) else { continue };
+                group.keys.push((key.clone(), self.new_redis_model(self.operations_on(key))));
+                for parts in
+                    own.into_iter().map(|batch| std::mem::take(&mut batches[batch])).filter(|it| !it.is_empty())
+                {
+                    reached.extend(parts.iter().map(|&index| &self.history.operation(index).key));
+                    group.batches.insert(parts[0], parts);
+                }
+            }
+            group.keys.order_by(|a, b| a.0.cmp(&b.0));
+            groups.push(group);
+        }
+        groups
+    }
+
+    fn decide_group(&self, group: &RedisKeys, budget: &Budget) -> Verdict {
+        let all: BTreeSet<u32> = group.keys.iter().flat_map(|(key, _)| self.operations_on(key)).copied().collect();
+        let represented: BTreeSet<u32> = group.batches.values().flat_map(|parts| &parts[1..]).copied().collect();
+        let object = (group.keys[0].0.clone(), Vec::from_iter(&all - &represented));
+
+        let objects = std::slice::from_ref(&object);
+        let subject = Subject { history: self.history, model: group, objects, shrink: self.query.shrink };
+        match linearizability::decide(&subject, &object, budget) {
+            Verdict::Violated(found) => Verdict::Violated(vec![self.with_all_parts(group, &found[0])]),
+            verdict => verdict,
+        }
+    }
+
+    fn with_all_parts(&self, group: &RedisKeys, found: &Counterexample) -> Counterexample {
+        let from = found.failed_at.or(found.operations.last().copied()).unwrap_or_default();
+        let key = |index: u32| &self.history.operation(index).key;
+        let parts = group.parts(from).into_iter().map(|it| format!("`{}` of {}", words(self.history, it), key(it)));
+        let parts = parts.collect::<Vec<_>>().join(" with ");
+
+        let text = format!("no order allows {parts} if MSET, MGET and transactions are atomic");
+        Counterexample {
+            partition: key(from).clone(),
+            operations: found.operations.iter().flat_map(|&index| group.parts(index)).collect(),
+            failed_at: Some(from),
+            because: vec![Because { kind: "refused", from, to: None, text }],
+            engine: ATOMIC,
+            ..Counterexample::default()
+        }
+    }
+}

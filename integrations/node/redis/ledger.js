@@ -1,0 +1,133 @@
+// Numbers the commands of a process, and marks that it is alive and that it has ended.
+//
+// `crates/traces/src/extract/numbering.rs` describes the attributes, and finds the gaps.
+
+"use strict";
+
+const { randomBytes } = require("node:crypto");
+const { setInterval, clearInterval } = require("node:timers");
+
+/** @import { Span } from "./encoding.js" */
+/** @import { Selection } from "./selection.js" */
+/**
+ * @typedef {object} Tracer
+ * @property {(name: string, options?: object) => Span} startSpan
+ * @property {() => Tracer} [_getTracer] Of a proxy, which stands in until a provider is registered.
+ * @property {{shutdown: () => Promise<void>, forceFlush: () => Promise<void>}} [_spanProcessor]
+ */
+/** @typedef {{words: unknown[], number?: number}} Entry A command, and its number once it is sent. */
+
+const MARK_PERIOD_MS = 1000;
+const RECORD_AND_SAMPLED = 2;
+const ALWAYS_ON = { shouldSample: () => ({ decision: RECORD_AND_SAMPLED }) };
+
+class Ledger {
+  #process = randomBytes(8).toString("hex");
+  #issued = 0;
+  /** @type {Set<number>} In ascending order. */
+  #running = new Set();
+  #isAnnounced = false;
+
+  /** @param {Selection | undefined} selection */
+  constructor(selection) {
+    this.selection = selection;
+  }
+
+  /**
+   * Starts the span of a command. A selected one that the sampler drops becomes a root, since its parent is not exported.
+   *
+   * @param {Tracer} tracer
+   * @param {Entry} entry
+   * @param {string} name
+   * @param {object} [options]
+   */
+  startSpan(tracer, entry, name, options) {
+    if (!this.#isAnnounced) this.#announce(withoutSampler(tracer));
+
+    let span = tracer.startSpan(name, options);
+    if (!span.attributes && this.selection?.includes(entry.words)) {
+      span = withoutSampler(tracer).startSpan(name, { ...options, root: true });
+    }
+
+    const end = span.end.bind(span);
+    span.end = () => {
+      if (span.status?.message?.startsWith("NOSCRIPT ")) span.setAttribute("causet.op.status", "fail");
+      this.finish(entry);
+      this.#stamp(span, entry.number, 1);
+      end();
+    };
+    return span;
+  }
+
+  /** @param {Entry} entry */
+  begin(entry) {
+    if (this.selection && !this.selection.includes(entry.words)) return;
+    entry.number = ++this.#issued;
+    this.#running.add(entry.number);
+  }
+
+  /** @param {Entry} entry */
+  finish({ number }) {
+    if (number) this.#running.delete(number);
+  }
+
+  /**
+   * @param {Span} span
+   * @param {number | undefined} number
+   * @param {number} commands
+   */
+  #stamp(span, number, commands) {
+    if (this.selection) span.setAttribute("causet.redis.keys", this.selection.text);
+    if (!number) return;
+
+    const [oldest = this.#issued + 1] = this.#running;
+    span.setAttribute("causet.redis.process", this.#process);
+    span.setAttribute("causet.redis.number", number);
+    span.setAttribute("causet.redis.commands", commands);
+    span.setAttribute("causet.redis.issued", this.#issued);
+    span.setAttribute("causet.redis.settled", oldest - 1);
+  }
+
+  /**
+   * Starts the marks. The last one comes just before the SDK shuts down.
+   *
+   * @param {Tracer} tracer
+   */
+  #announce(tracer) {
+    const processor = tracer._spanProcessor;
+    if (!processor) return;
+    this.#isAnnounced = true;
+
+    // A process that is killed before its first export would otherwise leave no sign.
+    this.#mark(tracer, "alive");
+    processor.forceFlush().catch(() => {});
+
+    const timer = setInterval(() => this.#mark(tracer, "alive"), MARK_PERIOD_MS).unref();
+    const shutdown = processor.shutdown.bind(processor);
+    processor.shutdown = () => {
+      clearInterval(timer);
+      this.#mark(tracer, "end");
+      return shutdown();
+    };
+  }
+
+  /**
+   * @param {Tracer} tracer
+   * @param {"alive" | "end"} kind
+   */
+  #mark(tracer, kind) {
+    const span = tracer.startSpan("causet.redis.mark", { root: true, attributes: { "causet.redis.mark": kind } });
+    this.#stamp(span, this.#issued + 1, 0);
+    span.end();
+  }
+}
+
+/**
+ * @param {Tracer} tracer
+ * @returns {Tracer}
+ */
+function withoutSampler(tracer) {
+  return Object.create(tracer._getTracer?.() ?? tracer, { _sampler: { value: ALWAYS_ON } });
+}
+
+module.exports = { Ledger };

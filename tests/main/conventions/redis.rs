@@ -1,0 +1,191 @@
+//! The model of Redis strings, and recordings that show their own gaps.
+
+use super::*;
+use crate::kit::Desk;
+use causet::pipeline::OperationOrder;
+use causet_checkers::{ClockBounds, Clocks};
+
+#[test]
+fn each_command_has_its_rule() {
+    for (before, right, wrong) in [
+        ("SET k a PX 60000 | SET k b NX", "null", "true"),
+        ("SET k a PX 500 | SETNX k b -> 1 | GET k", "b", "a"),
+        ("SET k a | SETNX k b | GET k", "a", "b"),
+        ("SET k a | SET k b XX | GET k", "b", "a"),
+        ("DEL k | SET k b XX", "null", "OK"),
+        ("SET k a EX 2 | SET k b KEEPTTL | GET k", "null", "a"),
+        ("SET k a | SET k b KEEPTTL | GET k", "b", "null"),
+        ("SET k a | GETSET k b", "a", "c"),
+        ("SET k a | SET k b NX GET -> a | GET k", "a", "b"),
+        ("SET k a | GETDEL k", "a", "b"),
+        ("SET k 5 | DECRBY k 2", "3", "4"),
+        ("INCR k -> 7 | INCR k", "8", "7"),
+        ("SET k 1 | APPEND k 2 -> 2 | INCR k -> 13 | GET k", "13", "12"),
+        ("SET k a | EXISTS k", "1", "0"),
+        ("DEL k | DEL k", "0", "1"),
+        ("SET k 1.1 | SET k 1.10 | GET k", "\"1.10\"", "\"1.1\""),
+        ("SET k 1 | SET k 2\nINCR k -> [true,3] @batch=2 @op=MULTI | GET k", "3", "2"),
+        // Retries inside one span.
+        ("SET k a | DEL k -> 0 | GET k", "null", "a"),
+        ("DEL k | SET k a NX -> null | GET k", "a", "b"),
+        ("SET k 0 | INCRBY k 5", "10", "7"),
+        // What released and custom hooks record.
+        ("SET k a | GETDEL k -> true | GET k", "null", "a"),
+        ("SET k a | SET k b GET -> true | GET k", "b", "a"),
+        ("SET k sha256:00 | APPEND k x -> 601 | GET k", "sha256:11", "null"),
+        (r#"SET k '{"a": 1.50}' | GET k"#, r#"{"a":1.5}"#, r#"{"a":2}"#),
+        (r#"SET k '"a"' | GET k"#, "a", "b"),
+        ("EXISTS k -> 1 | MGET k -> [null] | DEL k -> 1 | EXISTS k", "0", "1"),
+        ("SET k a | EVALSHA f 1 k @error=NOSCRIPT No matching script | GET k", "a", "b"),
+    ] {
+        expect(
+            "database",
+            command,
+            &[(Holds, &format!("{before} -> {right}")), (Violated, &format!("{before} -> {wrong}"))],
+        );
+    }
+}
+
+#[test]
+fn a_script_hides_only_what_it_may_have_written() {
+    let lenient = CheckOptions { lenient: true, ..set("database") };
+    for (text, strict, relaxed) in [
+        ("SET k a | EVALSHA f 1 k | GET k -> b | GET k -> null", Unknown, Holds),
+        ("SET k a @db=0 | EVALSHA f 0 @db=0 | GET k -> b @db=0", Unknown, Holds),
+        ("SET k a | EVALSHA f 1 k | GET k -> b | GET k -> a", Violated, Violated),
+        ("SET k a | EVALSHA f 1 j k | GET k -> b", Violated, Violated),
+    ] {
+        let spans = script(text, command);
+        assert_eq!([&set("database"), &lenient].map(|it| result(&spans, it).answer), [strict, relaxed], "{text}");
+    }
+}
+
+#[test]
+fn transactions_are_atomic_and_pipelines_are_not() {
+    for (write, expected) in
+        [("MSET j 1 k 1", Violated), ("SET j 1\nSET k 1 @op=MULTI", Violated), ("SET j 1\nSET k 1 @batch=2", Holds)]
+    {
+        let mut spans = script(&format!("MSET j 0 k 0 | {write} | GET j -> 1 | GET k -> 0"), command);
+        spans[1].times.1 = spans[3].times.1;
+        assert_eq!(result(&spans, &set("database")).answer, expected, "{write}");
+    }
+}
+
+#[test]
+fn the_values_of_counters_stay_private() {
+    for last in ["GET k -> 86420", "INCRBY k 1 -> 86421"] {
+        let spans = script(&format!("SET k 86420 @causet.private=true | INCR k -> 86421 | {last}"), command);
+        let found = result(&spans, &set("database"));
+        assert_eq!(found.answer, Violated);
+        assert!(!format!("{:?}", found.counterexamples).contains("8642"), "{found:?}");
+    }
+}
+
+#[test]
+fn a_violation_within_the_skew_of_hosts_is_unknown() {
+    let exact =
+        CheckOptions { order: OperationOrder::Times(Clocks::Within(ClockBounds::default())), ..set("database") };
+    for (reader, lag, expected) in [("b", 50, Unknown), ("b", 150, Violated), ("a", 50, Violated)] {
+        let mut spans = script("SET k 1 | SET k 2 | GET k -> 1", command);
+        spans[2].times = (spans[1].times.1 + lag * MILLISECOND, spans[1].times.1 + (lag + 1) * MILLISECOND);
+        for (span, (host, service)) in spans.iter_mut().zip([("c", "x"), ("a", "y"), (reader, "z")]) {
+            span.resource = vec![("host.name", host), ("service.name", service)];
+        }
+        assert_eq!(
+            [&set("database"), &exact].map(|it| result(&spans, it).answer),
+            [expected, Violated],
+            "{reader} {lag}"
+        );
+    }
+}
+
+/// The overlapping, numbered commands of three clients of a correct server.
+fn correct_run(random: &mut Random) -> Vec<Span> {
+    let mut values: [Option<u64>; 2] = [Some(7), None];
+    let mut deadlines = [random.below(20), u64::MAX];
+    let mut spans = Vec::new();
+    for now in 3..60 {
+        (0..2).filter(|&key| deadlines[key] <= now).for_each(|key| values[key] = None);
+        let (key, new) = (random.below(2) as usize, random.below(4));
+        let old = values[key];
+        if old.is_none() {
+            deadlines[key] = u64::MAX;
+        }
+
+        let text = match random.below(8) {
+            0 => format!("DEL k{key} -> {}", u8::from(values[key].take().is_some())),
+            1 => format!("INCR k{key} -> {}", values[key].insert(old.unwrap_or(0) + 1)),
+            2 => {
+                values = [Some(new); 2];
+                deadlines = [u64::MAX; 2];
+                format!("MSET k0 {new} k1 {new}")
+            }
+            3 if old.is_none() => {
+                values[key] = Some(new);
+                deadlines[key] = now + 4;
+                format!("SET k{key} {new} NX EX 4 -> true")
+            }
+            3 => format!("SET k{key} {new} NX EX 4 -> null"),
+            4 => {
+                deadlines[key] = now + 3;
+                format!("EXPIRE k{key} 3 -> {}", u8::from(old.is_some()))
+            }
+            5 => format!("MGET k0 k1 -> {}", json!(values)),
+            _ => format!("GET k{key} -> {}", json!(old)),
+        };
+
+        let times =
+            ((1000 * now - random.below(1400)) * MILLISECOND - 7, (1000 * now + random.below(1400)) * MILLISECOND);
+        let numbers = ["number", "issued", "settled"].map(|name| format!("causet.redis.{name}={}", now / 3));
+        let span = Span { times, ..command(&text) }.with(&format!("causet.redis.process=p{}", now % 3));
+        spans.push(numbers.iter().fold(span, |span, number| span.with(number)));
+    }
+    spans
+}
+
+#[test]
+fn a_correct_server_holds_and_no_sample_accuses_it() {
+    let lenient = CheckOptions { lenient: true, ..set("database") };
+    let mut unknown = 0;
+    for seed in 0..crate::sized(60, 2000) {
+        let mut random = Random::new(seed);
+        let mut spans = correct_run(&mut random);
+        assert_eq!(result(&spans, &set("database")).answer, Holds, "seed {seed}");
+
+        spans.retain(|_| random.below(3 + seed % 30) > 0);
+        let sample = result(&spans, &lenient);
+        assert_ne!(sample.answer, Violated, "seed {seed}: {sample:?}");
+        unknown += u32::from(sample.answer == Unknown);
+    }
+    assert!(unknown > 10);
+}
+
+#[test]
+fn only_keys_that_every_process_selects_are_checked() {
+    // The hash of `a` is 0xe40c292c, which is in bucket 2220.
+    for (selection, expected) in [("2221 *", Violated), ("2220 *", Answer::Empty), ("10000 b*", Answer::Empty)] {
+        let text = format!("SET a 1 @causet.redis.keys=10000 *a | GET a -> 2 @causet.redis.keys={selection}");
+        expect("database", command, &[(expected, &text)]);
+    }
+}
+
+#[test]
+fn gaps_are_counted_and_marks_are_not() {
+    let text = "SET k 1 @#number=1 | GET k -> 1 @#number=4 @#settled=4".replace('#', "causet.redis.");
+    let end = "- @#mark=end @#number=6 @#commands=0 @#issued=5 @#settled=5".replace('#', "causet.redis.");
+    let spans = script(&format!("{text} | {end}"), |text| if text == "-" { Span::default() } else { command(text) });
+    let lines: String = (1..).zip(spans).map(|(id, span)| span.with("causet.redis.process=p").line(id)).collect();
+
+    let desk = Desk::with(&[("spans.jsonl", &*lines), ("causet.toml", "[extract]\nrule-sets = [\"database\"]\n")]);
+    desk.run("check spans.jsonl").exits(0).says("; 3 commands missing").omits("no end");
+    desk.run("analyze spans.jsonl").exits(0).says("2 spans").omits("3 spans");
+}
+
+#[test]
+fn the_histories_of_our_own_workloads_are_checked() {
+    for (workload, property) in [("expiry", "linearizable"), ("transactions", "strict-serializable")] {
+        let desk = Desk::new();
+        desk.run(&*format!("simulate raft --workload {workload} --seed 1 --ops 60 --faults none --out run")).exits(0);
+        desk.run("check run/history.jsonl").exits(0).says(property);
+    }
+}
