@@ -3,8 +3,8 @@
 use crate::kit::{Desk, Ran};
 
 const REDIS_SPAN: &str = r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"00000000000000000000000000000001",
-"spanId":"0000000000000001","name":"INCR","startTimeUnixNano":"1","endTimeUnixNano":"2","attributes":[
-{"key":"db.system","value":{"stringValue":"redis"}},{"key":"db.statement","value":{"stringValue":"INCR n"}}]}]}]}]}"#;
+"spanId":"0000000000000001","name":"INCRBYFLOAT","startTimeUnixNano":"1","endTimeUnixNano":"2","attributes":[
+{"key":"db.system","value":{"stringValue":"redis"}},{"key":"db.statement","value":{"stringValue":"INCRBYFLOAT n"}}]}]}]}]}"#;
 const WRITE: &str = "{\"process\":\"a\",\"f\":\"write\",\"input\":1,\"call\":0,\"return\":1}\n";
 
 /// Runs a command in a new folder with this configuration.
@@ -46,7 +46,7 @@ fn operations_that_no_check_reads_make_the_gate_inconclusive() {
             traces("redis.json", &format!("{DATABASE}[[check]]\nfail-on = 'violated'\n")),
             "gate",
             3,
-            "`INCR` is not understood",
+            "`INCRBYFLOAT` is not understood",
         ),
         (traces("plain.jsonl", HISTORIES), "gate", 0, "✓ holds"),
         (traces("redis.json", "[analyze]\n"), "gate", 0, "✓ holds"),

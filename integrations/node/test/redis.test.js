@@ -133,13 +133,17 @@ for (const [library, connect] of Object.entries(LIBRARIES)) {
 }
 
 test("ioredis: a transaction may wait for the connection, and keys may have a prefix", async (context) => {
+  // The discarded spans of earlier tests are a known loss, which ends with the first span here.
+  const other = await LIBRARIES["node-redis"](context, 2);
+  await other.each(["ping"]);
+  untraced("PING");
+
   const client = new ioredis.Redis(`${URL}/2`, { keyPrefix: "shop:" });
   context.after(() => client.disconnect());
   await client.multi().set("k", 1).set("j", 2).exec();
   assert.ok(exporter.getFinishedSpans().every((span) => !span.status.message), "the handshake adds no errors");
   untraced("-n", "2", "DEL", "shop:j");
 
-  const other = await LIBRARIES["node-redis"](context, 2);
   await other.each(["get", "shop:k"]);
   assert.equal(check().verdict, "holds");
   await other.each(["get", "shop:j"]);
