@@ -12,7 +12,7 @@ pub(super) const INTERRUPTED: u8 = 130;
 
 /// The exit code of a run: the worst result determines it.
 pub(super) fn code(report: &Report, asked: &Reporting) -> u8 {
-    let suspects_skew = report.results.iter().any(|result| result.counts && result.suspects_skew());
+    let suspects_skew = report.problems().any(|problem| problem.fails() && problem.source.suspects_skew());
     report.ruling().exit_code(Leniency {
         violated: asked.exit_zero,
         unknown: asked.exit_zero || asked.inconclusive == Inconclusive::Pass && !suspects_skew,

@@ -4,7 +4,7 @@
 //! argument nor a result, such as a deadline, is a [field](History::fields).
 
 use super::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A `SET` with a condition, or one that keeps the deadline: value → whether it was stored.
 pub const SET_IF_ABSENT: &str = "SET NX";
@@ -26,7 +26,10 @@ pub const UNKNOWN_WRITE: &str = "unknown write";
 /// By how much the clocks of two hosts may differ unnoticed, if the user has stated no bound.
 pub(crate) const PLAUSIBLE_SKEW_NANOS: i64 = 100_000_000;
 
-/// The detail of the unknown verdict on a violation that such a difference explains.
+/// The kind of the step that marks a violation which such a difference explains.
+pub const SKEW_STEP: &str = "suspected-skew";
+
+/// The text of that step, and of the unknown verdict.
 pub const SKEW_SUSPECTED: &str = "it is violated only if the clocks of the hosts agree to within 100 ms; state their skew with \
                                   --clock-uncertainty, or 0 to trust them";
 
@@ -69,6 +72,8 @@ pub enum CommandField {
     Step,
     /// The real input and output, if the operation shows stand-ins.
     Private,
+    /// An `APPEND` to a key whose values are recorded as parsed JSON.
+    Parsed,
 }
 
 impl CommandField {
@@ -139,30 +144,47 @@ impl History {
         let writes = || self.all.iter().filter(|it| takes_value(self.functions.get(it.function)));
 
         // A parsed string or integer looks like bytes. It shows only by matching a write that it does not equal.
-        let mut lookalikes = BTreeSet::new();
+        // Each has the time from which a write of those very bytes explains it.
+        let mut lookalikes = BTreeMap::new();
         for write in writes() {
             if write
                 .input
                 .as_str()
                 .is_some_and(|text| !text.starts_with(|c: char| c.is_alphabetic() || "[{".contains(c)))
             {
-                lookalikes.insert((&write.key, parsed(&write.input, parse)));
+                let value = parsed(&write.input, parse);
+                lookalikes.extend((value != write.input).then_some(((&write.key, value), OPEN)));
             }
         }
         if !lookalikes.is_empty() {
             for write in writes() {
-                lookalikes.remove(&(&write.key, write.input.clone()));
+                lookalikes.entry((&write.key, write.input.clone())).and_modify(|from| *from = write.call.min(*from));
             }
         }
 
         let parsed_reads = self.all.iter().filter(|it| match &it.output {
             Value::Nil => false,
             _ if !returns_value(self.functions.get(it.function)) => false,
-            Value::Str(_) | Value::Int(_) => lookalikes.contains(&(&it.key, it.output.clone())),
+            Value::Str(_) | Value::Int(_) => {
+                lookalikes.get(&(&it.key, it.output.clone())).is_some_and(|from| it.ret < *from)
+            }
             _ => true,
         });
         let keys: BTreeSet<&Value> = parsed_reads.map(|it| &it.key).filter(|key| self.is_cache_key(key)).collect();
-        (!keys.is_empty()).then(|| self.with_values(|key| keys.contains(key), |value| parsed(value, parse)))
+        keys.first()?;
+
+        let mut history = self.with_values(|key| keys.contains(key), |value| parsed(value, parse));
+        for index in (0..self.all.len()).filter(|&it| self.function(it) == APPEND && keys.contains(&self.all[it].key)) {
+            history.add_command_field(index, CommandField::Parsed.with(true));
+        }
+        Some(history)
+    }
+
+    fn add_command_field(&mut self, index: usize, field: (Value, Value)) {
+        let known = if let Value::Map(pairs) = self.fields(index) { &pairs[..] } else { &[] };
+        let fields = Value::map(known.iter().cloned().chain([field]));
+        self.fields.resize(self.all.len(), Value::Nil);
+        self.fields[index] = fields;
     }
 
     /// The history with stand-ins for its private values, if it has any. Different values must get different stand-ins.
@@ -187,10 +209,8 @@ impl History {
                 history.all[index].output = stand_in(&real.output);
             }
 
-            let known = if let Value::Map(pairs) = self.fields(index) { &pairs[..] } else { &[] };
             let private = CommandField::Private.with(Value::list([real.input.clone(), real.output.clone()]));
-            history.fields.resize(self.all.len(), Value::Nil);
-            history.fields[index] = Value::map(known.iter().cloned().chain([private]));
+            history.add_command_field(index, private);
         }
         Some(history)
     }

@@ -103,6 +103,11 @@ impl LiveOperation {
         }
     }
 
+    /// Whether it has a result that says something. A refused `SET NX` may be the retry of a granted one.
+    pub(super) fn shows_state(&self) -> bool {
+        !self.output.is_nil() && (self.function != commands::SET_IF_ABSENT || self.output != Value::Bool(false))
+    }
+
     pub(super) fn is_read(&self) -> bool {
         matches!(&*self.function, "read" | "get")
     }

@@ -74,7 +74,7 @@ impl Prepared<'_> {
     pub fn check_with_clocks(&self, property: &str, clocks: &Clocks) -> Result<Outcome, QueryError> {
         let exact = self.check(property)?;
         if let Some(property) = properties::find(property).filter(|_| *clocks == Clocks::Exact) {
-            return Ok(self.unless_skewed(property, exact));
+            return Ok(self.with_skew_marks(property, exact));
         }
 
         let (ranges, known) = match clocks {

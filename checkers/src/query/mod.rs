@@ -354,7 +354,7 @@ impl Prepared<'_> {
             Some(starts) => self.for_all_starts(starts, self.unless_valid_if_empty(property, outcome, budget)),
             None => self.with_preludes(property, self.with_another_start(property, outcome)),
         };
-        let outcome = self.with_atomic_batches(outcome, budget);
+        let outcome = self.with_atomic_batches(self.unless_retried(outcome, budget), budget);
         self.as_recorded(self.without_later_aborts(property, outcome, budget), budget)
     }
 

@@ -27,6 +27,7 @@ pub enum CaveatCause {
     RefusedChanges,
     StoredResults,
     MissingCommands,
+    Retries,
 }
 
 impl CaveatCause {
@@ -57,7 +58,14 @@ impl Prepared<'_> {
         }
         if self.observes_nothing() {
             let has_reads = self.keys().any(|key| self.resolving_read(key).is_some());
-            let reason = if has_reads { "each read only resolved the start of its key" } else { "no read returned" };
+            let has_commands = self.keys().any(|key| self.redis_model(key).is_some());
+            let reason = if has_reads {
+                "each read only resolved the start of its key"
+            } else if has_commands {
+                "no result could have been wrong"
+            } else {
+                "no read returned"
+            };
             warnings.push(NothingTested.says(format!("{reason}, so nothing was tested")));
         } else if self.has_no_values() {
             warnings.push(NothingTested.says("no write and no read has a value, so nothing was tested"));
@@ -130,6 +138,9 @@ impl Prepared<'_> {
         let observes = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
             Some(steps) => steps.iter().any(|step| step.action == Action::Read),
             None => {
+                if let Some(model) = self.redis_model(&op.key) {
+                    return model.is_test(history, index);
+                }
                 has_result[op.function as usize]
                     && self.resolving_read(&op.key) != Some(index)
                     && (!op.output.is_nil()

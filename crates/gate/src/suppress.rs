@@ -3,8 +3,8 @@
 
 use crate::config::{Loaded, Suppress};
 use crate::outcome::{
-    AnomalyIds, Answer, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, Problem, RaceKind,
-    Report, Source, SpanRef, Warning,
+    AnomalyIds, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, Problem, RaceKind, Report,
+    Source, SpanRef, Warning,
 };
 use crate::registry::suggest;
 use causet_checkers::explain::AnomalyName;
@@ -162,7 +162,7 @@ impl Suppression {
                 let found = anomalies.get(&problem.fingerprint());
                 let has_anomaly =
                     self.anomaly.as_ref().is_none_or(|id| found.into_iter().flatten().any(|ids| ids.include(id)));
-                problem.answer == Answer::Violated && has_anomaly && fits(&self.input, &result.input) && !names_spans
+                result.is_violated_as_recorded() && has_anomaly && fits(&self.input, &result.input) && !names_spans
             }
             Source::Race(_) | Source::Pair(_) | Source::Expectation(_) => problem.entry.is_some_and(|entry| {
                 let is_selected = if entry.is_race() { self.covers_race(entry) } else { !names_spans };

@@ -317,13 +317,14 @@ fn reason(report: &Report, result: &CheckResult) -> String {
 fn of_example<'a>(result: &CheckResult, what: &str, part: Case<'a>, example: &'a Violation) -> Case<'a> {
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
     let why = example.conclusion().text;
+    let proviso = if example.suspects_skew() { " only if the clocks agree; see --clock-uncertainty" } else { "" };
     let span = |operation: &ViolatingOperation| {
         let span_id = operation.span_id.clone()?;
         Some(SpanRef { span_id, operation: operation.function.clone(), ..SpanRef::default() })
     };
     let mut case = Case {
         name: format!("{}{key}", part.name),
-        headline: format!("{why}; {what} is violated in {}", result.input),
+        headline: format!("{why}; {what} is violated in {}{proviso}", result.input),
         why,
         text: explanation(example),
         spans: example.operations.iter().filter_map(span).collect(),

@@ -12,7 +12,7 @@ const { createHash } = require("node:crypto");
  * @property {Record<string, unknown>} [attributes] Missing if the span is not sampled.
  * @property {(key: string, value: string | number | boolean) => unknown} setAttribute
  * @property {{message?: string}} [status]
- * @property {() => void} end
+ * @property {(time?: number) => void} end
  */
 /** @typedef {(span: Span, name: string, args: unknown[], reply: unknown) => void} ResponseHook */
 

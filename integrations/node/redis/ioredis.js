@@ -64,9 +64,9 @@ function startSpan(tracer, ledger, name, options) {
   traced.add(args);
 
   const end = span.end.bind(span);
-  span.end = () => {
+  span.end = (time) => {
     traced.delete(args);
-    end();
+    end(time);
   };
   return span;
 }
@@ -124,9 +124,9 @@ function onRequest(span, { cmdName, cmdArgs }) {
   // No hook is called for an error.
   if (cmdName.toUpperCase() === "EXEC") {
     const end = span.end.bind(span);
-    span.end = () => {
+    span.end = (time) => {
       endTransaction(client, undefined);
-      end();
+      end(time);
     };
   }
 }

@@ -5,6 +5,7 @@
 "use strict";
 
 const { randomBytes } = require("node:crypto");
+const { emitWarning } = require("node:process");
 const { setInterval, clearInterval } = require("node:timers");
 
 /** @import { Span } from "./encoding.js" */
@@ -20,6 +21,8 @@ const { setInterval, clearInterval } = require("node:timers");
 const MARK_PERIOD_MS = 1000;
 const RECORD_AND_SAMPLED = 2;
 const ALWAYS_ON = { shouldSample: () => ({ decision: RECORD_AND_SAMPLED }) };
+
+let hasWarned = false;
 
 class Ledger {
   #process = randomBytes(8).toString("hex");
@@ -42,26 +45,29 @@ class Ledger {
    * @param {object} [options]
    */
   startSpan(tracer, entry, name, options) {
-    if (!this.#isAnnounced) this.#announce(withoutSampler(tracer));
+    if (!this.#isAnnounced) contained(() => this.#announce(withoutSampler(tracer)));
 
     let span = tracer.startSpan(name, options);
-    if (!span.attributes && this.selection?.includes(entry.words)) {
+    contained(() => {
+      if (span.attributes || !this.selection?.includes(entry.words)) return;
       span = withoutSampler(tracer).startSpan(name, { ...options, root: true });
-    }
+    });
 
     const end = span.end.bind(span);
-    span.end = () => {
-      if (span.status?.message?.startsWith("NOSCRIPT ")) span.setAttribute("causet.op.status", "fail");
-      this.finish(entry);
-      this.#stamp(span, entry.number, 1);
-      end();
+    span.end = (time) => {
+      contained(() => {
+        if (span.status?.message?.startsWith("NOSCRIPT ")) span.setAttribute("causet.op.status", "fail");
+        this.finish(entry);
+        this.#stamp(span, entry.number, 1);
+      });
+      end(time);
     };
     return span;
   }
 
   /** @param {Entry} entry */
   begin(entry) {
-    if (this.selection && !this.selection.includes(entry.words)) return;
+    if (contained(() => this.selection?.includes(entry.words)) === false) return;
     entry.number = ++this.#issued;
     this.#running.add(entry.number);
   }
@@ -100,7 +106,7 @@ class Ledger {
 
     // A process that is killed before its first export would otherwise leave no sign.
     this.#mark(tracer, "alive");
-    processor.forceFlush().catch(() => {});
+    contained(() => processor.forceFlush().catch(() => {}));
 
     const timer = setInterval(() => this.#mark(tracer, "alive"), MARK_PERIOD_MS).unref();
     const shutdown = processor.shutdown.bind(processor);
@@ -116,9 +122,11 @@ class Ledger {
    * @param {"alive" | "end"} kind
    */
   #mark(tracer, kind) {
-    const span = tracer.startSpan("causet.redis.mark", { root: true, attributes: { "causet.redis.mark": kind } });
-    this.#stamp(span, this.#issued + 1, 0);
-    span.end();
+    contained(() => {
+      const span = tracer.startSpan("causet.redis.mark", { root: true, attributes: { "causet.redis.mark": kind } });
+      this.#stamp(span, this.#issued + 1, 0);
+      span.end();
+    });
   }
 }
 
@@ -130,4 +138,20 @@ function withoutSampler(tracer) {
   return Object.create(tracer._getTracer?.() ?? tracer, { _sampler: { value: ALWAYS_ON } });
 }
 
-module.exports = { Ledger };
+/**
+ * Keeps our errors, and those of a span processor that we call, from the application.
+ *
+ * @template T
+ * @param {() => T} action
+ */
+function contained(action) {
+  try {
+    return action();
+  } catch (error) {
+    if (!hasWarned) emitWarning(`causet: the recording of Redis may be incomplete: ${error instanceof Error ? error.name : "error"}`);
+    hasWarned = true;
+    return undefined;
+  }
+}
+
+module.exports = { Ledger, contained };

@@ -7,6 +7,7 @@
 
 const { randomUUID } = require("node:crypto");
 const { recordCommand, recordReply } = require("./encoding.js");
+const { contained } = require("./ledger.js");
 
 /** @import { ResponseHook, Span } from "./encoding.js" */
 /** @import { Entry, Ledger, Tracer } from "./ledger.js" */
@@ -29,6 +30,19 @@ const TRANSACTION_OPTIONS = "opentelemetry.instrumentation.redis.multi_command_o
 const queued = new WeakMap();
 
 /**
+ * @param {{args: unknown[]}[]} commands
+ * @param {boolean} isTransaction
+ */
+function entriesOf(commands, isTransaction) {
+  const transaction = isTransaction && randomUUID();
+  return commands.map(({ args }) => {
+    const known = queued.get(args);
+    if (transaction) known?.span.setAttribute("causet.redis.transaction", transaction);
+    return known?.entry ?? { words: args };
+  });
+}
+
+/**
  * Numbers the commands of a batch as it is sent, since the instrumentation exports no span for some: under Sentinel, in the
  * pipeline of a cluster, or beside a script. Returns whether this version of the client has the method.
  *
@@ -44,13 +58,7 @@ function hookBatches(client, method, ledger) {
 
   /** @type {(this: object, commands: {args: unknown[]}[], ...rest: unknown[]) => Promise<unknown>} */
   const numbered = async function (commands, ...rest) {
-    const transaction = method === "_executeMulti" && randomUUID();
-    const entries = commands.map(({ args }) => {
-      const known = queued.get(args);
-      if (transaction) known?.span.setAttribute("causet.redis.transaction", transaction);
-      return known?.entry ?? { words: args };
-    });
-
+    const entries = contained(() => entriesOf(commands, method === "_executeMulti")) ?? [];
     for (const entry of entries) ledger.begin(entry);
     try {
       return await execute.call(this, commands, ...rest);
@@ -85,7 +93,8 @@ function hookNodeRedis(instrumentation, library, ledger) {
         const span = ledger.startSpan(plugin.tracer, entry, name, options);
         if (numbersBatches && "exec" in sender && "addCommand" in sender) queued.set(words, { entry, span });
         else ledger.begin(entry);
-        return annotate(span, sender, words);
+        contained(() => annotate(span, sender, words));
+        return span;
       },
     };
     return traceCommand.call(Object.create(plugin, { tracer: { value: tracer } }), send, sender, sendArgs, words);
@@ -116,7 +125,6 @@ function annotate(span, sender, [name, ...args]) {
   const symbol = Object.getOwnPropertySymbols(sender).find((each) => each.description === TRANSACTION_OPTIONS);
   const options = sender[symbol ?? "options"];
   if (options) span.setAttribute("db.namespace", String(options.database ?? 0));
-  return span;
 }
 
 module.exports = { hookNodeRedis };

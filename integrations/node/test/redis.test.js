@@ -175,3 +175,21 @@ test("selected keys bypass the sampler, with the hash that Python gives them", (
   });
   assert.deepEqual(isRecorded, [false, true]);
 });
+
+test("a processor that throws on marks or flushes fails no command and no shutdown", async () => {
+  /** @type {unknown[]} */
+  const seen = [];
+  const provider = new NodeTracerProvider({
+    spanProcessors: [
+      {
+        onStart: (span) => assert.equal(span.name, "get"),
+        onEnd: (span) => void seen.push(span.endTime),
+        forceFlush: () => assert.fail(),
+        shutdown: async () => void seen.push("shutdown"),
+      },
+    ],
+  });
+  new Ledger(undefined).startSpan(provider.getTracer("test"), { words: ["get", "a"] }, "get", { startTime: 1e12 }).end(2e12);
+  await provider.shutdown();
+  assert.deepEqual(seen, [[2e9, 0], "shutdown"]);
+});

@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 import redis
@@ -21,6 +22,7 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 
 import causet
+from causet._redis.ledger import Ledger
 
 URL = os.environ["REDIS_URL"]
 CLUSTER_URL = os.environ["REDIS_CLUSTER_URL"]
@@ -198,3 +200,14 @@ def test_selected_keys_bypass_the_sampler_and_a_fork_counts_anew() -> None:
     commands = [(span["db.query.text"], span["causet.redis.number"]) for span in spans if "db.query.text" in span]
     assert commands == [("SET a 1", 1), ("GET a", 1)]
     assert len({span["causet.redis.process"] for span in spans if span.get("causet.redis.mark") == "end"}) == 2
+
+
+def test_a_processor_that_raises_on_marks_is_still_shut_down() -> None:
+    processor = Mock(on_start=Mock(side_effect=ValueError))
+    own = TracerProvider()
+    own.add_span_processor(processor)
+    ledger = Ledger(None)
+    ledger.attach(own.get_tracer("test"))
+    ledger.announce()
+    own.shutdown()
+    processor.shutdown.assert_called_once()

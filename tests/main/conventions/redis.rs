@@ -25,10 +25,20 @@ fn each_command_has_its_rule() {
         ("DEL k | DEL k", "0", "1"),
         ("SET k 1.1 | SET k 1.10 | GET k", "\"1.10\"", "\"1.1\""),
         ("SET k 1 | SET k 2\nINCR k -> [true,3] @batch=2 @op=MULTI | GET k", "3", "2"),
+        ("SET k a | DEL k", "1", "2"),
+        ("SET k a | EXISTS k", "1", "2"),
+        ("SET k a | DEL k k", "1", "2"),
+        ("SET k x | INCR k @error=timeout | SET k a | GET k", "a", "x"),
+        ("SET k 1 | INCR k @error=timeout | GET k", "2", "x"),
+        ("SET k 1 | INCR k @error=timeout | INCR k -> 2 | INCR k", "4", "2"),
+        ("SET k sha256:00 | APPEND k x -> 2 | GET k", "sha256:11", "old"),
+        ("SET k sha256:00 | APPEND k x -> 601 | GET k", "sha256:11", "sha256:00"),
+        ("SET k sha256:00 | APPEND k x -> 601 | APPEND k y", "602", "601"),
+        (r#"SET k '"a"' | GET k -> a | SET k a | GET k"#, "a", "b"),
+        ("SET k 1. | APPEND k 5 -> 3 | GET k -> 1.5 | APPEND k 0 -> 4 | GET k", "1.5", "null"),
         // Retries inside one span.
         ("SET k a | DEL k -> 0 | GET k", "null", "a"),
         ("DEL k | SET k a NX -> null | GET k", "a", "b"),
-        ("SET k 0 | INCRBY k 5", "10", "7"),
         // What released and custom hooks record.
         ("SET k a | GETDEL k -> true | GET k", "null", "a"),
         ("SET k a | SET k b GET -> true | GET k", "b", "a"),
@@ -58,6 +68,99 @@ fn a_script_hides_only_what_it_may_have_written() {
         let spans = script(text, command);
         assert_eq!([&set("database"), &lenient].map(|it| result(&spans, it).answer), [strict, relaxed], "{text}");
     }
+}
+
+const RULES: &str = "[extract]\nrule-sets = [\"database\"]\n";
+
+fn desk_with(spans: &[Span], settings: &str) -> Desk {
+    let lines: String = (1..).zip(spans).map(|(id, span)| span.line(id)).collect();
+    Desk::with(&[("spans.jsonl", &*lines), ("causet.toml", &*format!("{RULES}{settings}"))])
+}
+
+#[test]
+fn what_only_retries_explain_is_no_violation_and_no_plain_pass() {
+    let lenient = CheckOptions { lenient: true, ..set("database") };
+    for (text, strict, relaxed) in [
+        ("SET k 0 | INCRBY k 5 -> 10", Unknown, Holds),
+        ("SET k a | APPEND k b -> 3", Unknown, Holds),
+        ("SET k 0 | INCRBY k 5 -> 7", Violated, Violated),
+        ("INCR k -> 100 | INCR k -> 101 | INCR k -> 3", Unknown, Unknown),
+        ("INCR k -> 100 | INCR k -> 101 | INCR k -> 1", Holds, Holds),
+        ("SET k 100 | INCR k -> 101 | INCR k -> 3", Violated, Violated),
+    ] {
+        let spans = script(text, command);
+        assert_eq!([&set("database"), &lenient].map(|it| result(&spans, it).answer), [strict, relaxed], "{text}");
+    }
+    desk_with(&script("SET k 0 | INCR k -> 5000", command), "")
+        .run("check spans.jsonl --lenient")
+        .exits(0)
+        .says("; 1 key explained only by retries");
+
+    for (total, expected) in [(3, Unknown), (2, Violated)] {
+        let mut spans = script(&format!("SET k 0 | INCR k -> {total} | GET k -> 1 | INCR k -> 2"), command);
+        spans[1].times.1 = spans[3].times.1;
+        assert_eq!(result(&spans, &set("database")).answer, expected, "{total}");
+    }
+}
+
+#[test]
+fn a_miss_beside_a_write_does_not_excuse_its_loss() {
+    for (last, code) in [("b", 0), ("null", 1)] {
+        let mut spans = script(&format!("SET k a PX 50 | SET k b | GET k -> null | GET k -> {last}"), command);
+        spans[1].times.1 = spans[2].times.1;
+        for options in ["--property regular", "--model-option contents={}"] {
+            desk_with(&spans, "").run(&*format!("check spans.jsonl --model kv {options}")).exits(code);
+        }
+    }
+}
+
+#[test]
+fn only_results_that_show_something_decide_a_job() {
+    for (text, code) in [("INCR k -> 55", 3), ("SET k b NX -> null", 3), ("INCR k -> 55 | GET k -> 55", 0)] {
+        let check = "[[check]]\ninputs = [\"spans.jsonl\"]\nproperty = \"linearizable\"\n";
+        desk_with(&script(text, command), check).run("gate").exits(code);
+    }
+    for (text, options, code) in [
+        ("EXISTS k -> 1", "", 4),
+        ("SET k a | GET k -> a | MULTI | EXISTS k -> QUEUED | EXEC -> [1]", "", 0),
+        ("SET k a | GET k -> a | EXISTS h -> 0 | HSET ? ? ? | EXISTS h -> 1", "--lenient", 0),
+        ("SET k a | GET k -> a | EXISTS k -> 0 @server.address=other", "", 0),
+        ("SET k a NX -> true | SET k b NX -> true", "--lenient --property sequential --property linearizable", 1),
+    ] {
+        desk_with(&script(text, command), "").run(format!("check spans.jsonl --model kv {options}").trim()).exits(code);
+    }
+}
+
+#[test]
+fn suspected_skew_fails_exactly_the_jobs_that_the_violation_failed() {
+    let mut spans = script("SET j 1 | GET j -> 2 | SET k 1 | SET k 2 | GET k -> 1", command);
+    spans[4].times = (spans[3].times.1 + 5 * MILLISECOND, spans[3].times.1 + 6 * MILLISECOND);
+    for (span, host) in spans.iter_mut().zip(["a", "a", "a", "a", "b"]) {
+        span.resource = vec![("host.name", host), ("service.name", host)];
+    }
+    let check = "[[check]]\ninputs = [\"spans.jsonl\"]\nmodel = \"kv\"\nproperty = \"linearizable\"\nlenient = true\n";
+    let exact = format!("{check}clock-uncertainty = \"0\"\n");
+
+    for (known, now, code) in [(&spans[2..], &spans[2..], 0), (&spans[..], &spans[..], 0), (&spans[..2], &spans[..], 3)]
+    {
+        let (earlier, desk) = (desk_with(known, &exact), desk_with(now, check));
+        earlier.run("baseline write").exits(0);
+        desk.write("causet-baseline.json", earlier.read("causet-baseline.json"));
+        desk.run("gate").exits(code);
+        desk.run("gate --inconclusive pass").exits(code);
+    }
+    for (anomaly, code) in [("stale-read", 0), ("lost-write", 3)] {
+        let suppression = format!("[[suppress]]\nrule = \"linearizable\"\nanomaly = \"{anomaly}\"\nreason = \"lag\"\n");
+        desk_with(&spans[2..], &format!("{check}{suppression}")).run("gate").exits(code);
+    }
+}
+
+#[test]
+fn an_empty_check_names_the_missing_commands() {
+    let end = "- @#process=p @#mark=end @#number=3 @#commands=0 @#issued=2 @#settled=2".replace('#', "causet.redis.");
+    let alive = "- @#process=p @#mark=alive @#number=1 @#commands=0".replace('#', "causet.redis.");
+    let desk = desk_with(&script(&format!("{alive} | {end}"), |_| Span::default()), "");
+    desk.run("check spans.jsonl").exits(4).says("2 commands missing").omits("[extract]");
 }
 
 #[test]

@@ -3,24 +3,17 @@
 //! A state is a value and the earliest time at which it may vanish. Clients retry a command inside one span, and record only the
 //! last reply. So a refused `SET NX` may have stored its value, and `INCRBY` and `APPEND` may have been applied several times.
 
-use crate::history::commands::stored;
+use super::content::{Content, DIGEST_PREFIX};
 use crate::history::{OPEN, Value};
 
-/// The hooks record a longer or binary value as a digest.
-const MAX_RECORDED_BYTES: usize = 512;
-const DIGEST_PREFIX: &str = "sha256:";
-
-/// Without a bound, an unobserved expiry and enough retries would explain every counter that goes back.
-const MAX_ATTEMPTS_AFTER_EXPIRY: i128 = 4;
-
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Content {
-    /// Absent, a string, or a key of another type.
-    Unknown,
-    /// Present, with an unknown value and type.
-    Present,
-    /// Null if the key is absent.
-    Known(Value),
+/// Which attempts of `INCRBY` and `APPEND` may have been applied besides the recorded one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Retries {
+    Never,
+    /// Directly before it, on a key that has not just vanished.
+    Adjacent,
+    /// At any time within its span.
+    Anywhere,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -33,6 +26,8 @@ pub(crate) struct Cell {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Found {
     Anything,
+    /// A count that no state gives.
+    Impossible,
     Present,
     /// Absent, or of another type.
     NoString,
@@ -60,6 +55,8 @@ pub(super) enum Change {
         tail: Value,
         length: Option<i64>,
     },
+    /// An `APPEND` to a key whose bytes are not recorded.
+    Blur,
     Expire {
         deadline: i64,
         is_certain: bool,
@@ -73,10 +70,43 @@ pub(crate) struct Command {
     pub(super) change: Change,
     /// The latest deadline that may have passed before it.
     pub(super) now: i64,
-    /// Whether it is a miss at a time when the key may have expired.
-    pub(super) may_show_expiry: bool,
+    pub(super) expiry: Option<Expiry>,
+    /// What the unrecorded attempts of overlapping commands may have done before it.
+    pub(super) attempts: Vec<Change>,
     /// The same with stand-ins for private values.
     pub(super) shown: Option<Box<Self>>,
+}
+
+/// A miss at a time when its key may have expired, for methods that know only reads and writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Expiry {
+    AsDelete,
+    /// A `delete` could take effect after the concurrent write, and would excuse its loss.
+    BesideWrite,
+}
+
+impl Change {
+    /// What an unrecorded attempt does, if it adds to the recorded one. Only the direction is kept, so there are few kinds.
+    pub(super) fn attempt(&self) -> Option<Self> {
+        match self {
+            Self::Increment { amount, .. } => Some(Self::Increment { amount: amount.signum(), total: None }),
+            Self::Append { .. } => Some(Self::Append { tail: Value::str(DIGEST_PREFIX), length: None }),
+            Self::Blur => Some(Self::Blur),
+            _ => None,
+        }
+    }
+}
+
+impl Command {
+    pub(super) fn new(found: Found, change: Change) -> Self {
+        Self { found, change, now: 0, expiry: None, attempts: Vec::new(), shown: None }
+    }
+
+    /// Whether some state contradicts its result.
+    pub(super) fn observes(&self) -> bool {
+        self.found != Found::Anything
+            || matches!(self.change, Change::Increment { total: Some(_), .. } | Change::Append { length: Some(_), .. })
+    }
 }
 
 impl Cell {
@@ -84,29 +114,38 @@ impl Cell {
     pub(super) const ABSENT: Self = Self { content: Content::Known(Value::Nil), deadline: OPEN };
 
     /// Pushes the states after a command.
-    pub(super) fn step(&self, command: &Command, next: &mut Vec<Self>) {
+    pub(super) fn step(&self, command: &Command, retries: Retries, next: &mut Vec<Self>) {
         let is_unknown = self.content == Content::Unknown;
         let present = Self { content: Content::Present, ..*self };
-        let if_kept = if is_unknown { &present } else { self }.apply(command);
+        let kept = if is_unknown { &present } else { self };
+        let if_kept = kept.apply(command, retries != Retries::Never);
 
-        let may_restart = match command.change {
-            Change::Increment { amount, total: Some(total) } => {
-                attempts(total.into(), amount.into()) <= Some(MAX_ATTEMPTS_AFTER_EXPIRY)
-            }
-            _ => true,
-        };
-        let may_be_gone = may_restart && (is_unknown || self.deadline <= command.now);
-        let if_gone = may_be_gone.then(|| Self::ABSENT.apply(command)).flatten();
+        // A TTL that no span shows, and just as many retries as it takes, would excuse every duplicate total.
+        let is_duplicate = matches!((&command.change, &self.content),
+            (Change::Increment { total: Some(total), .. }, Content::Known(Value::Int(last))) if total == last);
+        let may_recount = retries == Retries::Anywhere && !(is_duplicate && self.deadline == Self::UNKNOWN.deadline);
+
+        let may_be_gone = is_unknown || self.deadline <= command.now;
+        let if_gone = may_be_gone.then(|| Self::ABSENT.apply(command, may_recount)).flatten();
         next.extend(if_gone.filter(|after| Some(after) != if_kept.as_ref()));
         next.extend(if_kept);
+
+        let mut attempted: Vec<Self> = Vec::new();
+        for attempt in &command.attempts {
+            let before =
+                attempted.iter().chain([kept]).cloned().chain((may_be_gone && may_recount).then_some(Self::ABSENT));
+            let after: Vec<Self> = before.filter_map(|cell| cell.change(attempt, true)).collect();
+            attempted.extend(after);
+        }
+        next.extend(attempted.iter().filter_map(|cell| cell.apply(command, true)));
     }
 
     fn is_present(&self) -> bool {
         self.content != Self::ABSENT.content
     }
 
-    fn apply(&self, command: &Command) -> Option<Self> {
-        self.observe(&command.found)?.change(&command.change)
+    fn apply(&self, command: &Command, may_repeat: bool) -> Option<Self> {
+        self.observe(&command.found)?.change(&command.change, may_repeat)
     }
 
     fn observe(&self, found: &Found) -> Option<Self> {
@@ -115,66 +154,33 @@ impl Cell {
             (Found::Present, _) => self.is_present(),
             (Found::NoString, _) => !self.is_present(),
             (Found::Value(seen) | Found::Written(seen), Content::Known(value)) => seen == value,
-            (Found::Value(seen), _) if !seen.is_nil() => {
+            (Found::Value(seen), content) if content.admits(seen) => {
                 return Some(Self { content: Content::Known(seen.clone()), ..*self });
             }
-            (Found::Value(_) | Found::Written(_), _) => false,
+            (Found::Value(_) | Found::Written(_) | Found::Impossible, _) => false,
         };
         fits.then(|| self.clone())
     }
 
-    fn change(self, change: &Change) -> Option<Self> {
+    fn change(self, change: &Change, may_repeat: bool) -> Option<Self> {
         Some(match change {
             Change::Nothing => self,
             Change::Set { if_present, .. } if *if_present == Some(!self.is_present()) => self,
             Change::Set { value, deadline, .. } => {
                 Self { content: Content::Known(value.clone()), deadline: deadline.unwrap_or(self.deadline) }
             }
+            Change::Blur => Self { content: Content::Present, ..self },
             Change::Delete => Self::ABSENT,
-            Change::Increment { amount, total } => Self { content: self.content.incremented(*amount, *total)?, ..self },
-            Change::Append { tail, length } => Self { content: self.content.appended(tail, *length)?, ..self },
+            Change::Increment { amount, total } => {
+                Self { content: self.content.incremented(*amount, *total, may_repeat)?, ..self }
+            }
+            Change::Append { tail, length } => {
+                Self { content: self.content.appended(tail, *length, may_repeat)?, ..self }
+            }
             Change::Expire { .. } if !self.is_present() => self,
             Change::Expire { deadline, is_certain: true } => Self { deadline: *deadline, ..self },
             Change::Expire { deadline, .. } => Self { deadline: self.deadline.min(*deadline), ..self },
             Change::Unknown => Self::UNKNOWN,
         })
-    }
-}
-
-impl Content {
-    fn incremented(&self, amount: i64, total: Option<i64>) -> Option<Self> {
-        let Some(total) = total else { return Some(Self::Present) };
-        if let Self::Known(value) = self {
-            let before = if value.is_nil() { 0 } else { value.as_int()? };
-            attempts(i128::from(total) - i128::from(before), amount.into())?;
-        }
-        Some(Self::Known(Value::Int(total)))
-    }
-
-    fn appended(&self, tail: &Value, length: Option<i64>) -> Option<Self> {
-        let head = if let Self::Known(value) = self { bytes(value) } else { None };
-        let (Some(head), Some(tail), Some(length)) = (head, bytes(tail), length) else { return Some(Self::Present) };
-
-        let attempts = attempts(i128::from(length) - head.len() as i128, tail.len() as i128)?;
-        if length > MAX_RECORDED_BYTES as i64 {
-            return Some(Self::Present);
-        }
-        Some(Self::Known(stored(&(head + &tail.repeat(attempts as usize)))))
-    }
-}
-
-/// How often a step was taken to cover a distance, if at least once.
-fn attempts(distance: i128, step: i128) -> Option<i128> {
-    let count = distance.checked_div(step).unwrap_or(1);
-    (count >= 1 && count * step == distance).then_some(count)
-}
-
-/// The bytes of a value, if the recording has them.
-fn bytes(value: &Value) -> Option<String> {
-    match value {
-        Value::Nil => Some(String::new()),
-        Value::Int(number) => Some(number.to_string()),
-        Value::Str(text) if !text.starts_with(DIGEST_PREFIX) && !text.contains('\u{fffd}') => Some(text.to_string()),
-        _ => None,
     }
 }

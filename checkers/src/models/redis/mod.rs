@@ -6,20 +6,23 @@
 //! | expiry | from its deadline on, the key may vanish before any command |
 //! | eviction, if the user allows for it | the key may vanish before any command |
 //!
-//! [`cell`] has the rule, [`survey`] what is known about a key in advance, and [`together`] the rule for atomic batches.
+//! [`cell`] has the rule, [`content`] the values, [`survey`] what is known about a key in advance, and [`together`] the rule for atomic batches.
 
 mod cell;
+mod content;
 mod survey;
 mod together;
 
+pub(crate) use cell::{Expiry, Retries};
 pub(crate) use together::RedisKeys;
 
 use super::{Access, Call, Model, OptionDoc, Unsupported};
 use crate::history::commands::{self, CommandField, is_command, is_plain};
 use crate::history::{History, OPEN, Value};
 use crate::specification::call;
-use cell::{Cell, Change, Command, Content, Found};
-use survey::{Survey, interval, is_miss};
+use cell::{Cell, Change, Command, Found};
+use content::Content;
+use survey::{Running, Survey, interval, is_miss};
 
 pub(crate) const EVICTS: OptionDoc = OptionDoc {
     name: "evicts",
@@ -41,13 +44,21 @@ pub(crate) struct RedisString {
     is_private: bool,
     /// Whether each miss counts as a read in [`Model::accesses`].
     is_literal: bool,
+    /// The first command that shows or replaces an unknown start.
+    resolver: Option<u32>,
+    retries: Retries,
+    /// With [`Retries::Anywhere`]: each kind of unrecorded attempt, and the commands that may make it.
+    attempts: Vec<(Change, Running)>,
 }
 
 impl RedisString {
     pub(crate) fn new(history: &History, indices: &[u32], starts_absent: bool, evicts: bool) -> Self {
         let start_deadline = (!starts_absent).then(|| history.recording().start_deadline.unwrap_or(i64::MIN));
         let mut functions = indices.iter().map(|&index| history.function(index as usize));
-        Self {
+        let model = Self {
+            resolver: None,
+            retries: Retries::Adjacent,
+            attempts: Vec::new(),
             start_deadline,
             evicts,
             is_literal: false,
@@ -57,18 +68,55 @@ impl RedisString {
             is_private: indices
                 .first()
                 .is_some_and(|&it| CommandField::Private.of(history.fields(it as usize)).is_some()),
+        };
+        Self { resolver: start_deadline.and_then(|_| model.find_resolver(history, indices)), ..model }
+    }
+
+    fn find_resolver(&self, history: &History, indices: &[u32]) -> Option<u32> {
+        let resolves =
+            |it: Command| it.observes() || matches!(it.change, Change::Delete | Change::Set { if_present: None, .. });
+        let mut first = None;
+        for &index in indices {
+            let is_earlier = history.operation(index).ret < first.map_or(OPEN, |it| history.operation(it).ret);
+            if is_earlier && self.parse_recorded(history, index).is_ok_and(resolves) {
+                first = Some(index);
+            }
         }
+        first
+    }
+
+    /// Whether the result of a command could have been wrong.
+    pub(crate) fn is_test(&self, history: &History, index: u32) -> bool {
+        self.resolver != Some(index) && self.parse_recorded(history, index).is_ok_and(|command| command.observes())
+    }
+
+    /// The model with another assumption about retries; `None` if that changes nothing for these commands.
+    pub(crate) fn with_retries(&self, retries: Retries, history: &History, indices: &[u32]) -> Option<Self> {
+        indices.iter().find(|&&it| matches!(history.function(it as usize), commands::INCREMENT | commands::APPEND))?;
+
+        let kind_of = |index: u32| self.parse_recorded(history, index).ok()?.change.attempt();
+        let mut attempts: Vec<(Change, Running)> = Vec::new();
+        for kind in indices.iter().filter(|_| retries == Retries::Anywhere).filter_map(|&index| kind_of(index)) {
+            if attempts.iter().all(|(known, _)| *known != kind) {
+                let running =
+                    Running::of(history, indices.iter().copied().filter(|&it| kind_of(it).as_ref() == Some(&kind)));
+                attempts.push((kind, running));
+            }
+        }
+        Some(Self { retries, attempts, ..self.clone() })
     }
 
     /// Whether a key needs this model. One with only plain commands and no sign of an expiry is a register, which has faster methods.
     pub(crate) fn is_needed(&self, history: &History, indices: &[u32]) -> bool {
         let function = |index: u32| history.function(index as usize);
-        indices.iter().any(|&index| !is_plain(function(index)) || self.may_show_expiry(history, index))
+        indices.iter().any(|&index| !is_plain(function(index)) || self.expiry(history, index).is_some())
             && indices.iter().all(|&index| is_command(function(index)))
     }
 
-    pub(crate) fn may_show_expiry(&self, history: &History, index: u32) -> bool {
-        is_miss(history, index) && (self.evicts || self.survey.may_expire_during(&interval(history, index)))
+    pub(crate) fn expiry(&self, history: &History, index: u32) -> Option<Expiry> {
+        let interval = is_miss(history, index).then(|| interval(history, index))?;
+        (self.evicts || self.survey.may_expire_during(&interval))
+            .then(|| if self.survey.puts.during(&interval) > 0 { Expiry::BesideWrite } else { Expiry::AsDelete })
     }
 
     /// The model for naming an anomaly, which may blame a miss.
@@ -77,7 +125,7 @@ impl RedisString {
     }
 
     pub(crate) fn first_read(&self) -> Option<u32> {
-        self.survey.first_read
+        self.survey.first_read.filter(|read| self.resolver == Some(*read))
     }
 
     pub(crate) fn has_expired_start(&self) -> bool {
@@ -94,9 +142,9 @@ impl RedisString {
 
     fn command(&self, call: &Call<'_>, fields: &Value, ret: i64) -> Result<Command, Unsupported> {
         let private = CommandField::Private.of(fields).and_then(Value::as_pair);
-        let shown = private.and_then(|_| self.change(call, fields)).map(|change| {
-            Box::new(Command { found: self.found(call, fields), change, now: 0, may_show_expiry: false, shown: None })
-        });
+        let shown = private
+            .and_then(|_| self.change(call, fields))
+            .map(|change| Box::new(Command::new(self.found(call, fields), change)));
         let call = match private {
             Some((input, output)) => Call { input, output: call.output.and(Some(output)), ..*call },
             None => *call,
@@ -105,7 +153,8 @@ impl RedisString {
         let change = self.change(&call, fields).ok_or_else(|| Unsupported("it is no command of Redis".to_owned()))?;
 
         let is_timeless = match (&found, &change) {
-            (Found::Present | Found::Written(_), _) => true,
+            _ if self.retries == Retries::Anywhere => false,
+            (Found::Present | Found::Written(_) | Found::Impossible, _) => true,
             (Found::Value(value), _) => !value.is_nil(),
             (Found::Anything, Change::Set { deadline, if_present, .. }) => deadline.is_some() && if_present.is_none(),
             (Found::Anything, change) => matches!(change, Change::Nothing | Change::Delete | Change::Unknown),
@@ -116,7 +165,7 @@ impl RedisString {
             false if self.evicts => OPEN,
             false => self.survey.last_deadline(ret),
         };
-        Ok(Command { found, change, now, may_show_expiry: false, shown })
+        Ok(Command { now, shown, ..Command::new(found, change) })
     }
 
     fn found(&self, call: &Call<'_>, fields: &Value) -> Found {
@@ -137,6 +186,7 @@ impl RedisString {
                 Found::Value(Value::Nil)
             }
             (SET_IF_PRESENT | EXISTS | EXPIRE | REMOVE, Value::Bool(true)) => Found::Present,
+            (EXISTS | REMOVE, Value::Int(_)) => Found::Impossible,
             (EXPIRE, Value::Bool(false)) => Found::Value(Value::Nil),
             _ => Found::Anything,
         }
@@ -152,6 +202,7 @@ impl RedisString {
             "get" | commands::EXISTS => Change::Nothing,
             "delete" | commands::REMOVE | commands::TAKE => Change::Delete,
             commands::INCREMENT => Change::Increment { amount: call.input.as_int()?, total: number },
+            commands::APPEND if CommandField::Parsed.of(fields).is_some() => Change::Blur,
             commands::APPEND => Change::Append { tail: call.input.clone(), length: number },
             commands::EXPIRE => {
                 Change::Expire { deadline, is_certain: replaces_deadline || call.output == Some(&Value::Bool(true)) }
@@ -178,7 +229,12 @@ impl Model for RedisString {
     fn parse_recorded(&self, history: &History, index: u32) -> Result<Command, Unsupported> {
         let command =
             self.command(&call(history, index), history.fields(index as usize), *interval(history, index).end())?;
-        Ok(Command { may_show_expiry: !self.is_literal && self.may_show_expiry(history, index), ..command })
+
+        let by_others = self.attempts.iter().filter(|(kind, running)| {
+            running.during(&interval(history, index)) > usize::from(command.change.attempt().as_ref() == Some(kind))
+        });
+        let attempts = by_others.map(|(kind, _)| kind.clone()).collect();
+        Ok(Command { expiry: self.expiry(history, index).filter(|_| !self.is_literal), attempts, ..command })
     }
 
     fn initial(&self) -> Cell {
@@ -188,7 +244,7 @@ impl Model for RedisString {
     fn step(&self, cell: &Cell, command: &Command, next: &mut Vec<Cell>) {
         match (&command.found, &command.change) {
             (Found::Anything, Change::Nothing) => next.push(cell.clone()),
-            _ => cell.step(command, next),
+            _ => cell.step(command, self.retries, next),
         }
     }
 
@@ -199,8 +255,10 @@ impl Model for RedisString {
 
     fn accesses(&self, command: &Command) -> Option<Vec<Access>> {
         // Weaker levels trace each value to a write, and the only sign of an expiry is the miss.
-        if command.may_show_expiry {
-            return Some(vec![Access::Write { place: Value::Nil, value: Value::Nil }]);
+        match command.expiry {
+            Some(Expiry::AsDelete) => return Some(vec![Access::Write { place: Value::Nil, value: Value::Nil }]),
+            Some(Expiry::BesideWrite) => return Some(Vec::new()),
+            None => {}
         }
 
         let command = command.shown.as_deref().unwrap_or(command);
@@ -208,6 +266,7 @@ impl Model for RedisString {
             Found::Value(value) | Found::Written(value) => Some(value.clone()),
             Found::NoString => Some(Value::Nil),
             Found::Anything | Found::Present => None,
+            Found::Impossible => return None,
         };
         let written = match &command.change {
             Change::Nothing | Change::Expire { .. } => None,
@@ -233,6 +292,8 @@ impl Model for RedisString {
         match &cell.content {
             Content::Known(value) if self.is_private && !value.is_nil() => "a redacted one".to_owned(),
             Content::Known(value) => value.to_string(),
+            Content::Integer(_) => "the result of an increment".to_owned(),
+            Content::Appended(_) => "the result of an append".to_owned(),
             Content::Present => "present".to_owned(),
             Content::Unknown => "unknown".to_owned(),
         }

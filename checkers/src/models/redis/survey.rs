@@ -13,6 +13,8 @@ pub(super) struct Survey {
     pub first_read: Option<u32>,
     /// Whether that read found a value, and another one missed it before anything was written.
     pub has_expired_start: bool,
+    /// The writes that returned.
+    pub puts: Running,
     /// In ascending order.
     deadlines: Vec<i64>,
     /// When a read may be the first to find the key expired; disjoint and in ascending order.
@@ -54,6 +56,29 @@ impl Returns {
     }
 }
 
+/// When some commands ran.
+#[derive(Clone, Default)]
+pub(super) struct Running {
+    calls: Vec<i64>,
+    returns: Vec<i64>,
+}
+
+impl Running {
+    pub(super) fn of(history: &History, indices: impl Iterator<Item = u32>) -> Self {
+        let (mut calls, mut returns): (Vec<i64>, Vec<i64>) =
+            indices.map(|it| interval(history, it).into_inner()).unzip();
+        calls.sort_unstable();
+        returns.sort_unstable();
+        Self { calls, returns }
+    }
+
+    /// How many of them overlap an interval.
+    pub(super) fn during(&self, interval: &RangeInclusive<i64>) -> usize {
+        self.calls.partition_point(|call| call <= interval.end())
+            - self.returns.partition_point(|ret| ret < interval.start())
+    }
+}
+
 impl Survey {
     /// `start_deadline` is `None` if the key starts absent.
     pub(super) fn new(history: &History, indices: &[u32], start_deadline: Option<i64>) -> Self {
@@ -68,6 +93,9 @@ impl Survey {
         if expiring.is_empty() && survey.starts.is_empty() {
             return survey;
         }
+
+        let is_put = |&it: &u32| history.function(it as usize) == "put" && history.operation(it).status == Status::Ok;
+        survey.puts = Running::of(history, indices.iter().copied().filter(is_put));
 
         let overwrites = Returns::of(history, indices, |it| matches!(history.function(it), "put" | "delete" | REMOVE));
         let renewals = Returns::of(history, indices, |it| {

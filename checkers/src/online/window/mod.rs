@@ -342,7 +342,12 @@ impl Window {
 
     /// Counts the operations that were judged for the first time.
     fn count<R: Reporter>(&mut self, is_decided: bool, judging: &mut Judging<'_, R>) {
-        let determining = self.open.operations.iter().enumerate().filter(|(_, operation)| operation.determines());
+        let determining = self
+            .open
+            .operations
+            .iter()
+            .enumerate()
+            .filter(|(_, operation)| operation.determines() || self.is_in_cache && operation.shows_state());
         let first =
             determining.min_by_key(|(_, operation)| operation.ret).map(|(at, _)| at).filter(|_| !self.has_state);
         self.has_state |= first.is_some();
@@ -356,9 +361,10 @@ impl Window {
             }
 
             counts.checked += count;
-            if first == Some(at) && operation.found().is_some() && !judging.is_start_stated {
+            let observes = operation.found().is_some() || self.is_in_cache && operation.shows_state();
+            if first == Some(at) && observes && !judging.is_start_stated {
                 counts.first_reads += count;
-            } else if operation.is_read() || !operation.output.is_nil() {
+            } else if operation.is_read() || operation.shows_state() {
                 counts.tested += count;
             }
         }

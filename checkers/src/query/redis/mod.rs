@@ -1,8 +1,9 @@
 //! Checks the commands of Redis: gives each key its model, and says what in a deployment may explain a violation.
 //!
-//! [`atomic`] checks batches across keys, and [`skew`] allows for the clocks of several hosts.
+//! [`atomic`] checks batches across keys, [`retries`] allows for repeated commands, and [`skew`] for the clocks of several hosts.
 
 mod atomic;
+mod retries;
 mod skew;
 
 pub(super) use atomic::ATOMIC;
@@ -10,7 +11,7 @@ pub(super) use atomic::ATOMIC;
 use super::{Prepared, by_key};
 use crate::history::commands::{EXISTS, EXPIRE, Parse, REMOVE, parsed};
 use crate::history::{Completion, History, HistoryBuilder, Recording, Value};
-use crate::models::redis::{EVICTS, RedisString};
+use crate::models::redis::{EVICTS, Expiry, RedisString};
 use crate::models::{AnyModel, Options};
 use crate::verdict::{Because, Counterexample};
 use rayon::prelude::*;
@@ -80,10 +81,10 @@ impl History {
     #[must_use]
     pub fn without_deadlines(&self, options: Options<'_>, parse: Parse<'_>) -> Self {
         let starts_absent = options.states_start() && !self.recording().is_excerpt;
-        let mut expiries = BTreeSet::new();
+        let mut expiries = BTreeMap::new();
         for (_, indices) in by_key(self).iter().filter(|(key, _)| self.is_cache_key(key)) {
             let model = RedisString::new(self, indices, starts_absent, options.value(EVICTS.name) == Value::Bool(true));
-            expiries.extend(indices.iter().copied().filter(|&index| model.may_show_expiry(self, index)));
+            expiries.extend(indices.iter().filter_map(|&index| Some((index, model.expiry(self, index)?))));
         }
 
         let mut builder = HistoryBuilder::new();
@@ -93,7 +94,9 @@ impl History {
                 continue;
             }
             self.copy_to(&mut builder, index, |copy| {
-                if is_command && copy.function == REMOVE || expiries.contains(&index) {
+                if expiries.get(&index) == Some(&Expiry::BesideWrite) {
+                    copy.completion = Completion::Info;
+                } else if is_command && copy.function == REMOVE || expiries.contains_key(&index) {
                     copy.function = "delete";
                     if let Completion::Ok(output) = &mut copy.completion {
                         *output = Value::Nil;

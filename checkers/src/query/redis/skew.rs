@@ -1,26 +1,29 @@
-//! Withholds the violations that a small difference between the clocks of hosts explains.
+//! Marks the violations that a small difference between the clocks of hosts explains.
 //!
-//! A command takes less time than clocks usually differ by, so timestamps alone would accuse a correct server.
+//! A command takes less time than clocks usually differ by, so timestamps alone would accuse a correct server. Reports call a marked
+//! violation unknown, but keep its counterexample, so that baselines and suppressions still know it.
 
 use crate::budget::{Budget, Shrink};
-use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, SKEW_SUSPECTED};
+use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, SKEW_STEP, SKEW_SUSPECTED};
 use crate::history::{HistoryBuilder, Recording, Value};
 use crate::properties::{PropertyEntry, TimeUse};
 use crate::query::rounds::AFTER_VIOLATION;
 use crate::query::{Prepared, Query};
-use crate::verdict::{CauseKind, Counterexample, Outcome, Verdict};
+use crate::verdict::{Because, CauseKind, Counterexample, Outcome, Verdict};
 use std::collections::BTreeSet;
 
 impl Prepared<'_> {
-    pub(in crate::query) fn unless_skewed(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
-        let Verdict::Violated(examples) = &outcome.verdict else { return outcome };
+    pub(in crate::query) fn with_skew_marks(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
+        let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome };
         if property.time == TimeUse::None || !self.history.has_several_hosts() || self.custom.is_some() {
             return outcome;
         }
 
-        let excused = examples.iter().filter(|example| self.disappears_with_skew(property, example));
-        let excused: BTreeSet<Value> = excused.map(|example| example.partition.clone()).collect();
-        outcome.excusing(&Vec::from_iter(excused), SKEW_SUSPECTED)
+        for example in examples.iter_mut().filter(|example| self.disappears_with_skew(property, example)) {
+            let from = example.failed_at.or(example.operations.last().copied()).unwrap_or_default();
+            example.because.push(Because { kind: SKEW_STEP, from, to: None, text: SKEW_SUSPECTED.to_owned() });
+        }
+        outcome
     }
 
     fn disappears_with_skew(&self, property: &'static PropertyEntry, example: &Counterexample) -> bool {

@@ -9,8 +9,8 @@ use causet_checkers::verdict::Verdict;
 use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
 
-/// Why a key that is valid so far is no pass. Its check goes on.
-const UNKNOWN_VALUE: &str = "a script or an unsupported write may have changed the key";
+/// The kind of cause for a key that is valid so far, but no pass. Its check goes on.
+const UNKNOWN_VALUE: &str = "unknown-value";
 
 /// Makes reports like those of `causet check`.
 pub(super) struct Reports(pub CheckOptions);
@@ -27,7 +27,8 @@ impl Reporter for Reports {
         let mut report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
-            result.cause = Some(Unknown::new("missing-data", UNKNOWN_VALUE));
+            result.cause =
+                Some(Unknown::new(UNKNOWN_VALUE, "a script or an unsupported write may have changed the key"));
         }
 
         match report.errors.first() {
@@ -47,8 +48,9 @@ impl Reporter for Reports {
 
     fn undecided(&self, report: &Report) -> Option<String> {
         let unknown = report.results.iter().filter(|result| result.answer == Answer::Unknown);
-        let mut reasons = unknown.map(|result| result.cause.as_ref().map_or("unknown", |cause| &cause.detail));
-        reasons.find(|reason| *reason != UNKNOWN_VALUE).map(|reason| format!("no verdict on a key: {reason}"))
+        let mut causes = unknown.map(|result| result.cause.as_ref());
+        let cause = causes.find(|cause| cause.is_none_or(|cause| cause.kind != UNKNOWN_VALUE))?;
+        Some(format!("no verdict on a key: {}", cause.map_or("unknown", |cause| &cause.detail)))
     }
 
     fn suspects_skew(&self, report: &Report) -> bool {

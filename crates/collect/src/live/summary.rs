@@ -81,19 +81,18 @@ impl CheckSummary {
     /// Whether there were operations, but none of them was checked.
     #[doc(hidden)]
     pub fn has_no_verdict(&self) -> bool {
-        self.counts.checked == 0 && self.left() + self.unsettled + self.malformed > 0
+        self.counts.checked == 0 && self.left() + self.unsettled + self.missing > 0
     }
 
     /// Whether there was a violation unless clocks differ.
     #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {
-        self.counts.skewed > 0
-            || matches!(&self.undecided, Some(Undecided::Unknown(reason)) if reason == SKEW_SUSPECTED)
+        self.counts.skewed > 0 || matches!(&self.undecided, Some(Undecided::Skew))
     }
 
     #[doc(hidden)]
     pub fn has_operations(&self) -> bool {
-        self.operations() + self.malformed > 0
+        self.operations() + self.malformed + self.missing + self.unselected > 0
     }
 
     /// The number of operations that are left to the final check.
@@ -118,7 +117,7 @@ impl CheckSummary {
 
         coverage.name(counts.overflows, "key", "forgotten in whole or in part after an overflow");
         coverage.name(counts.first_reads, "read", "only resolved an unknown start");
-        coverage.name(self.malformed, "span", "with a malformed operation");
+        coverage.name(self.malformed, "span", "that could not be checked");
         coverage.name(self.missing, "command", "missing");
         coverage.name(self.unfinished, "client", "recorded no end");
         coverage.name(self.unselected, "call", "on keys that are not selected");
@@ -127,6 +126,9 @@ impl CheckSummary {
         }
         if counts.checked > 0 && counts.tested == 0 {
             coverage.note("no result could have been wrong", OmissionEffect::Unknown);
+        }
+        if counts.checked == 0 && self.missing > 0 {
+            coverage.note("no command was checked", OmissionEffect::Unknown);
         }
         if counts.undecided > 0 {
             coverage.note("some keys have no verdict", OmissionEffect::Unknown);
@@ -147,7 +149,7 @@ impl CheckSummary {
             coverage.note("the traces are sampled", OmissionEffect::Named);
         }
         if let Some(reason) = &self.undecided {
-            let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Unknown(_));
+            let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Skew | Undecided::Unknown(_));
             coverage.note(reason.to_string(), if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named });
         }
         coverage
@@ -172,5 +174,21 @@ impl CheckSummary {
         let advice =
             until.map(|until| format!("; `causet check --until {until}` covers the others")).unwrap_or_default();
         Some(format!("no verdict on {} that had not settled{advice}", counted(self.unsettled, "operation")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use causet_report::outcome::{Answer, Ruling};
+
+    #[test]
+    fn missing_commands_alone_fail_a_test_run_and_unusable_spans_do_not() {
+        let missing = CheckSummary { missing: 2, ..CheckSummary::default() };
+        assert!(missing.has_operations() && missing.has_no_verdict());
+        assert_eq!(Ruling::new([], vec![missing.coverage()]).answer(), Some(Answer::Unknown));
+
+        let unusable = CheckSummary { malformed: 2, ..CheckSummary::default() };
+        assert!(unusable.has_operations() && !unusable.has_no_verdict());
     }
 }

@@ -35,7 +35,7 @@ pub(super) fn add_anomalies(
             next = check(&rest, shrink);
         }
         match next {
-            Some(next) if next.answer == Answer::Violated => latest = next.counterexamples,
+            Some(next) if next.is_violated_as_recorded() => latest = next.counterexamples,
             Some(next) if matches!(next.answer, Answer::Holds | Answer::Empty) => return None,
             _ => break,
         }

@@ -199,6 +199,7 @@ impl CheckRequest {
         let as_in_jepsen = UnreadField::irrelevant(&Vec::from_iter(&fields)).filter(|_| is_jepsen_run);
         report.remark(&input.path, RemarkKind::Assumption, as_in_jepsen.map(|text| format!("as in Jepsen, {text}")));
         let source = Source {
+            property: None,
             input: &input.path,
             known_as: &known_as(&options.folder, &input.path),
             files: data.spans.inputs(),
@@ -316,7 +317,7 @@ impl CheckOptions {
             None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
-        for property in self.property_ids() {
+        for property in self.property_ids().filter(|id| source.property.is_none_or(|only| only == *id)) {
             let about = Circumstances { property, ..self.circumstances(source) };
             let mut results = match unchecked(property) {
                 Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
@@ -344,6 +345,9 @@ impl CheckOptions {
             if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| is_judged) {
                 report.add_caveats(source.input, RemarkKind::Assumption, prepared.assumed());
                 report.add_caveats(source.input, RemarkKind::Warning, prepared.warned(property));
+                if property == "linearizable" && history.has_commands() {
+                    self.name_retries(prepared, history, source, report);
+                }
             }
         }
         let has_other_order = !matches!(&order, KnownOrder::Times(clocks) if clocks.are_exact());

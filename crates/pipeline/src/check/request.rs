@@ -75,7 +75,7 @@ pub struct CheckRequest {
     pub(crate) seeks_all_anomalies: bool,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Source<'a> {
     pub input: &'a str,
     /// The input's name in fingerprints.
@@ -86,6 +86,8 @@ pub(crate) struct Source<'a> {
     pub spans: Option<&'a SpanStore>,
     /// By span: whether its operations are checked; `None` for all.
     pub selected: Option<&'a [bool]>,
+    /// The only property to check; `None` for all.
+    pub property: Option<&'a str>,
     /// The period whose operations are checked.
     pub period: Period,
     /// The losses that neither the spans nor their store show.

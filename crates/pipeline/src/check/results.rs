@@ -75,6 +75,11 @@ pub(crate) fn judge(
         // The question was which levels hold, not whether this one does.
         results.push(CheckResult { counts: false, ..result_of(history, outcome, &about, source, 0.0) });
     }
+    if results.len() > 1 && results[1..].iter().all(CheckResult::suspects_skew) {
+        for level in results[0].levels.iter_mut().filter(|level| level.answer == Answer::Violated) {
+            level.answer = Answer::Unknown;
+        }
+    }
     Ok(results)
 }
 

@@ -6,7 +6,7 @@ use crate::Context;
 use crate::context::memory;
 use crate::inputs::proviso::Proviso;
 use causet_checkers::history::{History, Loss, OPEN, Period, Recording, Value};
-use causet_checkers::{Caveat, CaveatCause, Shrink};
+use causet_checkers::{Caveat, CaveatCause, Prepared, Shrink};
 use causet_formats::json_value;
 use causet_gate::config::FailOn;
 use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
@@ -50,7 +50,21 @@ impl CheckOptions {
         }
 
         // Under a weaker level, a key with unknown values would hide the violations of the others.
-        let has_redis_model = self.has_redis_model(&source) && self.property_ids().all(|id| id == "linearizable");
+        let weaker = self.property_ids().find(|id| *id != "linearizable");
+        let reads_commands = self.rules.iter().any(extract::Rule::reads_statements);
+        let is_mixed = reads_commands && weaker.is_some() && self.property_ids().any(|id| id == "linearizable");
+        if is_mixed && source.property.is_none() && self.has_redis_model(&source) {
+            let errors = report.errors.len();
+            for property in self.property_ids() {
+                if report.errors.len() == errors {
+                    self.spans(spans, Source { property: Some(property), ..source.clone() }, context, report);
+                }
+            }
+            return;
+        }
+
+        let has_redis_model =
+            self.has_redis_model(&source) && source.property.or(weaker).is_none_or(|id| id == "linearizable");
         let scope = Scope { period: source.period, has_redis_model };
         let mut extraction = extract::extraction(spans, &self.rules, &json_value, scope, None);
         if let Some(selected) = source.selected {
@@ -71,8 +85,9 @@ impl CheckOptions {
         let mut losses =
             if may_lack_operations { Losses::of(spans, &extraction, source.period) } else { Losses::default() };
         let mut recording = extraction.recording();
+        let history = extraction.take_history();
         let mut numbers = CommandNumbers::default();
-        if recording.is_cache || !recording.cache_keys.is_empty() {
+        if recording.is_cache || !recording.cache_keys.is_empty() || reads_commands && history.is_empty() {
             numbers.add(spans);
         }
         recording.losses.extend(numbers.losses().into_iter().filter(|loss| source.period.is_affected_by(loss)));
@@ -80,8 +95,7 @@ impl CheckOptions {
         recording.losses.extend_from_slice(source.losses);
         recording.losses.append(&mut losses.periods);
 
-        let history =
-            extraction.take_history().recorded(recording.clone()).sampled(extraction.is_sampled && !self.lenient);
+        let history = history.recorded(recording.clone()).sampled(extraction.is_sampled && !self.lenient);
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
         let lost = source.lost.or(refused).or_else(|| extraction.blind.first().cloned());
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
@@ -92,13 +106,13 @@ impl CheckOptions {
         self.each_property(&history, &source, context, report);
         let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
         extraction.doubts.extend(disputes);
-        if let Some(input) = report.inputs.iter_mut().rfind(|input| input.path == source.input) {
+        // Of several extractions, one accounts for the input.
+        let is_accounted = source.property.is_none() || source.property == weaker;
+        if let Some(input) = report.inputs.iter_mut().rfind(|input| is_accounted && input.path == source.input) {
             input.operations = history.len() as u64;
             extraction.unusable().into_iter().for_each(|(span, reason)| input.skipped.push(id(span), reason));
         }
         for result in &mut report.results[first..] {
-            // A baseline that accepts one violation must not accept those that clocks may explain.
-            result.undecided_counts |= history.has_several_hosts() && self.fail_on != FailOn::Never && !self.lenient;
             state_assumptions(result, &history, &extraction);
             if let Some(doubt) = extraction.doubts.first() {
                 let detail = format!("{}: {}; `lenient` checks the rest", id(doubt.span), doubt.reason);
@@ -113,16 +127,42 @@ impl CheckOptions {
 
         if !history.is_empty() {
             report.remark(source.input, RemarkKind::Warning, losses.warnings);
-            report.add_caveats(
-                source.input,
-                RemarkKind::Warning,
-                missing_commands(&numbers, &extraction, source.period),
-            );
         } else if source.period != Default::default() {
             report.remark(
                 source.input,
                 RemarkKind::Warning,
                 ["no operation lies between --since and --until".to_owned()],
+            );
+        }
+        report.add_caveats(source.input, RemarkKind::Warning, missing_commands(&numbers, &extraction, source.period));
+    }
+
+    /// Names the keys of the last result that hold only with retries, and lets them pass only with `lenient`.
+    pub(super) fn name_retries(
+        &self,
+        prepared: &Prepared<'_>,
+        history: &History,
+        source: &Source<'_>,
+        report: &mut Report,
+    ) {
+        let is_decided = |result: &&mut CheckResult| {
+            result.answer == Answer::Holds || result.is_violated_as_recorded() && !self.fail_fast
+        };
+        let Some(result) = report.results.last_mut().filter(is_decided) else { return };
+        let failing = failing_keys(std::slice::from_ref(result));
+        let keys = prepared.retried_keys(|key| !failing.contains(key));
+        if keys.is_empty() {
+            return;
+        }
+
+        let text = format!("{} explained only by retries of `INCR` or `APPEND`", counted(keys.len() as u64, "key"));
+        let detail = format!("{text}, or by writes that are not recorded; `lenient` accepts that");
+        self.withhold(result, history, &[Doubt::unverified(0, keys, String::new())], detail);
+        if result.answer != Answer::Unknown {
+            report.add_caveats(
+                source.input,
+                RemarkKind::Assumption,
+                vec![Caveat { cause: CaveatCause::Retries, text }],
             );
         }
     }
@@ -169,7 +209,7 @@ impl CheckOptions {
         let added = keys.len() as u64;
         result.undecided_keys.extend(keys.into_iter().cloned().map(Into::into));
         result.undecided_keys.sort_by(|one, other| Value::cmp(one, other));
-        match result.answer {
+        match if result.suspects_skew() { Answer::Violated } else { result.answer } {
             Answer::Violated => {
                 // A baseline that accepts the violation must not accept what was not checked, even if its key is unknown.
                 result.undecided +=

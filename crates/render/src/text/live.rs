@@ -36,7 +36,7 @@ pub fn news_as_json(report: &Report) -> String {
 }
 
 fn result(result: &CheckResult) -> String {
-    let Some(example) = result.counterexamples.first() else {
+    let Some(example) = result.counterexamples.first().filter(|_| !result.suspects_skew()) else {
         return format!("corrected  {}, {}: late spans explain the violation", result.property, result.input);
     };
     format!("violated   {}: {}", result.property, example.conclusion().text)

@@ -270,14 +270,15 @@ fn results(out: &mut String, report: &Report, look: &Look) {
             put!(out, "    {}", lattice::measures(&result.measures));
         }
         lattice::text(out, &result.levels);
-        if look.verbosity >= 0 && result.answer == Answer::Empty && is_of_traces(report, result) {
+        let is_explained = || report.remarks.iter().any(|it| it.input == result.input && it.is_about_unseen_commands());
+        if look.verbosity >= 0 && result.answer == Answer::Empty && is_of_traces(report, result) && !is_explained() {
             put!(
                 out,
                 "    no span carries an operation (`causet.op.f`); [extract] in causet.toml derives operations from other spans"
             );
         }
         why::of_invariant(out, report, result, look);
-        if look.verbosity < 0 || result.counterexamples.is_empty() {
+        if look.verbosity < 0 || result.counterexamples.is_empty() || look.verbosity == 0 && result.suspects_skew() {
             continue;
         }
         if told < TOLD || look.verbosity > 0 || lattice::is_explanation(report, result) {
@@ -329,7 +330,8 @@ fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
     let number = |answer| results().filter(|result| result.answer == answer && !lattice::is_partial(result)).count();
     let partial = results().filter(|result| lattice::is_partial(result)).count();
     // Some violations, such as those of invariants, have no counterexample to explain.
-    let violated = report.results.iter().filter(|result| !result.counterexamples.is_empty()).count();
+    let violated =
+        report.results.iter().filter(|result| !result.counterexamples.is_empty() && !result.suspects_skew()).count();
     if violated > told && look.verbosity >= 0 {
         put!(out, "{DIM}{} of {violated} violations explained; -v explains all{DIM:#}", told);
     }

@@ -6,7 +6,7 @@
 use super::fault::FaultWindow;
 use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
 use causet_checkers::explain::{description, etcd_words};
-use causet_checkers::history::commands::SKEW_SUSPECTED;
+use causet_checkers::history::commands::{SKEW_STEP, SKEW_SUSPECTED};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::order::Sort;
 use causet_checkers::properties::linearizability::PER_KEY;
@@ -106,10 +106,16 @@ impl CheckResult {
         self.measures.iter().any(|measure| measure.name == PER_KEY)
     }
 
-    /// Whether it is a violation unless clocks differ. No leniency towards unknown verdicts pardons that.
+    /// Whether it is unknown only because clock skew may explain each of its counterexamples.
     #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {
-        self.cause.as_ref().is_some_and(|cause| cause.detail == SKEW_SUSPECTED)
+        !self.counterexamples.is_empty() && self.counterexamples.iter().all(Violation::suspects_skew)
+    }
+
+    /// Whether it is violated if the clocks are right. That decides which jobs it fails.
+    #[doc(hidden)]
+    pub fn is_violated_as_recorded(&self) -> bool {
+        self.answer == Answer::Violated || self.suspects_skew()
     }
 
     /// The fingerprints of the violations: one for each counterexample.
@@ -140,6 +146,14 @@ pub struct Violation {
     pub fingerprint: String,
     /// Faults that were active during the counterexample, if they are known.
     pub faults: Vec<FaultDuring>,
+}
+
+impl Violation {
+    /// Whether a small difference between the clocks of hosts explains it.
+    #[doc(hidden)]
+    pub fn suspects_skew(&self) -> bool {
+        self.because.iter().any(|step| step.kind == SKEW_STEP)
+    }
 }
 
 /// What went wrong in a violation.
@@ -376,12 +390,19 @@ impl CheckResult {
         let counterexamples: Vec<Violation> =
             examples.iter().map(|example| counterexample(history, example, about)).collect();
         let all: Vec<&str> = counterexamples.iter().map(|example| example.fingerprint.as_str()).collect();
-        Self {
+        let mut result = Self {
             undecided: about.undecided.len() as u64,
             fingerprint: fingerprint(&all),
             counterexamples,
             ..Self::unchecked(history, Answer::Violated, None, about)
+        };
+
+        if result.suspects_skew() {
+            result.answer = Answer::Unknown;
+            result.cause = Some(Unknown::new("missing-data", SKEW_SUSPECTED));
+            result.undecided_keys.extend(result.counterexamples.iter().filter_map(|example| example.partition.clone()));
         }
+        result
     }
 
     /// A result without counterexamples.

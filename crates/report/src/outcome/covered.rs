@@ -9,7 +9,6 @@ use super::{
     InputAccount, InputState, Judge, LabReport, RemarkKind, Report, Unknown,
 };
 use crate::units::counted;
-use causet_checkers::CaveatCause;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Report {
@@ -56,8 +55,9 @@ impl Report {
 
     fn of_checks(&self) -> Option<Coverage> {
         self.results.first()?;
+        let is_accepted = |result: &CheckResult| result.suspects_skew() && self.effect_of(result) == Answer::Holds;
         let (decided, undecided): (Vec<&CheckResult>, Vec<&CheckResult>) =
-            self.results.iter().partition(|result| is_definite(result.answer));
+            self.results.iter().partition(|result| is_definite(result.answer) || is_accepted(result));
 
         // A history counts once, however many of its properties were checked.
         let mut histories: BTreeMap<&str, &CheckResult> = BTreeMap::new();
@@ -85,9 +85,7 @@ impl Report {
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
         coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
-        for remark in
-            self.remarks.iter().filter(|it| it.cause.is_some_and(|cause| cause.0 == CaveatCause::MissingCommands))
-        {
+        for remark in self.remarks.iter().filter(|it| it.is_about_unseen_commands()) {
             coverage.note(remark.text.clone(), Named);
         }
         if let Some(untested) = self.untested_histories() {

@@ -30,7 +30,8 @@ impl Issue {
     fn of(problem: Problem<'_>) -> Option<Self> {
         let kind = match problem.source {
             Source::Finding(_) => "finding",
-            Source::Check(_) | Source::Violation(..) if problem.answer == Answer::Violated => "violation",
+            Source::Violation(..) => "violation",
+            Source::Check(_) if problem.answer == Answer::Violated => "violation",
             _ => match problem.entry.filter(|entry| entry.is_excusable())?.kind {
                 ExpectationKind::Configured => "expectation",
                 ExpectationKind::Race | ExpectationKind::Provoked => "race",

@@ -53,6 +53,13 @@ pub enum Source<'a> {
     Incomplete(&'a Unknown),
 }
 
+impl Source<'_> {
+    /// Whether it is a violation unless clocks differ. Only what accepts the violation pardons that.
+    pub fn suspects_skew(self) -> bool {
+        matches!(self, Self::Violation(_, example) if example.suspects_skew())
+    }
+}
+
 /// How a problem affects the verdict of the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]

@@ -64,9 +64,16 @@ enum CauseId {
     RefusedChanges,
     StoredResults,
     MissingCommands,
+    Retries,
 }
 
 impl Remark {
+    /// Whether the last line repeats it, since it is about commands that the recording may lack.
+    #[doc(hidden)]
+    pub fn is_about_unseen_commands(&self) -> bool {
+        matches!(self.cause, Some(RemarkCause(CaveatCause::MissingCommands | CaveatCause::Retries)))
+    }
+
     pub(super) fn says_nothing_was_tested(&self) -> bool {
         match self.cause {
             Some(RemarkCause(cause)) => cause == CaveatCause::NothingTested,

@@ -136,7 +136,7 @@ impl Report {
 
     /// A check as a whole, or by key if it is violated.
     pub(super) fn parts_of<'a>(&'a self, result: &'a CheckResult) -> Vec<Problem<'a>> {
-        if result.answer != Answer::Violated {
+        if !result.is_violated_as_recorded() {
             let counts = result.counts || result.answer == Answer::Error;
             return vec![Problem::new(Source::Check(result), result.answer, counts)];
         }
@@ -144,8 +144,9 @@ impl Report {
         let examples = &result.counterexamples;
         let whole = examples.is_empty().then_some(Source::Check(result));
         let violations = examples.iter().map(|example| Source::Violation(result, example)).chain(whole);
+        let answer = |source: Source<'_>| if source.suspects_skew() { Answer::Unknown } else { Answer::Violated };
         let mut parts: Vec<Problem<'a>> =
-            violations.map(|source| self.excused(Problem::new(source, Answer::Violated, result.counts))).collect();
+            violations.map(|source| self.excused(Problem::new(source, answer(source), result.counts))).collect();
 
         // Even if the violated keys are excused, undecided keys leave the result unknown.
         if result.undecided > 0 {

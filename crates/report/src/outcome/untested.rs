@@ -8,7 +8,8 @@ impl Report {
     /// Makes each check unknown that has only such histories.
     #[doc(hidden)]
     pub fn withhold_untested(&mut self) {
-        let decided = self.results.iter().filter(|result| matches!(result.answer, Answer::Holds | Answer::Violated));
+        let decided =
+            self.results.iter().filter(|result| result.answer == Answer::Holds || result.is_violated_as_recorded());
         let tested: BTreeSet<String> =
             decided.filter(|result| !self.is_untested(result)).map(|result| result.check.clone()).collect();
 

@@ -5,12 +5,12 @@
 
 use super::commands::{ClientCall, CommandEffect, Names, span_name};
 use super::extraction::nanos;
-use super::redis::{Effect, NOT_MODELED, Reach};
+use super::redis::{Effect, NOT_MODELED, REDACTED, Reach};
 use super::servers::{Servers, is_acknowledged_write};
 use super::strings::StringOperation;
 use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
 use crate::semconv;
-use causet_checkers::history::commands::{CommandField, Flush, UNKNOWN_WRITE};
+use causet_checkers::history::commands::{CommandField, EXISTS, Flush, UNKNOWN_WRITE};
 use causet_checkers::history::{Completion, Loss, OPEN, Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -43,7 +43,7 @@ pub(super) fn extract(
     reader: &Reader<'_>,
     spans: &[usize],
     is_replicated: bool,
-    Stream { connections, selections }: &mut Stream,
+    Stream { connections, presence, selections }: &mut Stream,
     is_partial: bool,
     out: &mut Extraction,
 ) {
@@ -69,6 +69,7 @@ pub(super) fn extract(
     calls.retain(|call| call.status != Status::Fail);
     out.unselected += selections.apply(&mut calls);
     doubt_repetitions(reader, &mut calls);
+    presence.review(&mut calls);
 
     let mut keyspace = Keyspace::new(reader, &names, &calls, is_partial);
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
@@ -200,7 +201,8 @@ impl<'a> Keyspace<'a> {
                 let known = key.iter().flat_map(|key| self.objects(key, Some(self.names.database(call))));
                 out.doubts.push(Doubt::unverified(call.span, known.collect(), reason(why)));
             }
-            Effect::Select(_) | Effect::Watch | Effect::Multi | Effect::EndOfTransaction => {}
+            Effect::UnnamedCollection => out.doubts.push(Doubt::unverified(call.span, Vec::new(), reason(REDACTED))),
+            Effect::Ignored | Effect::Select(_) | Effect::Watch | Effect::Multi | Effect::EndOfTransaction => {}
         }
     }
 
@@ -227,7 +229,7 @@ impl<'a> Keyspace<'a> {
             let (server, is_writable) = (call.server.to_string(), is_acknowledged_write(call));
             out.origins
                 .push((key.clone(), Origin { domain: self.names.database(call).to_owned(), server, is_writable }));
-        } else if function == "get" && self.servers.is_assumed_replica(&call.server) {
+        } else if matches!(function, "get" | EXISTS) && self.servers.is_assumed_replica(&call.server) {
             let text = format!("{} acknowledged no write, so it is taken for a replica", call.server);
             out.assume(call.span, text);
         }

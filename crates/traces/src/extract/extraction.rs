@@ -69,6 +69,7 @@ pub struct Origin {
 #[derive(Default)]
 #[doc(hidden)]
 pub struct Stream {
+    pub(super) presence: super::presence::Presence,
     pub(super) connections: Connections,
     pub(super) selections: Selections,
 }

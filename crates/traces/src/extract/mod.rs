@@ -10,6 +10,7 @@ mod extraction;
 mod losses;
 mod messaging;
 mod numbering;
+mod presence;
 mod processes;
 mod redis;
 mod rules;

@@ -2,6 +2,7 @@
 
 use crate::statements::redis::{CommandClass, CommandLine};
 use causet_checkers::history::commands::{APPEND, INCREMENT, TAKE};
+use std::collections::BTreeSet;
 
 /// What a command does.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,6 +52,10 @@ pub(super) enum Effect {
         key: Option<String>,
         why: &'static str,
     },
+    /// A write of a collection whose key is redacted. It changes no string, but may create or remove any other key.
+    UnnamedCollection,
+    /// An `EXISTS` whose response says nothing.
+    Ignored,
     Select(String),
     Watch,
     Multi,
@@ -93,7 +98,7 @@ pub(super) struct Reach {
     pub any_database: bool,
 }
 
-const REDACTED: &str = "is redacted";
+pub(super) const REDACTED: &str = "is redacted";
 pub(super) const NOT_MODELED: &str = "is not understood";
 const UNEXPECTED_ARGUMENTS: &str = "has arguments that are not understood";
 
@@ -136,7 +141,7 @@ impl CommandLine {
             }
             "MSET" if count > 0 && count.is_multiple_of(2) => (0..count).step_by(2).map(|at| self.put(at)).collect(),
             "MSETNX" if count > 0 && count.is_multiple_of(2) => vec![self.opaque((0..count).step_by(2), NOT_MODELED)],
-            "DEL" | "UNLINK" | "DELETE" if count > 0 => (0..count).map(|at| self.delete(at)).collect(),
+            "DEL" | "UNLINK" | "DELETE" if count > 0 => self.deletions(),
             "FLUSHDB" | "FLUSHALL" => vec![Effect::Flush { all_databases: self.name == "FLUSHALL" }],
             "FLUSH_ALL" if count == 0 => vec![Effect::Flush { all_databases: true }],
             "MSET" | "MSETNX" | "FLUSH_ALL" | "SWAPDB" => vec![Effect::anything(NOT_MODELED)],
@@ -154,7 +159,7 @@ impl CommandLine {
                 CommandClass::NoValue | CommandClass::Read => Vec::new(),
                 CommandClass::Expiry => vec![self.expire()],
                 CommandClass::Script => vec![self.script()],
-                CommandClass::WriteCollection if self.argument(0).is_none() => vec![self.unjudged(REDACTED)],
+                CommandClass::WriteCollection if self.argument(0).is_none() => vec![Effect::UnnamedCollection],
                 CommandClass::WriteFirstKey | CommandClass::WriteCollection => vec![self.opaque([0], NOT_MODELED)],
                 CommandClass::WriteOtherKeys | CommandClass::Unknown => vec![self.unknown()],
             },
@@ -210,9 +215,16 @@ impl CommandLine {
         )
     }
 
-    fn delete(&self, at: usize) -> Effect {
-        let count = Some(self.arguments.len()).filter(|_| self.name != "DELETE");
-        self.argument(at).map_or_else(|| self.opaque([at], REDACTED), |key| Effect::Delete { key, count })
+    /// A key that is named twice is removed and counted once.
+    fn deletions(&self) -> Vec<Effect> {
+        let mut seen = BTreeSet::new();
+        let is_first = |at: &usize| self.arguments[*at].as_ref().is_none_or(|key| seen.insert(key));
+        let positions: Vec<usize> = (0..self.arguments.len()).filter(is_first).collect();
+
+        let count = Some(positions.len()).filter(|_| self.name != "DELETE");
+        let delete =
+            |at| self.argument(at).map_or_else(|| self.opaque([at], REDACTED), |key| Effect::Delete { key, count });
+        positions.into_iter().map(delete).collect()
     }
 
     /// `SET` or one of its older forms.
@@ -331,7 +343,8 @@ impl Effect {
     /// The same if it is unknown whether or when the command ran.
     pub(super) fn doubted(self, why: &'static str) -> Self {
         match self {
-            Self::Get { key, .. } | Self::Exists { key, .. } => Self::Unjudged { key: Some(key), why },
+            Self::Exists { .. } => Self::Ignored,
+            Self::Get { key, .. } => Self::Unjudged { key: Some(key), why },
             Self::Put { key, .. } | Self::Delete { key, .. } | Self::Update { key, .. } | Self::Expire { key, .. } => {
                 Self::Opaque { reach: Reach { keys: vec![key], ..Reach::default() }, why }
             }

@@ -44,7 +44,14 @@ impl Deadline {
 impl CommandEffect {
     pub(super) fn operation(&self, start: i64) -> StringOperation {
         let number = self.response.as_ref().and_then(Value::as_int);
+        let is_impossible = |count: usize| number.is_some_and(|number| !(0..=count as i64).contains(&number));
         match &self.effect {
+            Effect::Delete { count: Some(count), .. } if is_impossible(*count) => {
+                StringOperation::returning(commands::REMOVE, number)
+            }
+            Effect::Exists { count, .. } if is_impossible(*count) => {
+                StringOperation::returning(commands::EXISTS, number)
+            }
             Effect::Get { item, .. } => {
                 let is_miss_in_list = item.is_some() && self.response == Some(Value::Nil);
                 let fields = Vec::from_iter(is_miss_in_list.then(|| CommandField::IgnoresType.with(true)));

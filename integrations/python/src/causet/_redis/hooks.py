@@ -4,7 +4,6 @@ The instrumentation's own hooks never see the commands of a pipeline, and can't 
 """
 
 import json
-import logging
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
@@ -19,7 +18,7 @@ from opentelemetry.context import Context
 
 from causet._redis.clients import INSTRUMENTATION, commands_of, is_transaction, location, sdk_tracer
 from causet._redis.encoding import Command, ConvertedReplyError
-from causet._redis.ledger import Ledger
+from causet._redis.ledger import Ledger, contained
 from causet._redis.selection import Selection
 
 # The ledger of this process, once the hooks are installed.
@@ -80,15 +79,6 @@ class Call:
         self._span.set_attribute(key, text)
         if self._span.attributes.get(key) != text:
             self._span.set_attributes(dict.fromkeys(self._statement_keys, "TRUNCATED ?"))
-
-
-@contextmanager
-def contained() -> Iterator[None]:
-    """Keeps our errors from the application. What stays unrecorded makes the verdict unknown."""
-    try:
-        yield
-    except Exception as error:
-        logging.getLogger("causet").warning("a Redis command was not recorded: %s", type(error).__name__)
 
 
 def is_of_instrumentation(span: Any) -> bool:

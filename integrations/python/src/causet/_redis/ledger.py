@@ -3,10 +3,12 @@
 `crates/traces/src/extract/numbering.rs` describes the attributes, and finds the gaps.
 """
 
+import logging
 import os
 import secrets
 import time
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from copy import copy
 from threading import Event, RLock, Thread
 from typing import Any
@@ -16,6 +18,15 @@ from opentelemetry.context import Context
 from causet._redis.selection import Selection
 
 MARK_PERIOD_SECONDS = 1.0
+
+
+@contextmanager
+def contained() -> Iterator[None]:
+    """Keeps our errors from the application. What stays unrecorded makes the verdict unknown."""
+    try:
+        yield
+    except Exception as error:
+        logging.getLogger("causet").warning("a Redis command was not recorded: %s", type(error).__name__)
 
 
 class Ledger:
@@ -95,6 +106,7 @@ class Ledger:
             self._last_record = time.monotonic()
         span.set_attributes(attributes)
 
+    @contained()
     def _mark(self, kind: str) -> None:
         span = self.tracer.start_span("causet.redis.mark", Context(), attributes={"causet.redis.mark": kind})
         if self.selection:
