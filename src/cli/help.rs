@@ -17,6 +17,8 @@ Main uses, each with a line of its result:
       `read` returned 1, but the value was 2
   causet gate                              # fail a CI job on a consistency violation
       ✗ violated 1 check decided on 4 operations
+  causet simulate --bin ./raft --workload lin-kv --seeds 1..100  # test your own Raft
+      ✗ violated raft seeds 1..100
   causet provoke -- pytest                 # a test suite: are there race conditions?
       ✗ wrong data: POST /players/<player>/hints/<hint>…
 
@@ -35,9 +37,9 @@ const JOBS: [(&str, &[&str]); 8] = [
     ("Analyze traces", &["analyze", "collect", "diff", "order", "query", "view", "mcp"]),
     ("Check a history", &["check", "why"]),
     ("Gate CI", &["init", "gate", "baseline", "config"]),
+    ("Test your own cluster or database", &["simulate", "run", "maelstrom", "probe"]),
     ("Find race conditions", &["provoke", "races"]),
-    ("Test your own cluster or database", &["run", "maelstrom", "probe"]),
-    ("Study the built-in algorithms", &["simulate", "play", "serve", "mutants", "eval"]),
+    ("Study the built-in algorithms", &["play", "serve", "mutants", "eval"]),
     ("Convert and generate files", &["convert", "generate"]),
 ];
 

@@ -62,7 +62,9 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
         let typed = words.iter().skip(1).filter_map(|word| word.to_str());
         let mut before_options = typed.take_while(|word| !word.starts_with('-'));
         let input = before_options.find(|word| command.find_subcommand(word).is_none() && Path::new(word).exists());
-        let tips = tips.into_iter().map(|tip| StyledStr::from(with_input(tip, input))).collect();
+        let check = input.filter(|input| verb.is_none() && is_history(input)).and_then(for_input);
+        let examples = tips.into_iter().map(|tip| with_input(tip, input));
+        let tips = check.into_iter().chain(examples).map(StyledStr::from).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }
     error
@@ -84,11 +86,16 @@ fn format_of(path: &Path) -> Option<&'static Format> {
     found.min_by_key(|format| (format.has_traces(), format.entry.id))
 }
 
+fn is_history(input: &str) -> bool {
+    Path::new(input).is_file() && format_of(Path::new(input)).is_some_and(|format| !format.has_traces())
+}
+
 /// An example with the user's input in the place of its own. One that does not fit that input is only called an example.
 fn with_input(example: String, input: Option<&str>) -> String {
     let own = example.strip_prefix("causet ").and_then(|rest| rest.split(' ').nth(1));
     let own = own.filter(|word| word.starts_with("traces") || word.starts_with("history."));
     match own.zip(input) {
+        Some((own, input)) if own.starts_with("traces") && is_history(input) => format!("for example, {example}"),
         Some((own, input)) if !MADE_UP.iter().any(|part| example.contains(part)) => {
             example.replacen(own, &quoted(input), 1)
         }

@@ -63,6 +63,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("json-ids"),
     topic!("live-analysis" in "docs/collector.md", "Live analysis"),
     topic!("live-check"),
+    topic!("lockstep"),
     topic!("logs" in "docs/traces.md", "Logs"),
     topic!("maelstrom-details" in "docs/run.md", "Maelstrom programs"),
     topic!("mcp" in "docs/query.md", "MCP server"),

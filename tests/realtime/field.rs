@@ -14,6 +14,12 @@ fn runs_of_wrong_nodes() {
 }
 
 #[test]
+#[cfg(unix)]
+fn first_runs_of_a_new_node() {
+    run("nodes");
+}
+
+#[test]
 #[cfg(all(unix, feature = "collect"))]
 fn runs_of_test_suites() {
     run("suites");

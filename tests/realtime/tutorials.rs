@@ -3,7 +3,7 @@
 //! | in a page | what happens |
 //! |---|---|
 //! | `<!-- file PATH -->` | the file is saved under its own name; `docs.rs` keeps the page's copy current |
-//! | a `diff` block | its `-` lines in that file become its `+` lines |
+//! | a `diff` block | its `-` lines in that file, or else in the script that a command has copied, become its `+` lines |
 //! | a `console` block | each `$` line runs in a shell, and must have the exit code (`? N`, else 0) and the output below it |
 //! | a `text` block | nothing: it is a sample of output that differs in each run |
 //!
@@ -130,7 +130,7 @@ fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
                 fs::copy(&source, saved.insert(folder.0.join(source.file_name().unwrap()))).unwrap();
             }
             Step::Edit { old, new } => {
-                let path = saved.as_ref().expect("a diff follows a file");
+                let path = saved.get_or_insert_with(|| crate::kit::files_of_type(&folder.0, "py").remove(0)).as_path();
                 let text = fs::read_to_string(path).unwrap();
                 assert_eq!(text.matches(&old).count(), 1, "how often {} has:\n{old}", path.display());
                 fs::write(path, text.replace(&old, &new)).unwrap();
@@ -156,6 +156,13 @@ fn from_an_app_to_a_cause_and_a_gate() {
         shell.env("OTEL_SDK_DISABLED", "true");
         command.assert_result(&run(&mut shell));
     });
+}
+
+#[test]
+#[ignore = "slow"]
+fn from_a_raft_to_its_bug_and_a_regression_test() {
+    skip_without!(&["python3"]);
+    follow("raft", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
 }
 
 #[test]

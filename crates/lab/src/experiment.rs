@@ -1,6 +1,7 @@
 //! The experiment: the arguments of `causet simulate`, and the simulator's configuration that follows from them.
 
 use crate::node::{Cluster, Mutant, Random, System, Workload};
+use crate::programs;
 use crate::registry::no_such;
 use crate::sim::faults::{self, Fault};
 use crate::sim::{LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, ambushes, dense};
@@ -136,7 +137,7 @@ impl Experiment {
     /// The default run of a system.
     pub fn new(system: &'static dyn System, seed: u64) -> Self {
         let about = system.about();
-        Self {
+        let usual = Self {
             system,
             seed,
             mutant: None,
@@ -151,6 +152,11 @@ impl Experiment {
             faults: FaultChoice::Swarm,
             aims: Vec::new(),
             options: Vec::new(),
+        };
+        match system.command() {
+            // Each step of a program is a round trip to another process.
+            Some(_) => Self { operations: 300, keys: 3, active_ns: 5 * SECOND, ..usual },
+            None => usual,
         }
     }
 
@@ -198,6 +204,9 @@ impl Experiment {
             }
             _ => {}
         }
+        if self.system.command().is_some() {
+            programs::stall_disks(&mut schedule, self.seed);
+        }
         schedule
     }
 
@@ -233,5 +242,8 @@ pub(super) fn swarm(system: &dyn System, seed: u64) -> Chosen {
         faults::ALL.iter().filter(|fault| usual(fault.entry.id)).map(|fault| (*fault, fault.knob.default)).collect();
     random.shuffle(&mut kinds);
     kinds.truncate(random.between(1, 4) as usize);
+    if system.command().is_some() {
+        kinds.extend(programs::frequent_faults(seed).map(|fault| (fault, fault.knob.default)));
+    }
     kinds
 }

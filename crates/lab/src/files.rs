@@ -148,6 +148,8 @@ fn event_line(record: &Recorder, lanes: &[String], at: usize, event: &EventRow) 
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 struct RunFile {
     system: String,
+    /// The executable and its arguments, if the system is a user's program.
+    command: Option<Vec<String>>,
     seed: u64,
     mutant: Option<String>,
     /// The number of servers, without spare ones.
@@ -258,6 +260,7 @@ pub fn run_file(experiment: &Experiment) -> String {
     };
     let file = RunFile {
         system: about.entry.id.to_owned(),
+        command: experiment.system.command().map(<[String]>::to_vec),
         seed: experiment.seed,
         mutant: experiment.mutant.map(|mutant| mutant.id.to_owned()),
         nodes: cluster.members,
@@ -311,8 +314,39 @@ pub fn is_run_file(text: &str) -> bool {
 /// # Errors
 /// A message with the problem, and the line if the syntax is wrong.
 pub fn read_run_file(text: &str, system: impl Fn(&str) -> Option<&'static dyn System>) -> Result<Experiment, String> {
-    let file: RunFile = crate::formats::edited::parse_toml(text).map_err(|error| error.to_string())?;
+    let file = parse(text)?;
+    if file.command.is_some() {
+        return Err("this run is of a program, which only `causet simulate --replay` starts".to_owned());
+    }
     let found = system(&file.system).ok_or_else(|| format!("unknown system `{}`", file.system))?;
+    experiment_of(file, found)
+}
+
+/// The program that a `run.toml` names.
+#[doc(hidden)]
+pub struct NamedProgram {
+    pub command: Vec<String>,
+    pub workload: String,
+}
+
+/// `None` if the run is of an included system.
+#[doc(hidden)]
+pub fn named_program(text: &str) -> Result<Option<NamedProgram>, String> {
+    let RunFile { command, workload, .. } = parse(text)?;
+    Ok(command.map(|command| NamedProgram { command, workload }))
+}
+
+/// Parses a `run.toml` for a program that the user has asked to start.
+#[doc(hidden)]
+pub fn read_run_of_program(text: &str, program: &'static dyn System) -> Result<Experiment, String> {
+    experiment_of(parse(text)?, program)
+}
+
+fn parse(text: &str) -> Result<RunFile, String> {
+    crate::formats::edited::parse_toml(text).map_err(|error| error.to_string())
+}
+
+fn experiment_of(file: RunFile, found: &'static dyn System) -> Result<Experiment, String> {
     let about = found.about();
     let mutant = file.mutant.as_deref().map(|id| mutant_of(found, id)).transpose()?;
     let workload = workload_of(found, &file.workload)?;

@@ -181,11 +181,19 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
     if judgement.results.iter().any(|result| result.answer != Answer::Empty) {
         judgement.results.retain(|result| result.answer != Answer::Empty);
     }
+    if observed.abort().is_some() {
+        // The beginning of a run can show a violation, but can't pass.
+        judgement.results.retain(|result| result.answer == Answer::Violated);
+        return judgement;
+    }
     let mut broken: Vec<Broken> = observed.broken.iter().map(|(broken, ..)| broken.clone()).collect();
     if broken.is_empty() {
         broken.extend(wrong_clock(observed));
     }
-    judgement.results.push(plain("invariants", !broken.is_empty()));
+    // The state of a user's program is hidden.
+    if system.command().is_none() || !broken.is_empty() {
+        judgement.results.push(plain("invariants", !broken.is_empty()));
+    }
     judgement.wrong.extend(broken.into_iter().map(|of| (JudgedBy::Invariant, of.invariant, of.detail)));
     if let Some(progress) = liveness {
         judgement.results.push(plain("liveness", progress.is_err()));

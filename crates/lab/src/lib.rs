@@ -23,6 +23,7 @@ pub mod known_bug;
 mod labels;
 pub mod locate;
 mod mutants;
+mod programs;
 mod restate;
 mod script;
 mod search;
@@ -40,10 +41,12 @@ pub use mutants::{Row, kill};
 #[doc(hidden)]
 pub use restate::restate_history;
 pub use script::{Played, Script, play};
-pub use search::{FailedSeed, SearchResult, search};
 #[doc(hidden)]
-pub use shrink::reduce;
+pub use search::{AbortedSeed, search_with_aborts};
+pub use search::{FailedSeed, SearchResult, search};
 pub use shrink::shrink;
+#[doc(hidden)]
+pub use shrink::{reduce, shrink_while};
 pub use sweep::{Performance, measure};
 pub use witness::witness;
 

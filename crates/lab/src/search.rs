@@ -1,11 +1,13 @@
 //! Runs a range of seeds on all cores.
 
 use super::{Experiment, JudgedBy, Judgement, attempt};
+use crate::node::Abort;
 use crate::outcome::Answer;
 use causet_checkers::budget::Stop;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A seed whose run violated a property.
 #[derive(Clone, Debug)]
@@ -43,15 +45,49 @@ pub fn search(
     stop: &Stop,
     done: impl Fn() + Sync,
 ) -> SearchResult {
+    search_with_aborts(of, seeds, stop, done).0
+}
+
+/// A seed whose run a user's program did not complete.
+#[doc(hidden)]
+pub struct AbortedSeed {
+    pub seed: u64,
+    /// Whether a node has exited. Any other failure ends the search.
+    pub is_exit: bool,
+    pub detail: String,
+}
+
+/// Also returns the first seed that was aborted. Such a seed counts only if it has a violation.
+#[doc(hidden)]
+pub fn search_with_aborts(
+    of: impl Fn(u64) -> Experiment + Sync,
+    seeds: RangeInclusive<u64>,
+    stop: &Stop,
+    done: impl Fn() + Sync,
+) -> (SearchResult, Option<AbortedSeed>) {
+    let last_seed = AtomicU64::new(*seeds.end());
+    let is_wanted = |seed: u64| seed <= last_seed.load(Ordering::Relaxed);
     let one = |seed: u64| {
-        if stop.raised().is_some() {
+        if stop.raised().is_some() || !is_wanted(seed) {
             return None;
         }
         let (run, judgement) = attempt(&of(seed));
+        if run.observed.abort().and_then(Abort::of) == Some(Abort::Protocol) {
+            last_seed.fetch_min(seed, Ordering::Relaxed);
+        }
         done();
         Some((seed, run, judgement))
     };
-    let add = |mut found: SearchResult, (seed, run, judgement): (u64, crate::sim::Run, Judgement)| {
+
+    let mut aborted = None;
+    let mut add = |mut found: SearchResult, (seed, run, judgement): (u64, crate::sim::Run, Judgement)| {
+        if let Some(failure) = run.observed.abort() {
+            let is_exit = Abort::of(failure) == Some(Abort::Exit);
+            aborted.get_or_insert_with(|| AbortedSeed { seed, is_exit, detail: failure.detail.clone() });
+            if judgement.wrong.is_empty() {
+                return found;
+            }
+        }
         found.seeds += 1;
         found.events += run.events;
         found.operations += run.observed.performed.len() as u64;
@@ -77,12 +113,14 @@ pub fn search(
     // Work in chunks, so that the results of a million runs are not all in memory.
     let mut found = SearchResult::default();
     let (mut from, until) = seeds.into_inner();
-    while from <= until && stop.raised().is_none() {
+    while is_wanted(from) && stop.raised().is_none() {
         let to = until.min(from.saturating_add(255));
         let chunk: Vec<_> = (from..=to).into_par_iter().map(one).collect();
-        found = chunk.into_iter().flatten().fold(found, add);
+        // A stop aborts the runs in progress, which must not discard later ones that are complete.
+        let counted = chunk.into_iter().flatten().filter(|(seed, ..)| is_wanted(*seed) || stop.raised().is_some());
+        found = counted.fold(found, &mut add);
         let Some(next) = to.checked_add(1) else { break };
         from = next;
     }
-    found
+    (found, aborted)
 }

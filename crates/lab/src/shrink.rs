@@ -6,7 +6,7 @@
 
 use super::{Experiment, FaultChoice, JudgedBy, attempt};
 use crate::node::{Cluster, NodeId};
-use crate::sim::{PlannedOperation, Schedule, When, WindowId};
+use crate::sim::{FaultRecord, PlannedOperation, Schedule, When, Window, WindowId};
 
 /// The maximum number of runs; the result is the smallest failing run found until then.
 const MOST_RUNS: u32 = 1500;
@@ -18,17 +18,31 @@ pub(super) fn fingerprint(experiment: &Experiment) -> Vec<(JudgedBy, &'static st
 
 /// Searches for a smaller run that has the same first violation. Returns a run without a violation unchanged.
 pub fn shrink(experiment: &Experiment) -> Experiment {
+    shrink_while(experiment, &|| true)
+}
+
+/// The same, as long as there is time.
+#[doc(hidden)]
+pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Experiment {
     let (run, judgement) = attempt(experiment);
     let Some((kind, property, _)) = judgement.wrong.first() else { return experiment.clone() };
     let first = (*kind, *property);
     let mut runs = 0;
     let mut fails = |candidate: &Experiment| {
         runs += 1;
-        runs <= MOST_RUNS && fingerprint(candidate).contains(&first)
+        runs <= MOST_RUNS && has_time() && fingerprint(candidate).contains(&first)
     };
     let cluster = experiment.cluster();
     let faults = FaultChoice::Windows(experiment.schedule(), cluster.servers > cluster.members);
     let mut best = Experiment { faults, ..experiment.clone() };
+    // The triggers of a program count its responses and writes, so its faults would move with each removed operation.
+    if experiment.system.command().is_some() {
+        let windows = run.faults.iter().filter_map(at_fixed_time).collect();
+        let pinned = Experiment { faults: FaultChoice::Windows(Schedule { windows }, false), ..best.clone() };
+        if fails(&pinned) {
+            best = pinned;
+        }
+    }
     // Every run adds the last reads of its clients.
     let drawn = run.observed.performed.iter().filter(|of| run.ending_ns.is_none_or(|ending| of.call_ns < ending));
     let planned =
@@ -49,6 +63,19 @@ pub fn shrink(experiment: &Experiment) -> Experiment {
         }
     }
     fewer_nodes(best, &mut fails)
+}
+
+/// The window that repeats a fault, just after the step that may have triggered it.
+fn at_fixed_time(record: &FaultRecord) -> Option<Window> {
+    let start_ns = record.start_ns? + 1;
+    Some(Window {
+        fault: record.fault,
+        nodes: record.nodes.clone(),
+        role: None,
+        when: When::At(start_ns),
+        duration_ns: record.end_ns.saturating_sub(start_ns),
+        amount: record.amount,
+    })
 }
 
 fn fewer_windows(best: Experiment, fails: &mut impl FnMut(&Experiment) -> bool) -> Experiment {

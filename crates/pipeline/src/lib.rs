@@ -63,6 +63,8 @@ pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
 pub use output::converted_file::ConvertedFile;
 pub use output::output_file::{OutputFile, discard_unfinished};
 
+#[doc(hidden)]
+pub use systems::program::ProgramSimulation;
 pub use systems::sealed::explain_sealed;
 pub use systems::simulate::{SimulateOptions, describe, traces};
 pub use systems::trial::{ClusterTest, Guarantee};

@@ -92,7 +92,7 @@ pub(super) enum Command {
     /// Receive OpenTelemetry traces over OTLP, then store and check them
     #[cfg(feature = "collect")]
     Collect(collect::Arguments),
-    /// Simulate a built-in algorithm, such as Raft or Paxos, under faults and check it
+    /// Simulate your own program or a built-in algorithm under faults, with exact replay
     Simulate(simulate::Arguments),
     /// Start a cluster of real processes, inject faults, and check its history
     Run(run::Arguments),

@@ -1,4 +1,4 @@
-//! `causet simulate`: runs an included algorithm under faults and checks it.
+//! `causet simulate`: runs an included algorithm or a user's program under faults and checks it.
 
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
@@ -10,24 +10,33 @@ use crate::registry::no_such;
 use crate::sim::faults;
 use crate::units::duration;
 use causet_formats::edited::read_text;
-use causet_report::outcome::{LabReport, Report};
+use causet_harness::maelstrom::SimulatedProgram;
+use causet_pipeline::ProgramSimulation;
+use causet_report::outcome::{Answer, LabReport, Report};
 use causet_systems::algorithms;
 use std::ops::RangeInclusive;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+/// How long the run of a program is minimized by default.
+const SHRINK_TIME: Duration = Duration::from_secs(60);
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
   causet simulate raft
   causet simulate raft --nodes 5 --faults partition,crash --mutant local-read
   causet simulate raft --seeds 1..1000 --faults all
+  causet simulate --bin python3 --workload lin-kv --seeds 1..200 --shrink -- raft.py
   causet simulate paxos --exhaustive
   causet simulate raft --sweep heartbeat=20ms,50ms,100ms --faults crash,partition
   causet simulate --replay causet-simulate/raft-42/run.toml")]
 pub(in crate::cli) struct Arguments {
     /// The built-in algorithm (see `causet list systems`)
-    #[arg(value_name = "SYSTEM", required_unless_present = "replay", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
+    #[arg(value_name = "SYSTEM", required_unless_present_any = ["bin", "replay", "arguments"], value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]
     system: Option<String>,
+    /// Your own node, in any language (see `causet explain lockstep`); with --replay, it replaces the recorded program
+    #[arg(long, value_name = "PATH", conflicts_with_all = ["system", "mutant"])]
+    bin: Option<String>,
     /// Seed for all random choices; the same seed gives the same run
     #[arg(long, default_value_t = 1, value_name = "N")]
     seed: u64,
@@ -40,18 +49,18 @@ pub(in crate::cli) struct Arguments {
     /// Number of clients [default: 5, or 2 with --exhaustive]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
     clients: Option<u16>,
-    /// Total number of operations [default: 2000, or 3 with --exhaustive]
+    /// Total number of operations [default: 2000; 300 with --bin; 3 with --exhaustive]
     #[arg(long, value_name = "N")]
     ops: Option<u64>,
-    /// Number of keys
-    #[arg(long, default_value_t = 5, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
-    keys: u64,
-    /// Workload (see `causet explain SYSTEM`)
+    /// Number of keys [default: 5, or 3 with --bin]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    keys: Option<u64>,
+    /// Workload (see `causet explain SYSTEM`); with --bin: lin-kv [default] or txn-list-append
     #[arg(long, value_name = "ID")]
     workload: Option<String>,
-    /// Simulated time during which faults are injected
-    #[arg(long, default_value = "10s", value_name = "DURATION", value_parser = duration)]
-    duration: Duration,
+    /// Simulated time during which faults are injected [default: 10s, or 5s with --bin]
+    #[arg(long, value_name = "DURATION", value_parser = duration)]
+    duration: Option<Duration>,
     /// Faults to inject (see `causet list faults`), such as partition,drop=0.3; all; none [default: a few, chosen by the seed]
     #[arg(long, value_name = "IDS", value_parser = Ids::Of(&["faults"]), hide_possible_values = true)]
     faults: Option<String>,
@@ -65,7 +74,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "NAME=VALUE")]
     option: Vec<String>,
     /// Let the seed choose the nodes, clients, operations, workload and options, and inject many overlapping faults
-    #[arg(long, conflicts_with_all = ["replay", "nodes", "clients", "ops", "keys", "workload", "duration", "faults", "option"])]
+    #[arg(long, conflicts_with_all = ["replay", "nodes", "clients", "ops", "keys", "duration", "faults", "option"])]
     hard: bool,
     /// Explore every interleaving of messages and calls in a small cluster, up to this number of steps [default: 12],
     /// with at most one timeout per run. The seed chooses the operations. --faults crash,drop adds a crash and message
@@ -81,12 +90,16 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["system", "seed", "nodes", "clients", "ops", "keys", "workload",
         "duration", "faults", "beyond", "mutant", "option"])]
     replay: Option<PathBuf>,
-    /// If a run fails, minimize the faults and operations that reproduce the failure
-    #[arg(long)]
-    shrink: bool,
+    /// If a run fails, minimize the faults and operations that reproduce the failure; with --bin, for up to this
+    /// long [default: 1m]
+    #[arg(long, value_name = "DURATION", num_args = 0..=1, require_equals = true, value_parser = duration)]
+    shrink: Option<Option<Duration>>,
     /// Directory for history.jsonl, traces.otlp.jsonl, truth.json and run.toml [default: causet-simulate/SYSTEM-SEED]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
+    /// With --bin: arguments for the executable
+    #[arg(last = true, value_name = "ARGUMENT")]
+    arguments: Vec<String>,
     #[command(flatten)]
     reporting: Reporting,
 }
@@ -101,7 +114,7 @@ fn seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("simulate", &args.reporting, global, |context, _| {
-        let experiment = experiment(args)?;
+        let Subject { experiment, program } = subject(args, context)?;
         let id = experiment.system.about().entry.id;
         let out = |name: &str| args.out.clone().unwrap_or_else(|| PathBuf::from("causet-simulate").join(name));
         if let Some(steps) = args.exhaustive {
@@ -110,18 +123,20 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         if let Some(text) = &args.sweep {
             return sweep(&experiment, text, args, context);
         }
-        let options = |out| SimulateOptions { shrink: args.shrink, out: Some(out) };
-        let mut report = match &args.seeds {
-            None => {
-                pipeline::verbs::simulate(&experiment, &options(out(&format!("{id}-{}", experiment.seed))), context)
-            }
-            Some(seeds) => {
-                let of = |seed: u64| match args.hard {
-                    true => Experiment::hard(experiment.system, seed, experiment.mutant),
-                    false => Experiment { seed, ..experiment.clone() },
-                };
-                pipeline::verbs::simulate_seeds(of, seeds.clone(), &options(out(id)), context)
-            }
+
+        let folder = if args.seeds.is_some() { out(id) } else { out(&format!("{id}-{}", experiment.seed)) };
+        let options = SimulateOptions { shrink: args.shrink.is_some(), out: Some(folder.clone()) };
+        let of = |seed: u64| match args.hard {
+            true => Experiment::hard(experiment.system, seed, experiment.mutant),
+            false => Experiment { seed, ..experiment.clone() },
+        };
+        let shrink_time = args.shrink.map(|time| time.unwrap_or(SHRINK_TIME));
+        let program = program.map(|program| ProgramSimulation::new(program, shrink_time, context));
+        let mut report = match (program, args.seeds.clone()) {
+            (None, None) => pipeline::verbs::simulate(&experiment, &options, context),
+            (None, Some(seeds)) => pipeline::verbs::simulate_seeds(of, seeds, &options, context),
+            (Some(program), None) => program.one(&experiment, &folder)?,
+            (Some(program), Some(seeds)) => program.seeds(of, seeds, &folder)?,
         };
         report.next = next(&experiment, &report);
         Ok(report)
@@ -173,6 +188,10 @@ fn next(experiment: &Experiment, report: &Report) -> Vec<String> {
         _ => &[],
     };
     let command = |path: &String| match path.rsplit(['/', '\\']).next() {
+        Some("history.jsonl") if experiment.system.command().is_some() => {
+            let result = report.results.first().filter(|result| result.answer == Answer::Violated)?;
+            Some(format!("causet why {} --model {} --property {}", quoted(path), result.model, result.property))
+        }
         Some("history.jsonl") if !algorithms::common::sends_commands(experiment.workload) => {
             // The levels of a history can't be told apart later.
             let [promise] = experiment.system.about().promises(&experiment.options) else { return None };
@@ -194,12 +213,69 @@ pub(super) fn system(id: &str) -> Result<&'static dyn System, String> {
     algorithms::by_id(id).ok_or_else(|| no_such("system", id, known))
 }
 
-fn experiment(args: &Arguments) -> Result<Experiment, String> {
-    if let Some(path) = &args.replay {
-        let text = read_text(path).map_err(|error| format!("{}: {error}", path.display()))?;
-        return files::read_run_file(&text, algorithms::by_id).map_err(|error| format!("{}: {error}", path.display()));
+/// The error for an unknown system, or a hint if it is a file.
+pub(super) fn or_program(id: &str, verb: &str, error: String) -> String {
+    match Path::new(id).is_file() {
+        true => format!("{id} is a file; to test a program: causet {verb} --bin {} --workload lin-kv", quoted(id)),
+        false => error,
     }
-    let found = system(args.system.as_deref().unwrap_or_default())?;
+}
+
+/// What is simulated.
+struct Subject {
+    experiment: Experiment,
+    /// The system of the experiment, if it is a user's program.
+    program: Option<&'static SimulatedProgram>,
+}
+
+fn subject(args: &Arguments, context: &Context) -> Result<Subject, String> {
+    let command = args.bin.as_ref().map(|bin| [std::slice::from_ref(bin), &args.arguments].concat());
+    // `simulate -- raft` names a system too.
+    let ids: Vec<&String> = args.system.iter().chain(&args.arguments).collect();
+    if command.is_none() && ids.len() != usize::from(args.replay.is_none()) {
+        return Err("arguments after -- are for --bin".to_owned());
+    }
+
+    let subject = if let Some(path) = &args.replay {
+        replayed(path, command, context).map_err(|error| format!("{}: {error}", path.display()))?
+    } else if let Some(command) = command {
+        if args.exhaustive.is_some() || args.sweep.is_some() {
+            return Err(
+                "--exhaustive and --sweep need the state of a built-in algorithm; with --bin, use --seeds".to_owned()
+            );
+        }
+        super::run::program_path(Path::new(&command[0]))?;
+        let program = SimulatedProgram::new(command, args.workload.as_deref().unwrap_or("lin-kv"), context.stop())?;
+        Subject { experiment: experiment(program, args)?, program: Some(program) }
+    } else if args.hard && args.workload.is_some() {
+        return Err(
+            "--hard chooses the workload of a built-in algorithm, so it can't be used with --workload".to_owned()
+        );
+    } else {
+        let found = system(ids[0]).map_err(|error| or_program(ids[0], "simulate", error))?;
+        Subject { experiment: experiment(found, args)?, program: None }
+    };
+
+    if subject.program.is_none() && args.shrink.flatten().is_some() {
+        return Err("--shrink takes a duration only with --bin".to_owned());
+    }
+    Ok(subject)
+}
+
+/// The only place that starts the program of a `run.toml`. `command` replaces it.
+fn replayed(path: &Path, command: Option<Vec<String>>, context: &Context) -> Result<Subject, String> {
+    let text = read_text(path).map_err(|error| error.to_string())?;
+    match files::named_program(&text)? {
+        Some(named) => {
+            let program = SimulatedProgram::new(command.unwrap_or(named.command), &named.workload, context.stop())?;
+            Ok(Subject { experiment: files::read_run_of_program(&text, program)?, program: Some(program) })
+        }
+        None if command.is_some() => Err("this run is of a built-in algorithm, which --bin can't replace".to_owned()),
+        None => Ok(Subject { experiment: files::read_run_file(&text, algorithms::by_id)?, program: None }),
+    }
+}
+
+fn experiment(found: &'static dyn System, args: &Arguments) -> Result<Experiment, String> {
     let about = found.about();
     let mut experiment = Experiment::new(found, args.seed);
     if let Some(id) = &args.mutant {
@@ -214,9 +290,10 @@ fn experiment(args: &Arguments) -> Result<Experiment, String> {
     experiment.servers = args.nodes.unwrap_or(about.servers);
     experiment.clients = args.clients.unwrap_or(experiment.clients);
     experiment.operations = args.ops.unwrap_or(experiment.operations);
-    experiment.keys = args.keys;
-    experiment.active_ns =
-        lab::active_time(args.duration.as_nanos()).map_err(|error| format!("--duration: {error}"))?;
+    experiment.keys = args.keys.unwrap_or(experiment.keys);
+    if let Some(duration) = args.duration {
+        experiment.active_ns = lab::active_time(duration.as_nanos()).map_err(|error| format!("--duration: {error}"))?;
+    }
     for option in &args.option {
         let (name, value) = option.split_once('=').ok_or_else(|| format!("--option {option}: expected NAME=VALUE"))?;
         about.check_option(name, value)?;

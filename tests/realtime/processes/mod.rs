@@ -9,6 +9,8 @@ mod databases;
 #[cfg(feature = "probe")]
 mod libpq;
 #[cfg(unix)]
+mod lockstep;
+#[cfg(unix)]
 mod maelstrom;
 mod nodes;
 mod power;

@@ -18,7 +18,8 @@ pub(super) fn is_of_recorded_run(path: &Path, exists: &dyn Fn(&Path) -> bool) ->
     let beside = |name: &str| exists(&path.with_file_name(name));
     let has = |name: &str| ["", ".gz", ".zst"].iter().any(|end| beside(&format!("{name}{end}")));
     let is_named = path.file_name().is_some_and(|name| name == "faults.json" || name == "nodes");
-    is_named && beside("faults.json") && has("history.jsonl") && has("traces.otlp.jsonl")
+    let is_run = beside("faults.json") || beside("truth.json") && beside("run.toml");
+    is_named && is_run && has("history.jsonl") && has("traces.otlp.jsonl")
 }
 
 fn is_of_simulation(path: &Path, exists: &dyn Fn(&Path) -> bool) -> bool {

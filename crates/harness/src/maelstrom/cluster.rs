@@ -2,6 +2,7 @@
 
 use super::NodeWatch;
 use super::consumer::Consumer;
+use super::lockstep::real_time::{self, RealTimeHost};
 use super::message::{Message, excerpt};
 use super::network::{ADMIN, Inbox, MessageRouter};
 use super::pipes::{Network, write_input};
@@ -9,6 +10,7 @@ use super::program::NodeProgram;
 use super::requests::{self, RawResponse};
 use super::tracing::Sent;
 use crate::disk::Disk;
+use crate::node::Random;
 use crate::runner::{
     CallError, ChildProcess, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, OperationCall,
     Surroundings, links_across, lock,
@@ -18,8 +20,8 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::PathBuf;
+use std::process::Stdio;
 use std::sync::atomic::AtomicUsize;
 use std::sync::mpsc::{self, Receiver};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock};
@@ -28,23 +30,8 @@ use std::time::{Duration, Instant};
 const POLL: Duration = Duration::from_millis(20);
 /// How soon a client that waits for a response notices that the run has failed.
 const FAILURE_POLL: Duration = Duration::from_millis(200);
-
-/// Why a program did not start, and what usually helps.
-fn not_started(program: &std::path::Path, error: &io::Error) -> String {
-    const ENOEXEC: i32 = 8;
-    let program = program.display().to_string();
-    let hint = match error.kind() {
-        io::ErrorKind::PermissionDenied => "; `chmod +x` makes it executable",
-        io::ErrorKind::NotFound if program.contains(' ') => {
-            "; --bin takes only the program, and its arguments follow `--`"
-        }
-        _ if cfg!(unix) && error.raw_os_error() == Some(ENOEXEC) => {
-            "; a script needs a first line such as `#!/usr/bin/env python3`"
-        }
-        _ => "",
-    };
-    format!("{program}: {error}{hint}")
-}
+/// After this time at other nodes, a client tries its own again. Otherwise nothing would test the followers.
+const TIME_AWAY: Duration = Duration::from_millis(300);
 
 #[derive(Default)]
 struct NodeProcess {
@@ -65,6 +52,13 @@ pub struct MaelstromCluster {
     consumers: Mutex<BTreeMap<usize, Arc<Mutex<Consumer>>>>,
     #[doc(hidden)]
     pub watch: NodeWatch,
+    /// Whether a client moves to the next node after error 11.
+    #[doc(hidden)]
+    pub clients_move: bool,
+    /// Whether the program is asked if it speaks the lockstep protocol.
+    #[doc(hidden)]
+    pub offers_lockstep: bool,
+    is_lockstep: bool,
 }
 
 type PendingResponse = Receiver<(Message, Sent)>;
@@ -74,10 +68,7 @@ impl MaelstromCluster {
     pub fn new(program: NodeProgram) -> Self {
         let numbered = || (1..=program.nodes).map(|number| format!("n{number}")).collect();
         let names: Vec<String> = program.names.clone().unwrap_or_else(numbered);
-        // Of `python3 raft.py`, the script says more.
-        let script = program.arguments.iter().map(Path::new).find(|argument| argument.is_file());
-        let stem = script.unwrap_or(&program.path).file_stem();
-        let name = stem.map_or_else(|| "node".to_owned(), |stem| stem.to_string_lossy().into_owned());
+        let name = program.name();
         let processes = names.iter().map(|_| Mutex::default()).collect();
         Self {
             program,
@@ -88,6 +79,9 @@ impl MaelstromCluster {
             disks: None,
             consumers: Mutex::default(),
             watch: NodeWatch::default(),
+            clients_move: false,
+            offers_lockstep: false,
+            is_lockstep: false,
         }
     }
 
@@ -115,10 +109,8 @@ impl MaelstromCluster {
         let data = self.network().surroundings.folder.join(&self.names[node]);
         fs::create_dir_all(&data)?;
         let log = File::options().create(true).append(true).open(self.log(node))?;
-        // As in Maelstrom, a bare name means the file in the working folder, if there is one.
-        let path = &self.program.path;
-        let mut command = Command::new(if path.is_file() { Path::new(".").join(path) } else { path.clone() });
-        command.args(&self.program.arguments).env("CAUSET_DATA", std::path::absolute(data)?);
+        let mut command = self.program.command();
+        command.env("CAUSET_DATA", std::path::absolute(data)?);
         if self.watch.logs {
             let ((errors, writer), watch, name) = (io::pipe()?, self.watch.clone(), self.names[node].clone());
             std::thread::spawn(move || watch.follow(&name, errors, log));
@@ -148,7 +140,7 @@ impl MaelstromCluster {
         let mut router = self.router();
         let mut pending = Vec::new();
         for &node in nodes {
-            let mut child = self.spawn(node).map_err(|error| not_started(&self.program.path, &error))?;
+            let mut child = self.spawn(node).map_err(|error| self.program.not_started(&error))?;
             let (Some(input), Some(output)) = child.take_pipes() else { unreachable!("both are pipes") };
             let mut process = lock(&self.processes[node]);
             let incarnation = process.starts;
@@ -157,7 +149,32 @@ impl MaelstromCluster {
             let waiting_bytes = Arc::new(AtomicUsize::new(0));
             let (network, name, counter) = (self.network().clone(), self.names[node].clone(), waiting_bytes.clone());
             let log = self.log(node);
-            std::thread::spawn(move || write_input(input, &queued, &counter));
+            let output: Box<dyn io::Read + Send> = if self.is_lockstep {
+                let (from_host, to_router) = io::pipe().map_err(|error| self.program.not_started(&error))?;
+                let Surroundings { folder, clock, seed, .. } = &network.surroundings;
+                let mut host = RealTimeHost {
+                    node: name.clone(),
+                    seed: Random::stream(*seed, &format!("{name} {incarnation}")).next() as u32,
+                    records: folder.join(&name).join("records.jsonl"),
+                    clock: *clock,
+                    inbox: queued,
+                    waiting_bytes: counter,
+                    to_router,
+                };
+                let network = network.clone();
+                std::thread::spawn(move || {
+                    let served = host.serve(input, output);
+                    let mut router = lock(&network.router);
+                    // A node that was killed may have written half a line.
+                    if let (Err(problem), Some(_)) = (served, router.inbox(node, incarnation)) {
+                        router.failure.get_or_insert(problem);
+                    }
+                });
+                Box::new(from_host)
+            } else {
+                std::thread::spawn(move || write_input(input, &queued, &counter));
+                Box::new(output)
+            };
             std::thread::spawn(move || network.read_output(output, (node, incarnation), &name, &log));
             router.inboxes[node] = Some(Inbox {
                 lines,
@@ -206,7 +223,7 @@ impl MaelstromCluster {
                     false => Err(format!("{name} answered `{kind}` with {}", excerpt(&message.line))),
                 };
             }
-            self.health()?;
+            self.health().inspect_err(|message| self.network().note_mistake(message))?;
             // It may be waiting for another node.
             if begin.elapsed() > timeout / 2 {
                 self.router().release_early(node);
@@ -255,6 +272,15 @@ impl ClusterUnderTest for MaelstromCluster {
         });
         self.network = Some(network.clone());
         std::thread::spawn(move || network.deliver_delayed());
+        if self.offers_lockstep {
+            self.is_lockstep = real_time::is_spoken_by(&self.program, &self.names, surroundings)
+                .map_err(|error| self.program.not_started(&error))?;
+        }
+        if self.is_lockstep && self.disks.is_some() {
+            return Err(
+                "a lockstep node has no files; use `causet simulate --bin` with --faults power-failure".to_owned()
+            );
+        }
         if let Some(disks) = &mut self.disks {
             *disks =
                 self.names.iter().map(|name| Disk::load(&surroundings.folder.join(name))).collect::<Result<_, _>>()?;
@@ -266,7 +292,15 @@ impl ClusterUnderTest for MaelstromCluster {
         let (name, node) = (format!("c{}", client + 1), client % self.names.len());
         self.router().tracer.start(&format!("{}-client", self.name), &name, 0);
         let consumer = lock(&self.consumers).entry(client).or_default().clone();
-        Ok(Box::new(Client { cluster: self, name, node, consumer, responder: self.names[node].as_str().into() }))
+        Ok(Box::new(Client {
+            cluster: self,
+            name,
+            node,
+            home: node,
+            left_at: Instant::now(),
+            consumer,
+            responder: self.names[node].as_str().into(),
+        }))
     }
 
     fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
@@ -367,6 +401,9 @@ struct Client<'a> {
     cluster: &'a MaelstromCluster,
     name: String,
     node: usize,
+    /// The node at which it begins, and when it last moved on.
+    home: usize,
+    left_at: Instant,
     consumer: Arc<Mutex<Consumer>>,
     /// The process that has sent the last response.
     responder: Arc<str>,
@@ -401,7 +438,20 @@ impl Client<'_> {
         let (message, sent) = response.map_err(|cause| CallError::Unknown(cause.to_owned()))?;
         call.events.push(router.tracer.receive_event(&message, &sent));
         self.responder = sent.process;
-        Ok(RawResponse { request, message })
+        let response = RawResponse { request, message };
+        if self.cluster.clients_move {
+            self.choose_node(&response);
+        }
+        Ok(response)
+    }
+
+    fn choose_node(&mut self, last: &RawResponse) {
+        if last.is_unavailable() {
+            self.node = (self.node + 1) % self.cluster.names.len();
+            self.left_at = Instant::now();
+        } else if self.left_at.elapsed() > TIME_AWAY {
+            self.node = self.home;
+        }
     }
 }
 

@@ -2,13 +2,15 @@
 //! messages on standard input and output, one per line.
 //!
 //! All messages pass through `network`, which injects faults and answers for the `services`. `tracing` records each
-//! message as an edge between exact events. `requests` and `consumer` translate operations.
+//! message as an edge between exact events. `requests` and `consumer` translate operations. `lockstep` extends the protocol
+//! for deterministic simulation.
 
 #![expect(clippy::disallowed_methods, reason = "real processes need a real clock and threads")]
 
 mod cluster;
 mod consumer;
 mod latency;
+mod lockstep;
 mod message;
 mod network;
 mod node_watch;
@@ -22,6 +24,8 @@ mod tracing;
 pub use cluster::MaelstromCluster;
 #[doc(hidden)]
 pub use latency::LatencyDistribution;
+#[doc(hidden)]
+pub use lockstep::{ProgramAudit, SimulatedProgram};
 #[doc(hidden)]
 pub use node_watch::NodeWatch;
 pub use program::NodeProgram;

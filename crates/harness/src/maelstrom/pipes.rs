@@ -3,9 +3,9 @@
 use super::message::{Message, excerpt};
 use super::network::MessageRouter;
 use crate::runner::{ClusterFailure, Surroundings, last_words, lock};
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::Path;
-use std::process::{ChildStdin, ChildStdout};
+use std::process::ChildStdin;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::Receiver;
 use std::sync::{Condvar, Mutex, OnceLock, PoisonError};
@@ -68,8 +68,13 @@ impl Network {
         self.node_failure.get_or_init(|| ClusterFailure { node: Some(node), message: message.to_owned() });
     }
 
+    /// Notes a protocol error, which is the program's fault too, but no failure to recover.
+    pub(super) fn note_mistake(&self, message: &str) {
+        self.node_failure.get_or_init(|| ClusterFailure { node: None, message: message.to_owned() });
+    }
+
     /// Routes the messages of one incarnation of a node.
-    pub(super) fn read_output(&self, output: ChildStdout, (node, incarnation): (usize, u64), name: &str, log: &Path) {
+    pub(super) fn read_output(&self, output: impl Read, (node, incarnation): (usize, u64), name: &str, log: &Path) {
         let mut output = BufReader::with_capacity(BATCH_BYTES, output);
         let mut bytes = Vec::new();
         for number in 1_u64.. {

@@ -3,7 +3,9 @@
 use super::{LatencyDistribution, Topology, services};
 use crate::runner::workloads::StandardWorkload;
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::Duration;
 
 /// A program, and how its nodes are connected.
@@ -50,6 +52,38 @@ impl NodeProgram {
             numbers_requests_by_client: false,
             names: None,
         }
+    }
+
+    /// The name in reports. Of `python3 raft.py`, the script says more.
+    pub(super) fn name(&self) -> String {
+        let script = self.arguments.iter().map(Path::new).find(|argument| argument.is_file());
+        let stem = script.unwrap_or(&self.path).file_stem();
+        stem.map_or_else(|| "node".to_owned(), |stem| stem.to_string_lossy().into_owned())
+    }
+
+    pub(super) fn command(&self) -> Command {
+        // As in Maelstrom, a bare name means the file in the working folder, if there is one.
+        let path = &self.path;
+        let mut command = Command::new(if path.is_file() { Path::new(".").join(path) } else { path.clone() });
+        command.args(&self.arguments);
+        command
+    }
+
+    /// Why a program did not start, and what usually helps.
+    pub(super) fn not_started(&self, error: &io::Error) -> String {
+        const ENOEXEC: i32 = 8;
+        let program = self.path.display().to_string();
+        let hint = match error.kind() {
+            io::ErrorKind::PermissionDenied => "; `chmod +x` makes it executable",
+            io::ErrorKind::NotFound if program.contains(' ') => {
+                "; --bin takes only the program, and its arguments follow `--`"
+            }
+            _ if cfg!(unix) && error.raw_os_error() == Some(ENOEXEC) => {
+                "; a script needs a first line such as `#!/usr/bin/env python3`"
+            }
+            _ => "",
+        };
+        format!("{program}: {error}{hint}")
     }
 
     /// The same with these nodes. A name must suit a file, and must not be that of a client or a service.

@@ -7,10 +7,12 @@ use crate::runner::CallError;
 use causet_checkers::history::Value;
 use serde_json::{Value as Json, json};
 
+const TEMPORARILY_UNAVAILABLE: u64 = 11;
 const KEY_DOES_NOT_EXIST: u64 = 20;
 const PRECONDITION_FAILED: u64 = 22;
 /// The codes that the protocol calls definite. All others, also those of the user, leave the outcome open.
-const DEFINITE_ERRORS: [u64; 9] = [1, 10, 11, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
+const DEFINITE_ERRORS: [u64; 9] =
+    [1, 10, TEMPORARILY_UNAVAILABLE, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
 
 pub(super) fn to_json(value: &Value) -> Json {
     serde_json::from_str(&json_text(value)).unwrap_or_default()
@@ -48,6 +50,11 @@ impl RawResponse {
     fn wrong(&self, expected: &str) -> CallError {
         let (request, body) = (&self.request, excerpt(&self.message.body.to_string()));
         CallError::Fatal(format!("expected {expected} in the response to `{request}`: {body}"))
+    }
+
+    /// Whether the node can't serve requests now, as a follower can't.
+    pub(super) fn is_unavailable(&self) -> bool {
+        self.message.kind() == "error" && self.message.body["code"] == TEMPORARILY_UNAVAILABLE
     }
 
     /// The response itself, if it says that the request has succeeded.

@@ -15,11 +15,16 @@ pub(crate) fn last_words(log: &Path) -> String {
         file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(TAIL_BYTES)))?;
         file.take(TAIL_BYTES).read_to_end(&mut tail)
     });
-    let shortened = |line: &str| line.chars().take(MAX_LINE_CHARACTERS).collect::<String>();
-    let lines: Vec<String> = last_messages(&String::from_utf8_lossy(&tail)).into_iter().map(shortened).collect();
-    let words = if lines.is_empty() { "it said nothing".to_owned() } else { lines.join(" | ") };
+    let words = quote_log(&String::from_utf8_lossy(&tail));
     let shown = std::env::current_dir().ok().and_then(|here| log.strip_prefix(here).ok()).unwrap_or(log);
     format!("{words}; see {}", shown.display())
+}
+
+/// The last messages of a log, on one line.
+pub(crate) fn quote_log(log: &str) -> String {
+    let shortened = |line: &str| line.chars().take(MAX_LINE_CHARACTERS).collect::<String>();
+    let lines: Vec<String> = last_messages(log).into_iter().map(shortened).collect();
+    if lines.is_empty() { "it said nothing".to_owned() } else { lines.join(" | ") }
 }
 
 /// The last lines that are no frames of a stack, since most languages print the cause of a crash before these.

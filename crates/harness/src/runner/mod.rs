@@ -55,7 +55,7 @@ pub use disruption::Disruption;
 #[doc(hidden)]
 pub use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
-pub(crate) use last_words::last_words;
+pub(crate) use last_words::{last_words, quote_log};
 #[doc(hidden)]
 pub use partitions::links_across;
 #[doc(hidden)]

@@ -92,6 +92,10 @@ fn experiment_beside(file: &Path, context: &Context) -> Result<Option<Experiment
     let Some(text) = text.filter(|text| files::is_run_file(text) && context.stopped().is_none()) else {
         return Ok(None);
     };
+    // Reading a history must never start a program.
+    if matches!(files::named_program(&text), Ok(Some(_))) {
+        return Ok(None);
+    }
     files::read_run_file(&text, algorithms::by_id).map(Some).map_err(|problem| in_run_file(file, &problem))
 }
 

@@ -1,6 +1,7 @@
 //! Runs systems, simulated or as real processes, and checks what they did.
 
 pub(super) mod demo;
+pub(super) mod program;
 pub(super) mod sealed;
 mod servers;
 pub mod shrink_run;

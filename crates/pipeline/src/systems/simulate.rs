@@ -37,10 +37,19 @@ pub struct SimulateOptions {
 /// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
 /// and the invariants.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
+    report_run(experiment, perform(experiment, options.shrink, context), options.out.as_deref(), context)
+}
+
+/// Reports the run of an experiment, or of its minimized form, and writes its files.
+pub(super) fn report_run(
+    experiment: &Experiment,
+    (smaller, run, judgement): (Experiment, Run, Judgement),
+    out: Option<&Path>,
+    context: &Context,
+) -> Report {
     let mut report = Report::new("simulate");
-    let (smaller, run, judgement) = perform(experiment, options.shrink, context);
     let mut simulation = describe(&smaller, &run, &judgement);
-    if let Some(folder) = &options.out {
+    if let Some(folder) = out {
         simulation.files = write(folder, &smaller, &run, &judgement, context, &mut report);
     }
     report.results = judgement.results;
@@ -85,15 +94,47 @@ pub fn simulate_seeds(
     options: &SimulateOptions,
     context: &Context,
 ) -> Report {
+    let (found, _) = search_seeds(&of, seeds.clone(), context);
+    let failed = found.failures.first().map(|failure| failure.seed);
+    let mut report = report_search(&of(*seeds.start()), &seeds, found, context);
+
+    if let (Some(seed), Some(folder)) = (failed, &options.out) {
+        let (smaller, run, judgement) = perform(&of(seed), options.shrink, context);
+        let files = write(&folder.join(format!("seed-{seed}")), &smaller, &run, &judgement, context, &mut report);
+        if let Some(LabReport::Search(search)) = &mut report.lab {
+            search.files = files;
+        }
+    }
+    report
+}
+
+fn count(seeds: &RangeInclusive<u64>) -> u64 {
+    (seeds.end() - seeds.start()).saturating_add(1)
+}
+
+pub(super) fn search_seeds(
+    of: &(dyn Fn(u64) -> Experiment + Sync),
+    seeds: RangeInclusive<u64>,
+    context: &Context,
+) -> (lab::SearchResult, Option<lab::AbortedSeed>) {
+    let (done, asked) = (AtomicU64::new(0), count(&seeds));
+    let progress = || context.at("simulating", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, asked));
+    lab::search_with_aborts(of, seeds, context.stop(), progress)
+}
+
+/// Reports a range of seeds, of which `experiment` is the first.
+pub(super) fn report_search(
+    experiment: &Experiment,
+    seeds: &RangeInclusive<u64>,
+    found: lab::SearchResult,
+    context: &Context,
+) -> Report {
     let mut report = Report::new("simulate");
-    let (experiment, asked) = (of(*seeds.start()), seeds.end() - seeds.start() + 1);
+    let asked = count(seeds);
     let system = experiment.system.about().entry.id.to_owned();
     let range = format!("{system} seeds {}..{}", seeds.start(), seeds.end());
-    let done = AtomicU64::new(0);
-    let count = || context.at("simulating", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, asked));
-    let found = lab::search(&of, seeds, context.stop(), count);
     report.cause = context.stopped();
-    let mut search = SeedSearch {
+    let search = SeedSearch {
         system,
         mutant: experiment.mutant.map(|mutant| mutant.id.to_owned()),
         seeds: found.seeds,
@@ -106,11 +147,6 @@ pub fn simulate_seeds(
         faults: summaries(found.faults),
         files: Vec::new(),
     };
-    if let (Some(first), Some(folder)) = (found.failures.first(), &options.out) {
-        let (smaller, run, judgement) = perform(&of(first.seed), options.shrink, context);
-        let folder = folder.join(format!("seed-{}", first.seed));
-        search.files = write(&folder, &smaller, &run, &judgement, context, &mut report);
-    }
     let complete = search.seeds == asked;
     let (answer, cause) = match (search.failed, complete) {
         (1.., _) => (Answer::Violated, None),
@@ -125,7 +161,7 @@ pub fn simulate_seeds(
     let property = if unjudged { "invariants and liveness" } else { "promise" };
     let about = Circumstances { input: &range, property, ..Circumstances::default() };
     report.results.push(CheckResult::unchecked(&History::default(), answer, cause, &about));
-    report.cause = report.cause.or_else(|| inactive(&experiment, &search.faults));
+    report.cause = report.cause.or_else(|| inactive(experiment, &search.faults));
     report.lab = Some(LabReport::Search(search));
     report
 }

@@ -1,7 +1,7 @@
 //! Answers questions about the causal order: how two spans are related, and which spans are concurrent with a span.
 
 use crate::{Context, Data};
-use causet_report::outcome::{Order, Report, Unknown};
+use causet_report::outcome::{Order, RemarkKind, Report, Unknown};
 use causet_traces::causal::{At, Comparer};
 use causet_traces::store::SpanStore;
 use causet_traces::trace_context::TraceParent;
@@ -29,17 +29,30 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
         return Ok(report);
     }
     context.begin("causal order");
+    let comparer = Comparer::new(store);
+    let mut remarks = Vec::new();
+    let mut find = |name: &SpanName| -> Result<(usize, At), String> {
+        let (span, at) = name.find(store)?;
+        let Some(other) = comparer.stand_in(span) else { return Ok((span, at)) };
+        remarks.push(format!(
+            "span {} has no exact events, so the answer is about {:016x}, which recorded those of the same call",
+            name.text,
+            store.span(other).id()
+        ));
+        Ok((other, at))
+    };
+
     report.order = Some(match question {
         OrderQuestion::Pair(from, to) => {
-            let (from, to) = (from.find(store)?, to.find(store)?);
-            let comparer = Comparer::new(store);
+            let (from, to) = (find(from)?, find(to)?);
             let (pair, why) = comparer.pair(from, to)?;
             report.vector_clocks = Some(comparer.clocks(from, to, &pair)?);
             report.cause = why.map(|why| Unknown::new("missing-data", why));
             Order::Pair(pair)
         }
-        OrderQuestion::ConcurrentWith(span) => Order::Concurrent(Comparer::new(store).concurrent(span.find(store)?)?),
+        OrderQuestion::ConcurrentWith(span) => Order::Concurrent(comparer.concurrent(find(span)?)?),
     });
+    report.remark("order", RemarkKind::Warning, remarks);
     Ok(report)
 }
 

@@ -139,7 +139,7 @@ fn wrong(out: &mut String, wrong: &[RunFailure], indent: &str) {
 }
 
 /// A range of seeds.
-pub(super) fn search(out: &mut String, of: &SeedSearch, look: &Look) {
+pub(super) fn search(out: &mut String, of: &SeedSearch, has_verdict: bool, look: &Look) {
     let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(" with the seeded bug `{mutant}`"));
     let (seeds, operations) = (counted(of.seeds, "seed"), counted(of.operations, "operation"));
     put!(out, "{HEAD}{}{HEAD:#}{bug}: {seeds}, {operations}, {}", of.system, counted(of.events, "event"));
@@ -147,6 +147,7 @@ pub(super) fn search(out: &mut String, of: &SeedSearch, look: &Look) {
         faults(out, &of.faults, "seed");
     }
     match of.failures.len() {
+        0 if !has_verdict => {}
         0 => put!(out, "{GOOD}✓{GOOD:#} no seed failed"),
         failed => put!(out, "{BAD}✗ {} of {seeds} failed{BAD:#}", count(failed as u64)),
     }

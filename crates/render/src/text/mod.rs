@@ -69,13 +69,14 @@ fn render(report: &Report, look: &Look) -> String {
     }
     if let Some(order) = &report.order {
         order::text(&mut out, order, report.vector_clocks.as_ref(), look);
+        remarks(&mut out, report, &report.command, look);
     }
     if let Some(run) = &report.run {
         live_run::text(&mut out, run, look);
     }
     match &report.lab {
         Some(LabReport::Simulation(simulation)) => laboratory::simulation(&mut out, simulation, look),
-        Some(LabReport::Search(search)) => laboratory::search(&mut out, search, look),
+        Some(LabReport::Search(search)) => laboratory::search(&mut out, search, !report.results.is_empty(), look),
         Some(LabReport::Mutants(rows)) => laboratory::mutants(&mut out, rows),
         Some(LabReport::Script(script)) => laboratory::script(&mut out, script, look),
         Some(LabReport::Exhaustive(run)) => laboratory::exhaustive(&mut out, run, look),

@@ -142,7 +142,7 @@ impl SystemInfo {
     /// A message with the valid roles.
     pub fn check_role(&self, role: &str) -> Result<(), String> {
         let names: Vec<&str> = self.roles.iter().map(|(name, _)| *name).collect();
-        if names.contains(&role.split(' ').next().unwrap_or_default()) {
+        if names.contains(&ANY_ROLE) || names.contains(&role.split(' ').next().unwrap_or_default()) {
             return Ok(());
         }
         Err(format!("{} has no role `{role}`{}", self.entry.id, suggest(role, names)))
@@ -336,6 +336,10 @@ pub struct Broken {
 pub fn broken(invariant: &'static str, detail: String) -> Result<(), Broken> {
     Err(Broken { invariant, detail })
 }
+
+/// In [`SystemInfo::roles`]: the servers name their roles only when they run.
+#[doc(hidden)]
+pub const ANY_ROLE: &str = "*";
 
 /// The invariant that every system has: no step panics.
 pub const PANIC: &str = "panic";

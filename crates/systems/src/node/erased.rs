@@ -1,7 +1,7 @@
 //! The type-erased interface: nodes exchange bytes, so that one interpreter can run any system. This module implements
-//! it for every [`Algorithm`]; do not implement it by hand.
+//! it for every [`Algorithm`]; only the harness implements it by hand, for programs in other processes.
 
-use super::algorithm::{Algorithm, Broken, Setup, SystemInfo, Watch};
+use super::algorithm::{Algorithm, Broken, NoWatch, Setup, SystemInfo, Watch};
 use super::codec::{self, Bytes};
 use super::host_input::HostInput;
 use super::{Effect, Effects, Hand, LogCheckpoint, LogStatus, NodeId, NodeInput, Note, Process, Recovered, Values};
@@ -26,6 +26,12 @@ pub trait AnyNode: Send {
         _checkpoints: &mut Vec<LogCheckpoint>,
     ) -> bool {
         self.step(input, hand, out)
+    }
+
+    /// The [`Abort`](super::Abort) with which the last step has ended the run.
+    #[doc(hidden)]
+    fn take_failure(&mut self) -> Option<Broken> {
+        None
     }
 
     /// The process itself, for [`AnyWatch`].
@@ -90,6 +96,16 @@ pub trait System: Send + Sync {
     /// See [`Process::ACKNOWLEDGED_LATER`].
     fn acknowledged_later(&self) -> &'static [&'static str] {
         &[]
+    }
+    /// The executable and its arguments, if the servers are a user's program.
+    #[doc(hidden)]
+    fn command(&self) -> Option<&[String]> {
+        None
+    }
+    /// A fresh copy, if the nodes of a run share state.
+    #[doc(hidden)]
+    fn for_one_run(&self) -> Option<Box<dyn System>> {
+        None
     }
 }
 
@@ -201,7 +217,8 @@ impl<P: Process> AnyNode for P {
 
 /// The records of a log before the first unreadable one. A crash damages only data that was not durable yet, so damage before
 /// the durable end of the log means that data was lost: then there is no result.
-fn recover<R: DeserializeOwned>(log: &[u8], durable: usize) -> Option<Vec<R>> {
+#[doc(hidden)]
+pub fn recover<R: DeserializeOwned>(log: &[u8], durable: usize) -> Option<Vec<R>> {
     let (mut records, mut at) = (Vec::new(), 0);
     while at < log.len() {
         match codec::decode(&log[at..]) {
@@ -214,6 +231,14 @@ fn recover<R: DeserializeOwned>(log: &[u8], durable: usize) -> Option<Vec<R>> {
         }
     }
     Some(records)
+}
+
+impl NoWatch {
+    /// The watch of a system whose servers have this type.
+    #[doc(hidden)]
+    pub fn erased<S: 'static>() -> Box<dyn AnyWatch> {
+        Box::new(Watching { watch: Self, server: PhantomData::<fn() -> S> })
+    }
 }
 
 struct Watching<W, S> {

@@ -8,8 +8,9 @@
 pub use super::host_input::{DiskContents, HostInput, Parcel, PersistId};
 use super::record::{Breach, EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
 use super::{
-    AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, LogCheckpoint, NodeId, Note, Operations,
-    PANIC, Part, Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values, guarded,
+    Abort, AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, LogCheckpoint, NodeId, Note,
+    Operations, PANIC, Part, Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values,
+    guarded,
 };
 use std::collections::VecDeque;
 use std::fmt::{self, Write};
@@ -151,6 +152,14 @@ pub struct Observed {
     pub record: Option<Recorder>,
 }
 
+impl Observed {
+    /// The failure of a program that has ended the run.
+    #[doc(hidden)]
+    pub fn abort(&self) -> Option<&Broken> {
+        self.broken.iter().map(|(broken, ..)| broken).find(|broken| Abort::of(broken).is_some())
+    }
+}
+
 /// Runs the nodes of a system.
 pub struct Host<'a> {
     system: &'a dyn System,
@@ -163,6 +172,7 @@ pub struct Host<'a> {
     recorder: Option<Recorder>,
     /// The event that began each persist.
     persisted: Vec<RecordedId>,
+    is_aborted: bool,
     timers_set: u64,
     events: u64,
     /// The true time of the current step.
@@ -196,6 +206,7 @@ impl<'a> Host<'a> {
             broken: Vec::new(),
             recorder: full.then(|| Recorder::new(cluster, (system.about().clock_rules)(setup.mutant), seed)),
             persisted: Vec::new(),
+            is_aborted: false,
             timers_set: 0,
             events: 0,
             now: 0,
@@ -272,6 +283,11 @@ impl<'a> Host<'a> {
     /// The violated invariants so far.
     pub fn broken(&self) -> &[(Broken, u64, NodeId)] {
         &self.broken
+    }
+
+    /// Whether a program has failed. No node takes a step after that.
+    pub(crate) fn is_aborted(&self) -> bool {
+        self.is_aborted
     }
 
     /// The number of events so far.
@@ -383,7 +399,9 @@ impl<'a> Host<'a> {
         }
         let mut checkpoints = Vec::new();
         let work = || {
-            let is_seen = process.step_with_checkpoints(input, hand, &mut effects, &mut checkpoints) && server;
+            let is_seen = !self.is_aborted
+                && process.step_with_checkpoints(input, hand, &mut effects, &mut checkpoints)
+                && server;
             let Some(watch) = self.watch.as_mut().filter(|_| is_seen) else { return Ok(()) };
             let notes = effects.iter().filter_map(|effect| match effect {
                 Effect::Note(note) => Some(note),
@@ -392,6 +410,10 @@ impl<'a> Host<'a> {
             watch.after(node, &*process, &notes.collect::<Vec<_>>())
         };
         let (done, bug_acted) = super::bug_switch::during(is_bug_off, || guarded(work));
+        if let Some(failure) = process.take_failure() {
+            self.broken.push((failure, self.now, node));
+            self.is_aborted = true;
+        }
         let panicked = done.is_err();
         let done = done.unwrap_or_else(|said| {
             effects.clear();

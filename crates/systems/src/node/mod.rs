@@ -23,6 +23,7 @@
 //! - **Blobs** beside the log, without checksums: [`Effects::store_blob`], [`Effects::load_blob`].
 //! - **Time with uncertainty:** [`Effects::interval`] contains the true time, as in Spanner's TrueTime API.
 
+mod abort;
 mod algorithm;
 mod bug_switch;
 mod clocks;
@@ -46,6 +47,10 @@ mod random;
 pub mod record;
 mod values;
 
+#[doc(hidden)]
+pub use abort::Abort;
+#[doc(hidden)]
+pub use algorithm::ANY_ROLE;
 pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
     Workload, broken,
@@ -55,6 +60,8 @@ pub use codec::Bytes;
 pub(crate) use effects::checkpoint::LogCheckpoint;
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
 pub use effects::{Carries, Part};
+#[doc(hidden)]
+pub use erased::recover;
 pub use erased::{AnyNode, AnyWatch, System};
 pub use guard::{guarded, is_guarded};
 pub use history::{Attempt, Operations, Performed, never_successful};

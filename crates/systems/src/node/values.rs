@@ -21,9 +21,15 @@ pub struct Values {
     /// The elements of the innermost sequence, as far as they are bytes, and its length.
     bytes: Vec<u8>,
     length: Option<usize>,
+    json: Option<String>,
 }
 
 impl Values {
+    /// For content that is JSON. Types don't tell values from other numbers there, so the names of the fields are kept.
+    pub fn set_json(&mut self, text: String) {
+        self.json = Some(text);
+    }
+
     pub(super) fn add_frame<T: Serialize + DeserializeOwned>(&mut self, frame: &[u8]) {
         let decoded = (frame.len() <= MAX_FRAME).then(|| codec::decode::<T>(frame).ok()).flatten();
         if decoded.is_none_or(|(content, _)| content.serialize(&mut *self).is_err()) {
@@ -47,6 +53,9 @@ impl Values {
     }
 
     pub(super) fn text(self) -> String {
+        if let Some(json) = self.json {
+            return json;
+        }
         let word =
             |(first, last): (i64, i64)| if first == last { first.to_string() } else { format!("{first}..{last}") };
         let text = runs(self.numbers).into_iter().map(word).chain(self.words).collect::<Vec<_>>().join(" ");

@@ -141,6 +141,13 @@ impl Clients {
         !last.is_empty() && !self.planned.is_empty()
     }
 
+    /// Plans one more operation, once everything else is done.
+    pub(super) fn plan(&mut self, client: NodeId, operation: ClientOperation, at_ns: u64) {
+        self.drawn = None;
+        let number = self.number(client);
+        self.planned[number].push_back(PlannedOperation { client, at_ns, operation });
+    }
+
     /// Draws no further operation. Returns whether any was left.
     pub(super) fn stop(&mut self) -> bool {
         self.drawn.as_mut().is_some_and(|drawn| std::mem::take(&mut drawn.left) > 0)

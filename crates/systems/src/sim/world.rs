@@ -21,6 +21,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 mod effects;
 mod faulty;
+mod final_reads;
 mod steps;
 mod surroundings;
 
@@ -112,9 +113,21 @@ pub struct FaultRecord {
 #[derive(Debug)]
 enum Happening {
     Deliver(Parcel),
-    Timer { node: NodeId, timer: Timer, number: u64 },
-    Synced { by: Incarnation, barrier: Barrier, failed: bool },
-    LoadBlob { by: Incarnation, name: String, bytes: Option<Vec<u8>> },
+    Timer {
+        node: NodeId,
+        timer: Timer,
+        number: u64,
+    },
+    Synced {
+        by: Incarnation,
+        barrier: Barrier,
+        failed: bool,
+    },
+    LoadBlob {
+        by: Incarnation,
+        name: String,
+        bytes: Option<Vec<u8>>,
+    },
     Invoke(NodeId),
     Reconfigure(ClientOperation),
     Wake(NodeId),
@@ -122,6 +135,8 @@ enum Happening {
     Open(WindowId),
     Close(WindowId),
     Heal,
+    /// Keeps the time going for a program without timers.
+    Tick,
 }
 
 /// A node's clock, disk and queue of inputs.
@@ -173,6 +188,8 @@ struct World<'a> {
     config: &'a SimConfig,
     host: Host<'a>,
     env: Surroundings<'a>,
+    /// Whether the servers are a user's program.
+    is_program: bool,
     reconfigurations: u64,
     faulty: Random,
     /// When the simulator next checks whether the servers have settled.
@@ -186,7 +203,8 @@ struct World<'a> {
 
 /// Runs a system. The result depends only on the arguments.
 pub fn simulate(system: &dyn System, config: &SimConfig) -> Run {
-    let mut world = World::new(system, config);
+    let own = system.for_one_run();
+    let mut world = World::new(own.as_deref().unwrap_or(system), config);
     world.begin();
     let end = world.run(u64::MAX);
     world.finish(end)
@@ -194,7 +212,8 @@ pub fn simulate(system: &dyn System, config: &SimConfig) -> Run {
 
 /// Runs a system with a change. Also returns the random numbers of the run, unless it replayed those of another.
 pub fn vary(system: &dyn System, config: &SimConfig, variation: &Variation<'_>) -> (Run, Tape) {
-    let mut world = World::new(system, config);
+    let own = system.for_one_run();
+    let mut world = World::new(own.as_deref().unwrap_or(system), config);
     world.host.bug_off = variation.bug_off.clone();
     world.env.deck = Deck::new(config.cluster.len(), variation.tape);
     world.begin();
@@ -263,6 +282,7 @@ impl<'a> World<'a> {
             config,
             host: Host::new(system, setup, config.seed, config.recording),
             env: Surroundings::new(system, config),
+            is_program: system.command().is_some(),
             reconfigurations: 0,
             faulty: Random::stream(config.seed, "faults"),
             next_look: 0,
@@ -289,6 +309,9 @@ impl<'a> World<'a> {
             }
         }
         self.env.queue.push(self.config.active_ns, Happening::Heal);
+        if self.is_program {
+            self.env.queue.push(self.config.active_ns, Happening::Tick);
+        }
         for client in self.config.cluster.clients() {
             // Give the servers time to elect a leader before the first operation.
             if let Some(time) = self.env.clients.next_call(client, 300 * MILLISECOND) {
@@ -301,10 +324,13 @@ impl<'a> World<'a> {
         let mut limit = self.config.active_ns + self.config.settle_ns;
         while let Some((time, happening)) = self.env.queue.pop() {
             // Servers can't settle while clients still call new operations.
-            if time > limit && self.is_at_work() && self.host.unsettled().is_some() && self.env.clients.stop() {
+            if time > limit
+                && (self.is_program || self.is_at_work() && self.host.unsettled().is_some())
+                && self.env.clients.stop()
+            {
                 limit += self.config.settle_ns;
             }
-            if time > until.min(limit) {
+            if time > until.min(limit) || self.host.is_aborted() {
                 return End::Time;
             }
             debug_assert!(time >= self.env.now, "time goes forwards");
@@ -342,6 +368,9 @@ impl<'a> World<'a> {
 
     /// Lets all clients read all keys at the end. Returns whether they have something to read.
     fn read_last(&mut self) -> bool {
+        if self.is_program {
+            return self.read_remaining_keys();
+        }
         let keys: BTreeSet<&Value> =
             self.host.operations().performed().iter().filter_map(|of| of.operation.key.as_ref()).collect();
         let last: Vec<ClientOperation> = keys.into_iter().filter_map(|key| (self.env.about.last_read)(key)).collect();
@@ -409,6 +438,7 @@ impl<'a> World<'a> {
             Happening::Open(window) => self.open(window),
             Happening::Close(window) => self.close(window),
             Happening::Heal => self.heal(),
+            Happening::Tick => self.env.queue.push(self.env.now + LOOK_EVERY, Happening::Tick),
         }
     }
 
@@ -436,9 +466,9 @@ impl<'a> World<'a> {
         for record in self.env.records.iter_mut().filter(|record| record.start_ns.is_some() && record.end_ns == 0) {
             record.end_ns = now;
         }
-        let stuck = self.stuck(end);
+        let liveness = (!self.host.is_aborted()).then(|| self.stuck(end).map_or(Ok(()), Err));
         let events = self.host.events();
-        let mut observed = self.host.finish(&self.env, Some(stuck.map_or(Ok(()), Err)));
+        let mut observed = self.host.finish(&self.env, liveness);
         if let Some(record) = &mut observed.record {
             self.env.effects.add_to(record);
         }
@@ -474,6 +504,7 @@ impl World<'_> {
         };
         match end {
             End::Events => Some(format!("the run was stopped after {} events", self.host.events())),
+            End::Time | End::Done if self.is_program => self.unreadable_keys(),
             End::Time | End::Done if self.env.healed => {
                 never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
                     .map(|what| format!("{what} after all faults had healed"))

@@ -11,6 +11,9 @@ use crate::outcome::{Concurrent, Evidenced, Pair, SpanEvent, Step};
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
 
+/// The spans of one call: an operation, its attempt, and the span of the server.
+const MAX_CHAIN: usize = 3;
+
 /// Which part of a span is compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum At {
@@ -243,6 +246,29 @@ impl<'a> Comparer<'a> {
             });
         }
         Ok(found)
+    }
+
+    /// For a span without exact events, the span that has recorded them for its call: the first below it, or else the first
+    /// above it, along a chain of only children. `causet run` records an operation in such a chain. O(spans).
+    #[doc(hidden)]
+    pub fn stand_in(&self, span: usize) -> Option<usize> {
+        if self.recorded.get(span)?.is_some() {
+            return None;
+        }
+
+        let span = self.store.span(span);
+        let trace: Vec<_> = self.store.iter().filter(|other| other.trace() == span.trace()).collect();
+        let only_child = |id| {
+            let mut children = trace.iter().copied().filter(|child| child.parent() == id);
+            children.next().filter(|_| children.next().is_none())
+        };
+        let below = std::iter::successors(Some(span), |parent| only_child(parent.id()));
+        let above = std::iter::successors(Some(span), |child| {
+            only_child(child.parent())?;
+            trace.iter().copied().find(|parent| parent.id() == child.parent())
+        });
+        let chain = below.take(MAX_CHAIN).chain(above.take(MAX_CHAIN));
+        chain.map(|other| other.index()).find(|other| self.recorded[*other].is_some())
     }
 
     pub(super) fn extent(&self, (span, at): (usize, At)) -> Result<Extent, String> {

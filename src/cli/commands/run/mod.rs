@@ -16,7 +16,7 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::harness::{ClusterUnderTest, Disruption, OperationSource, TrialPlan, workloads};
 use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
-use crate::pipeline::{ClusterTest, Context};
+use crate::pipeline::{ClusterTest, Context, Guarantee};
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -181,8 +181,7 @@ fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Di
 #[cfg(feature = "serve")]
 fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     use crate::lab::files::{mutant_of, workload_of};
-    use crate::pipeline::Guarantee;
-    let system = super::serve::system(id)?;
+    let system = super::serve::system(id).map_err(|error| super::simulate::or_program(id, "run", error))?;
     let about = system.about();
     if args.latency.is_some() || args.topology.is_some() || !args.arguments.is_empty() {
         return Err("--latency, --topology and arguments after -- are for --bin".to_owned());
@@ -236,7 +235,8 @@ fn program(args: &Arguments) -> Result<Setup, String> {
         topology: args.topology.unwrap_or_default(),
         ..NodeProgram::new(path, workload)
     });
-    let cluster = MaelstromCluster::new(program);
+    let mut cluster = MaelstromCluster::new(program);
+    cluster.offers_lockstep = true;
     let faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
     let trial = filled!(TrialPlan {
         faults,
@@ -244,5 +244,10 @@ fn program(args: &Arguments) -> Result<Setup, String> {
     });
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
     let source = workload.source(args.trial.keys_of(workload), true)?;
-    Ok(Setup { test: args.trial.with_model(test)?, cluster: Box::new(cluster), source, caveat: None, warning: None })
+    let test = args.trial.with_model(test)?;
+    // Weaker levels may hold only for a client that stays with its node.
+    let is_strict = |property: &String| ["linearizable", "strict-serializable"].contains(&property.as_str());
+    cluster.clients_move =
+        matches!(&test.guarantee, Guarantee::Properties { properties, .. } if properties.iter().any(is_strict));
+    Ok(Setup { test, cluster: Box::new(cluster), source, caveat: None, warning: None })
 }

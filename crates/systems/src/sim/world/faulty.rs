@@ -154,6 +154,11 @@ impl World<'_> {
                 (fault.hold)(id, &self.env.windows[id], &mut self.env.conditions);
             }
         }
+        if self.is_program {
+            // In Maelstrom's protocol, a node need not recognize a repeated request.
+            let clients: Vec<NodeId> = self.config.cluster.clients().collect();
+            self.env.conditions.links_of(&clients, |link| link.duplicate = None);
+        }
         for node in self.config.cluster.nodes() {
             let condition = *self.env.conditions.node(node);
             let of = &mut self.env.machines[node.index()];

@@ -1,0 +1,184 @@
+//! The process of a node, which performs one step at a time.
+//!
+//! The caller uses the pipes directly, because a simulation waits for every step. A watchdog thread ends a wait that takes
+//! too long, by killing the process.
+
+use super::protocol::{HostRequest, MAX_STEP_BYTES, Output};
+use crate::maelstrom::message::excerpt;
+use crate::runner::{ChildProcess, lock};
+use causet_checkers::budget::Stop;
+use std::collections::VecDeque;
+use std::fmt;
+use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
+use std::process::{ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::mpsc::{self, Receiver};
+use std::sync::{Arc, Mutex, Weak};
+use std::time::{Duration, Instant};
+
+const STEP_TIMEOUT: Duration = Duration::from_secs(10);
+const WATCHDOG_INTERVAL: Duration = Duration::from_millis(50);
+/// How long standard error may stay open after the process was killed.
+const LOG_TIMEOUT: Duration = Duration::from_secs(1);
+/// Only the end of a longer log is kept.
+const MAX_LOG_BYTES: usize = 4 << 20;
+
+/// Why a step was not completed.
+#[derive(Debug)]
+pub(super) enum StepError {
+    Exited,
+    TimedOut,
+    Protocol(String),
+}
+
+/// Continues a sentence about the node.
+impl fmt::Display for StepError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Exited => f.write_str("exited"),
+            Self::TimedOut => write!(
+                f,
+                "did not send `done` within {STEP_TIMEOUT:?} (it must flush its output; see `causet explain lockstep`)"
+            ),
+            Self::Protocol(problem) => f.write_str(problem),
+        }
+    }
+}
+
+/// What a node has written in a step, up to its `done`.
+#[derive(Default)]
+pub(super) struct StepOutput {
+    pub text: String,
+    pub outputs: Vec<Output>,
+}
+
+pub(super) struct StepPipes {
+    input: ChildStdin,
+    output: BufReader<ChildStdout>,
+}
+
+impl StepPipes {
+    pub(super) fn new(input: ChildStdin, output: ChildStdout) -> Self {
+        Self { input, output: BufReader::new(output) }
+    }
+
+    pub(super) fn step(&mut self, line: &str) -> Result<StepOutput, StepError> {
+        // If the node has exited, what it wrote before says more than the broken pipe.
+        let _ = self.input.write_all(line.as_bytes());
+
+        let mut step = StepOutput::default();
+        while !matches!(step.outputs.last(), Some(Output::ToHost(HostRequest::Done { .. }))) {
+            step.outputs.push(self.read(&mut step.text)?);
+        }
+
+        match String::from_utf8_lossy(self.output.buffer()).trim() {
+            "" => Ok(step),
+            rest => Err(StepError::Protocol(format!("wrote more after `done`: {}", excerpt(rest)))),
+        }
+    }
+
+    /// Reads the next message, and adds its line to the text of the step.
+    fn read(&mut self, text: &mut String) -> Result<Output, StepError> {
+        loop {
+            let (start, room) = (text.len(), MAX_STEP_BYTES - text.len());
+            match self.output.by_ref().take(room as u64).read_line(text) {
+                Ok(length) if length == room => {
+                    return Err(StepError::Protocol("wrote 16 MiB without `done`".to_owned()));
+                }
+                Ok(0) => return Err(StepError::Exited),
+                Ok(_) if text[start..].trim().is_empty() => text.truncate(start),
+                Ok(_) => return Output::parse(text[start..].trim()).map_err(StepError::Protocol),
+                Err(error) => return Err(StepError::Protocol(format!("wrote a line that can't be read: {error}"))),
+            }
+        }
+    }
+}
+
+/// What the watchdog sees.
+struct Watched {
+    child: ChildProcess,
+    deadline: Option<Instant>,
+    was_killed: bool,
+}
+
+/// A running node. Dropping it kills the process and its descendants.
+pub(super) struct SteppedProcess {
+    watched: Arc<Mutex<Watched>>,
+    pipes: StepPipes,
+    /// Delivers the standard error when it is closed.
+    log: Receiver<Vec<u8>>,
+}
+
+impl SteppedProcess {
+    pub(super) fn start(mut command: Command, stop: &Stop) -> io::Result<Self> {
+        let (errors, writer) = io::pipe()?;
+        let mut child = ChildProcess::spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(writer))?;
+        let (Some(input), Some(output)) = child.take_pipes() else { unreachable!("both are pipes") };
+
+        let watched = Arc::new(Mutex::new(Watched { child, deadline: None, was_killed: false }));
+        let (weak, stop) = (Arc::downgrade(&watched), stop.clone());
+        std::thread::Builder::new().spawn(move || watch(&weak, &stop))?;
+        let (sender, log) = mpsc::channel();
+        std::thread::Builder::new().spawn(move || sender.send(read_tail(errors)))?;
+
+        Ok(Self { watched, pipes: StepPipes::new(input, output), log })
+    }
+
+    pub(super) fn step(&mut self, line: &str) -> Result<StepOutput, StepError> {
+        self.allow(STEP_TIMEOUT);
+        let step = self.pipes.step(line);
+
+        let mut watched = lock(&self.watched);
+        watched.deadline = None;
+        if watched.was_killed { Err(StepError::TimedOut) } else { step }
+    }
+
+    /// Whether the node uses its host after this `init`, at most `patience` after its first message.
+    pub(super) fn uses_host(mut self, init: &str, patience: Duration) -> bool {
+        self.allow(STEP_TIMEOUT);
+        let _ = self.pipes.input.write_all(init.as_bytes());
+
+        let mut text = String::new();
+        let mut patience = Some(patience);
+        while let Ok(output) = self.pipes.read(&mut text) {
+            if !matches!(output, Output::ToOther(_) | Output::ToHost(HostRequest::InitOk { .. })) {
+                return true;
+            }
+            if let Some(time) = patience.take() {
+                self.allow(time);
+            }
+        }
+        false
+    }
+
+    fn allow(&self, time: Duration) {
+        lock(&self.watched).deadline = Some(Instant::now() + time);
+    }
+
+    /// Kills the process, and returns its standard error.
+    pub(super) fn into_log(self) -> String {
+        lock(&self.watched).child.kill();
+        String::from_utf8_lossy(&self.log.recv_timeout(LOG_TIMEOUT).unwrap_or_default()).into_owned()
+    }
+}
+
+fn watch(watched: &Weak<Mutex<Watched>>, stop: &Stop) {
+    loop {
+        std::thread::sleep(WATCHDOG_INTERVAL);
+        let Some(watched) = watched.upgrade() else { return };
+        let mut watched = lock(&watched);
+        if stop.raised().is_some() || watched.deadline.is_some_and(|deadline| Instant::now() > deadline) {
+            watched.was_killed = true;
+            return watched.child.kill();
+        }
+    }
+}
+
+fn read_tail(mut errors: PipeReader) -> Vec<u8> {
+    let mut tail = VecDeque::<u8>::new();
+    let mut chunk = [0; 8192];
+    while let Ok(length @ 1..) = errors.read(&mut chunk) {
+        tail.extend(&chunk[..length]);
+        tail.drain(..tail.len().saturating_sub(MAX_LOG_BYTES));
+    }
+    tail.into()
+}

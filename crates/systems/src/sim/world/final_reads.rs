@@ -1,0 +1,55 @@
+//! How the run of a user's program ends.
+//!
+//! The simulator can't see whether its servers have settled, and its clients retry nothing. So each key is read until that
+//! succeeds, and liveness means that it does.
+
+use super::*;
+
+/// The pause before each round of reads.
+const ROUND_PAUSE: u64 = 100 * MILLISECOND;
+
+impl World<'_> {
+    /// Shares the reads that have not succeeded yet among the clients. Returns whether there are any.
+    pub(super) fn read_remaining_keys(&mut self) -> bool {
+        let begin = self.env.now + ROUND_PAUSE;
+        self.ending_ns.get_or_insert(begin);
+        let reads = self.remaining_reads();
+
+        for (client, read) in self.config.cluster.clients().cycle().zip(&reads) {
+            self.env.clients.plan(client, read.clone(), begin);
+        }
+        for client in self.config.cluster.clients() {
+            self.env.queue.push(begin, Happening::Invoke(client));
+        }
+        !reads.is_empty()
+    }
+
+    /// Why the run violates liveness, if it does.
+    pub(super) fn unreadable_keys(&self) -> Option<String> {
+        let (keys, seconds) = (self.remaining_reads().len(), self.config.settle_ns / SECOND);
+        (keys > 0)
+            .then(|| format!("{keys} of the keys could not be read within {seconds} s after all faults had healed"))
+    }
+
+    fn remaining_reads(&self) -> Vec<ClientOperation> {
+        let performed = self.host.operations().performed();
+        let mut keys = BTreeSet::new();
+        for of in performed {
+            let is_final = self.ending_ns.is_some_and(|ending| of.call_ns >= ending);
+            for key in keys_of(&of.operation) {
+                if !is_final {
+                    keys.insert(key);
+                } else if matches!(of.outcome, Response::Ok(_)) {
+                    keys.remove(key);
+                }
+            }
+        }
+        keys.into_iter().filter_map(self.env.about.last_read).collect()
+    }
+}
+
+/// The key of an operation, or those in the steps of a transaction.
+fn keys_of(operation: &ClientOperation) -> impl Iterator<Item = &Value> {
+    let steps = operation.input.as_list().filter(|_| operation.key.is_none()).unwrap_or_default();
+    operation.key.iter().chain(steps.iter().filter_map(|step| step.as_list()?.get(1)))
+}

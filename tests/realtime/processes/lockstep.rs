@@ -1,0 +1,129 @@
+//! Programs in the lockstep protocol, simulated and in real time.
+
+use crate::kit::{Desk, Ran, skip_without};
+
+const LISTS: &str = "--bin python3 --workload txn-list-append --out out";
+
+fn desk() -> Desk {
+    Desk::with(&[("lists.py", include_str!("../../../testdata/nodes/lockstep.py"))])
+}
+
+fn simulate(desk: &Desk, options: &str, mistake: &str) -> Ran {
+    desk.run(format!("simulate {LISTS} --ops 60 {options} -- lists.py {mistake}").as_str())
+}
+
+#[test]
+fn a_correct_program_passes_under_all_faults() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    simulate(&desk, "--seeds 1..20", "none").exits(0);
+    // Its nodes talk only to clients, whose messages must not be duplicated.
+    simulate(&desk, "--seeds 1..20 --faults all", "none")
+        .exits(3)
+        .says_all(&["no seed failed", "never active: ring, duplicate"]);
+    simulate(&desk, "--faults crash@primary", "single-use").exits(0);
+    simulate(&desk, "--faults crash@leader", "none").exits(3).says("never active");
+}
+
+#[test]
+fn a_violation_is_shrunk_and_replayed_only_on_request() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    simulate(&desk, "--faults crash@primary --shrink", "forgets").exits(1);
+    assert!((1..=5).contains(&desk.read("out/run.toml").matches("[[operation]]").count()));
+    assert!(desk.read("out/nodes/n1.log").contains("is at work"));
+
+    desk.run("simulate --replay out/run.toml --out again").exits(1);
+    for file in ["history.jsonl", "traces.otlp.jsonl", "truth.json", "run.toml"] {
+        assert!(desk.read(format!("out/{file}")) == desk.read(format!("again/{file}")), "{file} differs");
+    }
+    desk.run("simulate --replay out/run.toml --bin python3 -- lists.py none").exits(0);
+
+    desk.write("lists.py", "open('started', 'w')");
+    desk.run("check out --property strict-serializable").exits(1);
+    desk.run("why out --property strict-serializable").exits(1).omits("not used");
+    desk.run("play out/run.toml").exits(2).says("--replay");
+    assert!(!desk.join("started").exists());
+}
+
+#[test]
+fn a_program_that_does_nothing_does_not_pass() {
+    skip_without!(&["python3"]);
+    simulate(&desk(), "--keys 1", "refuses").exits(1).says("could not be read");
+    simulate(&desk(), "--seeds 1..2", "read-only").exits(3).says("no write succeeded");
+}
+
+#[test]
+fn nondeterminism_is_shown() {
+    skip_without!(&["python3"]);
+    for mistake in ["random", "leaks"] {
+        let ran = simulate(&desk(), "--seeds 1..2 --faults none", mistake);
+        ran.exits(2).says_all(&["not deterministic", "in a new process", "tick"]);
+    }
+}
+
+#[test]
+fn a_violation_counts_although_the_program_is_not_deterministic() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    desk.write("lists.py", desk.read("lists.py").replace("MISTAKE == \"random\"", "True"));
+    simulate(&desk, "--seeds 1..2 --faults crash@primary --shrink", "forgets").exits(1).says("not deterministic");
+}
+
+fn assert_protocol_error(options: &str, mistake: &str, message: &str) {
+    let ran = simulate(&desk(), options, mistake).exits(2).omits("violated").omits("✓");
+    let ran = ran.says_all(&[message, "last input: {", "is at work"]);
+    let process = ran.text.split("standard error: process ").nth(1).unwrap().split(' ').next().unwrap();
+    assert!(!std::path::Path::new("/proc").join(process).exists());
+}
+
+#[test]
+fn a_protocol_error_is_no_violation() {
+    skip_without!(&["python3"]);
+    assert_protocol_error("--seeds 1..2", "exits", "n1 exited");
+    assert_protocol_error("--seeds 1..1000000", "logs", "no message");
+    assert_protocol_error("--shrink", "address", "`dest` is no node");
+    assert_protocol_error("--seed 2", "timer", "`after` must be");
+    assert_protocol_error("--seed 3", "reply", "the steps of the request");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_hang_is_no_violation() {
+    skip_without!(&["python3"]);
+    assert_protocol_error("--seeds 1..100", "hangs", "did not send `done`");
+}
+
+#[test]
+fn what_only_other_systems_have_is_rejected() {
+    let desk = desk();
+    desk.run("simulate --bin node --exhaustive").exits(2).says("use --seeds");
+    desk.run("simulate --bin node --sweep op-timeout=1s").exits(2).says("use --seeds");
+    desk.run("simulate --bin node --workload echo").exits(2).says("lin-kv or txn-list-append");
+}
+
+#[test]
+fn the_same_program_runs_in_real_time() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    let run = |options: &str| desk.run(format!("run {LISTS} {options} -- lists.py none").as_str());
+    run("--duration 2s --faults crash --fault-interval 300ms --seed 1").exits(0);
+    assert!(desk.read("out/history.jsonl").contains("error 11"));
+
+    // Under a weaker level, the clients of n2 and n3 stay there.
+    run("--duration 1s --settle 200ms --property serializable").exits(3).says("a final read");
+}
+
+#[test]
+#[cfg(feature = "serve")]
+fn the_operations_of_a_run_can_be_ordered() {
+    let desk = desk();
+    desk.run("run raft --duration 1s --clients 1 --op-timeout 10s --out out").assert_exit(&[0, 3], "run");
+    let history = desk.read("out/history.jsonl");
+    let operations = history.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    let done: Vec<_> = operations.filter(|operation| operation["status"] == "ok").collect();
+
+    let [first, second] = [0, 1].map(|at| done[at]["span_id"].as_str().unwrap());
+    let ran = desk.run(&["order", "out", "--from", first, "--to", second]);
+    ran.exits(0).says_all(&["all of A is before all of B", "the same call"]);
+}
