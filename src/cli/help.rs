@@ -17,8 +17,8 @@ Main uses, each with a line of its result:
       `read` returned 1, but the value was 2
   causet gate                              # fail a CI job on a consistency violation
       ✗ violated 1 check decided on 4 operations
-  causet simulate --bin ./raft --workload lin-kv --seeds 1..100  # test your own Raft
-      ✗ violated raft seeds 1..100
+  causet simulate --bin ./raft --seeds 1..10  # your own Raft: does it survive faults?
+      ✗ 3 of 10 seeds failed
   causet provoke -- pytest                 # a test suite: are there race conditions?
       ✗ wrong data: POST /players/<player>/hints/<hint>…
 

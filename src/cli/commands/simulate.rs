@@ -244,7 +244,7 @@ fn subject(args: &Arguments, context: &Context) -> Result<Subject, String> {
                 "--exhaustive and --sweep need the state of a built-in algorithm; with --bin, use --seeds".to_owned()
             );
         }
-        super::run::program_path(Path::new(&command[0]))?;
+        super::trial::program_path(Path::new(&command[0]))?;
         let program = SimulatedProgram::new(command, args.workload.as_deref().unwrap_or("lin-kv"), context.stop())?;
         Subject { experiment: experiment(program, args)?, program: Some(program) }
     } else if args.hard && args.workload.is_some() {

@@ -9,7 +9,7 @@ use crate::harness::{ClusterUnderTest, Conducted, OperationSource, TrialPlan};
 use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use crate::units::duration;
 use causet_report::outcome::{Answer, Report};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 const LONGEST_TIME: Duration = Duration::from_secs(24 * 60 * 60);
@@ -61,6 +61,14 @@ pub(super) fn positive_time(text: &str) -> Result<Duration, String> {
     match duration(text)? {
         time if time < Duration::from_millis(1) || time > LONGEST_TIME => Err("expected 1ms to 24h".to_owned()),
         time => Ok(time),
+    }
+}
+
+/// The name of the program goes into the files of the run, and a URL may have a password.
+pub(super) fn program_path(bin: &Path) -> Result<PathBuf, String> {
+    match bin.to_string_lossy().contains("://") {
+        true => Err("--bin: expected a program; for the URL of a database, use `causet probe`".to_owned()),
+        false => Ok(bin.to_owned()),
     }
 }
 

@@ -246,7 +246,7 @@ impl Arguments {
             topology: self.topology.unwrap_or_default(),
             setup_timeout: INIT_TIMEOUT,
             numbers_requests_by_client: true,
-            ..NodeProgram::new(super::run::program_path(&self.bin)?, self.workload)
+            ..NodeProgram::new(super::trial::program_path(&self.bin)?, self.workload)
         });
         program.with_names(self.node_names()?).map_err(|problem| format!("--nodes: {problem}"))
     }

@@ -214,16 +214,8 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), caveat, warning: None })
 }
 
-/// The name of the program goes into the files of the run, and a URL may have a password.
-pub(super) fn program_path(bin: &Path) -> Result<PathBuf, String> {
-    match bin.to_string_lossy().contains("://") {
-        true => Err("--bin: expected a program; for the URL of a database, use `causet probe`".to_owned()),
-        false => Ok(bin.to_owned()),
-    }
-}
-
 fn program(args: &Arguments) -> Result<Setup, String> {
-    let path = program_path(&args.bin.clone().unwrap_or_default())?;
+    let path = trial::program_path(&args.bin.clone().unwrap_or_default())?;
     let workload = workloads::by_id(args.workload.as_deref().unwrap_or_default())?;
     if args.topology.is_some() && workload.id != "broadcast" {
         return Err("--topology: only the workload broadcast has one".to_owned());
