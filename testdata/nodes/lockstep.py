@@ -15,13 +15,19 @@ class Lists:
     def __init__(self, init: dict[str, Any]) -> None:
         Lists.starts += 1
         self.me = init["node_id"]
+        self.seed = init.get("seed", 0)
         self.lists: dict[str, list[int]] = {}
-        if init["records"] and MISTAKE != "forgets":
+        if MISTAKE != "late" and init["records"] and MISTAKE != "forgets":
             # Each write replaces the log.
             [self.lists] = init["records"]
         self.replies: dict[int, tuple[str, list[Any]]] = {}
 
         self.send("c0", type="init_ok", in_reply_to=init["msg_id"], reusable=MISTAKE != "single-use")
+        if MISTAKE == "late":
+            sys.stdout.flush()
+            time.sleep(0.5)
+        elif MISTAKE == "busy":
+            self.send("host", type="set_timer", name="busy", after=0)
         self.send("host", type="set_timer", name="cancelled", key=-1, after=1)
         self.send("host", type="set_timer", name="cancelled", key=-1, after=None)
 
@@ -29,6 +35,14 @@ class Lists:
         print(json.dumps({"src": self.me, "dest": dest, "body": body}))
 
     def step(self, src: str, body: dict[str, Any]) -> None:
+        if body["type"] == "timer" and body["name"] == "busy":
+            self.send("host", type="set_timer", name="busy", after=0)
+            return
+        if body["type"] == "persist_ok" and MISTAKE == "slow":
+            self.send("host", type="set_timer", name="reply", key=body["in_reply_to"], after=4000)
+            return
+        if body["type"] == "timer":
+            body = {"type": "persist_ok", "in_reply_to": body["key"]}
         if body["type"] == "persist_ok":
             client, steps = self.replies.pop(body["in_reply_to"])
             self.send(client, type="txn_ok", in_reply_to=body["in_reply_to"], txn=[] if MISTAKE == "reply" else steps)
@@ -39,6 +53,8 @@ class Lists:
             self.send(src, type="error", code=11, in_reply_to=body["msg_id"])
             return
 
+        if MISTAKE == "mute":
+            return
         self.misbehave()
         for step in body["txn"]:
             items = self.lists.setdefault(str(step[1]), [])
@@ -53,6 +69,10 @@ class Lists:
         print(f"process {os.getpid()} is at work", file=sys.stderr)
         if MISTAKE == "exits":
             sys.exit(1)
+        elif MISTAKE == "exits-or-logs":
+            if self.seed % 8:
+                sys.exit(1)
+            print("hello")
         elif MISTAKE == "hangs":
             time.sleep(600)
         elif MISTAKE == "logs":

@@ -177,6 +177,12 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
             judgement.unjudged = Some(format!("the system promises {property} {model}, which causet can't check yet"));
         }
     }
+    // Any property would hold for a program that never answers.
+    if system.command().is_some() && !performed.iter().any(|of| matches!(of.outcome, Response::Ok(_))) {
+        for result in judgement.results.iter_mut().filter(|result| result.answer == Answer::Holds) {
+            result.answer = Answer::Empty;
+        }
+    }
     // A random workload may have no operation of some promise.
     if judgement.results.iter().any(|result| result.answer != Answer::Empty) {
         judgement.results.retain(|result| result.answer != Answer::Empty);

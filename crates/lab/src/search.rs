@@ -57,14 +57,15 @@ pub struct AbortedSeed {
     pub detail: String,
 }
 
-/// Also returns the first seed that was aborted. Such a seed counts only if it has a violation.
+/// Also returns the first seed in which a node exited, and the one that ended the search.
+/// Such a seed counts only if it has a violation.
 #[doc(hidden)]
 pub fn search_with_aborts(
     of: impl Fn(u64) -> Experiment + Sync,
     seeds: RangeInclusive<u64>,
     stop: &Stop,
     done: impl Fn() + Sync,
-) -> (SearchResult, Option<AbortedSeed>) {
+) -> (SearchResult, Vec<AbortedSeed>) {
     let last_seed = AtomicU64::new(*seeds.end());
     let is_wanted = |seed: u64| seed <= last_seed.load(Ordering::Relaxed);
     let one = |seed: u64| {
@@ -79,11 +80,13 @@ pub fn search_with_aborts(
         Some((seed, run, judgement))
     };
 
-    let mut aborted = None;
+    let mut aborted: Vec<AbortedSeed> = Vec::new();
     let mut add = |mut found: SearchResult, (seed, run, judgement): (u64, crate::sim::Run, Judgement)| {
         if let Some(failure) = run.observed.abort() {
             let is_exit = Abort::of(failure) == Some(Abort::Exit);
-            aborted.get_or_insert_with(|| AbortedSeed { seed, is_exit, detail: failure.detail.clone() });
+            if aborted.iter().all(|earlier| earlier.is_exit != is_exit) {
+                aborted.push(AbortedSeed { seed, is_exit, detail: failure.detail.clone() });
+            }
             if judgement.wrong.is_empty() {
                 return found;
             }

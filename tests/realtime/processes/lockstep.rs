@@ -29,7 +29,7 @@ fn a_correct_program_passes_under_all_faults() {
 fn a_violation_is_shrunk_and_replayed_only_on_request() {
     skip_without!(&["python3"]);
     let desk = desk();
-    simulate(&desk, "--faults crash@primary --shrink", "forgets").exits(1);
+    simulate(&desk, "--faults crash@primary --shrink", "forgets").exits(1).says("shrank seed 1 from ");
     assert!((1..=5).contains(&desk.read("out/run.toml").matches("[[operation]]").count()));
     assert!(desk.read("out/nodes/n1.log").contains("is at work"));
 
@@ -38,6 +38,9 @@ fn a_violation_is_shrunk_and_replayed_only_on_request() {
         assert!(desk.read(format!("out/{file}")) == desk.read(format!("again/{file}")), "{file} differs");
     }
     desk.run("simulate --replay out/run.toml --bin python3 -- lists.py none").exits(0);
+    desk.run("simulate --replay out/run.toml --bin python3 -- lists.py read-only")
+        .exits(0)
+        .says("nothing was tested in");
 
     desk.write("lists.py", "open('started', 'w')");
     desk.run("check out --property strict-serializable").exits(1);
@@ -51,6 +54,34 @@ fn a_program_that_does_nothing_does_not_pass() {
     skip_without!(&["python3"]);
     simulate(&desk(), "--keys 1", "refuses").exits(1).says("could not be read");
     simulate(&desk(), "--seeds 1..2", "read-only").exits(3).says("no write succeeded");
+    simulate(&desk(), "--keys 1", "mute").exits(1).omits("✓").omits("liveness: liveness");
+}
+
+#[test]
+fn the_files_of_an_inconclusive_run_do_not_pass() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    for (mistake, code, cause) in [("read-only", 3, "no write succeeded"), ("random", 2, "not deterministic")] {
+        simulate(&desk, "--faults none", mistake).exits(code);
+        desk.run("check out").exits(3).says(cause).omits("✓");
+    }
+    simulate(&desk, "--faults none", "none").exits(0);
+    desk.run("check out --property strict-serializable").exits(0);
+}
+
+#[test]
+fn a_slow_program_is_live_whenever_its_workload_ends() {
+    skip_without!(&["python3"]);
+    let options = "--nodes 1 --clients 1 --faults none --option op-timeout=5s";
+    for operations in 7..=10 {
+        desk().run(format!("simulate {LISTS} {options} --ops {operations} -- lists.py slow").as_str()).exits(0);
+    }
+}
+
+#[test]
+fn an_exit_does_not_hide_what_ended_the_search() {
+    skip_without!(&["python3"]);
+    simulate(&desk(), "--seeds 1..100 --faults none", "exits-or-logs").exits(2).says_all(&["n1 exited", "no message"]);
 }
 
 #[test]
@@ -92,6 +123,7 @@ fn a_protocol_error_is_no_violation() {
 fn a_hang_is_no_violation() {
     skip_without!(&["python3"]);
     assert_protocol_error("--seeds 1..100", "hangs", "did not send `done`");
+    run_one_node("hangs").exits(2).says_all(&["did not send `done`", "last input: {", "is at work"]);
 }
 
 #[test]
@@ -112,6 +144,38 @@ fn the_same_program_runs_in_real_time() {
 
     // Under a weaker level, the clients of n2 and n3 stay there.
     run("--duration 1s --settle 200ms --property serializable").exits(3).says("a final read");
+    run("--duration 1s --settle 200ms --property serializable --property strict-serializable")
+        .exits(3)
+        .says("a final read");
+}
+
+fn run_one_node(mistake: &str) -> Ran {
+    desk().run(format!("run {LISTS} --nodes 1 --duration 1s --settle 2s -- lists.py {mistake}").as_str())
+}
+
+#[test]
+fn a_late_or_busy_node_runs_in_real_time() {
+    skip_without!(&["python3"]);
+    run_one_node("late").exits(0);
+    run_one_node("busy").exits(0);
+}
+
+#[test]
+fn an_error_in_real_time_quotes_the_input_and_the_log() {
+    skip_without!(&["python3"]);
+    for mistake in ["logs", "address", "exits"] {
+        run_one_node(mistake).exits(2).says_all(&["last input: {", "is at work"]);
+    }
+}
+
+#[test]
+fn an_ordinary_program_is_started_once() {
+    skip_without!(&["python3"]);
+    let node = include_str!("../../../testdata/field/nodes/leader_only.py");
+    let desk = desk();
+    desk.write("node.py", format!("open('starts', 'a').write('x')\n{node}"));
+    desk.run("run --bin python3 --workload lin-kv --nodes 1 --duration 1s -- node.py").exits(0);
+    assert_eq!(desk.read("starts"), "x");
 }
 
 #[test]

@@ -55,7 +55,7 @@ pub struct MaelstromCluster {
     /// Whether a client moves to the next node after error 11.
     #[doc(hidden)]
     pub clients_move: bool,
-    /// Whether the program is asked if it speaks the lockstep protocol.
+    /// Whether the program may speak the lockstep protocol.
     #[doc(hidden)]
     pub offers_lockstep: bool,
     is_lockstep: bool,
@@ -154,6 +154,10 @@ impl MaelstromCluster {
                 let Surroundings { folder, clock, seed, .. } = &network.surroundings;
                 let mut host = RealTimeHost {
                     node: name.clone(),
+                    index: node,
+                    incarnation,
+                    network: network.clone(),
+                    log: log.clone(),
                     seed: Random::stream(*seed, &format!("{name} {incarnation}")).next() as u32,
                     records: folder.join(&name).join("records.jsonl"),
                     clock: *clock,
@@ -183,6 +187,7 @@ impl MaelstromCluster {
                 is_restarting: incarnation > 0,
                 awake_since: Some(Duration::ZERO),
                 unterminated: None,
+                step: None,
                 early: Some(Vec::new()),
             });
             router.tracer.start(&self.name(), &self.names[node], incarnation);
@@ -204,6 +209,19 @@ impl MaelstromCluster {
         Ok(())
     }
 
+    /// Waits for the steps in progress. Otherwise a short run would end before a missing `done` is noticed.
+    fn await_steps(&self) -> Result<(), String> {
+        let Surroundings { clock, stop, .. } = &self.network().surroundings;
+        let end = clock.elapsed();
+        let is_busy =
+            |inbox: &Inbox| inbox.awake_since.is_some() && inbox.step.as_ref().is_some_and(|step| step.since < end);
+        while stop.raised().is_none() && self.router().inboxes.iter().flatten().any(is_busy) {
+            std::thread::sleep(POLL);
+            self.health()?;
+        }
+        Ok(())
+    }
+
     fn administer(&self, router: &mut MessageRouter, node: usize, body: serde_json::Value) -> PendingResponse {
         router.tracer.start(&format!("{}-client", self.name), ADMIN, 0);
         let (sender, response) = mpsc::channel();
@@ -218,10 +236,14 @@ impl MaelstromCluster {
         while begin.elapsed() < timeout {
             if let Ok((message, sent)) = response.recv_timeout(POLL) {
                 self.router().tracer.receive(&message, &sent);
-                return match message.kind() == format!("{kind}_ok") {
-                    true => Ok(()),
-                    false => Err(format!("{name} answered `{kind}` with {}", excerpt(&message.line))),
-                };
+                if message.kind() == format!("{kind}_ok") {
+                    return Ok(());
+                }
+                let problem = format!("{name} answered `{kind}` with {}", excerpt(&message.line));
+                if lock(&self.processes[node]).starts == 1 {
+                    self.network().note_failure(node, &problem);
+                }
+                return Err(problem);
             }
             self.health().inspect_err(|message| self.network().note_mistake(message))?;
             // It may be waiting for another node.
@@ -272,10 +294,6 @@ impl ClusterUnderTest for MaelstromCluster {
         });
         self.network = Some(network.clone());
         std::thread::spawn(move || network.deliver_delayed());
-        if self.offers_lockstep {
-            self.is_lockstep = real_time::is_spoken_by(&self.program, &self.names, surroundings)
-                .map_err(|error| self.program.not_started(&error))?;
-        }
         if self.is_lockstep && self.disks.is_some() {
             return Err(
                 "a lockstep node has no files; use `causet simulate --bin` with --faults power-failure".to_owned()
@@ -304,13 +322,33 @@ impl ClusterUnderTest for MaelstromCluster {
     }
 
     fn stop(&mut self) -> Result<Vec<PathBuf>, String> {
+        // An earlier failure has been reported.
+        let last_steps = if self.health().is_ok() { self.await_steps() } else { Ok(()) };
         (0..self.names.len()).try_for_each(|node| self.crash(node))?;
         let mut router = self.router();
         router.is_stopped = true;
         router.tracer.end_all();
         self.network().has_delayed.notify_one();
         self.disks.iter().flatten().try_for_each(Disk::save)?;
-        Ok(Vec::new())
+        last_steps.map(|()| Vec::new())
+    }
+
+    /// As an ordinary node, a lockstep node either writes to `host`, or gives up because `init` lacks its fields.
+    fn switch_protocol(&mut self) -> bool {
+        let Some(network) = self.network.clone().filter(|_| self.offers_lockstep && !self.is_lockstep) else {
+            return false;
+        };
+        let MessageRouter { is_host_wanted, has_served, .. } = *lock(&network.router);
+        let has_given_up = !has_served && self.failure().is_some_and(|failure| failure.node.is_some());
+
+        self.is_lockstep = is_host_wanted
+            || has_given_up
+                && real_time::is_spoken_by(&self.program, &self.names, &network.surroundings).unwrap_or(false);
+        if self.is_lockstep {
+            self.processes.fill_with(Mutex::default);
+            lock(&self.consumers).clear();
+        }
+        self.is_lockstep
     }
 
     fn health(&self) -> Result<(), String> {

@@ -18,6 +18,7 @@ mod pipes;
 mod program;
 mod requests;
 mod services;
+mod step;
 mod topology;
 mod tracing;
 

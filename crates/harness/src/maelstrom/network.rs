@@ -4,6 +4,7 @@
 
 use super::message::{Message, excerpt};
 use super::services::{self, Services};
+use super::step::OpenStep;
 use super::tracing::{MessageTracer, Sent};
 use super::{LatencyDistribution, NodeProgram, NodeWatch};
 use crate::node::Random;
@@ -33,6 +34,8 @@ pub(super) struct Inbox {
     pub awake_since: Option<Duration>,
     /// What it has written after its last newline, if that looks like a message, and when.
     pub unterminated: Option<(String, Duration)>,
+    /// The step of a lockstep node that has no `done` yet.
+    pub step: Option<OpenStep>,
 }
 
 /// Where a response goes.
@@ -64,6 +67,10 @@ pub(super) struct MessageRouter {
     /// The first thing that a node did wrong.
     pub failure: Option<String>,
     pub is_stopped: bool,
+    /// Whether a node has written to `host`, which only the lockstep protocol has.
+    pub is_host_wanted: bool,
+    /// Whether a node has answered a client of the workload.
+    pub has_served: bool,
     /// The number of messages from or to a client, and of all others.
     pub client_messages: u64,
     pub server_messages: u64,
@@ -80,6 +87,8 @@ pub(super) struct MessageRouter {
 
 /// The client that initializes the nodes.
 pub(super) const ADMIN: &str = "c0";
+/// The service of the lockstep protocol.
+pub(super) const HOST: &str = "host";
 
 impl MessageRouter {
     pub(super) fn new(nodes: Vec<String>, program: &NodeProgram, watch: NodeWatch, run: &Surroundings) -> Self {
@@ -96,6 +105,8 @@ impl MessageRouter {
             disturbed: 0,
             failure: None,
             is_stopped: false,
+            is_host_wanted: false,
+            has_served: false,
             client_messages: 0,
             server_messages: 0,
             latency: (program.latency_distribution, program.latency),
@@ -128,7 +139,11 @@ impl MessageRouter {
                 .then(|| format!("{name} wrote a message without a newline after it: {text}"))
         };
         let failure = self.failure.clone().or_else(|| self.nodes.iter().zip(&self.inboxes).find_map(lacks_newline));
-        failure.map_or(Ok(()), Err)
+        let lacks_done = |(name, inbox): (&String, &Option<Inbox>)| {
+            let inbox = inbox.as_ref()?;
+            inbox.step.as_ref()?.overdue(name, inbox.awake_since?, self.clock.elapsed())
+        };
+        failure.or_else(|| self.nodes.iter().zip(&self.inboxes).find_map(lacks_done)).map_or(Ok(()), Err)
     }
 
     /// Gives a request of a client its id, and prepares for its response.
@@ -149,7 +164,9 @@ impl MessageRouter {
 
     /// Takes a message from a node.
     pub(super) fn send(&mut self, node: usize, message: Message) {
+        self.has_served |= message.dest != ADMIN && self.clients.contains_key(&message.dest);
         if let Some(mistake) = self.mistake(&message) {
+            self.is_host_wanted |= message.dest == HOST;
             self.failure.get_or_insert(format!("{} {mistake}: {}", self.nodes[node], excerpt(&message.line)));
             return;
         }
@@ -166,7 +183,7 @@ impl MessageRouter {
     }
 
     /// What is wrong with the addresses of a message. Otherwise it would only show as a timeout.
-    fn mistake(&self, message: &Message) -> Option<String> {
+    pub(super) fn mistake(&self, message: &Message) -> Option<String> {
         let exists = |name: &str| {
             self.numbers.contains_key(name) || self.clients.contains_key(name) || services::NAMES.contains(&name)
         };

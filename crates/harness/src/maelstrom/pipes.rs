@@ -100,6 +100,10 @@ impl Network {
             let mut router = lock(&self.router);
             let Some(inbox) = router.inbox(node, incarnation) else { return };
             inbox.unterminated = None;
+            let message = message.map_err(|problem| match &inbox.step {
+                Some(step) => format!("{problem}; last input: {}", step.input),
+                None => problem,
+            });
             let next_arrival = router.next_arrival();
             match message {
                 Ok(message) => router.send(node, message),

@@ -196,6 +196,12 @@ pub trait ClusterUnderTest: Sync {
         None
     }
 
+    /// After a failed run: switches to another protocol, if the failure was that the servers need it. Returns whether it has.
+    #[doc(hidden)]
+    fn switch_protocol(&mut self) -> bool {
+        false
+    }
+
     /// What nodes did that is no violation, but that the report should mention.
     #[doc(hidden)]
     fn node_warnings(&self) -> Vec<String> {

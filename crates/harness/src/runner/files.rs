@@ -89,7 +89,8 @@ impl RunManifest {
         Some(again::content(path)?.and_then(parse))
     }
 
-    pub(super) fn write(&self, folder: &Path) -> io::Result<()> {
+    #[doc(hidden)]
+    pub fn write(&self, folder: &Path) -> io::Result<()> {
         fs::write(folder.join(MANIFEST_FILE), serde_json::to_string_pretty(self)? + "\n")
     }
 }

@@ -70,7 +70,27 @@ pub struct Conducted {
 /// The cluster did not start, or the folder can't be used. Later errors are in the result.
 pub fn conduct(
     cluster: &mut dyn ClusterUnderTest,
-    (source, mut manifest): (Box<dyn OperationSource>, RunManifest),
+    (source, manifest): (Box<dyn OperationSource>, RunManifest),
+    trial: &TrialPlan,
+    cancel: &Stop,
+    progress: &dyn Fn(&str, Duration),
+) -> Result<Conducted, String> {
+    let mut source = Some(source);
+    let first = attempt(cluster, &mut source, manifest.clone(), trial, cancel, progress);
+    let has_failed = !first.as_ref().is_ok_and(|run| run.failures.is_empty());
+    if has_failed && cancel.raised().is_none() && cluster.switch_protocol() {
+        // This releases the folder.
+        drop(first);
+        return attempt(cluster, &mut source, manifest, trial, cancel, progress);
+    }
+    first
+}
+
+/// Takes `source` while the clients work, and then puts it back.
+fn attempt(
+    cluster: &mut dyn ClusterUnderTest,
+    source: &mut Option<Box<dyn OperationSource>>,
+    mut manifest: RunManifest,
     trial: &TrialPlan,
     cancel: &Stop,
     progress: &dyn Fn(&str, Duration),
@@ -105,7 +125,7 @@ pub fn conduct(
         let errors = [Some(error), cluster.stop().err(), surroundings.traces.finish(&[]).err().map(in_folder)];
         return Err(errors.into_iter().flatten().collect::<Vec<_>>().join("; "));
     }
-    let stage = Stage::new(cluster, source, trial, &surroundings);
+    let stage = Stage::new(cluster, source.take().expect("each attempt puts it back"), trial, &surroundings);
     stage.disks().for_each(|disk| disk.begin_run(trial.fsync_keeps_names));
     let left_by_command = stage.play(cancel, progress);
     let has_final_reads = stage.stop.raised().is_none() && lock(&stage.unanswered_read).is_none();
@@ -124,7 +144,7 @@ pub fn conduct(
     let node_warnings = cluster.node_warnings();
     let mut failures: Vec<String> = lock(&stage.failure).take().into_iter().collect();
     let stopped = stage.stop.raised().map(|kind| Unknown::new(kind.id(), "the run was stopped early"));
-    drop(stage);
+    *source = Some(stage.into_source());
     progress("stopping", trial.duration);
     let span_files = cluster.stop().map_err(|error| failures.push(error)).unwrap_or_default();
     drop(left_by_command);
@@ -156,6 +176,10 @@ pub fn conduct(
 }
 
 impl<'a> Stage<'a> {
+    fn into_source(self) -> Box<dyn OperationSource> {
+        self.source.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner)
+    }
+
     fn new(
         cluster: &'a dyn ClusterUnderTest,
         source: Box<dyn OperationSource>,

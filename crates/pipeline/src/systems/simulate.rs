@@ -7,6 +7,7 @@ use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use causet_formats::sidenotes::Sidenotes;
 use causet_formats::{self as formats, json_text};
+use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
 use causet_lab::{self as lab, Experiment, FaultChoice, Judgement, Script, files};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
@@ -116,7 +117,7 @@ pub(super) fn search_seeds(
     of: &(dyn Fn(u64) -> Experiment + Sync),
     seeds: RangeInclusive<u64>,
     context: &Context,
-) -> (lab::SearchResult, Option<lab::AbortedSeed>) {
+) -> (lab::SearchResult, Vec<lab::AbortedSeed>) {
     let (done, asked) = (AtomicU64::new(0), count(&seeds));
     let progress = || context.at("simulating", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, asked));
     lab::search_with_aborts(of, seeds, context.stop(), progress)
@@ -158,7 +159,11 @@ pub(super) fn report_search(
     };
     // Without a checked history, only invariants and liveness can hold.
     let unjudged = search.unjudged.is_some() && search.failed == 0;
-    let property = if unjudged { "invariants and liveness" } else { "promise" };
+    let property = &match experiment.system.about().promises(&experiment.options) {
+        _ if unjudged => "invariants and liveness".to_owned(),
+        [promise] if experiment.system.command().is_some() => format!("{} and live", promise.property),
+        _ => "promise".to_owned(),
+    };
     let about = Circumstances { input: &range, property, ..Circumstances::default() };
     report.results.push(CheckResult::unchecked(&History::default(), answer, cause, &about));
     report.cause = report.cause.or_else(|| inactive(experiment, &search.faults));
@@ -321,6 +326,15 @@ fn write(
         ("truth.json", Box::new(|to| files::write_truth(experiment, run, judgement, to))),
         ("run.toml", Box::new(|to| to.write_all(files::run_file(experiment).as_bytes()))),
     ];
+
+    // The manifest of an earlier run would be taken for that of this one.
+    let manifest = folder.join(MANIFEST_FILE);
+    if matches!(RunManifest::beside(&folder.join(HISTORY_FILE)), Some(Ok(_)))
+        && let Err(error) = fs::remove_file(&manifest)
+    {
+        report.errors.push(file_error(&manifest, &error));
+    }
+
     let mut written = Vec::new();
     for (name, writing) in files {
         let path = folder.join(name);
@@ -329,12 +343,15 @@ fn write(
             writing(&mut to)?;
             to.into_inner()?.finish()
         });
-        let path = path.display().to_string();
         if let Err(error) = result {
-            report.errors.push(InputError { path, position: None, message: error.to_string() });
+            report.errors.push(file_error(&path, &error));
             break;
         }
-        written.push(path);
+        written.push(path.display().to_string());
     }
     written
+}
+
+pub(super) fn file_error(path: &Path, error: &io::Error) -> InputError {
+    InputError { path: path.display().to_string(), position: None, message: error.to_string() }
 }

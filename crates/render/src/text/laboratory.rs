@@ -110,7 +110,7 @@ fn faults(out: &mut String, faults: &[FaultSummary], unit: &str) {
         return;
     }
     let each = |fault: &FaultSummary| {
-        format!("{} ({}, active {} times)", fault.kind, counted(fault.windows, unit), count(fault.activations))
+        format!("{} ({}, active {})", fault.kind, counted(fault.windows, unit), counted(fault.activations, "time"))
     };
     put!(out, "faults: {}", faults.iter().map(each).collect::<Vec<_>>().join(", "));
 }
@@ -134,7 +134,8 @@ fn story(out: &mut String, lines: &[StoryLine], look: &Look) {
 
 fn wrong(out: &mut String, wrong: &[RunFailure], indent: &str) {
     for RunFailure { by, property, detail } in wrong {
-        put!(out, "{indent}{BAD}✗ {by}{BAD:#}: {property}: {detail}");
+        let property = if property == by { String::new() } else { format!("{property}: ") };
+        put!(out, "{indent}{BAD}✗ {by}{BAD:#}: {property}{detail}");
     }
 }
 

@@ -298,6 +298,7 @@ fn remarks(out: &mut String, report: &Report, input: &str, look: &Look) {
     for remark in report.remarks.iter().filter(|remark| remark.input == input) {
         match remark.kind {
             RemarkKind::Warning => put!(out, "    {ODD}warning{ODD:#}: {}", remark.text),
+            RemarkKind::Note if look.verbosity >= 0 => put!(out, "    {}", remark.text),
             RemarkKind::Assumption if look.verbosity >= 0 => put!(out, "    {DIM}assumed: {}{DIM:#}", remark.text),
             _ => {}
         }

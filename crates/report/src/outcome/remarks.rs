@@ -98,4 +98,6 @@ pub enum RemarkKind {
     Assumption,
     /// The verdict may say less than it seems to, for example because no read returned.
     Warning,
+    /// Something that does not affect the verdict, such as how far a run was shrunk.
+    Note,
 }

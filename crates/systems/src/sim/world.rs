@@ -324,10 +324,10 @@ impl<'a> World<'a> {
         let mut limit = self.config.active_ns + self.config.settle_ns;
         while let Some((time, happening)) = self.env.queue.pop() {
             // Servers can't settle while clients still call new operations.
-            if time > limit
-                && (self.is_program || self.is_at_work() && self.host.unsettled().is_some())
-                && self.env.clients.stop()
-            {
+            if time > limit && self.is_program {
+                self.env.clients.stop();
+                limit = self.last_progress() + self.config.settle_ns;
+            } else if time > limit && self.is_at_work() && self.host.unsettled().is_some() && self.env.clients.stop() {
                 limit += self.config.settle_ns;
             }
             if time > until.min(limit) || self.host.is_aborted() {

@@ -240,6 +240,6 @@ fn program(args: &Arguments) -> Result<Setup, String> {
     // Weaker levels may hold only for a client that stays with its node.
     let is_strict = |property: &String| ["linearizable", "strict-serializable"].contains(&property.as_str());
     cluster.clients_move =
-        matches!(&test.guarantee, Guarantee::Properties { properties, .. } if properties.iter().any(is_strict));
+        matches!(&test.guarantee, Guarantee::Properties { properties, .. } if properties.iter().all(is_strict));
     Ok(Setup { test, cluster: Box::new(cluster), source, caveat: None, warning: None })
 }

@@ -18,6 +18,8 @@ pub struct ProgramAudit {
     pub difference: Option<String>,
     /// The standard error of each node.
     pub logs: BTreeMap<String, String>,
+    /// Whether a write has succeeded in this run.
+    pub has_written: bool,
 }
 
 pub(super) fn audit(pool: &Pool, transcripts: Vec<Transcript>) -> Result<ProgramAudit, String> {

@@ -5,44 +5,21 @@
 
 use super::protocol::{HostRequest, MAX_STEP_BYTES, Output};
 use crate::maelstrom::message::excerpt;
+use crate::maelstrom::step::{STEP_TIMEOUT, StepError};
 use crate::runner::{ChildProcess, lock};
 use causet_checkers::budget::Stop;
 use std::collections::VecDeque;
-use std::fmt;
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
 use std::process::{ChildStdin, ChildStdout, Command, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
-const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 const WATCHDOG_INTERVAL: Duration = Duration::from_millis(50);
 /// How long standard error may stay open after the process was killed.
 const LOG_TIMEOUT: Duration = Duration::from_secs(1);
 /// Only the end of a longer log is kept.
 const MAX_LOG_BYTES: usize = 4 << 20;
-
-/// Why a step was not completed.
-#[derive(Debug)]
-pub(super) enum StepError {
-    Exited,
-    TimedOut,
-    Protocol(String),
-}
-
-/// Continues a sentence about the node.
-impl fmt::Display for StepError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Exited => f.write_str("exited"),
-            Self::TimedOut => write!(
-                f,
-                "did not send `done` within {STEP_TIMEOUT:?} (it must flush its output; see `causet explain lockstep`)"
-            ),
-            Self::Protocol(problem) => f.write_str(problem),
-        }
-    }
-}
 
 /// What a node has written in a step, up to its `done`.
 #[derive(Default)]
@@ -52,18 +29,25 @@ pub(super) struct StepOutput {
 }
 
 pub(super) struct StepPipes {
-    input: ChildStdin,
+    /// `None` once it is closed.
+    input: Option<ChildStdin>,
     output: BufReader<ChildStdout>,
 }
 
 impl StepPipes {
     pub(super) fn new(input: ChildStdin, output: ChildStdout) -> Self {
-        Self { input, output: BufReader::new(output) }
+        Self { input: Some(input), output: BufReader::new(output) }
+    }
+
+    fn write(&mut self, line: &str) {
+        if let Some(input) = &mut self.input {
+            // If the node has exited, what it wrote before says more than the broken pipe.
+            let _ = input.write_all(line.as_bytes());
+        }
     }
 
     pub(super) fn step(&mut self, line: &str) -> Result<StepOutput, StepError> {
-        // If the node has exited, what it wrote before says more than the broken pipe.
-        let _ = self.input.write_all(line.as_bytes());
+        self.write(line);
 
         let mut step = StepOutput::default();
         while !matches!(step.outputs.last(), Some(Output::ToHost(HostRequest::Done { .. }))) {
@@ -132,22 +116,16 @@ impl SteppedProcess {
         if watched.was_killed { Err(StepError::TimedOut) } else { step }
     }
 
-    /// Whether the node uses its host after this `init`, at most `patience` after its first message.
-    pub(super) fn uses_host(mut self, init: &str, patience: Duration) -> bool {
+    /// Whether the node uses its host if this `init` is its whole input.
+    pub(super) fn uses_host(mut self, init: &str) -> bool {
         self.allow(STEP_TIMEOUT);
-        let _ = self.pipes.input.write_all(init.as_bytes());
+        self.pipes.write(init);
+        self.pipes.input = None;
 
         let mut text = String::new();
-        let mut patience = Some(patience);
-        while let Ok(output) = self.pipes.read(&mut text) {
-            if !matches!(output, Output::ToOther(_) | Output::ToHost(HostRequest::InitOk { .. })) {
-                return true;
-            }
-            if let Some(time) = patience.take() {
-                self.allow(time);
-            }
-        }
-        false
+        std::iter::from_fn(|| self.pipes.read(&mut text).ok()).any(|output| {
+            !matches!(output, Output::ToOther(_) | Output::ToHost(HostRequest::InitOk { reusable: None }))
+        })
     }
 
     fn allow(&self, time: Duration) {

@@ -1,11 +1,11 @@
 //! The messages between a node and its host.
 
 use crate::maelstrom::message::{Message, excerpt};
+use crate::maelstrom::network::HOST;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 use std::time::Duration;
 
-pub(super) const HOST: &str = "host";
 /// The most that a node may write in one step.
 pub(super) const MAX_STEP_BYTES: usize = 16 << 20;
 

@@ -1,11 +1,13 @@
 //! The host of a node in `causet run`, with real timers and a synced file. To the router, the two are an ordinary node.
 
-use super::process::{StepError, StepPipes, SteppedProcess};
+use super::process::{StepPipes, SteppedProcess};
 use super::protocol::{self, Delay, HostRequest, Output, Persist};
 use crate::maelstrom::NodeProgram;
-use crate::maelstrom::message::Message;
+use crate::maelstrom::message::{Message, excerpt};
 use crate::maelstrom::network::ADMIN;
-use crate::runner::{RunClock, Surroundings};
+use crate::maelstrom::pipes::Network;
+use crate::maelstrom::step::{OpenStep, StepError};
+use crate::runner::{RunClock, Surroundings, lock};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, VecDeque};
 use std::fs::{self, File};
@@ -17,10 +19,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
 
-/// How long after its first message a node may take to show that it speaks the protocol.
-const PROBE_PATIENCE: Duration = Duration::from_millis(300);
-
-/// Whether a program speaks the protocol. A spare process gets the offer, since an ordinary node may reject unknown fields.
+/// Whether a program that has failed to start as an ordinary node speaks the protocol. It gets the offer only then, since an
+/// ordinary node may reject unknown fields. A spare process gets it, so that the logs of the failure remain.
 pub(in crate::maelstrom) fn is_spoken_by(
     program: &NodeProgram,
     nodes: &[String],
@@ -34,7 +34,7 @@ pub(in crate::maelstrom) fn is_spoken_by(
     let body = json!({"type": "init", "msg_id": 1, "node_id": nodes[0], "node_ids": nodes});
     let init = Message::new(ADMIN, &nodes[0], protocol::init(body, 1, Vec::new()));
     let line = protocol::input_line(&init.line, Duration::ZERO);
-    let is_spoken = SteppedProcess::start(command, &run.stop).map(|process| process.uses_host(&line, PROBE_PATIENCE));
+    let is_spoken = SteppedProcess::start(command, &run.stop).map(|process| process.uses_host(&line));
 
     // What is left of the folder does no harm.
     let _ = fs::remove_dir_all(data);
@@ -44,6 +44,10 @@ pub(in crate::maelstrom) fn is_spoken_by(
 /// The host of one incarnation.
 pub(in crate::maelstrom) struct RealTimeHost {
     pub node: String,
+    pub index: usize,
+    pub incarnation: u64,
+    pub network: Arc<Network>,
+    pub log: PathBuf,
     pub seed: u32,
     /// The file of the node's writes, one per line.
     pub records: PathBuf,
@@ -54,8 +58,13 @@ pub(in crate::maelstrom) struct RealTimeHost {
     pub to_router: PipeWriter,
 }
 
-/// The deadline of each timer, by its name and key.
-type Timers = BTreeMap<(String, i64), Duration>;
+#[derive(Default)]
+struct Timers {
+    /// By name and key.
+    deadlines: BTreeMap<(String, i64), Duration>,
+    /// Whether the last input was a timer. Due timers and messages take turns, so that neither starves the other.
+    had_turn: bool,
+}
 
 impl RealTimeHost {
     /// Serves the node until it ends.
@@ -64,7 +73,7 @@ impl RealTimeHost {
         let in_file = |error: io::Error| format!("{path}: {error}");
         let (mut file, records) = self.recover().map_err(in_file)?;
         let mut pipes = StepPipes::new(input, output);
-        let mut timers = Timers::new();
+        let mut timers = Timers::default();
 
         let Some(init) = self.next_input(&mut timers) else { return Ok(()) };
         let init = Message::new(ADMIN, &self.node, protocol::init(init.body, self.seed, records));
@@ -72,12 +81,16 @@ impl RealTimeHost {
 
         while let Some(message) = ready.pop_front().or_else(|| self.next_input(&mut timers)) {
             let now = self.clock.elapsed();
-            let step = match pipes.step(&protocol::input_line(&message.line, now)) {
+            let line = protocol::input_line(&message.line, now);
+            let open = OpenStep { input: excerpt(line.trim_end()), since: now, log: self.log.clone() };
+            self.publish(Some(open.clone()));
+            let step = match pipes.step(&line).and_then(|step| self.check_addresses(&step.outputs).map(|()| step)) {
                 Ok(step) => step,
                 // The router knows whether that was a fault.
                 Err(StepError::Exited) => break,
-                Err(error) => return Err(format!("{} {error}", self.node)),
+                Err(error) => return Err(open.failure(&self.node, &error)),
             };
+            self.publish(None);
 
             for output in step.outputs {
                 match output {
@@ -85,8 +98,8 @@ impl RealTimeHost {
                     Output::ToHost(HostRequest::InitOk { .. }) => self.forward(&init.reply(json!({"type": "init_ok"}))),
                     Output::ToHost(HostRequest::SetTimer { name, key, after }) => {
                         let timer = (name, key.unwrap_or(0));
-                        timers.remove(&timer);
-                        timers.extend(after.map(|Delay(after)| (timer, now + after)));
+                        timers.deadlines.remove(&timer);
+                        timers.deadlines.extend(after.map(|Delay(after)| (timer, now + after)));
                     }
                     Output::ToHost(HostRequest::Persist(write)) => {
                         file.write_all(format!("{}\n", json!(write)).as_bytes()).map_err(in_file)?;
@@ -95,6 +108,26 @@ impl RealTimeHost {
                     }
                     Output::ToHost(HostRequest::Done { .. }) => {}
                 }
+            }
+        }
+        Ok(())
+    }
+
+    /// The router watches the time of a step, since it knows when the node is paused.
+    fn publish(&self, step: Option<OpenStep>) {
+        if let Some(inbox) = lock(&self.network.router).inbox(self.index, self.incarnation) {
+            inbox.step = step;
+        }
+    }
+
+    /// The router would notice a mistake too, but only after its step.
+    fn check_addresses(&self, outputs: &[Output]) -> Result<(), StepError> {
+        let router = lock(&self.network.router);
+        for output in outputs {
+            if let Output::ToOther(message) = output
+                && let Some(mistake) = router.mistake(message)
+            {
+                return Err(StepError::Protocol(format!("{mistake}: {}", excerpt(&message.line))));
             }
         }
         Ok(())
@@ -114,9 +147,9 @@ impl RealTimeHost {
 
     /// Waits for a message or a timer; `None` once the node has been killed.
     fn next_input(&self, timers: &mut Timers) -> Option<Message> {
-        let first = timers.iter().min_by_key(|(_, deadline)| **deadline);
+        let first = timers.deadlines.iter().min_by_key(|(_, deadline)| **deadline);
         let wait = first.map_or(Duration::MAX, |(_, deadline)| deadline.saturating_sub(self.clock.elapsed()));
-        if !wait.is_zero() {
+        if std::mem::take(&mut timers.had_turn) || !wait.is_zero() {
             match self.inbox.recv_timeout(wait) {
                 Ok(line) => {
                     self.waiting_bytes.fetch_sub(line.len(), Ordering::Relaxed);
@@ -128,7 +161,8 @@ impl RealTimeHost {
         }
 
         let timer = first?.0.clone();
-        timers.remove(&timer);
+        timers.deadlines.remove(&timer);
+        timers.had_turn = true;
         Some(protocol::timer(&self.node, &timer.0, timer.1))
     }
 

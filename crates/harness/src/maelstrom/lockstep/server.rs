@@ -1,12 +1,13 @@
 //! One incarnation of a simulated server: the simulator's inputs become lines, and the process's lines become effects.
 
-use super::process::{StepError, SteppedProcess};
+use super::process::SteppedProcess;
 use super::protocol::{self, Delay, HostRequest, Output, Persist};
 use super::session::{self, Pool, RecordedStep, Session, Transcript};
 use crate::formats::bodies;
 use crate::maelstrom::message::{Message, excerpt};
 use crate::maelstrom::network::ADMIN;
 use crate::maelstrom::requests::{self, RawResponse};
+use crate::maelstrom::step::StepError;
 use crate::node::host::HostInput;
 use crate::node::{
     Abort, AnyNode, Barrier, Broken, Bytes, Cluster, Effect, Effects, Hand, NodeId, Role, Setup, SpanToken, Timer,

@@ -93,9 +93,11 @@ impl SimulatedProgram {
     /// The program can't be started again.
     pub fn audited<T>(&self, run: impl FnOnce() -> T) -> Result<(T, ProgramAudit), String> {
         *lock(&self.pool.transcripts) = Some(Vec::new());
+        let had_written = self.pool.has_written.swap(false, Ordering::Relaxed);
         let result = run();
+        let has_written = self.pool.has_written.fetch_or(had_written, Ordering::Relaxed);
         let transcripts = lock(&self.pool.transcripts).take().unwrap_or_default();
-        Ok((result, audit(&self.pool, transcripts)?))
+        Ok((result, ProgramAudit { has_written, ..audit(&self.pool, transcripts)? }))
     }
 
     /// Whether a write has succeeded in any run.

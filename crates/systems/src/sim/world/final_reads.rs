@@ -24,6 +24,13 @@ impl World<'_> {
         !reads.is_empty()
     }
 
+    /// When the settling time begins: at the end of the workload, and again with each final read that succeeds.
+    pub(super) fn last_progress(&self) -> u64 {
+        let mut latest_first = self.host.operations().performed().iter().rev();
+        let last = latest_first.find(|of| self.ending_ns.is_none() || matches!(of.outcome, Response::Ok(_)));
+        last.map(|of| of.call_ns).max(self.ending_ns).unwrap_or(0)
+    }
+
     /// Why the run violates liveness, if it does.
     pub(super) fn unreadable_keys(&self) -> Option<String> {
         let (keys, seconds) = (self.remaining_reads().len(), self.config.settle_ns / SECOND);
