@@ -33,7 +33,7 @@ fn no_value_moves_a_line_number() {
 fn two_writes_that_match_one_version_are_a_lost_update() {
     let found = conclusion(causet_checkers::models::find("versioned-kv").unwrap().example.history);
     assert_eq!(found["anomaly"], "lost-update");
-    assert!(found["text"].as_str().unwrap().ends_with(r#"(line 3) both replaced version "e1""#), "{found}");
+    assert!(found["text"].as_str().unwrap().ends_with(r#"(line 3) both replaced version "e1" (line 1)"#), "{found}");
 }
 
 #[test]

@@ -75,7 +75,13 @@ impl Prepared<'_> {
     fn is_violated_by<'i>(&self, property: &'static PropertyEntry, operations: impl Iterator<Item = &'i u32>) -> bool {
         let part = self.history.part(&Vec::from_iter(operations.copied()));
         let budget = self.query.budget.for_explanation(Some(super::recheck::STEPS), 0);
-        let query = Query { model: Some(self.entry.id), shrink: Shrink::Off, budget, ..self.query.clone() };
+        let query = Query {
+            model: Some(self.entry.id),
+            options: &self.options,
+            shrink: Shrink::Off,
+            budget,
+            ..self.query.clone()
+        };
 
         match self.again(&part, &query).map(|part| part.settle(property).verdict) {
             Ok(Verdict::Violated(_)) => true,

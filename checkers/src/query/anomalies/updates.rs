@@ -24,13 +24,14 @@ pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusio
         return None;
     }
 
+    let source = sources.into_iter().max_by_key(|&source| object.history.operation(source).call);
     let what = match expected {
         Replaced::Value(value) => short(&value),
         Replaced::Version(version) => format!("version {}", short(&version)),
     };
     let sentence = Sentence::about(rival, object.call(rival))
         .cite(write, format!(" and {}", object.call(write)))
-        .say(format!(" both replaced {what}"));
+        .cite(source, format!(" both replaced {what}"));
     Some(Conclusion::new(AnomalyName::LostUpdate, write, Some(rival), sentence))
 }
 
