@@ -58,7 +58,7 @@ mod tests {
                 &[("line 2, byte 59", "key of the call")],
             ),
             (format!("{call}\n{{:process 0, :type :ok, :f :get, :ke"), 1, &[("line 2, byte 59", "the input ends")]),
-            (format!("{call}\n{call}"), 1, &[("line 2, byte 59", "still open")]),
+            (format!("{call}\n{call}"), 2, &[("line 2, byte 59", "still open")]),
         ];
         for (text, operations, losses) in cases {
             check_skips(&FORMAT, text, operations, losses);

@@ -56,7 +56,9 @@ pub(crate) fn survives(format: &Format, sample: &str, exact: bool, expected: imp
         let (history, skipped, ignored) = read(format, text);
         let returned = history.operations().iter().filter(|op| op.ret != OPEN).count();
         let events = history.len() + returned + 2 * history.failed();
-        let told = events as u64 + skipped.total() + ignored.nemesis + ignored.logs;
+        // A call that follows an unanswered one is both read and reported.
+        let overlapping = skipped.first().iter().filter(|skip| exact && skip.reason.contains("still open")).count();
+        let told = (events - overlapping) as u64 + skipped.total() + ignored.nemesis + ignored.logs;
         let right = if exact { told == expected(text) as u64 } else { told >= expected(text) as u64 };
         let shown = String::from_utf8_lossy(text);
         assert!(right, "{told} of {}: {:?}\n{shown}", expected(text), skipped.first());
