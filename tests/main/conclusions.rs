@@ -90,3 +90,14 @@ fn only_a_consistent_snapshot_is_a_stale_read() {
         assert_eq!(found["text"].as_str().unwrap().contains("stale read"), is_stale, "{found}");
     }
 }
+
+#[test]
+fn a_duplicate_delivery_shows_no_third_one() {
+    let enqueue = json!({"process": 0, "f": "enqueue", "input": 1, "call": 0, "return": 1});
+    let dequeues =
+        (1..=3).map(|process| json!({"process": process, "f": "dequeue", "output": 1, "call": 2, "return": 3}));
+    let history: String = [enqueue].into_iter().chain(dequeues).map(|line| format!("{line}\n")).collect();
+
+    let report = Desk::with(&[("h", history)]).run("check h --model fifo-queue --json").exits(1).json();
+    assert_eq!(report["results"][0]["counterexamples"][0]["operations"].as_array().unwrap().len(), 3);
+}

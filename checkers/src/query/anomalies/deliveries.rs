@@ -62,8 +62,9 @@ fn surplus(object: &Violated<'_>, removal: u32, value: &Value, traffic: &Traffic
         return Some(object.unexplained(removal, &claim, "inserted", inserts));
     }
 
-    let mut others = traffic.removals.iter().copied().filter(|&other| other != removal);
-    let other = others.rfind(|&other| !object.precedes(removal, other))?;
+    // Citing a further removal would add one to the counterexample that it does not need.
+    let others = traffic.removals.iter().copied().filter(|&other| other != removal);
+    let other = others.filter(|&other| !object.precedes(removal, other)).max_by_key(|&other| object.is_shown(other))?;
     let (function, process) = (history.function(other as usize), history.process(other as usize));
     let mut sentence = Sentence::about(removal, claim)
         .cite(other, format!(", but {function} of process {process}"))

@@ -14,7 +14,7 @@ use std::time::Duration;
 /// In more spans, the search for races would keep the reader of a page waiting.
 const MAX_RACE_SPANS: usize = 300_000;
 
-/// The options of [`races`](crate::races()).
+/// The options of `races`.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct RaceOptions {
