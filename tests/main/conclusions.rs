@@ -1,6 +1,7 @@
 //! The first line of a violation: its name, its line numbers, and who accepts it.
 
 use crate::kit::{Desk, run};
+use causet::pipeline::{CheckOptions, Context, check, read_bytes};
 use serde_json::{Value, json};
 
 fn conclusion(history: &str) -> Value {
@@ -10,7 +11,7 @@ fn conclusion(history: &str) -> Value {
 
 #[test]
 fn no_value_moves_a_line_number() {
-    let words = ["a", "b, but c", "d had e", "; it could have returned 1", "lost-write: f"];
+    let words = ["a", "b, but c", "d had e", "; it could have returned 1", "lost-write: f", "\", but \\"];
     for (old, new) in
         words.iter().flat_map(|old| words.iter().filter(move |new| *new != old).map(move |new| (old, new)))
     {
@@ -22,10 +23,13 @@ fn no_value_moves_a_line_number() {
         let text = format!(
             "stale read: read returned {old:?} (line 3), but write {new:?} (line 2) had completed 1 ns earlier"
         );
-        assert_eq!(
-            conclusion(&lines.map(|line| format!("{line}\n")).concat()),
-            json!({"anomaly": "stale-read", "text": text})
-        );
+        let history = lines.map(|line| format!("{line}\n")).concat();
+        assert_eq!(conclusion(&history), json!({"anomaly": "stale-read", "text": text}));
+
+        // The report of a program has only the released fields, as a stored one has.
+        let context = Context::default();
+        let report = check(&read_bytes("h", history.as_bytes(), &context), &CheckOptions::default(), &context);
+        assert_eq!(report.results[0].counterexamples[0].conclusion().text, text);
     }
 }
 

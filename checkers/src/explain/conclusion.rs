@@ -154,14 +154,32 @@ impl Conclusion {
             _ => (anomaly.unwrap_or(AnomalyName::NoValidOrder), text),
         };
 
-        let only = |text: &str, words: &str| text.find(words).filter(|&at| text.rfind(words) == Some(at));
-        let (observed, rest) = text.split_at(only(text, ", but ").or(text.find(LEGAL_RESULTS)).unwrap_or(text.len()));
-        let sentence = match only(rest, " had ") {
+        let objection = find_outside_values(text, ", but ").or_else(|| find_outside_values(text, LEGAL_RESULTS));
+        let (observed, rest) = text.split_at(objection.unwrap_or(text.len()));
+        let sentence = match find_outside_values(rest, " had ") {
             Some(end) => Sentence::about(from, observed).cite(to, &rest[..end]).say(&rest[end..]),
             None => Sentence::about(from, observed).say(rest),
         };
         Some(Self::new(anomaly, from, to, sentence))
     }
+}
+
+/// The position of some words in a sentence, unless they are only inside the strings that it quotes.
+fn find_outside_values(sentence: &str, words: &str) -> Option<usize> {
+    let mut is_quoted = false;
+    let mut letters = sentence.char_indices();
+    while let Some((position, letter)) = letters.next() {
+        let is_at_words = sentence[position..].starts_with(words);
+        match letter {
+            _ if is_at_words && !is_quoted => return Some(position),
+            '"' => is_quoted = !is_quoted,
+            '\\' => drop(letters.next()),
+            // A shortened string has no closing quote.
+            '…' if sentence[position + letter.len_utf8()..].starts_with(words) => is_quoted = false,
+            _ => {}
+        }
+    }
+    None
 }
 
 /// The step of an argument that says what went wrong, judging by the kinds of the steps.

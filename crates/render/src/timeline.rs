@@ -78,10 +78,15 @@ pub(super) fn sources(example: &Violation, limit: usize) -> Vec<String> {
     lines
 }
 
-/// The label of a bar.
-pub(crate) fn label(operation: &ViolatingOperation) -> String {
+/// The label of a bar, shortened for a terminal.
+fn label(operation: &ViolatingOperation) -> String {
+    shorten(&full_label(operation), if operation.own_words().is_some() { 60 } else { 40 })
+}
+
+/// An operation with its input and result.
+pub(crate) fn full_label(operation: &ViolatingOperation) -> String {
     if let Some(words) = operation.own_words() {
-        return shorten(&words, 60);
+        return words;
     }
     let mut text = operation.function.clone();
     if !operation.input.is_nil() {
@@ -93,7 +98,7 @@ pub(crate) fn label(operation: &ViolatingOperation) -> String {
         OperationStatus::Ok if operation.output.is_nil() && !operation.input.is_nil() => {}
         OperationStatus::Ok => text.push_str(&format!(" → {}", operation.output)),
     }
-    shorten(&text, 40)
+    text
 }
 
 fn bar(operation: &ViolatingOperation, line: &str, width: usize) -> String {

@@ -17,7 +17,7 @@ export function applyFilter(query) {
   for (const section of all("main > section, main > details")) {
     const items = all(".card, .rows tbody tr", section).filter((item) => !item.closest(".plain[hidden]"));
     for (const item of items) {
-      const text = all(":scope > :not(svg)", item).map((part) => part.textContent).join(" ").toLowerCase();
+      const text = all(":scope > :not(svg, .scroll:has(> svg))", item).map((part) => part.textContent).join(" ").toLowerCase();
       item.hidden = !words.every((word) => text.includes(word));
     }
     const left = items.filter((item) => !item.hidden).length;

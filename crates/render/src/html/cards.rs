@@ -160,11 +160,12 @@ fn counterexample(out: &mut String, title: &str, example: &Violation, most: usiz
     }
     // Transactions are drawn as a graph.
     if has_room && !example.is_of_transactions() {
-        let svg::Picture { height, body, .. } = svg::draw("", example);
+        let svg::Picture { width, height, body } = svg::draw("", example);
         let title = escape(&shorten(title, NAME));
         put!(
             out,
-            "<svg width=\"100%\" height=\"{height}\" role=\"img\" aria-label=\"timeline of {title}\">{body}</svg>"
+            "<div class=\"scroll\"><svg width=\"100%\" style=\"min-width:{width}px\" height=\"{height}\" role=\"img\" \
+             aria-label=\"timeline of {title}\">{body}</svg></div>"
         );
     }
 }

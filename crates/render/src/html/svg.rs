@@ -7,7 +7,7 @@
 use crate::cases::{FAULTS, fault_text};
 use crate::markup::{escape, shorten};
 use crate::outcome::{FaultDuring, Report, ViolatingOperation, Violation};
-use crate::timeline::label;
+use crate::timeline::full_label;
 use crate::{Look, Renderer, Syntax, filtered};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
@@ -24,7 +24,13 @@ const BAR: usize = 22;
 const HEAD: usize = 26;
 const FAULT: usize = 20;
 
+/// In pixels: the distance between two moments without a label, and the width of a letter.
+const MIN_STEP: usize = 24;
+const LETTER: usize = 8;
+
 const MAX_TITLE_CHARS: usize = 180;
+/// Only a value that fills a screen is shortened.
+const MAX_LABEL_CHARS: usize = 240;
 
 fn render(report: &Report, _: &Look) -> String {
     let mut parts = Vec::new();
@@ -81,60 +87,75 @@ pub(crate) const STYLE: &str = "\
 @media(prefers-color-scheme:dark){.t{fill:#ddd}.p{fill:#9a9a9a}.b{fill:#23364d;stroke:#6b9bd6}.o{fill:#40371f;stroke:#c9a44a}\
 .x{fill:#5a2320;stroke:#ef6b5e}.n{fill:#bda2f0}}";
 
-/// The horizontal axis: one step from each call or return to the next.
+/// The horizontal axis, in pixels. Each step from a call or return to the next is as wide as the labels above it need.
 struct Axis {
     moments: Vec<i64>,
-    /// Steps before the first one, for faults that began earlier.
-    lead: f64,
-    steps: f64,
+    positions: Vec<usize>,
+    width: usize,
 }
 
 impl Axis {
-    fn new(shown: &[&ViolatingOperation], faults: &[FaultDuring]) -> Self {
+    fn new(shown: &[&ViolatingOperation], example: &Violation) -> Self {
         let mut moments: Vec<i64> = shown.iter().flat_map(|op| [Some(op.call), op.ret]).flatten().collect();
         moments.sort_unstable();
         moments.dedup();
-        // Pending operations and unfinished faults continue after the last step.
-        let last = moments.last().copied();
-        let goes_on = shown.iter().any(|op| op.ret.is_none()) || faults.iter().any(|fault| fault.ended_after == last);
-        let lead = if faults.is_empty() { 0.0 } else { 0.5 };
-        let steps = (moments.len() + usize::from(goes_on)).saturating_sub(1).max(1) as f64 + lead;
-        Self { moments, lead, steps }
+
+        // Faults may have begun before the first call, and may continue after the last return.
+        let margin = if example.faults.is_empty() { 0 } else { MIN_STEP };
+        let mut axis = Self { moments: moments.clone(), positions: Vec::new(), width: 1 };
+        let mut next = margin;
+        for moment in moments {
+            let returning = shown.iter().filter(|op| op.call < moment && op.ret == Some(moment));
+            let position = returning.map(|op| axis.end_of_label(op, example)).fold(next, usize::max);
+            axis.positions.push(position);
+
+            let instants = shown.iter().filter(|op| op.call == moment && op.ret == Some(moment));
+            let end = instants.map(|op| axis.end_of_label(op, example)).fold(position, usize::max);
+            axis.width = axis.width.max(end + margin);
+            next = end + MIN_STEP;
+        }
+
+        let pending = shown.iter().filter(|op| op.ret.is_none());
+        axis.width = pending.map(|op| axis.end_of_label(op, example).max(next)).fold(axis.width, usize::max);
+        axis
     }
 
-    /// The number of steps before a time.
-    fn at(&self, moment: i64) -> f64 {
-        self.moments.partition_point(|other| *other < moment) as f64 + self.lead
+    /// The position of a call or return.
+    fn at(&self, moment: i64) -> usize {
+        self.positions[self.moments.partition_point(|other| *other < moment)]
     }
 
-    /// Half a step after the last call or return before it.
-    fn between(&self, after: Option<i64>) -> f64 {
+    fn end_of_label(&self, operation: &ViolatingOperation, example: &Violation) -> usize {
+        self.at(operation.call) + label(operation, example).chars().count() * LETTER + 14
+    }
+
+    /// Midway between the last call or return before it, and the next one.
+    fn between(&self, after: Option<i64>) -> usize {
         let passed = after.map_or(0, |after| self.moments.partition_point(|moment| *moment <= after));
-        (passed as f64 - 0.5 + self.lead).clamp(0.0, self.steps)
+        match passed.checked_sub(1) {
+            Some(last) => self.positions.get(passed).map_or(self.width, |next| self.positions[last].midpoint(*next)),
+            None => 0,
+        }
     }
 
     /// Start and end of an operation.
-    fn span(&self, operation: &ViolatingOperation) -> (f64, f64) {
-        (self.at(operation.call), operation.ret.map_or(self.steps, |ret| self.at(ret)))
+    fn span(&self, operation: &ViolatingOperation, example: &Violation) -> (usize, usize) {
+        let end = operation.ret.map_or(self.width, |ret| self.at(ret));
+        (self.at(operation.call), end.max(self.end_of_label(operation, example)))
     }
 
     /// Position and length as percentages of the width; the length is never 0.
-    fn share(&self, (from, to): (f64, f64)) -> (f64, f64) {
-        let share = |steps: f64| (steps / self.steps * 1e4).round() / 100.0;
-        (share(from).min(99.5), share(to - from).max(0.5))
+    fn share(&self, (from, to): (usize, usize)) -> (f64, f64) {
+        let share = |pixels: usize| (pixels as f64 / self.width as f64 * 1e4).round() / 100.0;
+        (share(from), share(to.saturating_sub(from).max(MIN_STEP / 2)))
     }
 }
 
 /// Draws the operations of a counterexample.
 pub(crate) fn draw(title: &str, example: &Violation) -> Picture {
     let shown = chosen(example);
-    let axis = Axis::new(&shown, &example.faults);
-    let needed = |op: &&ViolatingOperation| {
-        let (from, to) = axis.span(op);
-        ((label(op).chars().count() + 2) * 8 + 14) as f64 / (to - from).max(1.0)
-    };
-    let step = shown.iter().map(needed).fold(12.0, f64::max).min(160.0);
-    let width = (step * axis.steps).max(title.chars().count().min(MAX_TITLE_CHARS) as f64 * 8.0) as usize + 16;
+    let axis = Axis::new(&shown, example);
+    let width = axis.width.max(title.chars().count().min(MAX_TITLE_CHARS) * LETTER) + 16;
     let (mut body, mut top) = (String::new(), 4);
     if !title.is_empty() {
         let _ =
@@ -161,10 +182,8 @@ pub(crate) fn draw(title: &str, example: &Violation) -> Picture {
              <line class=\"l\" x1=\"0\" x2=\"100%\" y1=\"{middle}\" y2=\"{middle}\"/>",
             top + 11
         );
-        // The failed operation is drawn last, so that its label is above its neighbors.
-        let failed = |op: &&&ViolatingOperation| Some(op.index) == example.failed_at;
-        for operation in operations.iter().filter(|op| !failed(op)).chain(operations.iter().filter(failed)) {
-            let place = axis.share(axis.span(operation));
+        for operation in operations {
+            let place = axis.share(axis.span(operation, example));
             bar(&mut body, operation, example, place, middle - BAR / 2);
         }
         top += LANE;
@@ -211,7 +230,9 @@ fn rows<'a>(operations: &[&'a ViolatingOperation]) -> Vec<(&'a str, Vec<&'a Viol
     for operation in operations {
         let lane = lanes.entry(&operation.process).or_default();
         let is_free = |row: &Vec<&ViolatingOperation>| {
-            row.last().is_none_or(|last| last.ret.is_some_and(|ret| ret <= operation.call))
+            // The bar of an operation without a duration extends beyond its return.
+            row.last()
+                .is_none_or(|last| last.ret.is_some_and(|ret| ret <= operation.call) && last.call < operation.call)
         };
         match lane.iter_mut().find(|row| is_free(row)) {
             Some(row) => row.push(operation),
@@ -221,32 +242,39 @@ fn rows<'a>(operations: &[&'a ViolatingOperation]) -> Vec<(&'a str, Vec<&'a Viol
     lanes.into_iter().flat_map(|(name, rows)| rows.into_iter().map(move |row| (name, row))).collect()
 }
 
-/// Draws an operation in a nested `svg`, which clips long labels; the label of the failed operation is not clipped.
+/// The text in the bar of an operation.
+fn label(operation: &ViolatingOperation, example: &Violation) -> String {
+    let label = shorten(&full_label(operation), MAX_LABEL_CHARS);
+    match () {
+        () if Some(operation.index) == example.failed_at => label + " ✗",
+        () if example.is_context(operation) => label + " (context)",
+        () => label,
+    }
+}
+
+/// Draws an operation in a nested `svg`, which clips it.
 fn bar(body: &mut String, operation: &ViolatingOperation, example: &Violation, (x, width): (f64, f64), top: usize) {
-    let failed = Some(operation.index) == example.failed_at;
-    let (class, overflow, mark) = match (failed, operation.ret) {
-        (true, _) => ("x", "visible", " ✗"),
-        _ if example.is_context(operation) => ("b c", "hidden", " (context)"),
-        (false, None) => ("o", "hidden", ""),
-        (false, Some(_)) => ("b", "hidden", ""),
+    let class = match operation.ret {
+        _ if Some(operation.index) == example.failed_at => "x",
+        _ if example.is_context(operation) => "b c",
+        None => "o",
+        Some(_) => "b",
     };
     // A pending operation extends beyond the frame, so that its right edge is invisible.
     let inner = if operation.ret.is_some() { "100%" } else { "110%" };
-    let (anchor, at) = if failed && x > 50.0 { ("end", "99%") } else { ("start", "6") };
     let _ = write!(
         body,
-        "<svg x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{BAR}\" overflow=\"{overflow}\"><title>{}</title>\
-         <rect class=\"{class}\" width=\"{inner}\" height=\"{BAR}\"/>\
-         <text class=\"t\" x=\"{at}\" y=\"16\" text-anchor=\"{anchor}\">{}{mark}</text></svg>",
+        "<svg x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{BAR}\"><title>{}</title>\
+         <rect class=\"{class}\" width=\"{inner}\" height=\"{BAR}\"/><text class=\"t\" x=\"6\" y=\"16\">{}</text></svg>",
         escape(&about(operation)),
-        escape(&label(operation))
+        escape(&label(operation, example))
     );
 }
 
 /// The tooltip.
 fn about(operation: &ViolatingOperation) -> String {
     let ViolatingOperation { index, process, call_ns, return_ns, span_id, .. } = operation;
-    let mut text = format!("operation {index} of {process}: {}", label(operation));
+    let mut text = format!("operation {index} of {process}: {}", shorten(&full_label(operation), 60));
     if let Some(call) = call_ns {
         let _ = write!(text, ", called at {call} ns");
     }
@@ -263,6 +291,7 @@ fn about(operation: &ViolatingOperation) -> String {
 mod tests {
     use super::*;
     use crate::outcome::{FaultWindow, OperationStatus, Value};
+    use causet_report::statistics::mixed;
 
     fn operation(index: u64, process: &str, call: i64, ret: Option<i64>) -> ViolatingOperation {
         ViolatingOperation {
@@ -297,6 +326,32 @@ mod tests {
         let mut many: Vec<_> = (0..1000).map(|at| operation(at, "c", at as i64 * 2, Some(at as i64 * 2 + 1))).collect();
         many[1] = operation(1, "d", 2, Some(2000));
         assert!(draw("t", &example(many)).body.contains("class=\"x\""));
+    }
+
+    #[test]
+    fn every_label_fits_its_bar_and_bars_overlap_as_operations_do() {
+        for seed in 0..200 {
+            let draw_below = |bound: u64, salt: u64| (mixed(seed * 100 + salt) % bound) as i64;
+            let operations = (0..6).map(|index| {
+                let call = draw_below(8, index);
+                let ret = (draw_below(5, 10 + index) > 0).then(|| call + draw_below(3, 20 + index));
+                let input = Value::str(&"v".repeat(draw_below(150, 30 + index) as usize)).into();
+                ViolatingOperation { input, ..operation(index, "p", call, ret) }
+            });
+            let example = example(operations.collect());
+            let axis = Axis::new(&chosen(&example), &example);
+            let body = draw("", &example).body;
+
+            for own in &example.operations {
+                let (start, end) = axis.span(own, &example);
+                assert!(end - start >= full_label(own).chars().count() * LETTER && end <= axis.width, "{seed}");
+                assert!(body.contains(&escape(&full_label(own))), "{seed}");
+                for other in example.operations.iter().filter(|other| own.ret != Some(other.call)) {
+                    let precedes = own.ret.is_some_and(|ret| ret < other.call);
+                    assert_eq!(end <= axis.at(other.call), precedes, "{seed}");
+                }
+            }
+        }
     }
 
     #[test]

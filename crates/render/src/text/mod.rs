@@ -28,8 +28,8 @@ use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use super::{Look, Renderer, Syntax, headline, lattice};
 use crate::opening;
 use crate::outcome::{
-    Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, OperationValue, RemarkKind, Report, Severity,
-    Skip, Summary, Unknown, Violation,
+    Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, RemarkKind, Report, Severity, Skip, Summary,
+    Unknown, Violation,
 };
 use causet_checkers::order::Sort;
 use std::collections::BTreeSet;
@@ -305,13 +305,10 @@ fn remarks(out: &mut String, report: &Report, input: &str, look: &Look) {
     }
 }
 
-/// Names the keys without a verdict, unless the cause already does.
+/// Names the keys without a verdict.
 fn undecided_keys(out: &mut String, result: &CheckResult, look: &Look) {
     let keys = &result.undecided_keys;
-    let is_named = |key: &OperationValue| {
-        result.cause.as_ref().is_some_and(|cause| cause.detail.contains(&format!("key {key}: ")))
-    };
-    if look.verbosity >= 0 && !keys.is_empty() && !matches!(&keys[..], [key] if is_named(key)) {
+    if look.verbosity >= 0 && !keys.is_empty() {
         let most = if look.verbosity > 0 { usize::MAX } else { KEYS };
         let why = match result.answer {
             Answer::Violated => " (once a key is violated, the others get about a second more)",
