@@ -8,6 +8,7 @@ const { Ledger } = require("./ledger.js");
 const { Selection } = require("./selection.js");
 
 /** @import { Client } from "./ioredis.js" */
+/** @typedef {{prototype?: Client, Cluster?: {prototype: object}}} Ioredis */
 
 /** The instrumentations that have their hooks. */
 const hooked = new WeakSet();
@@ -17,7 +18,7 @@ let ledger;
 
 /** @type {typeof import("../types.js").instrumentRedis} */
 function instrumentRedis(instrumentations, library, options = {}) {
-  const exported = /** @type {{prototype?: Client, default?: {prototype?: Client}, createClient?: unknown}} */ (library);
+  const exported = /** @type {Ioredis & {default?: Ioredis, createClient?: unknown}} */ (library);
   const ioredis = [exported?.prototype, exported?.default?.prototype].find((prototype) => prototype?.sendCommand);
   if (!ioredis && !exported?.createClient) {
     throw new TypeError('instrumentRedis: the second argument must be require("ioredis") or require("redis")');
@@ -34,7 +35,7 @@ function instrumentRedis(instrumentations, library, options = {}) {
   }
   if (hooked.has(instrumentation)) return;
 
-  if (ioredis) hookIoredis(instrumentation, ioredis, ledger);
+  if (ioredis) hookIoredis(instrumentation, ioredis, (exported.Cluster ?? exported.default?.Cluster)?.prototype, ledger);
   else hookNodeRedis(instrumentation, /** @type {import("./node-redis.js").Library} */ (library), ledger);
   hooked.add(instrumentation);
 }

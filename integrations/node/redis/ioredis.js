@@ -6,12 +6,15 @@
 "use strict";
 
 const { randomUUID } = require("node:crypto");
+const { Clusters, recordService } = require("./addresses.js");
 const { isQueued, recordCommand, recordReply } = require("./encoding.js");
+const { contained } = require("./ledger.js");
 
 /** @import { ResponseHook, Span } from "./encoding.js" */
 /** @import { Ledger, Tracer } from "./ledger.js" */
 /** @import { Instrumentation } from "../types.js" */
 /** @typedef {{condition?: {select: number}, options: {db?: number, name?: string, sentinels?: unknown}, sendCommand: Function}} Client */
+/** @typedef {{nodes: () => {options: {host?: string, port?: number, readOnly?: boolean}}[]}} Cluster */
 /** @typedef {(span: Span, request: {cmdName: string, cmdArgs: unknown[]}) => void} RequestHook */
 /** @typedef {{requireParentSpan?: boolean, requestHook?: RequestHook, responseHook?: ResponseHook}} Config */
 /** @typedef {{span: Span, name: string, end: () => void}} QueuedSpan */
@@ -36,6 +39,10 @@ const transactions = new WeakMap();
  * @type {WeakSet<unknown[]>}
  */
 const traced = new WeakSet();
+
+const clusters = new Clusters((/** @type {Cluster} */ cluster) =>
+  cluster.nodes().map(({ options }) => ({ host: options.host, port: options.port, isPrimary: !options.readOnly, options })),
+);
 
 /** @type {{name?: string, args?: unknown[]} | undefined} The command whose span starts next. */
 let announced;
@@ -74,9 +81,12 @@ function startSpan(tracer, ledger, name, options) {
 /**
  * @param {Instrumentation} instrumentation
  * @param {Client} prototype
+ * @param {object | undefined} clusterPrototype
  * @param {Ledger} ledger
  */
-function hookIoredis(instrumentation, prototype, ledger) {
+function hookIoredis(instrumentation, prototype, clusterPrototype, ledger) {
+  if (clusterPrototype) clusters.watch(clusterPrototype);
+
   const stockTracer = () => Reflect.get(Object.getPrototypeOf(instrumentation), "tracer", instrumentation);
   /** @type {Tracer} */
   const tracer = { startSpan: (name, options) => startSpan(stockTracer(), ledger, name, options) };
@@ -118,8 +128,8 @@ function onRequest(span, { cmdName, cmdArgs }) {
   const client = clients.get(cmdArgs);
   if (!client) return;
   span.setAttribute("db.namespace", String(client.condition?.select ?? client.options.db ?? 0));
-  // The name of a Sentinel service survives a failover.
-  if (client.options.sentinels && client.options.name) span.setAttribute("server.address", client.options.name);
+  if (client.options.sentinels && client.options.name) recordService(span, client.options.name);
+  else contained(() => clusters.record(span, cmdName, client.options));
 
   // No hook is called for an error.
   if (cmdName.toUpperCase() === "EXEC") {

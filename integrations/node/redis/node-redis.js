@@ -6,14 +6,24 @@
 "use strict";
 
 const { randomUUID } = require("node:crypto");
+const { Clusters, recordService } = require("./addresses.js");
 const { recordCommand, recordReply } = require("./encoding.js");
 const { contained } = require("./ledger.js");
 
 /** @import { ResponseHook, Span } from "./encoding.js" */
 /** @import { Entry, Ledger, Tracer } from "./ledger.js" */
 /** @import { Instrumentation } from "../types.js" */
-/** @typedef {Record<string | symbol, {database?: number} | undefined>} Sender A client, or a transaction of one. */
-/** @typedef {{RedisClient?: {prototype: object}, createClient: () => object}} Library */
+/** @typedef {Record<string | symbol, {database?: number, [SERVICE]?: string} | undefined>} Sender A client, or a transaction of one. */
+/** @typedef {{host: string, port: number, client?: {options?: object}}} ClusterNode */
+/** @typedef {{masters: ClusterNode[], replicas: ClusterNode[]}} Cluster */
+/** @typedef {{name: string, nodeClientOptions?: object}} SentinelOptions */
+/**
+ * @typedef {object} Library
+ * @property {{prototype: object}} [RedisClient]
+ * @property {() => object} createClient
+ * @property {(options: object) => object} [createCluster]
+ * @property {(options: object) => object} [createSentinel]
+ */
 /**
  * @typedef {object} Plugin
  * @property {Tracer} tracer
@@ -21,6 +31,18 @@ const { contained } = require("./ledger.js");
  */
 
 const TRANSACTION_OPTIONS = "opentelemetry.instrumentation.redis.multi_command_options";
+
+/** Among the options of a client that Sentinel has created: the name of its service. */
+const SERVICE = Symbol("causet.redis.service");
+
+const clusters = new Clusters((/** @type {Cluster} */ { masters, replicas }) =>
+  [...masters, ...replicas].map(({ host, port, client }, index) => ({
+    host,
+    port,
+    isPrimary: index < masters.length,
+    options: client?.options,
+  })),
+);
 
 /**
  * The commands that have a span, and wait for their transaction or pipeline to be sent.
@@ -43,6 +65,35 @@ function entriesOf(commands, isTransaction) {
 }
 
 /**
+ * @param {object | undefined} object
+ * @param {string} method
+ * @returns {object | undefined} The object or the prototype that has the method.
+ */
+function ownerOf(object, method) {
+  return !object || Object.hasOwn(object, method) ? object : ownerOf(Object.getPrototypeOf(object) ?? undefined, method);
+}
+
+/**
+ * Lets the clients of nodes be traced to their cluster or service. Not all versions export the classes, but creating an instance
+ * opens no connection.
+ *
+ * @param {Library} library
+ */
+function hookServices(library) {
+  const cluster = ownerOf(library.createCluster?.({ rootNodes: [] }), "connect");
+  if (cluster) clusters.watch(cluster);
+
+  const sentinel = ownerOf(library.createSentinel?.({ name: "causet", sentinelRootNodes: [] }).constructor, "factory");
+  if (!sentinel) return;
+  const factory = Reflect.get(sentinel, "factory");
+  Reflect.set(sentinel, "factory", (/** @type {unknown} */ config) => {
+    const create = factory.call(sentinel, config);
+    return (/** @type {SentinelOptions} */ options) =>
+      create({ ...options, nodeClientOptions: { ...options.nodeClientOptions, [SERVICE]: options.name } });
+  });
+}
+
+/**
  * Numbers the commands of a batch as it is sent, since the instrumentation exports no span for some: under Sentinel, in the
  * pipeline of a cluster, or beside a script. Returns whether this version of the client has the method.
  *
@@ -51,8 +102,7 @@ function entriesOf(commands, isTransaction) {
  * @param {Ledger} ledger
  */
 function hookBatches(client, method, ledger) {
-  let owner = client;
-  while (owner && !Object.hasOwn(owner, method)) owner = Object.getPrototypeOf(owner);
+  const owner = ownerOf(client, method);
   if (!owner) return false;
   const execute = Reflect.get(owner, method);
 
@@ -84,6 +134,7 @@ function hookNodeRedis(instrumentation, library, ledger) {
   // Creating a client opens no connection.
   const client = library.RedisClient?.prototype ?? library.createClient();
   const numbersBatches = hookBatches(client, "_executeMulti", ledger) && hookBatches(client, "_executePipeline", ledger);
+  contained(() => hookServices(library));
 
   plugin._traceClientCommand = (send, sender, sendArgs, words) => {
     /** @type {Tracer} */
@@ -124,7 +175,12 @@ function annotate(span, sender, [name, ...args]) {
 
   const symbol = Object.getOwnPropertySymbols(sender).find((each) => each.description === TRANSACTION_OPTIONS);
   const options = sender[symbol ?? "options"];
-  if (options) span.setAttribute("db.namespace", String(options.database ?? 0));
+  if (!options) return;
+  span.setAttribute("db.namespace", String(options.database ?? 0));
+
+  const service = options[SERVICE];
+  if (service) recordService(span, service);
+  else clusters.record(span, name, options);
 }
 
 module.exports = { hookNodeRedis };

@@ -12,6 +12,7 @@ const { RedisInstrumentation } = require("@opentelemetry/instrumentation-redis")
 const { JsonTraceSerializer } = require("@opentelemetry/otlp-transformer");
 const { AlwaysOffSampler, InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
 const { instrumentRedis } = require("../index.js");
+const { Clusters } = require("../redis/addresses.js");
 const { Ledger } = require("../redis/ledger.js");
 const { Selection } = require("../redis/selection.js");
 
@@ -165,6 +166,38 @@ test("node-redis: a transaction without spans is a known loss", async (context) 
   await client.multi().set("k", "b").idle().exec();
   await client.get("k");
   assert.equal(check().verdict, "unknown");
+});
+
+test("a Sentinel service has one address in both libraries", async (context) => {
+  const sentinels = [{ host: "127.0.0.1", port: Number(process.env.REDIS_SENTINEL_PORT) }];
+  const one = new ioredis.Redis({ name: "sessions", sentinels });
+  context.after(() => one.disconnect());
+  const other = await redis.createSentinel({ name: "sessions", sentinelRootNodes: sentinels }).connect();
+  context.after(() => other.destroy());
+
+  await one.set("k", "a");
+  await other.set("k", "b");
+  const writes = exporter.getFinishedSpans().filter((span) => /set$/i.test(span.name));
+  const addresses = writes.map(({ attributes }) => `${attributes["server.address"]}:${attributes["server.port"]}`);
+  assert.deepEqual([...new Set(addresses)], ["sessions:6379"]);
+});
+
+test("the nodes of a cluster have its least address, and flush only a part of it", () => {
+  const nodes = [10000, 9000].map((port) => ({ host: "a", port, isPrimary: true, options: {} }));
+  const clusters = new Clusters(() => nodes);
+  const cluster = { connect() {} };
+  clusters.watch(cluster);
+  cluster.connect();
+
+  const recorded = (/** @type {string} */ name, /** @type {object} */ options) => {
+    const span = new NodeTracerProvider().getTracer("test").startSpan(name);
+    clusters.record(span, name, options);
+    return { ...Reflect.get(span, "attributes") };
+  };
+  const address = { "server.address": "a", "server.port": 9000 };
+  assert.deepEqual(recorded("get", nodes[0].options), address);
+  assert.deepEqual(recorded("flushdb", nodes[0].options), { ...address, "causet.op.status": "info" });
+  assert.deepEqual(recorded("get", {}), {});
 });
 
 test("selected keys bypass the sampler, with the hash that Python gives them", () => {
