@@ -387,7 +387,7 @@ fn load_source(
     };
     source.partition = naming.path.map(HivePartition::of).unwrap_or_default();
     reading.spans.drain_if_full();
-    let spans = reading.spans.seen();
+    reading.spans.begin_count();
     // Histories of different inputs are never merged.
     (reading.history, reading.sessions) = Default::default();
     reading.spans.begin_input(&input.path);
@@ -400,7 +400,7 @@ fn load_source(
             format!("the first {zeros} bytes are zeros, as after a rotation; earlier lines may be in another file");
         if format.has_histories { source.warn(text) } else { source.assume(text) }
     }
-    account(&mut input, format, source, spans, reading);
+    account(&mut input, format, source, reading);
     let has_next_page = source.pages.as_ref().map(|(_, has_next)| *has_next);
     match source.refusal() {
         Some(limit) => Err(fail(Some(format!("byte {}", source.offset())), limit.clone())),
@@ -437,8 +437,8 @@ fn read_filtered(format: &Format, filter: LineFilter, source: &mut Source, readi
     Ok(())
 }
 
-/// Fills the account of an input that was read; the store had `spans` spans before it.
-fn account(input: &mut InputAccount, format: &Format, source: &Source, spans: usize, reading: &mut Reading) {
+/// Fills the account of an input that was read.
+fn account(input: &mut InputAccount, format: &Format, source: &Source, reading: &mut Reading) {
     if let Some(doubt) = reading.sessions.doubt() {
         reading.skipped.push("the whole history", doubt);
     }
@@ -447,7 +447,7 @@ fn account(input: &mut InputAccount, format: &Format, source: &Source, spans: us
     }
     input.format = format.entry.id.to_owned();
     input.bytes = source.offset();
-    input.spans = (reading.spans.seen() - spans) as u64;
+    input.spans = reading.spans.counted_spans();
     input.operations = reading.history.len() as u64;
     input.skipped = std::mem::take(&mut reading.skipped);
     input.ignored = std::mem::take(&mut reading.ignored);

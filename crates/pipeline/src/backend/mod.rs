@@ -42,7 +42,8 @@ fn harvest(input: &str, address: &Address, context: &Context, reading: &mut Read
     let api = Api::connect(address, context)?;
     let mut harvest = Harvest::new(&api, &filter, (context, &stage), now);
     let failure = harvest.run(&windows).err().filter(|_| context.stop().raised().is_none());
-    let (spans, searched) = (reading.spans.len(), harvest.has_searched);
+    let searched = harvest.has_searched;
+    reading.spans.begin_count();
     reading.spans.begin_input(input);
     let (traces, mut gaps) = harvest.finish(reading).map_err(|error| error.to_string())?;
     match failure {
@@ -63,7 +64,7 @@ fn harvest(input: &str, address: &Address, context: &Context, reading: &mut Read
         path: input.to_owned(),
         format: api.format().to_owned(),
         bytes: api.client.received_bytes(),
-        spans: (reading.spans.len() - spans) as u64,
+        spans: reading.spans.counted_spans(),
         skipped: gaps,
         ..InputAccount::default()
     })

@@ -104,6 +104,17 @@ pub struct StoreBuilder {
     pub outlet: Option<super::Outlet>,
     /// Spans that went to the outlet, or were passed over.
     pub(super) gone: usize,
+    pub(super) count: InputCount,
+}
+
+/// Where the spans of the current input begin.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct InputCount {
+    pub seen_before: usize,
+    /// The first of them that is still in the builder.
+    pub first: usize,
+    /// The marks of the Redis hooks among those that went to the outlet.
+    pub gone_marks: usize,
 }
 
 /// The sizes of a builder's columns, to remove what was added since ([`StoreBuilder::reset`]).
@@ -145,6 +156,7 @@ impl StoreBuilder {
             logs: SpanLogs::default(),
             outlet: None,
             gone: 0,
+            count: InputCount::default(),
         };
         builder.resource(NewResource::default());
         builder.scope(NewScope::default());

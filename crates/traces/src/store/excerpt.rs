@@ -3,6 +3,7 @@
 //! A few things about a trace depend on all others: which names are rewritten, which names a filter or a condition may use, and
 //! what a relative time counts from. A [`Synopsis`] has them, so that an excerpt is analyzed as it would be among all traces.
 
+use super::builder::InputCount;
 use super::repair::telling_names;
 use super::synopsis::{Synopsis, Whole};
 use super::{SpanStore, StoreBuilder};
@@ -61,6 +62,24 @@ impl StoreBuilder {
         self.gone + self.len()
     }
 
+    /// Begins the count of [`Self::counted_spans`].
+    #[doc(hidden)]
+    pub fn begin_count(&mut self) {
+        self.count = InputCount { seen_before: self.seen(), first: self.len(), gone_marks: 0 };
+    }
+
+    /// The number of spans that an input has added, without the marks of the Redis hooks. An input with nothing but marks
+    /// counts them, because one without spans is taken for a history.
+    #[doc(hidden)]
+    pub fn counted_spans(&self) -> u64 {
+        let (spans, marks) = (self.seen() - self.count.seen_before, self.counted_marks());
+        (if marks < spans { spans - marks } else { spans }) as u64
+    }
+
+    fn counted_marks(&self) -> usize {
+        self.count.gone_marks + self.store().marks_from(self.count.first).count()
+    }
+
     /// Counts spans of an input that are not read.
     #[doc(hidden)]
     pub fn pass_over(&mut self, spans: usize) {
@@ -83,6 +102,7 @@ impl StoreBuilder {
         full.store().inputs().iter().for_each(|name| self.begin_input(name));
         self.logs = std::mem::take(&mut full.logs);
         self.gone = full.seen();
+        self.count = InputCount { first: 0, gone_marks: full.counted_marks(), ..full.count };
         // A receiver that has failed says so itself.
         let _ = outlet.pieces.send(full.finish());
         self.outlet = Some(outlet);

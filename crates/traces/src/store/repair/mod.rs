@@ -59,9 +59,13 @@ impl SpanStore {
     /// The positions of those marks.
     #[doc(hidden)]
     pub fn marks(&self) -> impl Iterator<Item = usize> {
+        self.marks_from(0)
+    }
+
+    pub(super) fn marks_from(&self, first: usize) -> impl Iterator<Item = usize> {
         let key = self.key(crate::semconv::REDIS_MARK);
         key.into_iter()
-            .flat_map(move |key| self.iter().filter(move |span| span.attribute(key).is_some()).map(|span| span.index()))
+            .flat_map(move |key| (first..self.len()).filter(move |&at| self.span(at).attribute(key).is_some()))
     }
 
     /// Repairs ids, parents and times. O(spans) if nothing is wrong.
