@@ -43,6 +43,11 @@ pub(crate) fn is_command(function: &str) -> bool {
         || matches!(function, REMOVE | TAKE | INCREMENT | APPEND | EXISTS | EXPIRE | UNKNOWN_WRITE)
 }
 
+/// Whether a second attempt adds to the effect of the first.
+pub(crate) fn is_cumulative(function: &str) -> bool {
+    matches!(function, INCREMENT | APPEND)
+}
+
 pub(crate) fn takes_value(function: &str) -> bool {
     matches!(function, "put" | SET_IF_ABSENT | SET_IF_PRESENT | SET_KEEPING_DEADLINE | SWAP)
 }
@@ -201,10 +206,9 @@ impl History {
         }
         let mut history = self.with_values(|key| !foreign.contains(key), &stand_in);
 
-        let computes = |function: &str| matches!(function, INCREMENT | APPEND);
-        let computed = self.keys_with(computes);
+        let computed = self.keys_with(is_cumulative);
         for (index, real) in self.all.iter().enumerate().filter(|(_, it)| computed.contains(&it.key)) {
-            if computes(self.function(index)) {
+            if is_cumulative(self.function(index)) {
                 history.all[index].input = stand_in(&real.input);
                 history.all[index].output = stand_in(&real.output);
             }

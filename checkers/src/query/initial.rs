@@ -135,6 +135,9 @@ impl Prepared<'_> {
 
     /// The option that sets the initial state, and how to guess it, unless that state is known.
     fn unstated(&self) -> Option<StartOption> {
+        if self.checks_commands() && Options(&self.options).states_start() {
+            return None;
+        }
         let unstated = self.entry.options.iter().filter(|option| Options(&self.options).get(option.name).is_none());
         unstated.filter(|_| !self.query.start_is_known).find_map(|option| Some((option.name, option.guess?)))
     }

@@ -38,6 +38,8 @@ pub use custom::CustomModel;
 pub use happens_before::HappensBefore;
 pub use initial::separate_starts;
 pub(crate) use losses::unknown_change;
+#[doc(hidden)]
+pub use redis::PlainHistory;
 pub use replay::Replay;
 pub use warnings::{Caveat, CaveatCause};
 
@@ -506,7 +508,10 @@ fn build(entry: &'static ModelEntry, options: Options<'_>, history: &History) ->
         return Err(QueryError::UnknownOption { model: entry.id, name: name.clone(), known: known().collect() });
     }
     let model = match Store::is_needed(entry, &options, history) {
-        true => Store::new(entry, &options, history).map(|store| Box::new(store) as Box<dyn AnyModel>),
+        true => match Store::new(entry, &options, history) {
+            Ok(_) if redis::needs_no_store(entry, history) => (entry.build)(&options),
+            store => store.map(|store| Box::new(store) as Box<dyn AnyModel>),
+        },
         false => (entry.build)(&options),
     };
     model.map_err(|(name, expected)| QueryError::BadOption { model: entry.id, name, expected })

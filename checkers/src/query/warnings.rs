@@ -85,6 +85,7 @@ impl Prepared<'_> {
         let subject = Subject { history, model: &*self.model, objects: &self.objects, shrink: self.query.shrink };
         warnings.extend(invariants::tolerated(&subject, property.id).into_iter().map(|it| ToleratedAnomaly.says(it)));
         warnings.extend(invariants::unchecked(history, property.id).map(|text| UncheckedOperations.says(text)));
+        warnings.extend(self.unchecked_misses(property).map(|text| MissingCommands.says(text)));
         warnings
     }
 

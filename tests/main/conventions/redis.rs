@@ -8,7 +8,7 @@ use causet_checkers::{ClockBounds, Clocks};
 #[test]
 fn each_command_has_its_rule() {
     for (before, right, wrong) in [
-        ("SET k a PX 60000 | SET k b NX", "null", "true"),
+        ("SET k a PX 60000 | GET k -> a | SET k b NX", "null", "true"),
         ("SET k a PX 500 | SETNX k b -> 1 | GET k", "b", "a"),
         ("SET k a | SETNX k b | GET k", "a", "b"),
         ("SET k a | SET k b XX | GET k", "b", "a"),
@@ -114,11 +114,160 @@ fn a_miss_beside_a_write_does_not_excuse_its_loss() {
     }
 }
 
+/// The spans of a script in which the one at `slow` lasts until the one at `until` has ended.
+fn overlapping(text: &str, slow: usize, until: usize) -> Vec<Span> {
+    let mut spans = script(text, command);
+    spans[slow].times.1 = spans[until].times.1;
+    spans
+}
+
+#[test]
+fn a_write_may_be_retried_around_another_one() {
+    for (text, until, expected) in [
+        ("SET k a | DEL k -> 1 | GET k -> null | SET k b | GET k -> b | GET k -> null", 5, Unknown),
+        ("SET k a | DEL k -> 1 | GET k -> null | SET k b | GET k -> b | GET k -> null", 2, Violated),
+        ("SET k a | DEL k -> 1 | GET k -> null | GET k -> a", 3, Violated),
+        ("SET k a | SET k b | GET k -> b | SET k c | GET k -> b", 4, Unknown),
+        ("SET k a | SET k b | GET k -> b | GET k -> a", 3, Violated),
+        ("DEL k | SET k a NX -> true | GET k -> a | DEL k -> 1 | GET k -> a", 4, Unknown),
+        // A retry excuses no other violation of its key.
+        ("SET k a | DEL k -> 1 | GET k -> null | SET k b | GET k -> null | SET k c | GET k -> b", 4, Violated),
+        // Each key is valid alone, and each attempt of a batch is atomic.
+        ("MSET i 0 j 0 k 0 | MSET j 1 k 1 | GET j -> 1 | SET k 2 | GET k -> 1", 4, Unknown),
+        ("MSET j 0 k 0 | MSET j 1 k 1 | GET j -> 1 | GET k -> 0", 3, Violated),
+        ("SET k a | GET k\nSET k b -> [\"b\",true] @batch=2 @op=MULTI", 1, Unknown),
+        ("SET k a | GET k\nSET k b -> [\"c\",true] @batch=2 @op=MULTI", 1, Violated),
+    ] {
+        assert_eq!(result(&overlapping(text, 1, until), &set("database")).answer, expected, "{text}");
+    }
+
+    // A slow command carries no attempt out of its span.
+    for text in
+        ["SET k a | EXISTS k -> 1 | SET k b | SET k c | GET k -> b", "SET k a | EXISTS k -> 1 | GET k -> b | SET k b"]
+    {
+        let spans = overlapping(text, 1, text.matches('|').count());
+        assert_eq!(result(&spans, &set("database")).answer, Violated, "{text}");
+    }
+}
+
+/// Writes that are applied again up to four commands later, within one span.
+#[test]
+fn no_retry_accuses_a_correct_server() {
+    let mut unknown = 0;
+    for seed in 0..crate::sized(60, 2000) {
+        let mut random = Random::new(seed);
+        let mut values: [Option<u64>; 2] = [None; 2];
+        let mut retries: BTreeMap<u64, (u64, u64, usize)> = BTreeMap::new();
+        let mut spans = Vec::new();
+        for now in 1..40 {
+            let retry = retries.remove(&now);
+            let (first, choice, key) = retry.unwrap_or((now, random.below(8), random.below(2) as usize));
+            let old = values[key];
+            let text = match choice {
+                0 => format!("DEL k{key} -> {}", u8::from(values[key].take().is_some())),
+                1 => format!("SET k{key} {}", values[key].insert(first)),
+                2 => format!(
+                    "SET k{key} {first} NX -> {}",
+                    json!((*values[key].get_or_insert(first) == first && old.is_none()).then_some(true))
+                ),
+                3 => {
+                    values = [Some(first); 2];
+                    format!("MSET k0 {first} k1 {first}")
+                }
+                4 => {
+                    values[key] = Some(first);
+                    format!(
+                        "GET k{}\nSET k{key} {first} -> {} @batch=2 @op=MULTI",
+                        1 - key,
+                        json!([values[1 - key], true])
+                    )
+                }
+                5 => format!("MGET k0 k1 -> {}", json!(values)),
+                _ => format!("GET k{key} -> {}", json!(old)),
+            };
+
+            let again = now + 1 + random.below(4);
+            if choice < 5 && again < 40 && !retries.contains_key(&again) && random.below(4) == 0 {
+                retries.insert(again, (first, choice, key));
+            } else {
+                let times = (first * 1000 * MILLISECOND + 17, (now * 1000 + 1) * MILLISECOND + 17);
+                spans.push(Span { times, ..script(&text, command).remove(0) });
+            }
+        }
+
+        let found = result(&spans, &set("database"));
+        assert_ne!(found.answer, Violated, "seed {seed}: {found:?}");
+        unknown += u32::from(found.answer == Unknown);
+    }
+    assert!(unknown > 10, "{unknown}");
+}
+
+#[test]
+fn a_stated_start_is_judged_by_the_model() {
+    for (option, text, code) in [
+        (r#"contents={"k":5}"#, "INCR k -> 6 | GET j -> null", 0),
+        (r#"contents={"k":5}"#, "INCR k -> 5", 1),
+        (r#"contents={"k":5}"#, "GET k -> null", 1),
+        (r#"contents={"k":5}"#, "GET j -> 5", 1),
+        (r#"contents={"7":"a"}"#, "GET 7 -> a | DEL 7 -> 1 | GET 7 -> null", 0),
+        (r#"contents={"k":{"a":1}}"#, r#"GET k -> "{\"a\": 1}""#, 0),
+        ("contents={}", "SET k a PX 50 | SET k b @error=timeout | GET k -> b | GET k -> null", 1),
+        ("initial=5", "GET k -> 5 | SET k 6 | GET k -> 6", 0),
+        ("initial=5", "GET k -> 6", 1),
+        (r#"initial="""#, r#"GET k -> "" | SET k a NX PX 1500 -> true | GET k -> a | GET k -> """#, 0),
+        (r#"initial="""#, r#"SET k a | GET k -> """#, 1),
+    ] {
+        let desk = desk_with(&script(text, command), "");
+        desk.run(&["check", "spans.jsonl", "--model", "kv", "--model-option", option]).exits(code);
+    }
+    desk_with(&script("GET k -> 5 | GET k -> null", command), "")
+        .run(&[
+            "check",
+            "spans.jsonl",
+            "--model",
+            "kv",
+            "--model-option",
+            r#"contents={"k":5}"#,
+            "--property",
+            "regular",
+        ])
+        .exits(1);
+}
+
+#[test]
+fn a_history_keeps_each_miss_and_hides_no_violation() {
+    let expired = desk_with(&overlapping("SET k a PX 50 | SET k b | GET k -> null | GET k -> b", 1, 2), "");
+    expired.run("convert spans.jsonl --to jsonl=history.jsonl").exits(0);
+    let history = expired.read("history.jsonl");
+    assert!(history.contains("(expiry)"), "{history}");
+    expired.run("check history.jsonl --model kv").exits(0).says("5 operations");
+    expired.run("check spans.jsonl --model map").exits(0).says("stands for the expiry");
+
+    for (text, until) in [
+        ("SET k a PX 50 | SET k b | GET k -> null | GET k -> null", 2),
+        ("SET k a PX 50 | SET k b @error=timeout | GET k -> b | GET k -> null", 1),
+    ] {
+        let desk = desk_with(&overlapping(&format!("{text} | SET j 1 | GET j -> 1"), 1, until), "");
+        desk.run("check spans.jsonl --model kv").exits(1);
+        desk.run("check spans.jsonl --model map").exits(3).says("rules of Redis");
+        desk.run("convert spans.jsonl --to jsonl=history.jsonl").exits(3).says("rules of Redis");
+    }
+}
+
+#[test]
+fn a_weaker_level_counts_the_misses_that_it_did_not_check() {
+    let check = "check spans.jsonl --model kv --property regular";
+    let lost = script("SET k a PX 50 | SET k b @error=timeout | GET k -> b | GET k -> null", command);
+    desk_with(&lost, "").run(check).exits(0).says("; 1 miss taken for an expiry, and not checked");
+    desk_with(&script("SET k a PX 50 | GET k -> null", command), "").run(check).exits(0).omits("not checked");
+}
+
 #[test]
 fn only_results_that_show_something_decide_a_job() {
     for (text, code) in [("INCR k -> 55", 3), ("SET k b NX -> null", 3), ("INCR k -> 55 | GET k -> 55", 0)] {
         let check = "[[check]]\ninputs = [\"spans.jsonl\"]\nproperty = \"linearizable\"\n";
         desk_with(&script(text, command), check).run("gate").exits(code);
+        desk_with(&script(text, command), "").run("check spans.jsonl --model kv").exits(code);
     }
     for (text, options, code) in [
         ("EXISTS k -> 1", "", 4),
@@ -282,6 +431,7 @@ fn gaps_are_counted_and_marks_are_not() {
     let desk = Desk::with(&[("spans.jsonl", &*lines), ("causet.toml", "[extract]\nrule-sets = [\"database\"]\n")]);
     desk.run("check spans.jsonl").exits(0).says("; 3 commands missing").omits("no end");
     desk.run("analyze spans.jsonl").exits(0).says("2 spans").omits("3 spans");
+    desk.run("check spans.jsonl --json").exits(0).prints("\"spans\": 2").omits("\"spans\": 3");
 }
 
 #[test]

@@ -35,6 +35,8 @@ pub(super) enum Found {
     Value(Value),
     /// This value, which only a recorded write can have stored.
     Written(Value),
+    /// This value, which the client also reports for an absent key.
+    ValueOrAbsent(Value),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -79,13 +81,18 @@ pub(crate) struct Command {
 
 /// A miss at a time when its key may have expired, for methods that know only reads and writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Expiry {
+pub(super) enum Expiry {
     AsDelete,
     /// A `delete` could take effect after the concurrent write, and would excuse its loss.
     BesideWrite,
 }
 
 impl Change {
+    /// Whether it replaces both the value and the deadline.
+    pub(super) fn overwrites(&self) -> bool {
+        matches!(self, Self::Delete | Self::Set { deadline: Some(_), if_present: None, .. })
+    }
+
     /// What an unrecorded attempt does, if it adds to the recorded one. Only the direction is kept, so there are few kinds.
     pub(super) fn attempt(&self) -> Option<Self> {
         match self {
@@ -102,6 +109,16 @@ impl Command {
         Self { found, change, now: 0, expiry: None, attempts: Vec::new(), shown: None }
     }
 
+    /// An attempt of the command whose reply was lost.
+    pub(super) fn without_reply(self) -> Self {
+        let change = match self.change {
+            Change::Increment { amount, .. } => Change::Increment { amount, total: None },
+            Change::Append { tail, .. } => Change::Append { tail, length: None },
+            change => change,
+        };
+        Self { now: self.now, ..Self::new(Found::Anything, change) }
+    }
+
     /// Whether some state contradicts its result.
     pub(super) fn observes(&self) -> bool {
         self.found != Found::Anything
@@ -110,11 +127,21 @@ impl Command {
 }
 
 impl Cell {
-    pub(super) const UNKNOWN: Self = Self { content: Content::Unknown, deadline: i64::MIN };
-    pub(super) const ABSENT: Self = Self { content: Content::Known(Value::Nil), deadline: OPEN };
+    const UNKNOWN: Self = Self { content: Content::Unknown, deadline: i64::MIN };
+    pub(super) const UNTRACKED: Self = Self { content: Content::Untracked, deadline: i64::MIN };
+    const ABSENT: Self = Self { content: Content::Known(Value::Nil), deadline: OPEN };
 
     /// Pushes the states after a command.
     pub(super) fn step(&self, command: &Command, retries: Retries, next: &mut Vec<Self>) {
+        if self.content == Content::Untracked {
+            let overwrites = command.change.overwrites();
+            return next.extend(if overwrites {
+                self.clone().change(&command.change, false)
+            } else {
+                Some(self.clone())
+            });
+        }
+
         let is_unknown = self.content == Content::Unknown;
         let present = Self { content: Content::Present, ..*self };
         let kept = if is_unknown { &present } else { self };
@@ -153,6 +180,8 @@ impl Cell {
             (Found::Anything, _) | (Found::NoString, Content::Present) => true,
             (Found::Present, _) => self.is_present(),
             (Found::NoString, _) => !self.is_present(),
+            (Found::ValueOrAbsent(seen), _) if self.is_present() => return self.observe(&Found::Value(seen.clone())),
+            (Found::ValueOrAbsent(_), _) => true,
             (Found::Value(seen) | Found::Written(seen), Content::Known(value)) => seen == value,
             (Found::Value(seen), content) if content.admits(seen) => {
                 return Some(Self { content: Content::Known(seen.clone()), ..*self });

@@ -13,6 +13,8 @@ pub(super) const DIGEST_PREFIX: &str = "sha256:";
 pub(super) enum Content {
     /// Absent, a string, or a key of another type.
     Unknown,
+    /// Too many possibilities to follow: every result fits until the key is overwritten.
+    Untracked,
     /// Present, with an unknown value and type.
     Present,
     Integer(RangeInclusive<i64>),
@@ -36,7 +38,7 @@ impl Content {
         match self {
             Self::Known(value) => value == seen,
             _ if seen.is_nil() => false,
-            Self::Unknown | Self::Present => true,
+            Self::Unknown | Self::Untracked | Self::Present => true,
             Self::Integer(range) => seen.as_int().is_some_and(|number| range.contains(&number)),
             Self::Appended(known) => {
                 let fits = |text: String| known.length.contains(&(text.len() as i64)) && text.ends_with(&known.suffix);

@@ -6,23 +6,28 @@
 //! | expiry | from its deadline on, the key may vanish before any command |
 //! | eviction, if the user allows for it | the key may vanish before any command |
 //!
-//! [`cell`] has the rule, [`content`] the values, [`survey`] what is known about a key in advance, and [`together`] the rule for atomic batches.
+//! [`cell`] has the rule, [`content`] the values, [`premises`] what the user has stated, [`survey`] what is known about a key in
+//! advance, [`together`] the rule for atomic batches, and [`attempts`] that for retries.
 
+mod attempts;
 mod cell;
 mod content;
+mod premises;
 mod survey;
 mod together;
 
-pub(crate) use cell::{Expiry, Retries};
+pub(crate) use attempts::Retrying;
+pub(crate) use cell::Retries;
+pub(crate) use premises::Premises;
 pub(crate) use together::RedisKeys;
 
 use super::{Access, Call, Model, OptionDoc, Unsupported};
 use crate::history::commands::{self, CommandField, is_command, is_plain};
-use crate::history::{History, OPEN, Value};
+use crate::history::{History, OPEN, Status, Value};
 use crate::specification::call;
-use cell::{Cell, Change, Command, Found};
+use cell::{Cell, Change, Command, Expiry, Found};
 use content::Content;
-use survey::{Running, Survey, interval, is_miss};
+use survey::{Running, Survey, interval};
 
 pub(crate) const EVICTS: OptionDoc = OptionDoc {
     name: "evicts",
@@ -34,8 +39,9 @@ pub(crate) const EVICTS: OptionDoc = OptionDoc {
 /// The model of one key of one history.
 #[derive(Clone)]
 pub(crate) struct RedisString {
-    /// `None` if the key starts absent.
-    start_deadline: Option<i64>,
+    start: Cell,
+    /// What a client may report for an absent key, besides null.
+    absent: Value,
     evicts: bool,
     survey: Survey,
     /// Whether the value can be unknown only at the start.
@@ -52,15 +58,20 @@ pub(crate) struct RedisString {
 }
 
 impl RedisString {
-    pub(crate) fn new(history: &History, indices: &[u32], starts_absent: bool, evicts: bool) -> Self {
-        let start_deadline = (!starts_absent).then(|| history.recording().start_deadline.unwrap_or(i64::MIN));
+    pub(crate) fn new(history: &History, indices: &[u32], premises: &Premises) -> Self {
+        let stated = premises.start(indices.first().map_or(&Value::Nil, |&index| &history.operation(index).key));
+        let start_deadline = stated.is_none().then(|| history.recording().start_deadline.unwrap_or(i64::MIN));
         let mut functions = indices.iter().map(|&index| history.function(index as usize));
         let model = Self {
             resolver: None,
             retries: Retries::Adjacent,
             attempts: Vec::new(),
-            start_deadline,
-            evicts,
+            start: Cell {
+                content: stated.map_or(Content::Unknown, Content::Known),
+                deadline: start_deadline.unwrap_or(OPEN),
+            },
+            absent: premises.absent.clone(),
+            evicts: premises.evicts,
             is_literal: false,
             survey: Survey::new(history, indices, start_deadline),
             has_only_known_writes: functions
@@ -92,7 +103,7 @@ impl RedisString {
 
     /// The model with another assumption about retries; `None` if that changes nothing for these commands.
     pub(crate) fn with_retries(&self, retries: Retries, history: &History, indices: &[u32]) -> Option<Self> {
-        indices.iter().find(|&&it| matches!(history.function(it as usize), commands::INCREMENT | commands::APPEND))?;
+        indices.iter().find(|&&it| commands::is_cumulative(history.function(it as usize)))?;
 
         let kind_of = |index: u32| self.parse_recorded(history, index).ok()?.change.attempt();
         let mut attempts: Vec<(Change, Running)> = Vec::new();
@@ -106,15 +117,34 @@ impl RedisString {
         Some(Self { retries, attempts, ..self.clone() })
     }
 
-    /// Whether a key needs this model. One with only plain commands and no sign of an expiry is a register, which has faster methods.
+    /// Whether a key needs this model. One with only plain commands, no stated value and no sign of an expiry is a register, which has
+    /// faster methods.
     pub(crate) fn is_needed(&self, history: &History, indices: &[u32]) -> bool {
         let function = |index: u32| history.function(index as usize);
-        indices.iter().any(|&index| !is_plain(function(index)) || self.expiry(history, index).is_some())
+        let is_special = |&index: &u32| !is_plain(function(index)) || self.may_find_expired(history, index);
+        (self.stated_value().is_some() || indices.iter().any(is_special))
             && indices.iter().all(|&index| is_command(function(index)))
     }
 
-    pub(crate) fn expiry(&self, history: &History, index: u32) -> Option<Expiry> {
-        let interval = is_miss(history, index).then(|| interval(history, index))?;
+    /// What a read returns at the start, if the user has stated that it is not null.
+    fn stated_value(&self) -> Option<&Value> {
+        match &self.start.content {
+            Content::Known(value) if !value.is_nil() => Some(value),
+            _ => Some(&self.absent).filter(|absent| !absent.is_nil()),
+        }
+    }
+
+    /// Whether an operation is a miss at a time when the key may have expired.
+    pub(crate) fn may_find_expired(&self, history: &History, index: u32) -> bool {
+        self.expiry(history, index).is_some()
+    }
+
+    fn expiry(&self, history: &History, index: u32) -> Option<Expiry> {
+        let operation = history.operation(index);
+        let is_miss = (operation.output.is_nil() || operation.output == self.absent)
+            && operation.status == Status::Ok
+            && history.function(index as usize) == "get";
+        let interval = is_miss.then(|| interval(history, index))?;
         (self.evicts || self.survey.may_expire_during(&interval))
             .then(|| if self.survey.puts.during(&interval) > 0 { Expiry::BesideWrite } else { Expiry::AsDelete })
     }
@@ -136,7 +166,7 @@ impl RedisString {
     pub(crate) fn found_nothing(&self, history: &History, index: u32) -> bool {
         self.parse_recorded(history, index).is_ok_and(|command| match command.change {
             Change::Increment { amount, total } => total == Some(amount),
-            _ => matches!(command.found, Found::NoString | Found::Value(Value::Nil)),
+            _ => matches!(command.found, Found::NoString | Found::ValueOrAbsent(_) | Found::Value(Value::Nil)),
         })
     }
 
@@ -158,7 +188,7 @@ impl RedisString {
             (Found::Value(value), _) => !value.is_nil(),
             (Found::Anything, Change::Set { deadline, if_present, .. }) => deadline.is_some() && if_present.is_none(),
             (Found::Anything, change) => matches!(change, Change::Nothing | Change::Delete | Change::Unknown),
-            (Found::NoString, _) => false,
+            (Found::NoString | Found::ValueOrAbsent(_), _) => false,
         };
         let now = match is_timeless {
             true => i64::MIN,
@@ -178,6 +208,7 @@ impl RedisString {
             (SWAP, old) if old == call.input => Found::Anything,
 
             ("get", Value::Nil) if CommandField::IgnoresType.of(fields).is_some() => Found::NoString,
+            ("get", seen) if !seen.is_nil() && *seen == self.absent => Found::ValueOrAbsent(seen.clone()),
             ("get", seen) if self.has_only_known_writes && !seen.is_nil() && !self.survey.starts.contains(seen) => {
                 Found::Written(seen.clone())
             }
@@ -238,7 +269,7 @@ impl Model for RedisString {
     }
 
     fn initial(&self) -> Cell {
-        self.start_deadline.map_or(Cell::ABSENT, |deadline| Cell { content: Content::Unknown, deadline })
+        self.start.clone()
     }
 
     fn step(&self, cell: &Cell, command: &Command, next: &mut Vec<Cell>) {
@@ -254,25 +285,29 @@ impl Model for RedisString {
     }
 
     fn accesses(&self, command: &Command) -> Option<Vec<Access>> {
-        // Weaker levels trace each value to a write, and the only sign of an expiry is the miss.
+        // Weaker levels trace each value to a write, and the only sign of an expiry is the miss. Reports count such misses.
         match command.expiry {
-            Some(Expiry::AsDelete) => return Some(vec![Access::Write { place: Value::Nil, value: Value::Nil }]),
+            Some(Expiry::AsDelete) => {
+                return Some(vec![Access::Write { place: Value::Nil, value: self.absent.clone() }]);
+            }
             Some(Expiry::BesideWrite) => return Some(Vec::new()),
             None => {}
         }
 
         let command = command.shown.as_deref().unwrap_or(command);
         let read = match &command.found {
-            Found::Value(value) | Found::Written(value) => Some(value.clone()),
-            Found::NoString => Some(Value::Nil),
+            Found::NoString | Found::Value(Value::Nil) => Some(self.absent.clone()),
+            Found::Value(value) | Found::Written(value) | Found::ValueOrAbsent(value) => Some(value.clone()),
             Found::Anything | Found::Present => None,
             Found::Impossible => return None,
         };
         let written = match &command.change {
             Change::Nothing | Change::Expire { .. } => None,
-            Change::Delete => Some(Value::Nil),
+            Change::Delete => Some(self.absent.clone()),
             Change::Set { value, deadline: Some(_), if_present: None } => Some(value.clone()),
-            Change::Set { value, if_present: Some(false), .. } if read == Some(Value::Nil) => Some(value.clone()),
+            Change::Set { value, if_present: Some(false), .. } if read.as_ref() == Some(&self.absent) => {
+                Some(value.clone())
+            }
             _ => return None,
         };
 
@@ -281,7 +316,7 @@ impl Model for RedisString {
     }
 
     fn unwritten(&self) -> Value {
-        self.survey.starts.first().cloned().unwrap_or_default()
+        self.survey.starts.first().or(self.stated_value()).cloned().unwrap_or_default()
     }
 
     fn noun(&self) -> &'static str {
@@ -295,7 +330,7 @@ impl Model for RedisString {
             Content::Integer(_) => "the result of an increment".to_owned(),
             Content::Appended(_) => "the result of an append".to_owned(),
             Content::Present => "present".to_owned(),
-            Content::Unknown => "unknown".to_owned(),
+            Content::Unknown | Content::Untracked => "unknown".to_owned(),
         }
     }
 }

@@ -28,7 +28,7 @@ pub(super) fn interval(history: &History, index: u32) -> RangeInclusive<i64> {
     call.min(operation.call)..=ret.max(operation.ret)
 }
 
-pub(super) fn is_miss(history: &History, index: u32) -> bool {
+fn is_miss(history: &History, index: u32) -> bool {
     let operation = history.operation(index);
     operation.output.is_nil() && operation.status == Status::Ok && history.function(index as usize) == "get"
 }
@@ -80,7 +80,7 @@ impl Running {
 }
 
 impl Survey {
-    /// `start_deadline` is `None` if the key starts absent.
+    /// `start_deadline` is `None` if the start is known.
     pub(super) fn new(history: &History, indices: &[u32], start_deadline: Option<i64>) -> Self {
         let mut survey = Self::default();
         if start_deadline.is_some() {

@@ -6,9 +6,10 @@ use crate::history::{History, Value};
 use crate::models::{Call, Model, Unsupported};
 use std::collections::BTreeMap;
 
-/// Each key of a batch may double its outcomes. Beyond so many, further ambiguous keys are left to their own check.
-const MAX_SUCCESSORS: usize = 256;
+/// Each key of a batch may double its outcomes. Beyond so many, further ambiguous keys are no longer tracked.
+pub(super) const MAX_SUCCESSORS: usize = 256;
 
+#[derive(Default)]
 pub(crate) struct RedisKeys {
     /// In order of the keys.
     pub keys: Vec<(Value, RedisString)>,
@@ -18,13 +19,18 @@ pub(crate) struct RedisKeys {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Part {
-    slot: usize,
-    command: Command,
+    pub(super) slot: usize,
+    pub(super) command: Command,
 }
 
 impl RedisKeys {
     pub(crate) fn parts(&self, index: u32) -> Vec<u32> {
         self.batches.get(&index).cloned().unwrap_or_else(|| vec![index])
+    }
+
+    /// Whether the state after a batch does not depend on the one before it.
+    pub(super) fn replaces_all(&self, parts: &[Part]) -> bool {
+        (0..self.keys.len()).all(|slot| parts.iter().any(|part| part.slot == slot && part.command.change.overwrites()))
     }
 }
 
@@ -69,7 +75,7 @@ impl Model for RedisKeys {
         let mut states = vec![cells.clone()];
         for (slot, mut possible) in outcomes {
             if possible.len() > 1 && states.len() * possible.len() > MAX_SUCCESSORS {
-                possible = vec![Cell::UNKNOWN];
+                possible = vec![Cell::UNTRACKED];
             }
             for mut state in std::mem::take(&mut states) {
                 for cell in &possible {

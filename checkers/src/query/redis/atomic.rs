@@ -3,15 +3,16 @@
 //! A part of a batch that no other command on its key competes with can take effect at any moment of its interval. So only the
 //! keys of batches with two contended parts are searched together, and most recordings have few of those.
 
+use super::retries::{RETRIED, is_write};
 use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::commands::CommandField;
 use crate::history::{Status, Value};
-use crate::models::redis::RedisKeys;
+use crate::models::redis::{RedisKeys, Retrying};
 use crate::order::Sort;
 use crate::properties::{Subject, linearizability};
 use crate::query::Prepared;
-use crate::verdict::{Because, Counterexample, Outcome, Verdict};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The engine of the counterexamples.
@@ -25,11 +26,12 @@ impl Prepared<'_> {
         }
 
         for group in self.connected(self.contended_batches(&outcome)) {
-            let verdict = self.decide_group(&group, budget);
+            let keys: Vec<Value> = group.keys.iter().map(|(key, _)| key.clone()).collect();
+            let verdict = self.decide_group(group, budget);
             match &verdict {
                 Verdict::Holds(_) => continue,
                 Verdict::Violated(found) => outcome.violated.push(found[0].partition.clone()),
-                Verdict::Unknown(_) => outcome.unknown.extend(group.keys.into_iter().map(|(key, _)| key)),
+                Verdict::Unknown(_) => outcome.unknown.extend(keys),
             }
             outcome.verdict = outcome.verdict.and(verdict);
         }
@@ -88,13 +90,14 @@ impl Prepared<'_> {
             parts.iter().for_each(|&index| by_key.entry(&self.history.operation(index).key).or_default().push(batch));
         }
 
+        let premises = self.premises();
         let mut groups = Vec::new();
         while let Some(&first) = by_key.keys().next() {
-            let mut group = RedisKeys { keys: Vec::new(), batches: BTreeMap::new() };
+            let mut group = RedisKeys::default();
             let mut reached = vec![first];
             while let Some(key) = reached.pop() {
                 let Some(own) = by_key.remove(key) else { continue };
-                group.keys.push((key.clone(), self.new_redis_model(self.operations_on(key))));
+                group.keys.push((key.clone(), self.new_redis_model(self.operations_on(key), &premises)));
                 for parts in
                     own.into_iter().map(|batch| std::mem::take(&mut batches[batch])).filter(|it| !it.is_empty())
                 {
@@ -108,17 +111,27 @@ impl Prepared<'_> {
         groups
     }
 
-    fn decide_group(&self, group: &RedisKeys, budget: &Budget) -> Verdict {
+    fn decide_group(&self, group: RedisKeys, budget: &Budget) -> Verdict {
         let all: BTreeSet<u32> = group.keys.iter().flat_map(|(key, _)| self.operations_on(key)).copied().collect();
         let represented: BTreeSet<u32> = group.batches.values().flat_map(|parts| &parts[1..]).copied().collect();
         let object = (group.keys[0].0.clone(), Vec::from_iter(&all - &represented));
 
         let objects = std::slice::from_ref(&object);
-        let subject = Subject { history: self.history, model: group, objects, shrink: self.query.shrink };
-        match linearizability::decide(&subject, &object, budget) {
-            Verdict::Violated(found) => Verdict::Violated(vec![self.with_all_parts(group, &found[0])]),
-            verdict => verdict,
+        let subject = Subject { history: self.history, model: &group, objects, shrink: self.query.shrink };
+        let mut example = match linearizability::decide(&subject, &object, budget) {
+            Verdict::Violated(mut found) => found.swap_remove(0),
+            verdict => return verdict,
+        };
+
+        let model = Retrying::new(group, self.history, &object.1, is_write);
+        match self.search_for_retries(&model, &object, &example, budget) {
+            Some(Verdict::Violated(mut found)) if self.fails_later(&found[0], &example) => {
+                example = found.swap_remove(0)
+            }
+            Some(Verdict::Violated(_)) | None => {}
+            Some(_) => return Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: RETRIED.to_owned() }),
         }
+        Verdict::Violated(vec![self.with_all_parts(&model.keys, &example)])
     }
 
     fn with_all_parts(&self, group: &RedisKeys, found: &Counterexample) -> Counterexample {

@@ -1,49 +1,60 @@
 //! Checks the commands of Redis: gives each key its model, and says what in a deployment may explain a violation.
 //!
 //! [`atomic`] checks batches across keys, [`retries`] allows for repeated commands, and [`skew`] for the clocks of several hosts.
+//! [`plain`] translates commands for those who lack the model.
 
 mod atomic;
+mod plain;
 mod retries;
 mod skew;
 
 pub(super) use atomic::ATOMIC;
+#[doc(hidden)]
+pub use plain::PlainHistory;
 
-use super::{Prepared, by_key};
-use crate::history::commands::{EXISTS, EXPIRE, Parse, REMOVE, parsed};
-use crate::history::{Completion, History, HistoryBuilder, Recording, Value};
-use crate::models::redis::{EVICTS, Expiry, RedisString};
-use crate::models::{AnyModel, Options};
-use crate::verdict::{Because, Counterexample};
+use super::Prepared;
+use super::rounds::AFTER_VIOLATION;
+use crate::budget::{Budget, Shrink};
+use crate::history::commands::{EXISTS, EXPIRE, REMOVE, is_command, is_plain};
+use crate::history::{History, Value};
+use crate::models::redis::{Premises, RedisString};
+use crate::models::{AnyModel, ModelEntry, Options};
+use crate::properties::{Object, PropertyEntry, Subject, linearizability};
+use crate::verdict::{Because, Counterexample, Verdict};
 use rayon::prelude::*;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+/// What a brief search may spend on each command of a long history.
+const STEPS_PER_COMMAND: u64 = 1 << 8;
 
 const EVICTED: &str = "if the server evicts keys (`maxmemory`), set the model option `evicts=true`";
 const UNTRACED: &str = "a client that is not instrumented may have written the key";
 
 impl Prepared<'_> {
-    fn evicts(&self) -> bool {
-        self.history.recording().evicts || Options(&self.options).value(EVICTS.name) == Value::Bool(true)
+    fn premises(&self) -> Premises {
+        Premises::new(self.history, Options(&self.options), !self.has_unknown_starts())
     }
 
-    fn new_redis_model(&self, indices: &[u32]) -> RedisString {
-        RedisString::new(self.history, indices, !self.has_unknown_starts(), self.evicts())
+    fn new_redis_model(&self, indices: &[u32], premises: &Premises) -> RedisString {
+        RedisString::new(self.history, indices, premises)
     }
 
-    fn checks_commands(&self) -> bool {
+    pub(super) fn checks_commands(&self) -> bool {
         self.history.has_commands() && self.entry.id == "kv" && self.has_single_values()
     }
 
     /// The models of the keys that are more than registers.
-    pub(super) fn redis_models(&self, start_absent: bool) -> BTreeMap<Value, Box<dyn AnyModel>> {
-        let model_of = |(key, indices): &(Value, Vec<u32>)| {
-            let model = self
-                .history
-                .is_cache_key(key)
-                .then(|| RedisString::new(self.history, indices, start_absent, self.evicts()))?;
+    pub(super) fn redis_models(&self, is_start_known: bool) -> BTreeMap<Value, Box<dyn AnyModel>> {
+        if !self.checks_commands() {
+            return BTreeMap::new();
+        }
+
+        let premises = Premises::new(self.history, Options(&self.options), is_start_known);
+        let model_of = |(key, indices): &Object| {
+            let model = self.history.is_cache_key(key).then(|| self.new_redis_model(indices, &premises))?;
             model.is_needed(self.history, indices).then(|| (key.clone(), Box::new(model) as Box<dyn AnyModel>))
         };
         match &self.objects[..] {
-            _ if !self.checks_commands() => BTreeMap::new(),
             [only] => model_of(only).into_iter().collect(),
             objects => objects.par_iter().filter_map(model_of).collect(),
         }
@@ -63,52 +74,54 @@ impl Prepared<'_> {
         Some(format!("{keys} expired by a TTL that was set before the recording"))
     }
 
+    /// A level that knows no deadlines takes a miss for the expiry that may have caused it. Linearizability checks such misses, so
+    /// they are unchecked only on the keys that lack it.
+    pub(super) fn unchecked_misses(&self, property: &PropertyEntry) -> Option<String> {
+        if property.id == linearizability::ENTRY.id || !self.checks_commands() {
+            return None;
+        }
+
+        let unchecked = |object: &Object| {
+            let model = self.redis_model(&object.0)?;
+            let misses = object.1.iter().filter(|&&index| model.may_find_expired(self.history, index)).count();
+            (misses > 0 && !matches!(decide_briefly(self.history, model, object), Verdict::Holds(_))).then_some(misses)
+        };
+        match self.objects.par_iter().filter_map(unchecked).sum::<usize>() {
+            0 => None,
+            1 => Some("1 miss taken for an expiry, and not checked".to_owned()),
+            count => Some(format!("{count} misses taken for expiries, and not checked")),
+        }
+    }
+
+    /// Whether there are conditional or computing commands, but no result that could have been wrong.
+    #[doc(hidden)]
+    pub fn has_only_untested_commands(&self) -> bool {
+        let is_unconditional = |function: &str| is_plain(function) || matches!(function, REMOVE | EXPIRE | EXISTS);
+        self.checks_commands()
+            && self.history.functions().iter().any(|function| is_command(function) && !is_unconditional(function))
+            && self.observes_nothing()
+    }
+
     /// Names what would explain a violation on a correct server, although no span can show it.
     pub(super) fn suggest_cause(&self, example: &mut Counterexample) {
         let is_one_key = self.history.is_cache_key(&example.partition) && example.engine != ATOMIC;
         let Some(from) = example.failed_at.filter(|_| self.checks_commands() && is_one_key) else { return };
 
-        let text = if self.new_redis_model(&[]).found_nothing(self.history, from) { EVICTED } else { UNTRACED };
+        let model = self.new_redis_model(&[], &Premises::new(self.history, Options(&self.options), false));
+        let text = if model.found_nothing(self.history, from) { EVICTED } else { UNTRACED };
         let position = example.because.iter().position(|step| step.kind == "anomaly").unwrap_or(example.because.len());
         example.because.insert(position, Because { kind: "assumption", from, to: None, text: text.to_owned() });
     }
 }
 
-impl History {
-    /// The commands as `get`, `put` and `delete` of parsed values, for history files and for models without deadlines. These can
-    /// express an expiry only as a `delete` in the place of its miss.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn without_deadlines(&self, options: Options<'_>, parse: Parse<'_>) -> Self {
-        let starts_absent = options.states_start() && !self.recording().is_excerpt;
-        let mut expiries = BTreeMap::new();
-        for (_, indices) in by_key(self).iter().filter(|(key, _)| self.is_cache_key(key)) {
-            let model = RedisString::new(self, indices, starts_absent, options.value(EVICTS.name) == Value::Bool(true));
-            expiries.extend(indices.iter().filter_map(|&index| Some((index, model.expiry(self, index)?))));
-        }
+/// Whether a history has only commands, so that the model of each key takes its start from the option `contents`.
+pub(super) fn needs_no_store(entry: &ModelEntry, history: &History) -> bool {
+    entry.id == "kv" && history.recording().is_cache && history.functions().iter().all(is_command)
+}
 
-        let mut builder = HistoryBuilder::new();
-        for index in 0..(self.len() + self.failed()) as u32 {
-            let is_command = self.is_cache_key(&self.operation(index).key);
-            if is_command && matches!(self.function(index as usize), EXPIRE | EXISTS) {
-                continue;
-            }
-            self.copy_to(&mut builder, index, |copy| {
-                if expiries.get(&index) == Some(&Expiry::BesideWrite) {
-                    copy.completion = Completion::Info;
-                } else if is_command && copy.function == REMOVE || expiries.contains_key(&index) {
-                    copy.function = "delete";
-                    if let Completion::Ok(output) = &mut copy.completion {
-                        *output = Value::Nil;
-                    }
-                }
-            });
-        }
-
-        let is_inferred = |name: &str| self.processes().find(name).is_some_and(|process| !self.orders_ties(process));
-        let history = builder.finish().with_inferred_processes(is_inferred);
-        let recording = Recording { is_cache: false, cache_keys: BTreeSet::new(), ..self.recording().clone() };
-        let history = history.with_values(|key| self.is_cache_key(key), |value| parsed(value, parse));
-        history.recorded(recording).sampled(self.is_sampled())
-    }
+/// Searches for a linearization of one key, where something else was asked for.
+fn decide_briefly(history: &History, model: &RedisString, object: &Object) -> Verdict {
+    let steps = AFTER_VIOLATION + STEPS_PER_COMMAND * object.1.len() as u64;
+    let subject = Subject { history, model, objects: std::slice::from_ref(object), shrink: Shrink::Off };
+    linearizability::decide(&subject, object, &Budget { steps: Some(steps), ..Budget::default() })
 }

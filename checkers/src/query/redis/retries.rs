@@ -1,16 +1,27 @@
-//! Clients retry a command inside one span, so `INCRBY` and `APPEND` may have been applied several times.
+//! Clients retry a command inside one span, so a write may have been applied several times, with other commands in between.
 //!
 //! No span shows that. A key that only retries explain is therefore neither violated nor plainly valid.
 
 use crate::budget::{Budget, Shrink};
-use crate::history::Value;
-use crate::models::redis::Retries;
-use crate::properties::{Subject, linearizability};
+use crate::history::commands::{EXISTS, is_command, is_cumulative};
+use crate::history::{OPEN, Value};
+use crate::models::AnyModel;
+use crate::models::redis::{Premises, RedisKeys, Retries, Retrying};
+use crate::properties::linearizability::{self, TIED_KEYS};
+use crate::properties::{Object, Subject};
 use crate::query::Prepared;
-use crate::verdict::{Outcome, Verdict};
+use crate::verdict::{Counterexample, Outcome, Verdict};
 use rayon::prelude::*;
 
-const RETRIED: &str = "it is violated unless a client retried `INCR` or `APPEND` around an expiry or another command";
+/// The search for retries has no fast method, and each of its steps tries all concurrent writes.
+const RETRY_STEPS: u64 = 1 << 16;
+const RETRY_STEPS_PER_COMMAND: u64 = 1 << 5;
+
+pub(super) const RETRIED: &str = "it is violated unless a client retried a write around an expiry or another command";
+
+pub(super) fn is_write(function: &str) -> bool {
+    !matches!(function, "get" | EXISTS)
+}
 
 impl Prepared<'_> {
     /// Among the keys that hold, those that can't be shown to hold without retries.
@@ -18,10 +29,9 @@ impl Prepared<'_> {
     pub fn retried_keys(&self, holds: impl Fn(&Value) -> bool) -> Vec<Value> {
         let keys: Vec<&Value> = self.keys().filter(|key| self.redis_model(key).is_some() && holds(key)).collect();
         let needs_retries = |key: &&Value| {
-            let decide = |retries| self.decide_with(retries, key, Shrink::Off, &self.query.budget);
             // A key may also owe its pass to uncertain clocks.
-            !matches!(decide(Retries::Never), None | Some(Verdict::Holds(_)))
-                && !matches!(decide(Retries::Adjacent), Some(Verdict::Violated(_)))
+            !matches!(self.decide_with(Retries::Never, key), None | Some(Verdict::Holds(_)))
+                && !matches!(self.decide_with(Retries::Adjacent, key), Some(Verdict::Violated(_)))
         };
         keys.into_par_iter().filter(needs_retries).cloned().collect()
     }
@@ -32,10 +42,12 @@ impl Prepared<'_> {
             return outcome;
         }
 
+        let premises = self.premises();
         let mut excused = Vec::new();
         for example in examples {
-            match self.decide_with(Retries::Anywhere, &example.partition, self.query.shrink, budget) {
-                Some(Verdict::Violated(mut found)) if found[0].failed_at != example.failed_at => {
+            match self.decide_with_any_retries(example, &premises, budget) {
+                // The counterexample is still a proof, unless retries take the search past it.
+                Some(Verdict::Violated(mut found)) if self.fails_later(&found[0], example) => {
                     *example = found.swap_remove(0);
                 }
                 Some(Verdict::Violated(_)) | None => {}
@@ -46,11 +58,69 @@ impl Prepared<'_> {
         outcome.excusing(&excused, RETRIED)
     }
 
-    /// `None` if retries make no difference to the key.
-    fn decide_with(&self, retries: Retries, key: &Value, shrink: Shrink, budget: &Budget) -> Option<Verdict> {
+    /// The verdict on a violated key if any write may have been retried; `None` if its counterexample stands.
+    fn decide_with_any_retries(
+        &self,
+        example: &Counterexample,
+        premises: &Premises,
+        budget: &Budget,
+    ) -> Option<Verdict> {
+        let (history, key) = (self.history, &example.partition);
+        let indices = self.operations_on(key);
+        let has_only_commands = indices.iter().all(|&index| is_command(history.function(index as usize)));
+        if example.engine == TIED_KEYS || !history.is_cache_key(key) || !has_only_commands {
+            return None;
+        }
+
+        // The model of one key bounds what repeated increments and appends can leave.
+        let once = self.new_redis_model(indices, premises);
+        let counting = once.with_retries(Retries::Anywhere, history, indices);
+        let counts = counting.is_some();
+        let keys = RedisKeys { keys: vec![(key.clone(), counting.unwrap_or(once))], ..RedisKeys::default() };
+        let model = Retrying::new(keys, history, indices, |function| is_write(function) && !is_cumulative(function));
+        let object = (key.clone(), indices.to_vec());
+
+        match counts {
+            true => Some(self.search(&model, &object, self.query.shrink, budget)),
+            false => self.search_for_retries(&model, &object, example, budget),
+        }
+    }
+
+    /// The verdict of a brief search. A violation stands unless that finds the retries which explain it.
+    pub(super) fn search_for_retries(
+        &self,
+        model: &Retrying,
+        object: &Object,
+        example: &Counterexample,
+        budget: &Budget,
+    ) -> Option<Verdict> {
+        if !model.has_attempts_until(self.history, self.last_return(example)) {
+            return None;
+        }
+
+        let steps = RETRY_STEPS + RETRY_STEPS_PER_COMMAND * object.1.len() as u64;
+        let budget = Budget { steps: Some(steps), ..budget.clone() };
+        Some(self.search(model, object, self.query.shrink, &budget)).filter(|it| !matches!(it, Verdict::Unknown(_)))
+    }
+
+    pub(super) fn fails_later(&self, one: &Counterexample, other: &Counterexample) -> bool {
+        one.failed_at.is_some_and(|index| self.history.operation(index).ret > self.last_return(other))
+    }
+
+    fn last_return(&self, example: &Counterexample) -> i64 {
+        let returns = example.operations.iter().map(|&index| self.history.operation(index).ret);
+        returns.filter(|ret| *ret < OPEN).max().unwrap_or(OPEN)
+    }
+
+    /// `None` if the key has no increments or appends.
+    fn decide_with(&self, retries: Retries, key: &Value) -> Option<Verdict> {
         let indices = self.operations_on(key);
         let model = self.redis_model(key)?.with_retries(retries, self.history, indices)?;
-        let subject = Subject { history: self.history, model: &model, objects: &self.objects, shrink };
-        Some(linearizability::decide(&subject, &(key.clone(), indices.to_vec()), budget))
+        Some(self.search(&model, &(key.clone(), indices.to_vec()), Shrink::Off, &self.query.budget))
+    }
+
+    fn search(&self, model: &dyn AnyModel, object: &Object, shrink: Shrink, budget: &Budget) -> Verdict {
+        let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
+        linearizability::decide(&subject, object, budget)
     }
 }

@@ -249,11 +249,15 @@ impl CheckOptions {
 
     pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
-        let comparable = match history.has_commands() && !self.has_redis_model(source) {
-            true => Some(history.without_deadlines(Options(&self.model_options), &json_value)),
-            false => history.with_comparable_values(&json_value),
-        };
+        let options = Options(&self.model_options);
+        let has_model = self.has_redis_model(source) && history.fits_redis_model(options);
+        let plain = (history.has_commands() && !has_model).then(|| history.to_plain(options, &json_value));
+        let history = plain.as_ref().map_or(history, |plain| &plain.history);
+
+        let comparable = history.with_comparable_values(&json_value);
         let history = comparable.as_ref().unwrap_or(history);
+        let respelled = history.with_stated_spellings(options, &json_value);
+        let history = respelled.as_ref().unwrap_or(history);
         let redacted =
             source.program.is_none().then(|| redacted(history, &self.model_options, context.privacy())).flatten();
         let history = redacted.as_ref().unwrap_or(history);
@@ -263,16 +267,18 @@ impl CheckOptions {
             Some(program) => self.with_own_model(program, (history, source), &context, report),
             None => self.with_model(None, history, source, &context, report),
         }
+        if let Some(plain) = &plain {
+            self.name_translation(plain, source, first_result, report);
+        }
         if source.run.as_ref().is_some_and(|run| run.inconclusive.is_some()) {
             super::recorded_run::withhold_passes(&mut report.results[first_result..]);
         }
     }
 
-    /// Whether Redis commands are judged by their own rules. Other models and stated contents get plain reads and writes.
+    /// Whether Redis commands are judged by their own rules. Other models get plain reads and writes.
     pub(super) fn has_redis_model(&self, source: &Source<'_>) -> bool {
-        let options = Options(&self.model_options);
         let is_kv = self.model.as_deref().is_none_or(|id| models::find(id).is_some_and(|model| model.id == "kv"));
-        is_kv && source.program.is_none() && options.get("contents").is_none() && options.value("initial").is_nil()
+        is_kv && source.program.is_none()
     }
 
     pub(crate) fn circumstances<'a>(&'a self, source: &Source<'a>) -> Circumstances<'a> {
@@ -347,6 +353,10 @@ impl CheckOptions {
                 report.add_caveats(source.input, RemarkKind::Warning, prepared.warned(property));
                 if property == "linearizable" && history.has_commands() {
                     self.name_retries(prepared, history, source, report);
+                }
+                // The live check sees only a segment of one key.
+                if source.spans.is_some() {
+                    self.withhold_untested_commands(prepared, history, report);
                 }
             }
         }

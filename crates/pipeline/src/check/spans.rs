@@ -6,7 +6,7 @@ use crate::Context;
 use crate::context::memory;
 use crate::inputs::proviso::Proviso;
 use causet_checkers::history::{History, Loss, OPEN, Period, Recording, Value};
-use causet_checkers::{Caveat, CaveatCause, Prepared, Shrink};
+use causet_checkers::{Caveat, CaveatCause, PlainHistory, Prepared, Shrink};
 use causet_formats::json_value;
 use causet_gate::config::FailOn;
 use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
@@ -164,6 +164,38 @@ impl CheckOptions {
                 RemarkKind::Assumption,
                 vec![Caveat { cause: CaveatCause::Retries, text }],
             );
+        }
+    }
+
+    /// Takes back a pass of the last result that rests on commands like a lone `INCR`, whose reply any server could have given.
+    pub(super) fn withhold_untested_commands(&self, prepared: &Prepared<'_>, history: &History, report: &mut Report) {
+        let passed = report.results.last_mut().filter(|result| result.answer == Answer::Holds);
+        if let Some(result) = passed.filter(|_| prepared.has_only_untested_commands()) {
+            let detail = "no result could have been wrong; `lenient` accepts that".to_owned();
+            self.withhold(result, history, &[], detail);
+        }
+    }
+
+    /// Says what a model without the rules of Redis got in place of them, and lets no result pass without the keys that it did not get.
+    pub(super) fn name_translation(
+        &self,
+        plain: &PlainHistory,
+        source: &Source<'_>,
+        first: usize,
+        report: &mut Report,
+    ) {
+        if plain.expiries > 0 {
+            let misses = counted(plain.expiries as u64, "read");
+            let text = format!("beside {misses} that may have found a key expired, a `delete` stands for the expiry");
+            report.remark(source.input, RemarkKind::Assumption, [text]);
+        }
+
+        let Some(position) = plain.omitted_positions.first() else { return };
+        let span = source.spans.map_or(*position, |spans| spans.span(*position as usize).id());
+        let detail = format!("span {span:016x}: {}", PlainHistory::WHY_OMITTED);
+        let doubts = [Doubt::unverified(0, Vec::from_iter(plain.omitted_keys.iter().cloned()), String::new())];
+        for result in &mut report.results[first..] {
+            self.withhold(result, &plain.history, &doubts, detail.clone());
         }
     }
 

@@ -4,6 +4,7 @@ use super::commands::Connections;
 use super::selection::Selections;
 use super::{Extracted, Reader, SpanOperation};
 use crate::store::{SpanStore, StoredSpan};
+use causet_checkers::PlainHistory;
 use causet_checkers::history::commands::{Flush, Parse};
 use causet_checkers::history::{
     Complete, Completion, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
@@ -281,9 +282,15 @@ impl Extraction {
 
 impl Extracted {
     pub(super) fn new(extraction: Extraction, parse: Parse<'_>) -> Self {
-        let (mut history, refused) = (extraction.history(), extraction.unusable());
+        let (mut history, mut refused) = (extraction.history(), extraction.unusable());
         if extraction.drafts.iter().any(|draft| draft.command_fields.is_some()) {
-            history = history.recorded(extraction.recording()).without_deadlines(Options(&[]), parse);
+            let plain = history.recorded(extraction.recording()).to_plain(Options(&[]), parse);
+            history = plain.history;
+
+            let omitted = plain.omitted_positions.into_iter();
+            refused.extend(omitted.map(|span| (span as usize, PlainHistory::WHY_OMITTED.to_owned())));
+            refused.order_by_number(|(span, _)| *span);
+            refused.dedup_by_key(|(span, _)| *span);
         }
 
         let spans = (0..).map_while(|index| history.position(index)).map(|span| span as u32).collect();

@@ -46,12 +46,12 @@ use std::collections::BTreeMap;
 /// A history extracted from spans.
 #[derive(Clone, Debug, Default)]
 pub struct Extracted {
-    /// The operations.
+    /// The operations. Beside a read that may have found a Redis key expired, a `delete` with the same span stands for the expiry.
     pub history: History,
     /// By operation, failed ones last: the position of its span.
     pub spans: Vec<u32>,
     /// Spans whose operation is malformed or not understood: position and reason. The history omits the keys that a
-    /// write which is not understood may have changed.
+    /// write which is not understood may have changed, and the Redis keys whose violation it can't show.
     pub refused: Vec<(usize, String)>,
     /// Messages about rules that found no response for any of their operations.
     pub blind: Vec<String>,
