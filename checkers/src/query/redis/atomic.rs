@@ -3,7 +3,7 @@
 //! A part of a batch that no other command on its key competes with can take effect at any moment of its interval. So only the
 //! keys of batches with two contended parts are searched together, and most recordings have few of those.
 
-use super::retries::{RETRIED, is_write};
+use super::retries::{RETRIED, may_repeat};
 use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::commands::CommandField;
@@ -123,7 +123,7 @@ impl Prepared<'_> {
             verdict => return verdict,
         };
 
-        let model = Retrying::new(group, self.history, &object.1, is_write);
+        let model = Retrying::new(group, self.history, &object.1, may_repeat);
         match self.search_for_retries(&model, &object, &example, budget) {
             Some(Verdict::Violated(mut found)) if self.fails_later(&found[0], &example) => {
                 example = found.swap_remove(0)

@@ -3,7 +3,7 @@
 //! No span shows that. A key that only retries explain is therefore neither violated nor plainly valid.
 
 use crate::budget::{Budget, Shrink};
-use crate::history::commands::{EXISTS, is_command, is_cumulative};
+use crate::history::commands::{EXISTS, UNKNOWN_WRITE, is_command, is_cumulative};
 use crate::history::{OPEN, Value};
 use crate::models::AnyModel;
 use crate::models::redis::{Premises, RedisKeys, Retries, Retrying};
@@ -19,8 +19,9 @@ const RETRY_STEPS_PER_COMMAND: u64 = 1 << 5;
 
 pub(super) const RETRIED: &str = "it is violated unless a client retried a write around an expiry or another command";
 
-pub(super) fn is_write(function: &str) -> bool {
-    !matches!(function, "get" | EXISTS)
+/// A script already excuses any value once. A second time, it would also excuse a lock that is held twice.
+pub(super) fn may_repeat(function: &str) -> bool {
+    !matches!(function, "get" | EXISTS | UNKNOWN_WRITE)
 }
 
 impl Prepared<'_> {
@@ -77,7 +78,7 @@ impl Prepared<'_> {
         let counting = once.with_retries(Retries::Anywhere, history, indices);
         let counts = counting.is_some();
         let keys = RedisKeys { keys: vec![(key.clone(), counting.unwrap_or(once))], ..RedisKeys::default() };
-        let model = Retrying::new(keys, history, indices, |function| is_write(function) && !is_cumulative(function));
+        let model = Retrying::new(keys, history, indices, |function| may_repeat(function) && !is_cumulative(function));
         let object = (key.clone(), indices.to_vec());
 
         match counts {
