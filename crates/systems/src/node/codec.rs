@@ -24,13 +24,37 @@ const HEADER: usize = 8;
 /// The initial capacity for a frame.
 const USUAL: usize = 128;
 
+/// Appends a string at once. Unoptimized, postcard's `to_extend` copies it byte by byte, which for a large value takes
+/// longer than an election timeout.
+struct Appender(Vec<u8>);
+
+impl postcard::ser_flavors::Flavor for Appender {
+    type Output = Vec<u8>;
+
+    #[inline]
+    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+        self.0.push(byte);
+        Ok(())
+    }
+
+    #[inline]
+    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+        self.0.extend_from_slice(bytes);
+        Ok(())
+    }
+
+    fn finalize(self) -> postcard::Result<Vec<u8>> {
+        Ok(self.0)
+    }
+}
+
 /// Encodes a value as a frame.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     // Most messages fit, so that the buffer does not grow in steps.
     let mut frame = Vec::with_capacity(USUAL);
     frame.extend([0; HEADER]);
-    let mut frame =
-        postcard::to_extend(value, frame).expect("values of the contract have no shape that postcard lacks");
+    let mut frame: Vec<u8> = postcard::serialize_with_flavor(value, Appender(frame))
+        .expect("values of the contract have no shape that postcard lacks");
     let payload = &frame[HEADER..];
     let length = u32::try_from(payload.len()).expect("a message is shorter than 4 GiB");
     let checksum = crc32c::crc32c(payload);
