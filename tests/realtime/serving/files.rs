@@ -34,6 +34,28 @@ fn a_file_of_many_chunks_is_read_although_a_server_is_down() {
     assert_eq!(client.ready().say("GET file"), file);
 }
 
+#[test]
+#[cfg(unix)]
+fn the_copies_of_a_silent_server_are_replaced_and_count_again_when_it_returns() {
+    let data = Desk::new();
+    let servers = cluster("filestore", &data, &["--option", "copies=2"]);
+    let mut client = servers[0].connect().ready();
+    assert_eq!(client.say("SET file content"), "+OK");
+    let holders = |client: &mut Client| {
+        let stat = client.say("STAT file");
+        ["n1", "n2", "n3"].map(|name| stat.split(' ').any(|word| word == name))
+    };
+    let silent = holders(&mut client).iter().position(|holds| *holds).unwrap();
+
+    crate::signal("STOP", servers[silent].child.id());
+    let mut client = servers[(silent + 1) % 3].connect();
+    until("both others have a copy", || holders(&mut client) == [0, 1, 2].map(|at| at != silent));
+    assert_eq!(client.say("GET file"), "content");
+
+    crate::signal("CONT", servers[silent].child.id());
+    until("all three copies count", || holders(&mut client) == [true; 3]);
+}
+
 /// The lines of all output files of a job, as a map.
 fn output(shared: &Path, parts: &str) -> BTreeMap<String, String> {
     let text: String = parts.split(' ').map(|part| fs::read_to_string(shared.join(part)).expect(parts)).collect();

@@ -2,6 +2,7 @@
 //!
 //! Each has its invariants and known bugs. Its `rebuild.rs` restores a lost disk from the other servers.
 
+mod allowance;
 pub(crate) mod cache;
 mod chain;
 mod clocks;

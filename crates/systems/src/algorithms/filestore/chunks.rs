@@ -1,9 +1,10 @@
-//! The chunks on a server's disk, each with its checksum, and their repair.
+//! The chunks on a server's disk, each with its checksum.
 //!
 //! A chunk is a blob: the checksum that the client has computed, then the bytes. The server verifies the checksum when it
 //! stores a chunk and when it reads one: for a client, for a copy, or in turn, so that it finds damage in chunks that
 //! nobody reads (§5.2). It deletes a damaged chunk, and the master has another one copied.
 
+use super::repair::CHUNKS_PER_ROUND;
 use super::{Checksum, Chunk, ChunkId, Event, Message, Out, Server, mutants};
 use crate::node::{Field, NodeId, Timer};
 use std::collections::{BTreeMap, BTreeSet};
@@ -144,6 +145,14 @@ impl Server {
         for chunk in names.chunks().filter(lost) {
             self.tell_master(Message::Has { id: chunk.id, present: false }, out);
         }
+        if self.setup.is_served() {
+            // The master stops counting the copies of a server that it takes for dead.
+            let unlisted =
+                |chunk: &&Chunk| !chunk.servers.contains(&self.setup.me) && self.chunks.stored.contains(&chunk.id);
+            for chunk in names.chunks().filter(unlisted).take(CHUNKS_PER_ROUND) {
+                self.tell_master(Message::Has { id: chunk.id, present: true }, out);
+            }
+        }
         for id in names.garbage(&self.chunks.stored, !self.setup.has(&mutants::COLLECTED_EARLY)) {
             self.remove(id, out);
             out.note("collect", fields(id));
@@ -155,23 +164,6 @@ impl Server {
             self.chunks.verified = next;
             out.load_blob(blob(next));
         }
-        if self.names.leads().is_some() {
-            self.repair(out);
-        }
-    }
-
-    /// The master has chunks copied that have too few copies. If it knows no copy at all, it tries every server.
-    fn repair(&self, out: &mut Out<'_>) {
-        let all: Vec<NodeId> = self.setup.cluster.members().collect();
-        for chunk in self.names.state().chunks().filter(|chunk| chunk.servers.len() < self.copies) {
-            let sources = if chunk.servers.is_empty() { &all } else { &chunk.servers };
-            let targets: Vec<NodeId> = all.iter().copied().filter(|server| !chunk.servers.contains(server)).collect();
-            if let Some(from) = out.random().pick(sources).copied()
-                && let Some(to) = out.random().pick(&targets).copied()
-            {
-                out.note("repair", [("from", from.into()), ("to", to.into())]);
-                out.send_after(out.last_barrier(), to, Message::Copy { id: chunk.id, from });
-            }
-        }
+        self.repair(out);
     }
 }

@@ -7,6 +7,7 @@ use super::stat::{STAT, describe};
 use super::{
     Answer, Change, Checksum, Chunk, ChunkId, File, Message, Names, Out, Record, Server, copies, fewest, mutants, raft,
 };
+use crate::algorithms::allowance;
 use crate::algorithms::common::{Ask, Reply, Request, Result, bytes_of, text_of};
 use crate::node::{MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
@@ -18,10 +19,6 @@ const AGAIN: u64 = 150 * MILLISECOND;
 const PAUSE: u64 = 20 * MILLISECOND;
 /// After this time, the client gives up the operation.
 const PATIENCE: u64 = 4000 * MILLISECOND;
-/// In a real process, both times are longer by this for each 64 KiB that have to travel, up to a number of them: repeating
-/// them too early only adds to the load.
-const PER_BLOCK: u64 = 100 * MILLISECOND;
-const MOST_BLOCKS: u64 = 32;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A client.
@@ -67,7 +64,7 @@ impl Task {
             Stage::Reading { wanted, .. } => length(wanted),
             Stage::Storing(_) => self.text.len() as u64,
         };
-        self.large.as_ref().map_or(0, |large| ((bytes >> 16).min(MOST_BLOCKS) * PER_BLOCK) << large.late.min(2))
+        self.large.as_ref().map_or(0, |large| allowance::for_bytes(bytes) << large.late.min(2))
     }
 }
 

@@ -16,6 +16,7 @@ mod client;
 mod invariants;
 mod mutants;
 mod names;
+mod repair;
 pub(crate) mod stat;
 
 use super::common::{Reply, Request, Result};
@@ -29,7 +30,7 @@ use client::Client;
 use invariants::Invariants;
 use names::{Answer, Change, Chunk, ChunkId, File, Names};
 use serde::{Deserialize, Serialize};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use strum::IntoStaticStr;
 
 /// The part of a server that replicates the names.
@@ -122,6 +123,8 @@ pub struct Server {
     chunks: Chunks,
     /// How many copies of each chunk there should be.
     copies: usize,
+    /// Of the master: for how many rounds of [`repair`] it has not heard from each server.
+    silent_rounds: BTreeMap<NodeId, u32>,
     /// The chunks that are being written, with what they contain.
     writing: VecDeque<(Barrier, ChunkId, Checksum)>,
     step: Vec<Event>,
@@ -130,6 +133,7 @@ pub struct Server {
 impl Server {
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
         let client = self.setup.cluster.role(from) == Role::Client;
+        self.silent_rounds.remove(&from);
         match message {
             Message::Store { id, checksum, bytes } => self.store(from, id, checksum, &bytes, out),
             Message::Read { id } => self.read(from, id, out),
@@ -222,6 +226,7 @@ pub static SYSTEM: Algorithm<Server, Client, Invariants> = Algorithm {
         names: raft::Server::group(setup, setup.cluster.members()),
         chunks: Chunks::default(),
         copies: copies(setup),
+        silent_rounds: BTreeMap::new(),
         writing: VecDeque::new(),
         step: Vec::new(),
     },

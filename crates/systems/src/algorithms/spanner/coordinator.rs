@@ -3,8 +3,9 @@
 use super::message::{Message, Reply};
 use super::tablet::{Change, Commit};
 use super::transaction::{Lists, Locks, MAX_READ_BYTES, Outcome, Part, Step, Timestamp, Tx, locks, size_of_lists};
-use super::{Out, Server, mutants};
+use super::{Out, Server, allowance_for, mutants};
 use crate::algorithms::common::Waiting;
+use crate::node::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A transaction that is not decided.
@@ -13,6 +14,14 @@ pub struct Active {
     steps: Vec<Step>,
     /// By shard: the lowest possible timestamp of the commit, and the lists that were read.
     votes: BTreeMap<u8, (Timestamp, Lists)>,
+    /// By shard: the last request to prepare.
+    asked: BTreeMap<u8, Asked>,
+}
+
+/// A request that is not repeated to the same leader before a time, since a large one may still be on its way.
+struct Asked {
+    leader: NodeId,
+    until: u64,
 }
 
 impl Server {
@@ -25,7 +34,12 @@ impl Server {
         if decided {
             return self.commit_wait(tx, out);
         }
-        replica.active.entry(tx).or_insert_with(|| Active { age, steps, votes: BTreeMap::new() });
+        replica.active.entry(tx).or_insert_with(|| Active {
+            age,
+            steps,
+            votes: BTreeMap::new(),
+            asked: BTreeMap::new(),
+        });
         self.ask(tx, out);
     }
 
@@ -52,8 +66,14 @@ impl Server {
     fn ask(&mut self, tx: Tx, out: &mut Out<'_>) {
         let Some(active) = self.replica(tx.home).active.get(&tx) else { return };
         for (shard, part) in self.parts(active) {
-            if !active.votes.contains_key(&shard) {
-                self.tell(shard, Message::Prepare { tx, shard, part }, out);
+            let Some(leader) = self.replica(shard).raft.leader() else { continue };
+            let (now, allowance) = (out.elapsed(), allowance_for(&part.steps, &self.setup));
+            let Some(active) = self.replica_mut(tx.home).active.get_mut(&tx) else { return };
+            let is_on_its_way =
+                active.asked.get(&shard).is_some_and(|asked| asked.leader == leader && now < asked.until);
+            if !active.votes.contains_key(&shard) && !is_on_its_way {
+                active.asked.extend((allowance > 0).then_some((shard, Asked { leader, until: now + allowance })));
+                out.send(leader, Message::Prepare { tx, shard, part });
             }
         }
     }

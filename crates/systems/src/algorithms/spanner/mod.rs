@@ -28,9 +28,12 @@ mod mutants;
 mod participant;
 mod snapshots;
 mod tablet;
+#[cfg(test)]
+mod tests;
 mod transaction;
 mod versions;
 
+use super::allowance;
 use super::common::Waiting;
 use super::raft;
 use crate::node::{Algorithm, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Setup, Timer};
@@ -39,9 +42,9 @@ use coordinator::Active;
 use message::{Message, Record, Reply};
 use participant::Queued;
 use snapshots::SnapshotRead;
-use std::collections::BTreeMap;
-use tablet::{Change, Tablet};
-use transaction::{Timestamp, Tx};
+use std::collections::{BTreeMap, BTreeSet};
+use tablet::{Change, Subject, Tablet};
+use transaction::{Step, Timestamp, Tx};
 
 /// The interval at which a leader repeats what is unfinished.
 const REPEAT: u64 = 100 * MILLISECOND;
@@ -69,6 +72,8 @@ struct Replica {
     active: BTreeMap<Tx, Active>,
     /// Of a leader: the clients of the transactions that it coordinates.
     clients: BTreeMap<Tx, Waiting>,
+    /// Of a leader in a real process: the changes in its log that are not applied yet.
+    proposed: BTreeSet<Subject>,
 }
 
 impl Server {
@@ -79,6 +84,7 @@ impl Server {
             queue: BTreeMap::new(),
             active: BTreeMap::new(),
             clients: BTreeMap::new(),
+            proposed: BTreeSet::new(),
         };
         Self { setup: setup.clone(), replicas: (0..shards(setup)).map(replica).collect(), read: Vec::new() }
     }
@@ -112,9 +118,18 @@ impl Server {
     }
 
     /// Proposes a command for the log of a shard. If it gets lost, it will be repeated.
+    ///
+    /// A leader loses no entry while it leads, so a real one appends nothing that waits in its log already: the copies
+    /// would delay the commit that ends the repetition. A simulated one does, as the runs of released seeds require.
     fn propose(&mut self, shard: u8, change: Change, out: &mut Out<'_>) {
-        let raft = &mut self.replica_mut(shard).raft;
-        out.nested(shard, |out| raft.submit(change, out));
+        let (is_served, subject) = (self.setup.is_served(), change.subject());
+        let Replica { raft, proposed, .. } = self.replica_mut(shard);
+        if proposed.contains(&subject) {
+            return;
+        }
+        if out.nested(shard, |out| raft.submit(change, out)).is_some() && is_served {
+            proposed.insert(subject);
+        }
     }
 
     /// The earliest and the latest possible true time: TrueTime's `TT.now()`.
@@ -148,6 +163,7 @@ impl Server {
     fn follow_log(&mut self, shard: u8, out: &mut Out<'_>) {
         if self.leads(shard) {
             for (_, change, effective) in self.replica(shard).raft.applied().to_vec() {
+                self.replica_mut(shard).proposed.remove(&change.subject());
                 match change {
                     Change::Prepare(tx, part, _) => self.prepared(part.age, tx, shard, out),
                     Change::Finish(tx, outcome) if effective => self.applied(tx, shard, outcome, out),
@@ -166,6 +182,7 @@ impl Server {
         let replica = self.replica_mut(shard);
         replica.queue.clear();
         replica.active.clear();
+        replica.proposed.clear();
         let leader = replica.raft.leader();
         for (tx, waiting) in std::mem::take(&mut replica.clients) {
             out.resume(waiting.span);
@@ -190,11 +207,17 @@ fn shards(setup: &Setup) -> u8 {
     setup.number(&ABOUT, "shards") as u8
 }
 
+/// How much longer a message with these steps may take before it is repeated.
+fn allowance_for(steps: &[Step], setup: &Setup) -> u64 {
+    if !setup.is_served() {
+        return 0;
+    }
+    allowance::for_bytes(steps.iter().filter_map(Step::edit).map(|edit| edit.size() as u64).sum())
+}
+
 /// Whether a transaction has a step that 0.1.5 lacks, which only reads and appends integers.
 #[cfg(feature = "serve")]
 pub(super) fn needs_upgrade(input: &causet_checkers::history::Value) -> bool {
-    use transaction::Step;
-
     let steps = transaction::parse(input).unwrap_or_default();
     !steps.iter().all(|step| matches!(step, Step::Read(_) | Step::Append(_, super::common::Item::Int(_))))
 }

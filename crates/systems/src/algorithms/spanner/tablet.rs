@@ -23,6 +23,28 @@ pub enum Change {
     Close(Timestamp),
 }
 
+/// What a change is about. Of several changes with one subject that wait in a log together, only the first matters.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Subject {
+    Prepare(Tx),
+    Finish(Tx),
+    Decide(Tx),
+    Acknowledge(Tx, u8),
+    Close(Timestamp),
+}
+
+impl Change {
+    pub fn subject(&self) -> Subject {
+        match self {
+            Self::Prepare(tx, ..) => Subject::Prepare(*tx),
+            Self::Finish(tx, _) => Subject::Finish(*tx),
+            Self::Decide(tx, _) => Subject::Decide(*tx),
+            Self::Acknowledge(tx, shard) => Subject::Acknowledge(*tx, *shard),
+            Self::Close(at) => Subject::Close(*at),
+        }
+    }
+}
+
 /// The coordinator's record of a committed transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Commit {
