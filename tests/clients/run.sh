@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Sends spans to `causet collect` with the OpenTelemetry SDKs for Rust, Python and JavaScript, over each protocol, and
-# compares what was sent with what was stored, field by field.
+# compares what was sent with what was stored, field by field. Then `causet serve` exports to a receiver built on grpcio.
 #
 #   tests/clients/run.sh target/debug/causet [ORDERS]
 #
@@ -53,3 +53,4 @@ wait "$collector"
 collector=
 grep -q "rejected 1 of the spans" "$work/notes" || { echo "the span named 404 was not rejected"; exit 1; }
 "$causet" convert "$work/data" --to otlp-json --strict | "$python" compare.py "$work"/*.sent
+"$python" receive.py "$causet"

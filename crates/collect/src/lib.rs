@@ -35,13 +35,13 @@ use causet_analyses::detect::Settings;
 use causet_checkers::verdict::CauseKind;
 use causet_pipeline::journal::wall_time;
 use causet_pipeline::{CheckOptions, Context};
+use causet_platform::net::hosts::{self, Hosts};
 use causet_report::outcome::Report;
 use counters::Counters;
 use journal::JournalKeeper;
 use live::{Live, Past};
 use page::{Page, Violations};
 use receive::body::Allowance;
-use receive::hosts::Hosts;
 use receive::receiver::Receiver;
 use receive::refusals::Refusals;
 use receive::route::Cluster;
@@ -291,8 +291,7 @@ impl Collector {
             ));
         }
         let is_local = |name: String| name == "localhost" || name.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
-        let remote =
-            cluster.iter().flat_map(|cluster| &cluster.peers).find(|peer| !is_local(receive::hosts::name(peer)));
+        let remote = cluster.iter().flat_map(|cluster| &cluster.peers).find(|peer| !is_local(hosts::name(peer)));
         if let Some(peer) = remote.filter(|_| token.is_some() && tls.is_none()) {
             context.warn(&format!("{peer}: the token is forwarded in clear text; --tls-cert encrypts it"));
         }

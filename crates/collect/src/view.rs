@@ -3,11 +3,11 @@
 use super::PERIOD;
 use super::page::response::text;
 use super::page::search::{Route, SearchPages};
-use super::receive::hosts::Hosts;
 use super::receive::protocol::Body;
 use super::receive::refusals::Refusals;
 use super::receive::server;
 use causet_pipeline::{Context, Inputs};
+use causet_platform::net::hosts::Hosts;
 use hyper::body::Incoming;
 use hyper::{Request, Response, StatusCode};
 use std::net::{Ipv4Addr, SocketAddr};

@@ -9,6 +9,7 @@ use crate::registry::no_such;
 use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget};
 use crate::units::duration;
 use causet_systems::algorithms;
+use causet_systems::runtime::OtlpProtocol;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -50,6 +51,9 @@ pub(in crate::cli) struct Arguments {
     /// Serve Prometheus /metrics at this address: term, role, commit index and applied index
     #[arg(long, value_name = "HOST:PORT")]
     metrics: Option<String>,
+    /// For cache: serve POST /cache/set and GET /cache/get at this address
+    #[arg(long, value_name = "HOST:PORT")]
+    http: Option<String>,
     /// File with the secret that servers and clients authenticate with
     #[arg(long, value_name = "PATH")]
     secret_file: Option<PathBuf>,
@@ -62,9 +66,13 @@ pub(in crate::cli) struct Arguments {
     /// Maximum clock error; spanner's commit wait is twice as long
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "7ms")]
     clock_uncertainty: Duration,
-    /// Export spans to this OTLP/HTTP endpoint, with the headers in OTEL_EXPORTER_OTLP_HEADERS
+    /// Export spans to this OTLP endpoint, with the headers in OTEL_EXPORTER_OTLP_HEADERS
     #[arg(long, value_name = "URL", group = "spans", help_heading = "Tracing")]
     otlp: Option<String>,
+    /// Protocol of the --otlp endpoint
+    #[arg(long, value_name = "PROTOCOL", value_parser = ["http", "grpc"], default_value = "http")]
+    #[arg(requires = "otlp", help_heading = "Tracing")]
+    otlp_protocol: String,
     /// Append spans to this file, as OTLP JSON
     #[arg(long, value_name = "PATH", group = "spans", help_heading = "Tracing")]
     traces: Option<PathBuf>,
@@ -143,6 +151,7 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
     }
     options.initial_members = args.initial_members;
     options.metrics = args.metrics.clone();
+    options.http = args.http.clone();
     options.rebuild = args.rebuild;
     options.correct_layout = args.correct_layout;
     options.options = system_options(system.about(), &args.option)?;
@@ -158,6 +167,7 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
         let headers = headers.split(',').filter(|header| !header.trim().is_empty()).map(pair).collect::<Option<_>>();
         let headers = headers.ok_or("OTEL_EXPORTER_OTLP_HEADERS: expected NAME=VALUE,…")?;
         options.spans.push(SpanTarget::Otlp { url: url.clone(), headers });
+        options.otlp_protocol = if args.otlp_protocol == "grpc" { OtlpProtocol::Grpc } else { OtlpProtocol::Http };
     }
     if let Some((map, reduce)) = args.map.as_ref().zip(args.reduce.as_ref()) {
         options.program = Arc::new(ShellProgram::new(map, reduce));

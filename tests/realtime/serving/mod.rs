@@ -9,6 +9,7 @@ mod deadlines;
 mod disks;
 mod files;
 mod folders;
+mod http;
 mod joined_reads;
 #[cfg(feature = "probe")]
 mod like_redis;

@@ -20,7 +20,7 @@ fn traced(data: &Desk, arguments: &[&str]) -> Vec<PathBuf> {
     ["n1", "n2", "n3"].map(|id| data.join(format!("{id}.jsonl"))).into()
 }
 
-fn spans(files: &[PathBuf]) -> Vec<Value> {
+pub(super) fn spans(files: &[PathBuf]) -> Vec<Value> {
     let text: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
     let line = |line| {
         serde_json::from_str::<Value>(line).unwrap()["resourceSpans"][0]["scopeSpans"][0]["spans"]
@@ -86,6 +86,13 @@ fn a_sample_has_few_but_whole_traces_and_follows_the_caller() {
 #[cfg(feature = "collect")]
 #[test]
 fn a_collector_checks_what_a_server_sends() {
+    export_to_a_collector("http", "OTLP/HTTP on ");
+    export_to_a_collector("grpc", "OTLP/gRPC on ");
+}
+
+/// `announcement` precedes the address of the protocol in the collector's output.
+#[cfg(feature = "collect")]
+fn export_to_a_collector(protocol: &str, announcement: &str) {
     let data = Desk::new();
     data.write("token", "sesame");
     let mut command = causet("collect --check linearizable --timeout 5m --token-file");
@@ -94,9 +101,11 @@ fn a_collector_checks_what_a_server_sends() {
     let mut child =
         command.arg("--store").arg(data.join("store")).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
     let mut notes = BufReader::new(child.stderr.as_mut().unwrap()).lines().map(Result::unwrap);
-    let address = notes.find_map(|line| Some(line.strip_prefix("OTLP/HTTP on ")?.trim().to_owned())).unwrap();
+    let address = notes.find_map(|line| Some(line.strip_prefix(announcement)?.trim().to_owned())).unwrap();
+    let address = format!("http://{}", address.trim_start_matches("http://"));
+    assert!(notes.any(|line| line.contains("storing traces")));
     let collector = Server { child, address };
-    let mut command = serve("raft", &data.join("n1"), &["--otlp", &collector.address]);
+    let mut command = serve("raft", &data.join("n1"), &["--otlp", &collector.address, "--otlp-protocol", protocol]);
     let server = Server::start(command.env("OTEL_EXPORTER_OTLP_HEADERS", "authorization=Bearer%20sesame"));
     let mut client = server.connect().ready();
     assert_eq!((client.say("SET k v"), client.say("GET k")), ("+OK".to_owned(), "v".to_owned()));
@@ -105,18 +114,37 @@ fn a_collector_checks_what_a_server_sends() {
     data.run("convert --to jsonl store").prints(r#""output":"v""#);
 }
 
+/// An export request over HTTP.
+struct Export {
+    connection: BufReader<TcpStream>,
+    line: String,
+    body: Vec<u8>,
+}
+
+impl Export {
+    fn accept(listener: &TcpListener) -> Self {
+        let mut connection = BufReader::new(listener.accept().unwrap().0);
+        let head: Vec<String> =
+            (&mut connection).lines().map(Result::unwrap).take_while(|line| !line.is_empty()).collect();
+        let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")).unwrap();
+        let mut body = vec![0; length.parse().unwrap()];
+        connection.read_exact(&mut body).unwrap();
+        Self { connection, line: head[0].clone(), body }
+    }
+
+    fn answer(&mut self, status: u16, body: &[u8]) {
+        let head = format!("HTTP/1.1 {status} -\r\ncontent-length: {}\r\n\r\n", body.len());
+        self.connection.get_mut().write_all(&[head.as_bytes(), body].concat()).unwrap();
+    }
+}
+
 /// Accepts an export request, and returns its body. Without a status, it closes the connection instead of responding.
 fn receive(listener: &TcpListener, status: Option<u16>) -> Vec<u8> {
-    let mut connection = BufReader::new(listener.accept().unwrap().0);
-    let head: Vec<String> = (&mut connection).lines().map(Result::unwrap).take_while(|line| !line.is_empty()).collect();
-    let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")).unwrap();
-    let mut body = vec![0; length.parse().unwrap()];
-    connection.read_exact(&mut body).unwrap();
-
+    let mut export = Export::accept(listener);
     if let Some(status) = status {
-        write!(connection.get_mut(), "HTTP/1.1 {status} -\r\ncontent-length: 0\r\n\r\n").unwrap();
+        export.answer(status, &[]);
     }
-    body
+    export.body
 }
 
 #[test]
@@ -135,5 +163,31 @@ fn an_export_is_retried_until_it_is_accepted_or_rejected() {
         assert_eq!(client.say("GET k"), "v");
         assert!(receive(&listener, Some(last)) == body, "{failure:?}");
         earlier = body;
+    }
+}
+
+#[test]
+fn a_partial_success_is_reported_and_not_retried() {
+    use opentelemetry_proto::tonic::collector::trace::v1::{ExportTracePartialSuccess, ExportTraceServiceResponse};
+    use prost::Message;
+
+    for (rejected_spans, warning) in [(1, "1 spans are lost"), (0, "the receiver warns")] {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("http://{}?key=sesame", listener.local_addr().unwrap());
+        let data = Desk::new();
+        let server = Server::start(&mut serve("raft", &data, &["--otlp", &url]));
+        let mut client = server.connect().ready();
+
+        let mut first = Export::accept(&listener);
+        assert_eq!(first.line, "POST /v1/traces?key=sesame HTTP/1.1");
+        let partial_success = Some(ExportTracePartialSuccess { rejected_spans, error_message: "too old".to_owned() });
+        first.answer(200, &ExportTraceServiceResponse { partial_success }.encode_to_vec());
+        assert_eq!(client.say("SET k v"), "+OK");
+        assert!(receive(&listener, Some(200)) != first.body);
+
+        drop(listener);
+        let said = server.terminate();
+        assert!(said.lines().any(|line| line.contains(warning) && line.contains("too old")), "{said}");
+        assert!(!said.contains("sesame"), "{said}");
     }
 }

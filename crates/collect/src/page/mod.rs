@@ -9,12 +9,13 @@ pub(super) mod search;
 use super::counters::Counters;
 use super::live::Snapshot;
 use super::receive::body::Allowance;
-use super::receive::hosts::Hosts;
+use super::receive::hosts;
 use super::receive::protocol::Body;
 use super::receive::receiver::{Receiver, has_token};
 use super::receive::refusals::Refusals;
 use super::storage::segments::{Readiness, Segments};
 use causet_pipeline::{Context, Inputs};
+use causet_platform::net::hosts::Hosts;
 use causet_render::live::{self, SECONDS};
 use causet_report::outcome::{CheckResult, Report};
 use content::Drawn;
@@ -155,7 +156,7 @@ impl Page {
     /// The answer to a request that may not see the traces.
     fn refuse(&self, request: &Request<Incoming>, client: SocketAddr) -> Option<Response<Body>> {
         let lacks = |token: &String| !has_token(request, token) && !has_password(request, token);
-        let (kind, status, reason) = match self.hosts.check(request) {
+        let (kind, status, reason) = match self.hosts.check(request).map_err(|host| hosts::refusal(&host)) {
             // No web page that misuses a name has the token.
             _ if self.token.as_ref().is_some_and(|token| !lacks(token)) => return None,
             Err(failure) => ("page host", StatusCode::FORBIDDEN, failure.message),

@@ -1,8 +1,8 @@
 //! The connection to another instance: OTLP/HTTP over HTTP/2, encrypted if this instance has a certificate.
 
-use super::hosts;
 use crate::refusal::{Failure, Refusal};
 use causet_platform::net;
+use causet_platform::net::hosts;
 use causet_platform::net::http::HttpConnection;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Bytes;

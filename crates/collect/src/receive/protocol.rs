@@ -7,6 +7,8 @@ use crate::refusal::{Failure, Refusal};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
 use causet_formats::export_request::{Signal, Wire};
+use causet_platform::net::headers::media_type;
+use causet_platform::net::otlp::{OtlpResponse, PartialSuccess, RpcDetail, RpcStatus, grpc_frame};
 use http_body_util::combinators::BoxBody;
 use http_body_util::{BodyExt, Full};
 use hyper::body::Bytes;
@@ -32,8 +34,7 @@ pub(crate) enum Protocol {
 impl Protocol {
     /// From the `Content-Type`; `None` if it is not one of OTLP's.
     pub(crate) fn of(headers: &HeaderMap) -> Option<Self> {
-        let value = headers.get(CONTENT_TYPE)?.to_str().ok()?.to_ascii_lowercase();
-        match value.split(';').next()?.trim() {
+        match media_type(headers)?.as_str() {
             "application/grpc" | "application/grpc+proto" => Some(Self::Grpc),
             "application/x-protobuf" | "application/protobuf" => Some(Self::Http(Wire::Protobuf)),
             "application/json" => Some(Self::Http(Wire::Json)),
@@ -119,41 +120,6 @@ impl Refusal {
 /// Seconds after which a throttled sender should try again.
 const RETRY_SECONDS: i64 = 1;
 
-/// `google.rpc.Status`, the body of an OTLP/HTTP error.
-#[derive(Clone, PartialEq, prost::Message)]
-struct RpcStatus {
-    #[prost(int32, tag = "1")]
-    code: i32,
-    #[prost(string, tag = "2")]
-    message: String,
-    #[prost(message, repeated, tag = "3")]
-    details: Vec<RpcDetail>,
-}
-
-/// `google.protobuf.Any`.
-#[derive(Clone, PartialEq, prost::Message)]
-struct RpcDetail {
-    #[prost(string, tag = "1")]
-    type_url: String,
-    #[prost(bytes = "vec", tag = "2")]
-    value: Vec<u8>,
-}
-
-/// The response to an export request of any signal: they differ only in names.
-#[derive(Clone, PartialEq, prost::Message)]
-struct ExportResponse {
-    #[prost(message, optional, tag = "1")]
-    partial_success: Option<PartialSuccess>,
-}
-
-#[derive(Clone, PartialEq, prost::Message)]
-struct PartialSuccess {
-    #[prost(int64, tag = "1")]
-    rejected: i64,
-    #[prost(string, tag = "2")]
-    error_message: String,
-}
-
 /// The answer to an accepted request. `rejected` items were invalid; a reason without any is a warning.
 pub(crate) fn success(protocol: Protocol, signal: Signal, rejected: u64, reason: Option<String>) -> Response<Body> {
     let partial_success = (rejected > 0 || reason.is_some())
@@ -169,14 +135,13 @@ pub(crate) fn success(protocol: Protocol, signal: Signal, rejected: u64, reason:
             let partial = json!({ name: partial.rejected.to_string(), "errorMessage": partial.error_message });
             json!({ "partialSuccess": partial }).to_string().into_bytes()
         }
-        (_, partial_success) => ExportResponse { partial_success }.encode_to_vec(),
+        (_, partial_success) => OtlpResponse { partial_success }.encode_to_vec(),
     };
     if protocol != Protocol::Grpc {
         return answer(StatusCode::OK, protocol, message);
     }
-    let framed = [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat();
     let trailers = HeaderMap::from_iter([(HeaderName::from_static("grpc-status"), HeaderValue::from_static("0"))]);
-    let body = Full::new(Bytes::from(framed)).with_trailers(std::future::ready(Some(Ok(trailers))));
+    let body = Full::new(Bytes::from(grpc_frame(&message))).with_trailers(std::future::ready(Some(Ok(trailers))));
     let mut response = Response::new(body.boxed());
     response.headers_mut().insert(CONTENT_TYPE, protocol.content_type());
     response
@@ -186,12 +151,7 @@ pub(crate) fn success(protocol: Protocol, signal: Signal, rejected: u64, reason:
 pub(crate) fn refusal(protocol: Protocol, failure: &Failure) -> Response<Body> {
     let Failure { refusal, message } = failure;
     let (status, code, _) = refusal.codes();
-    let retry = RpcDetail {
-        type_url: "type.googleapis.com/google.rpc.RetryInfo".to_owned(),
-        // RetryInfo { retry_delay: Duration { seconds } }
-        value: vec![0x0a, 0x02, 0x08, RETRY_SECONDS as u8],
-    };
-    let details = if refusal.is_temporary() { vec![retry] } else { Vec::new() };
+    let details = if refusal.is_temporary() { vec![RpcDetail::retry_after(RETRY_SECONDS)] } else { Vec::new() };
     let rpc = RpcStatus { code: code.into(), message: message.clone(), details };
     let mut response = match protocol {
         Protocol::Grpc => grpc_error(&rpc),

@@ -2,7 +2,6 @@
 
 use super::body::{self, Allowance, Held};
 use super::compression::Compression;
-use super::hosts::Hosts;
 use super::origins;
 use super::peer::RANK;
 use super::protocol::{self, Body, Protocol};
@@ -16,8 +15,10 @@ use crate::storage::segments::Segments;
 use causet_formats::export_request::{ExportRequest, Signal, Wire, count_items, decode_traces_within};
 use causet_formats::traces::otlp::logs_request::LogsRequest;
 use causet_pipeline::Context;
+use causet_platform::net::headers::bearer_token;
+use causet_platform::net::hosts::Hosts;
 use hyper::body::{Body as _, Incoming};
-use hyper::header::{AUTHORIZATION, CONTENT_ENCODING, EXPECT, ORIGIN};
+use hyper::header::{CONTENT_ENCODING, EXPECT, ORIGIN};
 use hyper::{Method, Request, Response, Version};
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -120,7 +121,7 @@ impl Receiver {
         let is_authorized = self.token.as_ref().map(|token| has_token(request, token));
         // No web page that misuses a name has the token.
         if is_authorized != Some(true) {
-            self.hosts.check_sender(request)?;
+            self.hosts.check_sender(request).map_err(|host| super::hosts::refusal(&host))?;
         }
         let path = request.uri().path();
         let Some((signal, is_grpc)) = protocol::service(path) else {
@@ -276,12 +277,7 @@ impl Receiver {
 
 /// Whether a request has this bearer token.
 pub(crate) fn has_token(request: &Request<Incoming>, token: &str) -> bool {
-    let sent = request.headers().get(AUTHORIZATION).map_or(&b""[..], |value| value.as_bytes());
-    let sent = match sent.split_at_checked(7) {
-        Some((scheme, sent)) if scheme.eq_ignore_ascii_case(b"bearer ") => sent,
-        _ => return false,
-    };
-    is_same(sent, token.as_bytes())
+    bearer_token(request.headers()).is_some_and(|sent| is_same(sent, token.as_bytes()))
 }
 
 /// Compares secrets. The time does not depend on how much of the text is right.

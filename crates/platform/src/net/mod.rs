@@ -1,8 +1,13 @@
 //! Outgoing connections: TCP, TLS and HTTP, for backends, other collectors, databases and the export of spans.
 //!
+//! `hosts`, `headers` and `otlp` are what the collector and the built-in servers decide alike.
+//!
 //! Nothing here repeats a request: a client that records a history must send each operation once.
 
+pub mod headers;
+pub mod hosts;
 pub mod http;
+pub mod otlp;
 pub mod tls;
 
 use tokio::io::{AsyncRead, AsyncWrite};

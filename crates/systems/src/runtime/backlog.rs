@@ -1,6 +1,7 @@
-//! The export requests that wait for a receiver. They are sent in order, and retried with exponential backoff, as in the section
-//! "Failures" of OTLP/HTTP. A request whose response was lost arrives twice, and its spans count once.
+//! The export requests that wait for a receiver. They are sent in order, and retried with exponential backoff and jitter, as the
+//! specification of OTLP asks. A request whose response was lost arrives twice, and its spans count once.
 
+use super::secret::random_number;
 use hyper::body::Bytes;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -12,8 +13,18 @@ const MAX_BACKOFF: Duration = Duration::from_secs(2);
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(60);
 
 pub(super) enum ExportError {
-    Retryable { reason: String, retry_after: Duration },
-    Rejected { reason: String },
+    Retryable {
+        reason: String,
+        retry_after: Duration,
+    },
+    Rejected {
+        reason: String,
+    },
+    /// The receiver has taken all but these spans, and must not get the request again. Without any, it only warns.
+    PartlyRejected {
+        spans: usize,
+        reason: String,
+    },
 }
 
 /// The spans that were lost since the last warning, with the latest reason.
@@ -21,6 +32,8 @@ pub(super) enum ExportError {
 pub(super) struct Losses {
     pub spans: usize,
     pub reason: String,
+    /// The latest warning of a receiver that has taken all spans.
+    pub remark: Option<String>,
 }
 
 impl Losses {
@@ -76,9 +89,16 @@ impl Backlog {
             match post(batch.body.clone()) {
                 Ok(()) => _ = self.remove_oldest(),
                 Err(ExportError::Rejected { reason }) => losses.add(self.remove_oldest(), &reason),
+                Err(ExportError::PartlyRejected { spans: 0, reason }) => {
+                    self.remove_oldest();
+                    losses.remark = Some(reason);
+                }
+                Err(ExportError::PartlyRejected { spans, reason }) => {
+                    losses.add(self.remove_oldest().min(spans), &reason)
+                }
                 Err(ExportError::Retryable { reason, retry_after }) => {
                     let backoff = earlier.map_or(FIRST_BACKOFF, |outage| MAX_BACKOFF.min(2 * outage.backoff));
-                    let next_attempt = now() + retry_after.clamp(backoff, MAX_RETRY_AFTER);
+                    let next_attempt = now() + retry_after.min(MAX_RETRY_AFTER) + with_jitter(backoff);
                     self.outage = Some(Outage { reason, backoff, next_attempt });
                     return;
                 }
@@ -89,6 +109,10 @@ impl Backlog {
     /// Why batches are waiting, if the latest attempt failed.
     pub(super) fn failure(&self) -> Option<&str> {
         self.outage.as_ref().map(|outage| &*outage.reason)
+    }
+
+    pub(super) fn next_attempt(&self) -> Option<Instant> {
+        self.outage.as_ref().map(|outage| outage.next_attempt)
     }
 
     /// Lets the next attempt happen at once.
@@ -112,9 +136,36 @@ impl Backlog {
     }
 }
 
+/// Between half of a backoff and all of it, so that the servers of a cluster don't return to a receiver together.
+fn with_jitter(backoff: Duration) -> Duration {
+    backoff.mul_f64(1.0 - random_number() as f64 / u64::MAX as f64 / 2.0)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn retries_are_spread_out_and_never_earlier_than_the_receiver_asks() {
+        let now = Instant::now();
+        for retry_after in [Duration::ZERO, Duration::from_secs(7), Duration::MAX] {
+            let wait = |_| {
+                let (mut backlog, mut losses) = (Backlog::default(), Losses::default());
+                backlog.push(Batch { body: Bytes::new(), spans: 1 }, &mut losses);
+                backlog.send(
+                    || now,
+                    |_| Err(ExportError::Retryable { reason: String::new(), retry_after }),
+                    &mut losses,
+                );
+                backlog.next_attempt().unwrap() - now
+            };
+            let waits: std::collections::BTreeSet<Duration> = (0..100).map(wait).collect();
+
+            let asked = retry_after.min(MAX_RETRY_AFTER);
+            assert!(waits.len() > 50);
+            assert!(waits.iter().all(|wait| (asked + FIRST_BACKOFF / 2..=asked + FIRST_BACKOFF).contains(wait)));
+        }
+    }
 
     #[test]
     fn each_batch_arrives_in_order_or_is_counted_as_lost() {

@@ -28,14 +28,14 @@ use tokio::time::{sleep, timeout};
 /// The largest part of a file in one request.
 const LARGEST_FILE: usize = 64 << 20;
 /// What a request may have besides two values, and all that it may have before the secret was given.
-const SMALL: usize = 16 << 10;
+pub(super) const SMALL: usize = 16 << 10;
 /// How many connections may hold more than a small request at a time.
 const MOST_LARGE: usize = 8;
 /// How many reads of values, or of files, may be in progress. Their results take memory before they are replies.
 const MAX_READS: usize = 128;
 const MAX_FILE_READS: usize = 8;
 /// The time for giving the secret, and for sending the rest of a large request.
-const PATIENCE: Duration = Duration::from_secs(30);
+pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A client that only closes its side after a command, as `nc` does, gets a reply that takes no longer than this.
 const ABANDONED: Duration = Duration::from_secs(1);
@@ -59,7 +59,7 @@ pub(super) struct Gateway {
     password: Option<(Secret, Vec<u8>)>,
     /// The slots without a connection. The last one is used first, so that servers see few different clients.
     free: Mutex<Vec<u16>>,
-    large: Semaphore,
+    pub(super) large: Semaphore,
     reads: Semaphore,
     /// For the connections that collect a large reply to `MGET`.
     pub(super) collecting: Semaphore,
@@ -104,6 +104,10 @@ impl Gateway {
         self.free.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    pub(super) fn largest_request(&self) -> usize {
+        2 * self.largest + SMALL
+    }
+
     /// The roles of this server, and its leader; `None` if it is stopping.
     pub(super) async fn standing(&self) -> Option<Standing> {
         let (reply, standing) = oneshot::channel();
@@ -123,22 +127,10 @@ pub(super) async fn accept(listener: TcpListener, gateway: Arc<Gateway>) {
             sleep(Duration::from_millis(20)).await;
             continue;
         };
-        let Some(slot) = gateway.free().pop() else {
+        let Some(mut session) = Session::open(&gateway) else {
             let _ =
                 timeout(Duration::from_millis(10), stream.write_all(b"-ERR max number of clients reached\r\n")).await;
             continue;
-        };
-        let (gateway, is_admitted) = (gateway.clone(), gateway.password.is_none());
-        let mut session = Session {
-            gateway,
-            slot,
-            is_new: true,
-            is_admitted,
-            multi: None,
-            version: 2,
-            level: None,
-            parent: None,
-            ends: false,
         };
         tokio::spawn(async move { session.talk(stream).await });
     }
@@ -169,6 +161,22 @@ impl Drop for Session {
 }
 
 impl Session {
+    /// `None` if the server has as many connections as it can take.
+    pub(super) fn open(gateway: &Arc<Gateway>) -> Option<Self> {
+        let slot = gateway.free().pop()?;
+        Some(Self {
+            gateway: gateway.clone(),
+            slot,
+            is_new: true,
+            is_admitted: gateway.password.is_none(),
+            multi: None,
+            version: 2,
+            level: None,
+            parent: None,
+            ends: false,
+        })
+    }
+
     async fn talk(&mut self, mut stream: TcpStream) -> Option<()> {
         stream.set_nodelay(true).ok()?;
         let gateway = self.gateway.clone();
@@ -187,14 +195,7 @@ impl Session {
             () = serve => {}
         }
         drop(outbox);
-        // What the client still sends would reset the connection before it has read why.
-        stream.shutdown().await.ok()?;
-        let mut discarded = vec![0; SMALL];
-        let until = tokio::time::Instant::now() + PATIENCE;
-        while timeout(Duration::from_secs(1), stream.read(&mut discarded)).await.ok()?.ok()? > 0 {
-            (tokio::time::Instant::now() < until).then_some(())?;
-        }
-        Some(())
+        linger(stream).await
     }
 
     /// Performs commands until the connection ends.
@@ -219,7 +220,7 @@ impl Session {
             read.ok().filter(|length| *length > 0 && outbox.is_open())?;
             let mut used = 0;
             while !self.ends {
-                let most = if self.is_admitted { 2 * gateway.largest + SMALL } else { SMALL };
+                let most = if self.is_admitted { gateway.largest_request() } else { SMALL };
                 match resp::request(&input[used..], most) {
                     Ok(None) => break,
                     Ok(Some((words, length))) => {
@@ -283,6 +284,17 @@ impl Session {
         }
         response.await.unwrap_or(Some(Response::Unknown))
     }
+}
+
+/// Closes a connection. What the client still sends would otherwise reset it before the client has read why.
+pub(super) async fn linger(mut stream: TcpStream) -> Option<()> {
+    stream.shutdown().await.ok()?;
+    let mut discarded = vec![0; SMALL];
+    let until = tokio::time::Instant::now() + PATIENCE;
+    while timeout(Duration::from_secs(1), stream.read(&mut discarded)).await.ok()?.ok()? > 0 {
+        (tokio::time::Instant::now() < until).then_some(())?;
+    }
+    Some(())
 }
 
 /// Returns when a client has closed its connection while a command takes long. Otherwise the commands of clients that

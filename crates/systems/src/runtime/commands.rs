@@ -72,7 +72,7 @@ const TRANSACTIONAL_USAGE: &[&str] = &[
     "DBSIZE",
 ];
 
-fn value(bytes: &[u8]) -> Value {
+pub(super) fn value(bytes: &[u8]) -> Value {
     Value::str(&text_of(bytes))
 }
 

@@ -1,8 +1,9 @@
-//! Exports spans in batches, on a thread of its own: to files, and to receivers of OTLP over HTTP. The server never waits
+//! Exports spans in batches, on a thread of its own: to files, and to receivers of OTLP (`otlp.rs`). The server never waits
 //! for it. Failed requests are retried (`backlog.rs`); spans that find no room are counted and lost.
 
-use super::backlog::{Backlog, Batch, ExportError, Losses};
+use super::backlog::{Backlog, Batch, Losses};
 use super::options::Layout;
+use super::otlp::{Endpoint, OtlpProtocol};
 use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
 use crate::formats::json_text;
@@ -11,11 +12,6 @@ use crate::node::Cluster;
 use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, resource};
 use crate::node::record::{SpanRole, attributes};
 use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
-use causet_platform::net;
-use causet_platform::net::http::HttpConnection;
-use hyper::body::Bytes;
-use hyper::header::{CONTENT_TYPE, HOST, HeaderName, HeaderValue, RETRY_AFTER};
-use hyper::{HeaderMap, Request, Response, Uri};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -26,10 +22,11 @@ use std::time::{Duration, Instant};
 /// How many spans may wait, and how many go into one request.
 const MOST_WAITING: usize = 200_000;
 const BATCH: usize = 2000;
+/// A gRPC server rejects a larger request by default.
+const MAX_REQUEST_BYTES: usize = 4 << 20;
 /// The pause between batches. That of a complete recording in a file is short, since a crash loses what waits.
 const PAUSE: Duration = Duration::from_millis(500);
 const SHORT_PAUSE: Duration = Duration::from_millis(5);
-const PATIENCE: Duration = Duration::from_secs(5);
 const BETWEEN_WARNINGS: Duration = Duration::from_secs(10);
 
 #[derive(Default)]
@@ -62,7 +59,8 @@ impl Exporter {
         if options.spans.is_empty() {
             return Ok(None);
         }
-        let sinks: Vec<Sink> = options.spans.iter().map(Sink::open).collect::<Result<_, _>>()?;
+        let open = |target| Sink::open(target, options.otlp_protocol);
+        let sinks: Vec<Sink> = options.spans.iter().map(open).collect::<Result<_, _>>()?;
         let is_eager = options.sample >= 1.0 && sinks.iter().all(|sink| matches!(sink, Sink::File(..)));
         let (queue, tell) = (Arc::new(Queue::default()), tell.clone());
         let (of_thread, origin) = (queue.clone(), Origin { system, layout, incarnation });
@@ -101,7 +99,7 @@ fn work(queue: &Queue, mut sinks: Vec<Sink>, origin: &Origin, pause: Duration, t
         sinks.iter_mut().for_each(|sink| sink.retry(is_last, &mut losses));
         for batch in spans.chunks(BATCH) {
             let store = origin.store(batch);
-            sinks.iter_mut().for_each(|sink| sink.write(&store, &mut losses));
+            sinks.iter_mut().for_each(|sink| sink.write(&store, batch, origin, &mut losses));
         }
         if is_last {
             sinks.drain(..).for_each(|sink| sink.close(&mut losses));
@@ -116,7 +114,10 @@ fn work(queue: &Queue, mut sinks: Vec<Sink>, origin: &Origin, pause: Duration, t
         if is_last {
             return;
         }
-        std::thread::park_timeout(pause);
+        // Waiting for the next round would take the jitter out of a retry.
+        let retries = sinks.iter().filter_map(Sink::next_attempt);
+        let waits = retries.map(|attempt| attempt.saturating_duration_since(Instant::now()));
+        std::thread::park_timeout(waits.fold(pause, Duration::min));
     }
 }
 
@@ -124,10 +125,11 @@ fn warning(losses: &Losses, sinks: &[Sink]) -> Option<String> {
     if losses.spans > 0 {
         return Some(format!("{} spans are lost: {}", losses.spans, losses.reason));
     }
-    sinks.iter().find_map(|sink| match sink {
+    let failure = sinks.iter().find_map(|sink| match sink {
         Sink::File(..) => None,
         Sink::Otlp(_, backlog) => Some(format!("spans are queued for a retry: {}", backlog.failure()?)),
-    })
+    });
+    failure.or_else(|| losses.remark.clone())
 }
 
 enum Sink {
@@ -136,30 +138,21 @@ enum Sink {
 }
 
 impl Sink {
-    fn open(target: &SpanTarget) -> Result<Self, String> {
-        let (url, further) = match target {
-            SpanTarget::Otlp { url, headers } => (url, headers),
+    fn open(target: &SpanTarget, protocol: OtlpProtocol) -> Result<Self, String> {
+        match target {
+            SpanTarget::Otlp { url, headers } => {
+                Ok(Self::Otlp(Box::new(Endpoint::new(url, headers, protocol)?), Backlog::default()))
+            }
             SpanTarget::File(path) => {
                 let file = OpenOptions::new().read(true).append(true).create(true).open(path).and_then(end_line);
                 let file = file.map_err(|error| format!("{}: {error}", path.display()))?;
-                return Ok(Self::File(file, path.display().to_string()));
+                Ok(Self::File(file, path.display().to_string()))
             }
-        };
-        let malformed = || format!("`{url}`: expected a URL of OTLP over HTTP, such as http://127.0.0.1:4318");
-        let whole =
-            if url.ends_with("/v1/traces") { url.clone() } else { format!("{}/v1/traces", url.trim_end_matches('/')) };
-        let uri = whole.parse::<Uri>().ok().filter(|uri| uri.scheme_str() == Some("http")).ok_or_else(malformed)?;
-        let host = uri.authority().and_then(|host| HeaderValue::from_str(host.as_str()).ok()).ok_or_else(malformed)?;
-        let mut headers =
-            HeaderMap::from_iter([(HOST, host), (CONTENT_TYPE, HeaderValue::from_static("application/x-protobuf"))]);
-        for (name, value) in further {
-            let pair = HeaderName::try_from(name).ok().zip(HeaderValue::try_from(value).ok());
-            headers.extend([pair.ok_or_else(|| format!("the header `{name}` is malformed"))?]);
         }
-        Ok(Self::Otlp(Box::new(Endpoint { uri, headers }), Backlog::default()))
     }
 
-    fn write(&mut self, store: &SpanStore, losses: &mut Losses) {
+    /// `store` has the same spans as `spans`.
+    fn write(&mut self, store: &SpanStore, spans: &[Span], origin: &Origin, losses: &mut Losses) {
         match self {
             Self::File(file, name) => {
                 let mut lines = Vec::new();
@@ -168,13 +161,27 @@ impl Sink {
                 }
             }
             Self::Otlp(endpoint, backlog) => {
-                backlog.push(Batch { body: export_request::encode(store).into(), spans: store.len() }, losses);
+                let body = export_request::encode(store);
+                if body.len() > MAX_REQUEST_BYTES && spans.len() > 1 {
+                    let parts = body.len().div_ceil(MAX_REQUEST_BYTES);
+                    drop(body);
+                    for part in spans.chunks(spans.len().div_ceil(parts)) {
+                        self.write(&origin.store(part), part, origin, losses);
+                    }
+                    return;
+                }
+
+                backlog.push(Batch { body: body.into(), spans: store.len() }, losses);
                 // One failure in a round is enough: each may take the whole timeout.
                 if backlog.failure().is_none() {
                     backlog.send(Instant::now, |body| endpoint.export(body), losses);
                 }
             }
         }
+    }
+
+    fn next_attempt(&self) -> Option<Instant> {
+        if let Self::Otlp(_, backlog) = self { backlog.next_attempt() } else { None }
     }
 
     fn retry(&mut self, is_last: bool, losses: &mut Losses) {
@@ -199,39 +206,6 @@ fn end_line(mut file: File) -> io::Result<File> {
         file.write_all(b"\n")?;
     }
     Ok(file)
-}
-
-struct Endpoint {
-    uri: Uri,
-    headers: HeaderMap,
-}
-
-impl Endpoint {
-    fn export(&self, body: Bytes) -> Result<(), ExportError> {
-        let threads = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let request = async { tokio::time::timeout(PATIENCE, self.post(body)).await? };
-        let response = threads.and_then(|threads| threads.block_on(request)).map_err(|error| {
-            ExportError::Retryable { reason: format!("{}: {error}", self.uri), retry_after: Duration::ZERO }
-        })?;
-
-        let reason = format!("{}: the answer is {}", self.uri, response.status());
-        let seconds = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
-        match response.status().as_u16() {
-            200..300 => Ok(()),
-            429 | 502..=504 => {
-                Err(ExportError::Retryable { reason, retry_after: Duration::from_secs(seconds.unwrap_or(0)) })
-            }
-            _ => Err(ExportError::Rejected { reason }),
-        }
-    }
-
-    async fn post(&self, body: Bytes) -> io::Result<Response<()>> {
-        let address = format!("{}:{}", self.uri.host().unwrap_or_default(), self.uri.port_u16().unwrap_or(80));
-        let mut connection = HttpConnection::http1(net::connect(address).await?).await.map_err(io::Error::other)?;
-        let mut request = Request::post(self.uri.path()).body(body).map_err(io::Error::other)?;
-        *request.headers_mut() = self.headers.clone();
-        Ok(connection.begin(request).await.map_err(io::Error::other)?.map(drop))
-    }
 }
 
 /// The process that the spans are from.

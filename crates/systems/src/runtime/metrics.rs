@@ -4,8 +4,9 @@ use super::clients::Gateway;
 use super::input::Standing;
 use crate::algorithms::cache::hits::Hits;
 use crate::node::{LogRole, LogStatus};
+use causet_platform::net::headers::bearer_token;
 use hyper::body::Incoming;
-use hyper::header::{AUTHORIZATION, CONTENT_TYPE, WWW_AUTHENTICATE};
+use hyper::header::{CONTENT_TYPE, WWW_AUTHENTICATE};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
@@ -74,7 +75,7 @@ pub(super) async fn accept(listener: TcpListener, gateway: Arc<Gateway>) {
 async fn respond(request: Request<Incoming>, gateway: &Gateway) -> hyper::http::Result<Response<String>> {
     let response = Response::builder().header(CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8");
 
-    let token = request.headers().get(AUTHORIZATION).and_then(|header| header.as_bytes().strip_prefix(b"Bearer "));
+    let token = bearer_token(request.headers());
     if gateway.is_secret(token.unwrap_or_default()) == Some(false) {
         let response = response.status(StatusCode::UNAUTHORIZED).header(WWW_AUTHENTICATE, "Bearer");
         return response.body("send the server's secret as a bearer token\n".to_owned());

@@ -2,7 +2,7 @@
 //!
 //! A process has one server of the system, and one client of the system for each connection that it accepts; so any
 //! process takes any request, and the system's own client finds the leader and retries. One thread steps all these nodes
-//! (`engine`, with `surroundings` as their environment) and serves the sockets (`peers`, `clients`, `metrics`). One thread owns the
+//! (`engine`, with `surroundings` as their environment) and serves the sockets (`peers`, `clients`, `http`, `metrics`). One thread owns the
 //! disk (`disk`, `index`, `wal`), and one exports spans (`tracer`, `export`). `startup`, `handshake` and `roster` keep a
 //! server out of the cluster whose folder is the wrong one or has lost data.
 
@@ -17,6 +17,7 @@ mod export;
 #[doc(hidden)]
 pub mod fuzzing;
 mod handshake;
+mod http;
 mod index;
 mod input;
 mod jobs;
@@ -24,6 +25,7 @@ mod members;
 mod metrics;
 mod multi;
 mod options;
+mod otlp;
 mod peers;
 mod pipelined;
 mod replies;
@@ -42,9 +44,12 @@ mod upgrade;
 mod wal;
 
 pub use options::{ServeOptions, SpanTarget};
+#[doc(hidden)]
+pub use otlp::OtlpProtocol;
 pub use tasks::{MapReduceProgram, ShellProgram, WordCount};
 
 use crate::node::System;
+use causet_platform::net::hosts::Hosts;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -100,6 +105,10 @@ pub fn serve(
             Some(address) => Some(listen(address, options).await?),
             None => None,
         };
+        let for_http = match &options.http {
+            Some(address) => Some((listen(address, options).await?, Hosts::new([address].into_iter(), None)?)),
+            None => None,
+        };
         let (about, tried, (inbox, inputs)) = (system.about(), Arc::new(Semaphore::new(0)), mpsc::channel(INBOX));
         let handshake = Arc::new(handshake::Handshake::new(about, options, layout));
         let links = peers::connect(for_servers, options, layout, &handshake, &tried, &inbox, &tell);
@@ -113,6 +122,10 @@ pub fn serve(
             let gateway = Arc::new(clients::Gateway::new(about, options, layout, handshake.upgrade.clone(), inbox));
             tokio::spawn(clients::accept(for_clients, gateway.clone()));
             tell(ServerNews::Ready { clients, servers });
+            if let Some(((listener, address), hosts)) = for_http {
+                tokio::spawn(http::accept(listener, gateway.clone(), hosts));
+                tell(ServerNews::Milestone(format!("serves the cache at http://{address}")));
+            }
             if let Some((listener, address)) = for_metrics {
                 tokio::spawn(metrics::accept(listener, gateway));
                 tell(ServerNews::Metrics(address));

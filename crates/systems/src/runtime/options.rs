@@ -1,7 +1,7 @@
 //! The settings of a server, and the ids of the nodes that follow from them.
 
 use super::disk::Claim;
-use super::{MapReduceProgram, WordCount};
+use super::{MapReduceProgram, OtlpProtocol, WordCount};
 use crate::node::{Cluster, Mutant, NodeId, Setup, SystemInfo};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ const SHORTEST_SECRET: usize = 16;
 pub enum SpanTarget {
     /// They are appended to a file, as lines of OTLP JSON.
     File(PathBuf),
-    /// They are sent to a receiver of OTLP over HTTP.
+    /// They are sent to a receiver of OTLP.
     Otlp {
         /// Such as `http://127.0.0.1:4318`.
         url: String,
@@ -71,6 +71,9 @@ pub struct ServeOptions {
     pub listen: String,
     /// Where it serves `/metrics` for Prometheus, as `HOST:PORT`.
     pub metrics: Option<String>,
+    /// For `cache`: where it serves its HTTP API, as `HOST:PORT`.
+    #[doc(hidden)]
+    pub http: Option<String>,
     /// Options of the system; the same on all servers.
     pub options: Vec<(String, String)>,
     /// A known bug to enable.
@@ -79,6 +82,9 @@ pub struct ServeOptions {
     pub secret: Option<Vec<u8>>,
     /// Where spans go; without any target, none are made.
     pub spans: Vec<SpanTarget>,
+    /// How spans travel to a receiver of OTLP.
+    #[doc(hidden)]
+    pub otlp_protocol: OtlpProtocol,
     /// The share of the traces that is kept, above 0 and at most 1.
     pub sample: f64,
     /// How far the clock may be from the true time.
@@ -101,10 +107,12 @@ impl ServeOptions {
             data,
             listen: "127.0.0.1:6379".to_owned(),
             metrics: None,
+            http: None,
             options: Vec::new(),
             mutant: None,
             secret: None,
             spans: Vec::new(),
+            otlp_protocol: OtlpProtocol::Http,
             sample: 1.0,
             clock_uncertainty: Duration::from_millis(7),
             files: None,
@@ -122,8 +130,13 @@ impl ServeOptions {
         }
         let has_port =
             |address: &&String| address.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-        if let Some(address) =
-            self.cluster.iter().chain([&self.listen]).chain(&self.metrics).find(|address| !has_port(address))
+        if let Some(address) = self
+            .cluster
+            .iter()
+            .chain([&self.listen])
+            .chain(&self.metrics)
+            .chain(&self.http)
+            .find(|address| !has_port(address))
         {
             return Err(format!("address `{address}`: expected HOST:PORT"));
         }
@@ -132,6 +145,9 @@ impl ServeOptions {
         }
         if !(self.sample > 0.0 && self.sample <= 1.0) {
             return Err("the share of sampled traces must be above 0 and at most 1".to_owned());
+        }
+        if self.http.is_some() && about.entry.id != "cache" {
+            return Err("--http: only cache has an HTTP API".to_owned());
         }
         if self.files.is_some() && about.entry.id != "mapreduce" {
             return Err("only mapreduce runs jobs on files".to_owned());

@@ -12,7 +12,7 @@ use tokio::net::tcp::WriteHalf;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout, timeout_at};
 
-const MAX_UNREAD_BYTES: usize = 256 << 20;
+pub(super) const MAX_UNREAD_BYTES: usize = 256 << 20;
 /// What a batch of replies costs besides its bytes.
 const BATCH_OVERHEAD_BYTES: usize = 64;
 /// With more unread bytes than this, the commands of a client wait for as long as it keeps reading.
