@@ -105,3 +105,26 @@ fn a_duplicate_delivery_shows_no_third_one() {
     let report = Desk::with(&[("h", history)]).run("check h --model fifo-queue --json").exits(1).json();
     assert_eq!(report["results"][0]["counterexamples"][0]["operations"].as_array().unwrap().len(), 3);
 }
+
+#[test]
+fn the_start_of_one_key_does_not_put_the_blame_on_a_correct_read_of_another() {
+    let operations = [
+        ("get", "x", json!(1)),
+        ("get", "x", json!(null)),
+        ("get", "y", json!(null)),
+        ("put", "y", json!(1)),
+        ("get", "y", json!(null)),
+    ];
+    let lines = operations.iter().enumerate().map(|(at, (function, key, value))| {
+        let field = if *function == "put" { "input" } else { "output" };
+        format!(
+            "{}\n",
+            json!({"process": 0, "f": function, "key": key, field: value, "call": 2 * at, "return": 2 * at + 1})
+        )
+    });
+
+    Desk::with(&[("h", lines.collect::<String>())]).run("check h --model kv").exits(1).says_all(&[
+        r#"stale read of "x": get returned null (line 2)"#,
+        r#"lost write to "y": get returned null (line 5)"#,
+    ]);
+}

@@ -12,7 +12,7 @@ use crate::models::store::{CONTENTS, Store, first_contents};
 use crate::models::{AnyModel, Guess, ModelEntry, Options};
 use crate::order::Sort;
 use crate::properties::{self, Decide, PropertyEntry};
-use crate::verdict::{Because, Cause, CauseKind, Outcome, Verdict};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use crate::vocabulary::is_unset;
 
 /// The maximum number of keys whose initial values are tried one by one.
@@ -71,7 +71,9 @@ impl Prepared<'_> {
         }
         if self.has_single_values() {
             let separate = self.with_resolved_starts(property, outcome);
-            return if self.explains_more(&separate, &with_one) { separate } else { with_one };
+            let is_better =
+                self.explains_more(&separate, &with_one) || self.gets_further_in_a_key(&separate, &with_one);
+            return if is_better { separate } else { with_one };
         }
         if self.history.begins_late() {
             return self.with_separate_starts(property, option, outcome);
@@ -207,6 +209,15 @@ impl Prepared<'_> {
             _ => None,
         };
         one.violated.len() < other.violated.len() || (one.violated == other.violated && reach(one) > reach(other))
+    }
+
+    /// Whether the same keys are violated, and one outcome blames a later operation of some key. A value that explains the first
+    /// reads of one key may contradict the correct ones of another.
+    fn gets_further_in_a_key(&self, one: &Outcome, other: &Outcome) -> bool {
+        let (Verdict::Violated(ours), Verdict::Violated(theirs)) = (&one.verdict, &other.verdict) else { return false };
+        let reach = |example: &Counterexample| example.failed_at.map(|failed| self.history.operation(failed).ret);
+        let mut pairs = ours.iter().zip(theirs).filter(|(ours, theirs)| ours.partition == theirs.partition);
+        one.violated == other.violated && pairs.any(|(ours, theirs)| reach(ours) > reach(theirs))
     }
 
     /// The outcome for keys or registers in a history file. A key that is only valid if the store was not empty is unknown.
