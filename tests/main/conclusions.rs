@@ -128,3 +128,26 @@ fn the_start_of_one_key_does_not_put_the_blame_on_a_correct_read_of_another() {
         r#"lost write to "y": get returned null (line 5)"#,
     ]);
 }
+
+#[test]
+fn a_program_gets_the_line_numbers_of_a_shortened_value() {
+    let long = "v".repeat(100);
+    let add = json!({"process": 0, "f": "add", "input": long, "call": 0, "return": 1});
+    let miss = json!({"process": 0, "f": "contains", "input": long, "output": false, "call": 2, "return": 3});
+    let history = format!("{add}\n{miss}\n");
+
+    let context = Context::default();
+    let report = check(&read_bytes("h", history.as_bytes(), &context), &CheckOptions::default(), &context);
+    assert_eq!(report.results[0].counterexamples[0].conclusion().text, conclusion(&history)["text"]);
+}
+
+#[test]
+fn each_transaction_has_its_own_line_and_a_label_with_what_it_read() {
+    let append = [(); 2].map(|()| json!([["append", "x", 1]]));
+    let history = serial("txn", &[append, [json!([["r", "x", null]]), json!([["r", "x", []]])]]);
+    Desk::with(&[("h", history)]).run("check h --property strict-serializable").exits(1).says_all(&[
+        "T2 (line 2) read x = [], before T1 appended 1 to x\n",
+        "T1 (process 0): append 1 to x (line 1)",
+        "h:2  read x = []",
+    ]);
+}

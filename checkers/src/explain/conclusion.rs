@@ -85,6 +85,11 @@ impl Conclusion {
         matches!(kind, "conclusion" | "clause" | "legal")
     }
 
+    /// Whether steps of this kind are only for programs, and not shown.
+    pub fn is_mark(kind: &str) -> bool {
+        Self::is_part(kind) || kind == Self::FORMERLY_UNNAMED
+    }
+
     /// The conclusion of some steps; `None` if these are only premises.
     pub fn among(steps: &[StepView<'_>]) -> Option<Self> {
         Self::from_parts(steps).or_else(|| Self::from_released(steps))
@@ -92,9 +97,9 @@ impl Conclusion {
 
     /// The position of the step that only repeats the conclusion.
     pub fn headline(steps: &[StepView<'_>]) -> Option<usize> {
-        let concluding = ConcludingStep::among(steps)?;
-        (concluding.position == 0 || concluding.anomaly.is_some() || steps[concluding.position].kind == "anomaly")
-            .then_some(concluding.position)
+        let position = concluding_step(steps)?;
+        let kind = steps[position].kind;
+        (position == 0 || kind == "anomaly" || AnomalyName::of_step(kind).is_some()).then_some(position)
     }
 
     /// The conclusion in one line. `locate` says where an operation is, as in `line 7`.
@@ -147,11 +152,10 @@ impl Conclusion {
 
     /// Parses the steps of a stored report or of a program, which have only the words "ID: FROM, but TO had …".
     fn from_released(steps: &[StepView<'_>]) -> Option<Self> {
-        let ConcludingStep { position, anomaly } = ConcludingStep::among(steps)?;
-        let StepView { kind, from, to, text } = steps[position];
+        let StepView { kind, from, to, text } = steps[concluding_step(steps)?];
         let (anomaly, text) = match text.split_once(": ") {
             Some((id, rest)) if kind == "anomaly" || id == kind => (AnomalyName::with_id(id), rest),
-            _ => (anomaly.unwrap_or(AnomalyName::NoValidOrder), text),
+            _ => (AnomalyName::of_step(kind).unwrap_or(AnomalyName::NoValidOrder), text),
         };
 
         let objection = find_outside_values(text, ", but ").or_else(|| find_outside_values(text, LEGAL_RESULTS));
@@ -164,41 +168,29 @@ impl Conclusion {
     }
 }
 
-/// The position of some words in a sentence, unless they are only inside the strings that it quotes.
+/// The position of some words in a sentence, outside the strings that it quotes.
 fn find_outside_values(sentence: &str, words: &str) -> Option<usize> {
     let mut is_quoted = false;
     let mut letters = sentence.char_indices();
     while let Some((position, letter)) = letters.next() {
-        let is_at_words = sentence[position..].starts_with(words);
         match letter {
-            _ if is_at_words && !is_quoted => return Some(position),
+            _ if !is_quoted && sentence[position..].starts_with(words) => return Some(position),
             '"' => is_quoted = !is_quoted,
             '\\' => drop(letters.next()),
-            // A shortened string has no closing quote.
-            '…' if sentence[position + letter.len_utf8()..].starts_with(words) => is_quoted = false,
             _ => {}
         }
     }
-    None
+
+    // A shortened string has no closing quote.
+    sentence.find(words).filter(|&first| sentence.contains('…') && sentence.rfind(words) == Some(first))
 }
 
-/// The step of an argument that says what went wrong, judging by the kinds of the steps.
-pub(crate) struct ConcludingStep<'a> {
-    pub position: usize,
-    /// The anomaly that its kind names, such as `wrong-total`.
-    pub anomaly: Option<AnomalyName<'a>>,
-}
-
-impl<'a> ConcludingStep<'a> {
-    pub(crate) fn among(steps: &[StepView<'a>]) -> Option<Self> {
-        let find = |kind: &str| steps.iter().position(|step| step.kind == kind);
-        let first = steps.iter().position(|step| !PREMISES.contains(&step.kind))?;
-        Some(match (find("anomaly"), AnomalyName::of_step(steps[first].kind)) {
-            (Some(position), _) => Self { position, anomaly: None },
-            (None, None) => Self { position: find("refused").unwrap_or(first), anomaly: None },
-            (None, anomaly) => Self { position: first, anomaly },
-        })
-    }
+/// The position of the step that says what went wrong, judging by the kinds of the steps.
+pub(crate) fn concluding_step(steps: &[StepView<'_>]) -> Option<usize> {
+    let find = |kind: &str| steps.iter().position(|step| step.kind == kind);
+    let first = steps.iter().position(|step| !PREMISES.contains(&step.kind))?;
+    let refused = find("refused").filter(|_| AnomalyName::of_step(steps[first].kind).is_none());
+    find("anomaly").or(refused).or(Some(first))
 }
 
 impl Counterexample {

@@ -11,9 +11,9 @@ mod timeline;
 
 #[doc(hidden)]
 pub use crate::query::assert_linearizable;
-pub(crate) use conclusion::{ConcludingStep, Sentence};
 #[doc(hidden)]
 pub use conclusion::{Conclusion, StepView};
+pub(crate) use conclusion::{Sentence, concluding_step};
 pub use etcd::etcd_words;
 #[doc(hidden)]
 pub use names::AnomalyName;
@@ -100,7 +100,7 @@ pub fn text(history: &History, counterexample: &Counterexample, style: Style) ->
 
     let headline = Conclusion::headline(&steps);
     for (position, depth) in case_depths(steps.iter().map(|step| step.kind)).enumerate() {
-        if Some(position) != headline && steps[position].kind != Conclusion::FORMERLY_UNNAMED {
+        if Some(position) != headline && !Conclusion::is_mark(steps[position].kind) {
             text.push_str(&format!("{}- {}\n", "  ".repeat(depth), steps[position].text));
         }
     }

@@ -89,33 +89,35 @@ impl<'h> IsolationAnalysis<'h> {
             false if made.history.steps().is_lowered => "no order of the writes explains all reads and predicate reads",
             false => "values were written more than once, and no order of the writes explains all reads",
         };
-        let contested = (0..made.keys.len() as u32).map(|key| Vec::from_iter(made.chains(key))).max_by_key(Vec::len);
-        let writes = contested.iter().flatten().take(PAIRS);
-        let writes = Vec::from_iter(
-            writes.map(|chain| format!("{} {}", narrator.name(chain.first), narrator.wrote(chain.start))),
-        );
-
-        let mut because = headline(AnomalyName::NoValidOrder.id(), made.span(0).operation, text, &writes.join("; "));
-        because.extend(narrator.introductions());
         let mut cases = Vec::new();
         let limits = Budget { steps: Some(PAIR_STEPS), ..budget.clone() };
-        if self.cases(level, &mut limits.meter(), PAIRS, &mut cases) == Ok(true) {
-            for Case { assumed, wrong } in &cases {
-                for (earlier, later) in assumed {
-                    let (first, second) = (narrator.name(earlier.last), narrator.name(later.first));
-                    let text = format!(
-                        "if {first} {} before {second} {}:",
-                        narrator.wrote(earlier.version),
-                        narrator.wrote(later.start)
-                    );
-                    let (from, to) = (made.span(earlier.last).operation, made.span(later.first).operation);
-                    because.push(Because { kind: "case", from, to: Some(to), text });
-                }
-                match wrong {
-                    Judgement::Circular(cycle) => because.extend(cycle.links.iter().map(|link| narrator.link(link))),
-                    Judgement::Odd(finding) => because.push(narrator.finding(finding)),
-                    _ => {}
-                }
+        if self.cases(level, &mut limits.meter(), PAIRS, &mut cases) != Ok(true) {
+            cases.clear();
+        }
+
+        // The headline is about the key whose order the cases try first, or else the one with the most writes.
+        let tried = cases.first().and_then(|case| Some(case.assumed.first()?.0.key));
+        let contested = tried.or_else(|| (0..made.keys.len() as u32).max_by_key(|&key| made.chains(key).count()));
+        let writes = contested.into_iter().flat_map(|key| made.chains(key)).take(PAIRS);
+        let writes = Vec::from_iter(writes.map(|chain| narrator.evidence(chain.first, narrator.wrote(chain.start))));
+
+        let mut because = headline(AnomalyName::NoValidOrder.id(), made.span(0).operation, text, &writes);
+        because.extend(narrator.introductions());
+        for Case { assumed, wrong } in &cases {
+            for (earlier, later) in assumed {
+                let (first, second) = (narrator.name(earlier.last), narrator.name(later.first));
+                let text = format!(
+                    "if {first} {} before {second} {}:",
+                    narrator.wrote(earlier.version),
+                    narrator.wrote(later.start)
+                );
+                let (from, to) = (made.span(earlier.last).operation, made.span(later.first).operation);
+                because.push(Because { kind: "case", from, to: Some(to), text });
+            }
+            match wrong {
+                Judgement::Circular(cycle) => because.extend(cycle.links.iter().map(|link| narrator.link(link))),
+                Judgement::Odd(finding) => because.push(narrator.finding(finding)),
+                _ => {}
             }
         }
         let operations = narrator.operations();

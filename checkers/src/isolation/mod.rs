@@ -45,4 +45,4 @@ pub(crate) use shrink::shrink;
 pub(crate) use table::has_predicates;
 pub(crate) use words::ENGINE;
 #[doc(hidden)]
-pub use words::step_words;
+pub use words::transaction_words;

@@ -10,7 +10,7 @@
 
 use super::levels::{Anomaly, Level};
 use super::predicate::Predicate;
-use super::words::{ENGINE, bare, headline, step_words};
+use super::words::{ENGINE, Evidence, bare, headline, step_words};
 use crate::history::{Action, History, NIL, Status, Step, Steps, Value, commit_version, parts, predicate_read, steps};
 use crate::intern::{Ids, intern};
 use crate::models::Unsupported;
@@ -160,10 +160,11 @@ impl<'h> Table<'h> {
                 let all = steps(self.history.operation(from)).into_iter().flatten();
                 let said = Vec::from_iter(all.filter_map(|step| step_words(step, true))).join(", ");
                 let introduction = format!("T1 (process {}): {said}", self.history.process(from as usize));
-                let evidence = format!("T1 read where {}, but {detail}", self.predicates[*predicate as usize]);
+                let predicate = format!("read where {}, but {detail}", self.predicates[*predicate as usize]);
+                let evidence = Evidence { operation: from, subject: "T1".to_owned(), predicate };
 
-                let mut because = headline(kind, from, summary, &evidence);
-                let steps = [("transaction", introduction), (kind, evidence)];
+                let steps = [("transaction", introduction), (kind, evidence.text())];
+                let mut because = headline(kind, from, summary, &[evidence]);
                 because.extend(steps.map(|(kind, text)| Because { kind, from, to: None, text }));
                 return Some(Counterexample {
                     operations: vec![from],

@@ -160,36 +160,80 @@ impl<'t, 'h> Narrator<'t, 'h> {
         }
     }
 
+    pub(super) fn evidence(&self, transaction: u32, predicate: String) -> Evidence {
+        Evidence { operation: self.made.span(transaction).operation, subject: self.name(transaction), predicate }
+    }
+
     pub(super) fn link(&self, link: &Link) -> Because {
+        let kind = match link.relation {
+            Relation::Ww { .. } => "ww",
+            Relation::Wr { .. } => "wr",
+            Relation::Rw { .. } => "rw",
+            Relation::Seen { .. } => "seen",
+            Relation::Session => "session",
+            Relation::Time => "realtime",
+        };
+        let operation = |one| self.made.span(one).operation;
+        Because { kind, from: operation(link.from), to: Some(operation(link.to)), text: self.dependency(link).text() }
+    }
+
+    fn dependency(&self, link: &Link) -> Evidence {
         let (from, to) = (self.name(link.from), self.name(link.to));
-        let (kind, text) = match link.relation {
+        let (subject, predicate) = match link.relation {
             Relation::Ww { first, second } => {
-                ("ww", format!("{to} {}, after {from} {}", self.wrote(second), self.wrote(first)))
+                (link.to, format!("{}, after {from} {}", self.wrote(second), self.wrote(first)))
             }
             Relation::Wr { version } if self.is_missed(link.to, version) => {
-                ("wr", format!("{to} read {}, after {from} {}", self.read(link.to, version), self.wrote(version)))
+                (link.to, format!("read {}, after {from} {}", self.read(link.to, version), self.wrote(version)))
             }
-            Relation::Wr { version } => {
-                ("wr", format!("{to} read {}, which {from} wrote", self.read(link.to, version)))
-            }
+            Relation::Wr { version } => (link.to, format!("read {}, which {from} wrote", self.read(link.to, version))),
             Relation::Rw { read, later } => {
-                ("rw", format!("{from} read {}, before {to} {}", self.read(link.from, read), self.wrote(later)))
+                (link.from, format!("read {}, before {to} {}", self.read(link.from, read), self.wrote(later)))
             }
             Relation::Seen { witness, first, second } => {
                 let (witness, seen, read) = (self.name(witness), self.wrote(first), self.read(witness, second));
-                ("seen", format!("{from} {seen} before {to} did: {witness} had seen {from}, but read {read}"))
+                (link.from, format!("{seen} before {to} did: {witness} had seen {from}, but read {read}"))
             }
-            Relation::Session => ("session", format!("{from} was before {to} in the same session")),
-            Relation::Time => ("realtime", format!("{from} returned before {to} was called")),
+            Relation::Session => (link.from, format!("was before {to} in the same session")),
+            Relation::Time => (link.from, format!("returned before {to} was called")),
         };
-        let operation = |one| self.made.span(one).operation;
-        Because { kind, from: operation(link.from), to: Some(operation(link.to)), text }
+        self.evidence(subject, predicate)
     }
 }
 
-/// A step of a transaction: `read x = 1`, or `read x` if it has no result.
+/// A statement about one transaction, such as "T2 read x = 1". A headline puts the transaction's line after its name.
+pub(super) struct Evidence {
+    pub operation: u32,
+    pub subject: String,
+    pub predicate: String,
+}
+
+impl Evidence {
+    pub(super) fn text(&self) -> String {
+        format!("{} {}", self.subject, self.predicate)
+    }
+}
+
+/// A transaction as `read x = 1, append 2 to y`; `None` for any other operation.
 #[doc(hidden)]
-pub fn step_words(step: &Value, has_result: bool) -> Option<String> {
+pub fn transaction_words(input: &Value, status: Status, output: &Value) -> Option<String> {
+    let has_output = status == Status::Ok && !output.is_nil();
+    let steps = if has_output { output } else { input }.as_list().filter(|steps| !steps.is_empty())?;
+    let words = steps.iter().map(|step| match step.as_pair() {
+        Some((name, version)) if name.as_str() == Some("commit-version") => Some(format!("commit version {version}")),
+        _ => step_words(step, has_output),
+    });
+
+    let outcome = match status {
+        Status::Ok => "",
+        Status::Info => " → ?",
+        Status::Fail => " → failed",
+    };
+    Some(words.collect::<Option<Vec<_>>>()?.join(", ") + outcome)
+}
+
+/// A step of a transaction: `read x = 1`, or `read x` if it has no result.
+pub(super) fn step_words(step: &Value, has_result: bool) -> Option<String> {
     if let Some((predicate, rows)) = predicate_read(step) {
         let rows = if has_result { format!(" → {}", brief(rows)) } else { String::new() };
         return Some(format!("read where {}{rows}", Predicate::parse(predicate)?));
@@ -205,9 +249,12 @@ pub fn step_words(step: &Value, has_result: bool) -> Option<String> {
 }
 
 /// The first steps of a counterexample: the anomaly, what it means, and the evidence with its keys and values.
-pub(super) fn headline(id: &str, operation: u32, summary: &str, evidence: &str) -> Vec<Because> {
-    let sentence =
-        Sentence::default().say(summary).say(if evidence.is_empty() { "" } else { ": " }).cite(operation, evidence);
+pub(super) fn headline(id: &str, operation: u32, summary: &str, evidence: &[Evidence]) -> Vec<Because> {
+    let mut sentence = Sentence::default().say(summary);
+    for (position, Evidence { operation, subject, predicate }) in evidence.iter().enumerate() {
+        let separator = if position == 0 { ": " } else { "; " };
+        sentence = sentence.cite(*operation, format!("{separator}{subject}")).say(format!(" {predicate}"));
+    }
     Conclusion::new(AnomalyName::with_id(id), operation, None, sentence).steps()
 }
 
@@ -288,9 +335,9 @@ impl Transactions<'_> {
             cycle.links.iter().filter(|link| !matches!(link.relation, Relation::Session | Relation::Time)),
         );
         on_keys.order_by_key(|link| !matches!(link.relation, Relation::Rw { .. } | Relation::Seen { .. }));
-        let evidence = Vec::from_iter(on_keys.iter().take(MAX_IN_HEADLINE).map(|link| narrator.link(link).text));
+        let evidence = Vec::from_iter(on_keys.iter().take(MAX_IN_HEADLINE).map(|link| narrator.dependency(link)));
 
-        let mut because = headline(&name, first, summary, &evidence.join("; "));
+        let mut because = headline(&name, first, summary, &evidence);
         because.extend(narrator.introductions().chain(cycle.links.iter().map(|link| narrator.link(link))));
         let (operations, minimal) = (narrator.operations(), cycle.minimal);
         Counterexample { operations, minimal, because, engine: ENGINE, ..Counterexample::default() }
@@ -309,9 +356,10 @@ impl Transactions<'_> {
             _ => (anomaly.id(), anomaly.summary()),
         };
 
-        let evidence = narrator.finding(finding);
-        let mut because = headline(id, evidence.from, summary, &evidence.text);
-        because.extend(narrator.introductions().chain([evidence]));
+        let step = narrator.finding(finding);
+        let mut because =
+            headline(id, step.from, summary, &[narrator.oddity(finding.transaction, other, &finding.oddity)]);
+        because.extend(narrator.introductions().chain([step]));
         let operations = narrator.operations();
         Counterexample { operations, minimal: true, because, engine: ENGINE, ..Counterexample::default() }
     }
@@ -333,7 +381,7 @@ impl Narrator<'_, '_> {
     pub(super) fn finding(&self, finding: &Finding) -> Because {
         let Finding { transaction, ref oddity } = *finding;
         let other = self.made.other(oddity);
-        let text = self.oddity(transaction, other, oddity);
+        let text = self.oddity(transaction, other, oddity).text();
         let operation = |one| self.made.span(one).operation;
         Because { kind: oddity.anomaly().id(), from: operation(transaction), to: other.map(operation), text }
     }
@@ -345,7 +393,7 @@ impl Narrator<'_, '_> {
         Vec::from_iter(reads.map(|(_, _, list)| brief(list))).join(", then ")
     }
 
-    fn oddity(&self, transaction: u32, other: Option<u32>, oddity: &Oddity) -> String {
+    fn oddity(&self, transaction: u32, other: Option<u32>, oddity: &Oddity) -> Evidence {
         let times =
             |transaction: u32| self.made.history.time_ns(self.made.spans[transaction as usize].operation as usize);
         let is_read_first =
@@ -355,48 +403,47 @@ impl Narrator<'_, '_> {
         let other = other.map(|other| self.name(other)).unwrap_or_default();
         let key = |key: u32| bare(self.made.keys[key as usize].name);
         let read = |version: u32| self.read(transaction, version);
-        match *oddity {
+        let predicate = match *oddity {
             Oddity::Internal { key: name, value, own } => {
-                format!("{who} read {} = {} after it {}", key(name), brief(&self.made.value(value)), self.wrote(own))
+                format!("read {} = {} after it {}", key(name), brief(&self.made.value(value)), self.wrote(own))
             }
-            Oddity::Future { version } => format!("{who} read {} before it wrote it", read(version)),
+            Oddity::Future { version } => format!("read {} before it wrote it", read(version)),
             Oddity::Unrepeatable { first, second } => {
-                format!("{who} read {}, and then {}", read(first), read(second))
+                format!("read {}, and then {}", read(first), read(second))
             }
             Oddity::Aborted { version } if is_read_first => format!(
-                "{who} read {} before any write of it began; unless that is an initial value, no committed transaction explains it",
+                "read {} before any write of it began; unless that is an initial value, no committed transaction explains it",
                 read(version)
             ),
             Oddity::Aborted { version } => {
-                format!("{other} {} and failed, but {who} read it", self.wrote(version))
+                let predicate = format!("{} and failed, but {who} read it", self.wrote(version));
+                return self.evidence(self.made.version(version).writer, predicate);
             }
             Oddity::Intermediate { version } => {
-                format!("{who} read {}, which {other} replaced before it committed", read(version))
+                format!("read {}, which {other} replaced before it committed", read(version))
             }
             Oddity::Unwritten { key: name, value } => {
-                format!("{who} read {} in {}, which was never written", self.made.value(value), key(name))
+                format!("read {} in {}, which was never written", self.made.value(value), key(name))
             }
             Oddity::Duplicate { key: name, value } => {
-                format!("{who} read {} more than once in {}", self.made.value(value), key(name))
+                format!("read {} more than once in {}", self.made.value(value), key(name))
             }
             Oddity::Incompatible { key: name, other: reader } => {
                 let [first, second] = [transaction, reader].map(|one| self.lists_read(one, name));
-                format!(
-                    "{who} read {} = {first} and {other} read {second}, but neither begins with the other",
-                    key(name)
-                )
+                format!("read {} = {first} and {other} read {second}, but neither begins with the other", key(name))
             }
             Oddity::Torn { version, missing } => {
                 let (read, missing) = (self.version(version), self.wrote(missing));
-                format!("{who} read {read}, but not what {other} had appended before: {other} {missing}")
+                format!("read {read}, but not what {other} had appended before: {other} {missing}")
             }
             Oddity::DirtyUpdate { aborted, version } => {
-                format!("{who} {} after {other} {}, but {other} failed", self.wrote(version), self.wrote(aborted))
+                format!("{} after {other} {}, but {other} failed", self.wrote(version), self.wrote(aborted))
             }
             Oddity::LostUpdate { version, .. } => {
                 let read = read(version);
-                format!("{who} read {read} and then wrote the key, but {other} also replaced this version")
+                format!("read {read} and then wrote the key, but {other} also replaced this version")
             }
-        }
+        };
+        self.evidence(transaction, predicate)
     }
 }

@@ -72,7 +72,7 @@ impl Prepared<'_> {
         if self.has_single_values() {
             let separate = self.with_resolved_starts(property, outcome);
             let is_better =
-                self.explains_more(&separate, &with_one) || self.gets_further_in_a_key(&separate, &with_one);
+                separate.violated.len() < with_one.violated.len() || self.gets_further_in_a_key(&separate, &with_one);
             return if is_better { separate } else { with_one };
         }
         if self.history.begins_late() {
@@ -205,7 +205,7 @@ impl Prepared<'_> {
     /// merely saw the initial value must not be blamed for a later violation.
     fn explains_more(&self, one: &Outcome, other: &Outcome) -> bool {
         let reach = |outcome: &Outcome| match &outcome.verdict {
-            Verdict::Violated(examples) => examples[0].failed_at.map(|failed| self.history.operation(failed).ret),
+            Verdict::Violated(examples) => self.reach(&examples[0]),
             _ => None,
         };
         one.violated.len() < other.violated.len() || (one.violated == other.violated && reach(one) > reach(other))
@@ -215,9 +215,13 @@ impl Prepared<'_> {
     /// reads of one key may contradict the correct ones of another.
     fn gets_further_in_a_key(&self, one: &Outcome, other: &Outcome) -> bool {
         let (Verdict::Violated(ours), Verdict::Violated(theirs)) = (&one.verdict, &other.verdict) else { return false };
-        let reach = |example: &Counterexample| example.failed_at.map(|failed| self.history.operation(failed).ret);
         let mut pairs = ours.iter().zip(theirs).filter(|(ours, theirs)| ours.partition == theirs.partition);
-        one.violated == other.violated && pairs.any(|(ours, theirs)| reach(ours) > reach(theirs))
+        one.violated == other.violated && pairs.any(|(ours, theirs)| self.reach(ours) > self.reach(theirs))
+    }
+
+    /// When the blamed operation returned.
+    fn reach(&self, example: &Counterexample) -> Option<i64> {
+        example.failed_at.map(|failed| self.history.operation(failed).ret)
     }
 
     /// The outcome for keys or registers in a history file. A key that is only valid if the store was not empty is unknown.

@@ -29,7 +29,7 @@ use super::Prepared;
 use super::clocks::duration;
 use super::redis::ATOMIC;
 use crate::budget::Stop;
-use crate::explain::{AnomalyName, ConcludingStep, Conclusion, Sentence, StepView, brief, shorten, words};
+use crate::explain::{AnomalyName, Conclusion, Sentence, StepView, brief, concluding_step, shorten, words};
 use crate::history::{History, Status, Value};
 use crate::models::redis::RedisString;
 use crate::models::{AnyModel, Options, UnorderedQueue};
@@ -98,7 +98,7 @@ impl Prepared<'_> {
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
-        let Some(position) = ConcludingStep::among(&example.steps()).map(|step| step.position) else { return };
+        let Some(position) = concluding_step(&example.steps()) else { return };
         let stated = object.stated_in(position);
         let has_name = stated.name() != AnomalyName::NoValidOrder;
 
@@ -277,7 +277,9 @@ impl Violated<'_> {
                 let call = format!(", but {}", self.call(failure));
                 (AnomalyName::AbortedRead, claim.cite(failure, call).say(" had failed"))
             }
-            None => (AnomalyName::UnwrittenRead, claim.say(format!(", but no operation had {verb} that value"))),
+            None => {
+                (AnomalyName::UnwrittenRead, claim.say(format!(", but no operation had {verb} that value by then")))
+            }
         };
         Conclusion::new(anomaly, operation, other, sentence)
     }

@@ -6,8 +6,8 @@ use crate::{Context, Data, read_bytes};
 use causet_analyses::overview::{self, Choice};
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
-use causet_checkers::history::{History, OPEN, Operation, Status, Value};
-use causet_checkers::isolation::step_words;
+use causet_checkers::history::{History, OPEN, Status, Value};
+use causet_checkers::isolation::transaction_words;
 use causet_checkers::order::Sort;
 use causet_checkers::{Prepared, Query, prepare};
 use causet_lab::{Experiment, files};
@@ -238,35 +238,6 @@ fn locate(history: &History, operation: &ViolatingOperation) -> Option<u32> {
     own.into_iter().chain(all).find(is_it).map(|at| at as u32)
 }
 
-/// A transaction as `read x = 1, append 2 to y`.
-fn transaction(operation: &Operation) -> Option<String> {
-    let has_output = operation.status == Status::Ok && !operation.output.is_nil();
-    let step = |step: &Value| {
-        let Some([action, key, value]) = step.as_list() else {
-            let version = step.as_pair().filter(|(name, _)| name.as_str() == Some("commit-version"));
-            return version
-                .map(|(_, version)| format!("commit version {version}"))
-                .or_else(|| step_words(step, has_output));
-        };
-        let key = key.as_str().map_or_else(|| key.to_string(), str::to_owned);
-        match action.as_str()? {
-            "r" | "read" if !has_output => Some(format!("read {key}")),
-            "r" | "read" => Some(format!("read {key} = {}", cut(value.to_string()))),
-            "w" | "write" => Some(format!("write {key} = {value}")),
-            "append" => Some(format!("append {value} to {key}")),
-            _ => step_words(step, has_output),
-        }
-    };
-    let steps = if has_output { &operation.output } else { &operation.input }.as_list()?;
-    let steps: Vec<String> = steps.iter().map(step).collect::<Option<_>>().filter(|_| !steps.is_empty())?;
-    let outcome = match operation.status {
-        Status::Ok => "",
-        Status::Info => " → ?",
-        Status::Fail => " → failed",
-    };
-    Some(steps.join(", ") + outcome)
-}
-
 /// At most `most` operations around the marked ones, and their keys, or their `groups` of keys that are checked together.
 fn copy<'h>(
     history: &'h History,
@@ -294,7 +265,9 @@ fn copy<'h>(
             index: at as u32,
             process: op.process,
             key: keys.partition_point(|key| *key < key_of(at)) as u32,
-            label: cut(transaction(op).filter(|_| !history.joins_keys()).unwrap_or_else(|| words(history, at as u32))),
+            label: cut(transaction_words(&op.input, op.status, &op.output)
+                .filter(|_| !history.joins_keys())
+                .unwrap_or_else(|| words(history, at as u32))),
             status: match op.status {
                 Status::Ok => OperationStatus::Ok,
                 Status::Info => OperationStatus::Info,

@@ -129,13 +129,11 @@ impl Axis {
         self.at(operation.call) + label(operation, example).chars().count() * LETTER + 14
     }
 
-    /// Midway between the last call or return before it, and the next one.
+    /// Midway between the last call or return before it, and the next one or the edge.
     fn between(&self, after: Option<i64>) -> usize {
         let passed = after.map_or(0, |after| self.moments.partition_point(|moment| *moment <= after));
-        match passed.checked_sub(1) {
-            Some(last) => self.positions.get(passed).map_or(self.width, |next| self.positions[last].midpoint(*next)),
-            None => 0,
-        }
+        let next = self.positions.get(passed).copied().unwrap_or(self.width);
+        passed.checked_sub(1).map_or(0, |last| self.positions[last].midpoint(next))
     }
 
     /// Start and end of an operation.

@@ -8,6 +8,7 @@ use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
 use causet_checkers::explain::{description, etcd_words};
 use causet_checkers::history::commands::{SKEW_STEP, SKEW_SUSPECTED};
 use causet_checkers::history::{History, OPEN, Status, Value};
+use causet_checkers::isolation::transaction_words;
 use causet_checkers::order::Sort;
 use causet_checkers::properties::linearizability::PER_KEY;
 use causet_checkers::verdict::{self, Verdict};
@@ -320,7 +321,9 @@ impl ViolatingOperation {
             OperationStatus::Fail => Status::Fail,
         };
         let described = description(&self.function, &self.input).map(str::to_owned);
-        described.or_else(|| etcd_words(&self.function, &self.input, status, &self.output))
+        described
+            .or_else(|| etcd_words(&self.function, &self.input, status, &self.output))
+            .or_else(|| transaction_words(&self.input, status, &self.output))
     }
 }
 

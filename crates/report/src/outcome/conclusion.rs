@@ -44,8 +44,7 @@ impl Violation {
     #[doc(hidden)]
     pub fn steps(&self) -> impl Iterator<Item = (Reason, usize)> {
         let headline = explain::Conclusion::headline(&self.views());
-        let is_mark =
-            |step: &Reason| step.is_part() || matches!(&*step.kind, "context" | explain::Conclusion::FORMERLY_UNNAMED);
+        let is_mark = |step: &Reason| explain::Conclusion::is_mark(&step.kind) || step.kind == "context";
 
         let steps = self.because.iter().zip(case_depths(self.because.iter().map(|step| &*step.kind)));
         steps
@@ -54,8 +53,14 @@ impl Violation {
             .map(|(_, (step, depth))| (self.told_apart(step), depth))
     }
 
-    /// A step that says which operations it means, where others have the same label. Transactions have numbers.
+    /// A step that says which operations it means, where others have the same label. Transactions have numbers, and the step
+    /// that introduces one says where it is.
     fn told_apart(&self, step: &Reason) -> Reason {
+        let introduced = self.operation(step.from).filter(|_| step.kind == "transaction");
+        if let Some(place) = introduced.and_then(|transaction| self.location(transaction)) {
+            return Reason { text: format!("{} ({place})", step.text), ..step.clone() };
+        }
+
         let is_about_operations =
             (step.to.is_some() && step.kind != "excerpt" || step.kind == "refused") && !self.is_of_transactions();
         // "1 was written by process a" does not mention the read.
