@@ -70,6 +70,28 @@ fn only_a_server_that_does_not_wait_for_its_disk_is_seen_to_acknowledge_early() 
     });
 }
 
+/// Real servers pace their transfers, but no seed draws that option.
+#[test]
+fn paced_transfers_of_many_pieces_survive_faults() {
+    ["raft", "cache", "multi-paxos", "zab", "chain"].par_iter().for_each(|id| {
+        let system = algorithms::by_id(id).unwrap();
+        let mut transfers = 0;
+        for seed in 1..=crate::sized(8, 2000) {
+            let mut experiment = Experiment { operations: 150, ..Experiment::hard(system, seed, None) };
+            let options = [("transfer", "paced"), ("piece", "16"), ("snapshot-after", "5")];
+            experiment.options.extend(options.map(|(name, value)| (name.to_owned(), value.to_owned())));
+
+            let (run, judgement) = lab::perform(&experiment, Recording::Full, Shrink::Off);
+            assert_ne!(judgement.answer(), Answer::Violated, "{id}, seed {seed}");
+            let is_arrival = |event: &&EventRow| {
+                matches!(&event.about, EventDetail::Note(note) if matches!(note.name, "installed" | "copied"))
+            };
+            transfers += run.observed.record.unwrap().events().iter().filter(is_arrival).count();
+        }
+        assert!(transfers > 0, "{id}: {transfers}");
+    });
+}
+
 /// All files of a run, concatenated.
 fn bytes(experiment: &Experiment) -> Vec<u8> {
     let (run, judgement) = lab::perform(experiment, Recording::Full, Shrink::Off);

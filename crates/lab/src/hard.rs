@@ -2,7 +2,7 @@
 
 use super::experiment::{Experiment, FaultChoice, FaultStyle, RARE, swarm};
 use super::witness;
-use crate::algorithms::common::is_optional;
+use crate::algorithms::common::{is_drawn, is_optional};
 use crate::node::{Allowed, Mutant, Random, System};
 use crate::sim::SECOND;
 use crate::sim::faults::{self, Fault};
@@ -41,7 +41,7 @@ impl Experiment {
         }
         // Other intervals and timeouts don't reveal bugs.
         let knobs = about.options.iter().filter(|knob| !matches!(knob.allowed, Allowed::Time(..)));
-        let options = knobs.filter_map(|knob| {
+        let options = knobs.filter(|knob| is_drawn(about, knob)).filter_map(|knob| {
             let value = random.pick(knob.tries)?;
             random.chance(0.6).then(|| (knob.name.to_owned(), (*value).to_owned()))
         });

@@ -6,7 +6,7 @@ use crate::cli::{limits, notes, output};
 use crate::lab::files::mutant_of;
 use crate::node::{System, SystemInfo};
 use crate::registry::no_such;
-use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget};
+use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget, Storage};
 use crate::units::duration;
 use causet_systems::algorithms;
 use causet_systems::runtime::OtlpProtocol;
@@ -45,6 +45,9 @@ pub(in crate::cli) struct Arguments {
     /// Data directory of this server
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
+    /// For raft and cache: keep the keys and values in memory, or on disk [default: as the directory was created, else memory]
+    #[arg(long, value_name = "WHERE", value_parser = ["memory", "disk"])]
+    storage: Option<String>,
     /// Listen address for clients
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:6379")]
     listen: String,
@@ -117,6 +120,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     })
 }
 
+pub(super) fn storage(name: Option<&str>) -> Result<Option<Storage>, String> {
+    name.map(|name| name.parse().map_err(|error| format!("--storage {name}: {error}"))).transpose()
+}
+
 pub(super) fn system(id: &str) -> Result<&'static dyn System, String> {
     algorithms::by_id(id)
         .ok_or_else(|| no_such("system", id, algorithms::ALL.iter().map(|system| system.about().entry.id)))
@@ -153,6 +160,7 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
     options.metrics = args.metrics.clone();
     options.http = args.http.clone();
     options.rebuild = args.rebuild;
+    options.storage = storage(args.storage.as_deref())?;
     options.correct_layout = args.correct_layout;
     options.options = system_options(system.about(), &args.option)?;
     if let Some(path) = &args.secret_file {

@@ -59,3 +59,16 @@ fn each_key_of_a_read_is_a_hit_or_a_miss() {
         assert!(info.lines().any(|line| line == field), "{info}");
     }
 }
+
+#[test]
+fn a_server_that_restarts_in_a_minority_does_not_deny_its_keys() {
+    let mut team = Team::with_value("cache", "on");
+    (1..=3).for_each(|server| team.kill(server));
+    team.start(1, &[]);
+    let mut client = team.connect(1);
+    assert_eq!(client.say("LEVEL eventual"), "+OK");
+    assert!(client.say("GET key").starts_with('-'));
+
+    team.start(2, &[]);
+    until("it has applied its log", || client.say("GET key") == "on");
+}

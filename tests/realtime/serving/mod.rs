@@ -21,6 +21,7 @@ mod resolver;
 mod runs;
 mod snapshots;
 mod spans;
+mod storage;
 mod team;
 mod values;
 mod wipes;

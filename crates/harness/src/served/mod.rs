@@ -15,6 +15,7 @@ use crate::runner::{
     links_across, lock,
 };
 use causet_checkers::budget::Stop;
+use causet_systems::runtime::Storage;
 use connection::Connection;
 use proxy::{Conditions, Network};
 use std::fs::{self, OpenOptions};
@@ -49,6 +50,8 @@ pub struct ServedCluster {
     pub mutant: Option<&'static Mutant>,
     /// For Raft: how many of the servers are members at first. `None`: all.
     pub initial_members: Option<usize>,
+    /// Where the servers keep their keys and values.
+    pub storage: Storage,
     stop: Stop,
     program: PathBuf,
     about: &'static SystemInfo,
@@ -69,6 +72,7 @@ impl ServedCluster {
             options: Vec::new(),
             mutant: None,
             initial_members: None,
+            storage: Storage::default(),
             stop: Stop::default(),
             program,
             about,
@@ -129,6 +133,7 @@ impl ServedCluster {
         command.arg("--traces").arg(&spans).args(self.mutant.iter().flat_map(|mutant| ["--mutant", mutant.id]));
         command.args(self.options.iter().map(|(name, value)| format!("--option={name}={value}")));
         command.args(self.initial_members.map(|members| format!("--initial-members={members}")));
+        command.args((self.storage != Storage::default()).then(|| format!("--storage={}", self.storage)));
         let log = OpenOptions::new().create(true).append(true).open(self.log(node))?;
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log);
         self.disk(node).map_or(Ok(()), |disk| disk.attach(&mut command))?;

@@ -3,6 +3,7 @@
 
 use super::algorithm::{Algorithm, Broken, NoWatch, Setup, SystemInfo, Watch};
 use super::codec::{self, Bytes};
+use super::database::StoredState;
 use super::host_input::HostInput;
 use super::{Effect, Effects, Hand, LogCheckpoint, LogStatus, NodeId, NodeInput, Note, Process, Recovered, Values};
 use serde::de::DeserializeOwned;
@@ -16,13 +17,14 @@ pub trait AnyNode: Send {
     /// whose disk has failed or has lost data halts.
     fn step(&mut self, input: &HostInput, hand: Hand<'_>, out: &mut Vec<Effect<Bytes, Bytes>>) -> bool;
 
-    /// Processes one input, and also collects the checkpoints that the process offers.
+    /// Processes one input, with the content of the node's database, and also collects the checkpoints that the process offers.
     #[doc(hidden)]
     fn step_with_checkpoints(
         &mut self,
         input: &HostInput,
         hand: Hand<'_>,
         out: &mut Vec<Effect<Bytes, Bytes>>,
+        _stored_state: Option<&StoredState>,
         _checkpoints: &mut Vec<LogCheckpoint>,
     ) -> bool {
         self.step(input, hand, out)
@@ -137,7 +139,7 @@ impl<S: Process, C: Process<Message = S::Message>, W: Watch<S>> System for Algor
 
 impl<P: Process> AnyNode for P {
     fn step(&mut self, input: &HostInput, hand: Hand<'_>, out: &mut Vec<Effect<Bytes, Bytes>>) -> bool {
-        self.step_with_checkpoints(input, hand, out, &mut Vec::new())
+        self.step_with_checkpoints(input, hand, out, None, &mut Vec::new())
     }
 
     fn step_with_checkpoints(
@@ -145,6 +147,7 @@ impl<P: Process> AnyNode for P {
         input: &HostInput,
         hand: Hand<'_>,
         out: &mut Vec<Effect<Bytes, Bytes>>,
+        stored_state: Option<&StoredState>,
         checkpoints: &mut Vec<LogCheckpoint>,
     ) -> bool {
         let mut halt = |why| {
@@ -167,6 +170,7 @@ impl<P: Process> AnyNode for P {
             HostInput::Blob { name, bytes } => NodeInput::Blob { name: name.clone(), bytes: bytes.clone() },
         };
         let mut effects = Effects::new(hand);
+        effects.stored_state = stored_state;
         Process::step(self, input, &mut effects);
         if !effects.checkpoints.is_empty() {
             checkpoints.extend(effects.checkpoints.drain(..).map(LogCheckpoint::erased));

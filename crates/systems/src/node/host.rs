@@ -5,6 +5,7 @@
 //! [`Environment`] provides the rest: clocks, a network and disks. The simulator provides virtual ones with faults; the
 //! script player and the exhaustive search provide ones that they move by hand.
 
+use super::database::StoredState;
 pub use super::host_input::{DiskContents, HostInput, Parcel, PersistId};
 use super::record::{Breach, EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
 use super::{
@@ -32,6 +33,11 @@ pub trait Environment {
     fn write(&mut self, by: Incarnation, write: NewWrite);
     /// Offers a shorter form of a log, after the writes of the same step.
     fn checkpoint(&mut self, _checkpoint: LogCheckpoint) {}
+    /// What is in the database of a server that has one, the first time that it is asked for.
+    #[doc(hidden)]
+    fn take_stored_state(&mut self) -> Option<StoredState> {
+        None
+    }
     /// Reads a blob. [`HostInput::Blob`] follows.
     fn load_blob(&mut self, by: Incarnation, name: String);
     /// A node made a note.
@@ -397,10 +403,11 @@ impl<'a> Host<'a> {
         if let Some(watch) = self.watch.as_mut().filter(|_| self.recorder.is_some()) {
             watch.precedents(&mut |precedents| precedents.begin_step(first_event as RecordedId));
         }
+        let stored_state = env.take_stored_state();
         let mut checkpoints = Vec::new();
         let work = || {
             let is_seen = !self.is_aborted
-                && process.step_with_checkpoints(input, hand, &mut effects, &mut checkpoints)
+                && process.step_with_checkpoints(input, hand, &mut effects, stored_state.as_ref(), &mut checkpoints)
                 && server;
             let Some(watch) = self.watch.as_mut().filter(|_| is_seen) else { return Ok(()) };
             let notes = effects.iter().filter_map(|effect| match effect {

@@ -28,6 +28,7 @@ mod algorithm;
 mod bug_switch;
 mod clocks;
 pub mod codec;
+pub(crate) mod database;
 mod effects;
 pub mod envelope;
 mod erased;
@@ -57,7 +58,7 @@ pub use algorithm::{
 };
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use codec::Bytes;
-pub(crate) use effects::checkpoint::LogCheckpoint;
+pub(crate) use effects::checkpoint::{LogCheckpoint, Urgency};
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
 pub use effects::{Carries, Part};
 #[doc(hidden)]

@@ -135,8 +135,7 @@ impl ser::Serializer for &mut Values {
     }
 
     fn serialize_bytes(self, bytes: &[u8]) -> fmt::Result {
-        self.add_bytes(bytes);
-        Ok(())
+        self.collect_seq(bytes)
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Self, Error> {

@@ -9,7 +9,7 @@ use super::peers::Link;
 use super::surroundings::Surroundings;
 use super::tasks::Workshop;
 use super::tracer::{Tracer, wall_clock};
-use super::{ServeOptions, ServerNews, Tell, secret};
+use super::{ServeOptions, ServerNews, Storage, Tell, secret};
 use crate::algorithms::common::{Kv, StateMachine, multi_key::MultiKv};
 use crate::algorithms::{cache, raft};
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
@@ -56,6 +56,10 @@ impl<'a> Engine<'a> {
         }
         let fail = |error: std::io::Error| format!("{}: {error}", options.data.display());
         let (life, (log, blobs)) = (folder.index().life.clone(), folder.contents().map_err(fail)?);
+        let stored_state = folder.stored_state().map_err(fail)?;
+        if stored_state.is_some() {
+            Storage::Disk.check(about, options.mutant)?;
+        }
         let exporter = Exporter::start(options, about.entry.id, layout, life.incarnation, tell)?;
         let tracer = exporter.map(|exporter| Tracer::new(system, &setup, options.sample, &life, exporter));
         let ((report, done), (jobs, to_do)) = (mpsc::unbounded_channel(), std::sync::mpsc::channel());
@@ -70,6 +74,7 @@ impl<'a> Engine<'a> {
             local: Default::default(),
             alarms: Default::default(),
             jobs: Vec::new(),
+            stored_state,
             unwritten: 0,
             done: report.clone(),
             workshop: Workshop { files: options.files.clone(), program: options.program.clone() },

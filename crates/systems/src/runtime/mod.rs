@@ -36,6 +36,7 @@ mod secret;
 mod span;
 mod startup;
 mod stat;
+mod storage;
 mod surroundings;
 mod tasks;
 mod tracer;
@@ -46,6 +47,7 @@ mod wal;
 pub use options::{ServeOptions, SpanTarget};
 #[doc(hidden)]
 pub use otlp::OtlpProtocol;
+pub use storage::Storage;
 pub use tasks::{MapReduceProgram, ShellProgram, WordCount};
 
 use crate::node::System;

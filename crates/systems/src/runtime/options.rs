@@ -1,6 +1,7 @@
 //! The settings of a server, and the ids of the nodes that follow from them.
 
 use super::disk::Claim;
+use super::storage::Storage;
 use super::{MapReduceProgram, OtlpProtocol, WordCount};
 use crate::node::{Cluster, Mutant, NodeId, Setup, SystemInfo};
 use std::path::PathBuf;
@@ -14,6 +15,7 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("most-uncommitted", "16777216"),
     ("most-waiting", "16777216"),
     ("piece", "262144"),
+    ("transfer", "paced"),
     ("heartbeat", "25ms"),
     ("election-timeout", "120ms"),
     ("round", "250ms"),
@@ -67,6 +69,8 @@ pub struct ServeOptions {
     pub correct_layout: bool,
     /// The folder with this server's data.
     pub data: PathBuf,
+    /// A folder keeps the storage that it was created with. `None`: that one, or the default for a new folder.
+    pub storage: Option<Storage>,
     /// Where it listens for clients.
     pub listen: String,
     /// Where it serves `/metrics` for Prometheus, as `HOST:PORT`.
@@ -105,6 +109,7 @@ impl ServeOptions {
             rebuild: false,
             correct_layout: false,
             data,
+            storage: None,
             listen: "127.0.0.1:6379".to_owned(),
             metrics: None,
             http: None,
@@ -159,6 +164,7 @@ impl ServeOptions {
         if self.initial_members.is_some() && !about.serves_membership_changes() {
             return Err("--initial-members: only raft and cache can change their members".to_owned());
         }
+        self.storage.unwrap_or_default().check(about, self.mutant)?;
         let members = self.initial_members.unwrap_or(servers);
         if !(1..=servers).contains(&members) {
             return Err(format!("--initial-members {members}: expected 1 to {servers}, the size of --cluster"));
@@ -214,6 +220,7 @@ impl ServeOptions {
             layout: names.map(|name| ((*name).to_owned(), setup.number(about, name).to_string())).collect(),
             corrects_layout: self.correct_layout,
             servers: layout.servers,
+            storage: self.storage,
             remedy: self.remedy(about),
         }
     }

@@ -9,6 +9,7 @@ use super::tracer::{Tracer, wall_clock};
 use super::{ServerNews, Tell};
 use crate::algorithms::common::rebuild::REBUILT;
 use crate::algorithms::mapreduce::external::Order;
+use crate::node::database::StoredState;
 use crate::node::host::{ClockReading, Environment, HALT, NewWrite, Parcel, SpanUse};
 use crate::node::record::{Incarnation, note_text};
 use crate::node::{Field, LogCheckpoint, NodeId, Note, Response, SpanToken, Timer};
@@ -30,6 +31,8 @@ pub(super) struct Surroundings {
     pub(super) local: VecDeque<Parcel>,
     pub(super) alarms: BinaryHeap<Reverse<Alarm>>,
     pub(super) jobs: Vec<Job>,
+    /// For the first step.
+    pub(super) stored_state: Option<StoredState>,
     /// The bytes of the persists that are not durable yet.
     pub(super) unwritten: usize,
     /// Where the disk and tasks report.
@@ -85,6 +88,10 @@ impl Environment for Surroundings {
         let later =
             self.jobs.iter().position(|job| matches!(job, Job::Write(write, _) if write.barrier > checkpoint.after));
         self.jobs.insert(later.unwrap_or(self.jobs.len()), Job::Checkpoint(checkpoint));
+    }
+
+    fn take_stored_state(&mut self) -> Option<StoredState> {
+        self.stored_state.take()
     }
 
     fn load_blob(&mut self, _: Incarnation, name: String) {

@@ -23,8 +23,8 @@ pub(in crate::cli) fn before_threads(args: &Arguments) {
 }
 
 pub(super) fn setup(path: &Path, args: &Arguments) -> Result<Setup, String> {
-    if args.mutant.is_some() || args.beyond || !args.option.is_empty() {
-        return Err("--mutant, --option and --beyond are for the included systems".to_owned());
+    if args.storage.is_some() || args.mutant.is_some() || args.beyond || !args.option.is_empty() {
+        return Err("--storage, --mutant, --option and --beyond are for the included systems".to_owned());
     }
     if args.latency.is_some() || args.topology.is_some() || !args.arguments.is_empty() {
         return Err("--latency, --topology and arguments after -- are for --bin".to_owned());

@@ -68,6 +68,9 @@ pub(in crate::cli) struct Arguments {
     /// System option (see `causet explain SYSTEM`); repeatable
     #[arg(long, value_name = "NAME=VALUE", conflicts_with = "bin")]
     option: Vec<String>,
+    /// For raft and cache: keep the keys and values in memory, or on disk [default: memory]
+    #[arg(long, value_name = "WHERE", value_parser = ["memory", "disk"], conflicts_with = "bin")]
+    storage: Option<String>,
     /// With --bin: mean latency of messages to a node or a service [default: none]
     #[arg(long, value_name = "DURATION", value_parser = trial::positive_time, requires = "bin")]
     latency: Option<Duration>,
@@ -195,6 +198,8 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     cluster.initial_members = has_spare.then_some(members);
     cluster.options = super::serve::system_options(about, &args.option)?;
     cluster.mutant = args.mutant.as_deref().map(|id| mutant_of(system, id)).transpose()?;
+    cluster.storage = super::serve::storage(args.storage.as_deref())?.unwrap_or_default();
+    cluster.storage.check(about, cluster.mutant)?;
     let guarantee = match (&args.trial.property[..], about.promises(&cluster.options)) {
         (_, []) => {
             return Err(format!(

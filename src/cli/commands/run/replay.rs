@@ -49,7 +49,8 @@ pub(super) fn replay(path: &Path, given: &Arguments, context: &Context) -> Resul
     let is_replaced = given.system.is_some() || given.bin.is_some();
     if !is_replaced && !given.system_words().is_empty() {
         return Err(
-            "with --replay, --mutant, --option and --beyond need SYSTEM, which replaces that of the file".to_owned()
+            "with --replay, --storage, --mutant, --option and --beyond need SYSTEM, which replaces that of the file"
+                .to_owned(),
         );
     }
     let system = if is_replaced { given.system_words() } else { file.system.clone() };
@@ -136,7 +137,11 @@ pub(super) fn shrink(
 impl Arguments {
     /// The words of the command line that say what is tested.
     fn system_words(&self) -> Vec<String> {
-        let single = [("bin", self.bin.as_ref().map(|bin| bin.display().to_string())), ("mutant", self.mutant.clone())];
+        let single = [
+            ("bin", self.bin.as_ref().map(|bin| bin.display().to_string())),
+            ("mutant", self.mutant.clone()),
+            ("storage", self.storage.clone()),
+        ];
         let options =
             words(single.into_iter().chain(self.option.iter().map(|option| ("option", Some(option.clone())))));
         let flags = [("--beyond", self.beyond), ("--", !self.arguments.is_empty())];

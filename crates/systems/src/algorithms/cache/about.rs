@@ -3,7 +3,7 @@
 use super::mutants;
 use crate::algorithms::common::{
     APPEND, EXPIRY, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
-    TOLERATED_WITH_BLOBS, TRANSACTIONS, reconfigure,
+    TOLERATED_WITH_BLOBS, TRANSACTIONS, TRANSFER, reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -36,6 +36,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         },
         SNAPSHOT_AFTER,
         PIECE,
+        TRANSFER,
         MOST_UNCOMMITTED,
     ],
     workloads: &[READS, MIXED, APPEND, MULTI_KEY, EXPIRY, TRANSACTIONS],

@@ -7,8 +7,11 @@
 use crate::algorithms::common::Datum;
 use std::collections::BTreeMap;
 
-/// The number of counters.
-const COUNTERS: usize = 1024;
+/// The least number of counters. With too few for the keys that are read, all would reach their maximum.
+const MIN_COUNTERS: usize = 1024;
+const COUNTERS_PER_KEY: usize = 8;
+/// The limit for all keys and values, whatever the capacity.
+const MAX_BYTES: usize = 64 << 20;
 /// The number of counters for each key.
 const HASHES: u32 = 4;
 /// The counters are halved after this many reads for each place in the cache.
@@ -22,6 +25,7 @@ pub struct Hot {
     values: BTreeMap<String, (Datum, u64)>,
     /// The keys by the time of their last use.
     used: BTreeMap<u64, String>,
+    bytes: usize,
     now: u64,
     counters: Vec<u8>,
     counted: usize,
@@ -31,8 +35,8 @@ impl Hot {
     /// An empty cache for this many keys.
     pub fn new(capacity: usize) -> Self {
         assert!(capacity > 0, "a cache has room for a key");
-        let counters = vec![0; COUNTERS];
-        Self { capacity, values: BTreeMap::new(), used: BTreeMap::new(), now: 0, counters, counted: 0 }
+        let counters = vec![0; MIN_COUNTERS.max(COUNTERS_PER_KEY * capacity)];
+        Self { capacity, values: BTreeMap::new(), used: BTreeMap::new(), bytes: 0, now: 0, counters, counted: 0 }
     }
 
     /// The value of a key, if it is here. Counts the read in any case.
@@ -46,34 +50,40 @@ impl Hot {
         Some(value.clone())
     }
 
-    /// Offers a value that was read from disk. Returns the key that it replaces, or `None` if there is room or the value
+    /// Offers a value that was read from disk. Returns the last key that it replaces, or `None` if there is room or the value
     /// is not admitted.
     pub fn offer(&mut self, key: &str, value: Datum) -> Option<String> {
-        let full = self.values.len() >= self.capacity && !self.values.contains_key(key);
-        let coldest = self.used.first_key_value().map(|(_, key)| key.clone()).filter(|_| full);
-        if let Some(coldest) = &coldest {
-            if self.frequency(key) <= self.frequency(coldest) {
+        self.remove(key);
+        let bytes = weight(key, &value);
+        let mut evicted = None;
+        while self.values.len() >= self.capacity || self.bytes + bytes > MAX_BYTES {
+            let coldest = self.used.first_key_value()?.1.clone();
+            if self.frequency(key) <= self.frequency(&coldest) {
                 return None;
             }
-            self.remove(coldest);
+            self.remove(&coldest);
+            evicted = Some(coldest);
         }
-        self.remove(key);
+
         self.now += 1;
+        self.bytes += bytes;
         self.values.insert(key.to_owned(), (value, self.now));
         self.used.insert(self.now, key.to_owned());
-        coldest
+        evicted
     }
 
     /// Removes a key. Returns whether it was here.
     pub fn remove(&mut self, key: &str) -> bool {
-        let removed = self.values.remove(key);
-        removed.is_some_and(|(_, used)| self.used.remove(&used).is_some())
+        let Some((value, used)) = self.values.remove(key) else { return false };
+        self.bytes -= weight(key, &value);
+        self.used.remove(&used).is_some()
     }
 
     /// Removes all keys, but still knows how often they were read.
     pub fn clear(&mut self) {
         self.values.clear();
         self.used.clear();
+        self.bytes = 0;
     }
 
     /// The present content.
@@ -81,17 +91,18 @@ impl Hot {
         self.values.iter().map(|(key, (value, _))| (key, value))
     }
 
-    fn places(key: &str) -> impl Iterator<Item = usize> + use<> {
+    fn places(&self, key: &str) -> impl Iterator<Item = usize> + use<> {
         // FNV-1a; its bits are mixed once more for each counter.
         let hash = crate::statistics::fnv1a(key.bytes());
+        let counters = self.counters.len();
         (0..HASHES).map(move |at| {
             let mixed = (hash ^ u64::from(at)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-            (mixed >> 32) as usize % COUNTERS
+            (mixed >> 32) as usize % counters
         })
     }
 
     fn count(&mut self, key: &str) {
-        Self::places(key).for_each(|at| self.counters[at] = self.counters[at].saturating_add(1));
+        self.places(key).for_each(|at| self.counters[at] = self.counters[at].saturating_add(1));
         self.counted += 1;
         if self.counted >= SAMPLE * self.capacity.max(16) {
             self.counters.iter_mut().for_each(|counter| *counter /= 2);
@@ -100,8 +111,13 @@ impl Hot {
     }
 
     fn frequency(&self, key: &str) -> u8 {
-        Self::places(key).map(|at| self.counters[at]).min().unwrap_or(0)
+        self.places(key).map(|at| self.counters[at]).min().unwrap_or(0)
     }
+}
+
+/// A key is stored twice.
+fn weight(key: &str, value: &Datum) -> usize {
+    2 * key.len() + value.size()
 }
 
 #[cfg(test)]
@@ -128,6 +144,24 @@ mod tests {
             read(&mut hot, &format!("cold {cold}"));
         }
         assert!(["a", "b", "c"].into_iter().all(|key| read(&mut hot, key)));
+    }
+
+    #[test]
+    fn a_new_hot_key_is_admitted_after_a_scan_has_filled_a_large_cache() {
+        let mut hot = Hot::new(70_000);
+        for cold in 0..70_000 {
+            read(&mut hot, &format!("cold {cold}"));
+        }
+        assert!((0..10).any(|_| read(&mut hot, "hot")));
+    }
+
+    #[test]
+    fn large_values_fill_the_cache_before_its_capacity() {
+        let mut hot = Hot::new(1000);
+        for key in 0..100 {
+            hot.offer(&key.to_string(), Datum::Text("v".repeat(1 << 20)));
+        }
+        assert_eq!(hot.values().count(), (MAX_BYTES >> 20) - 1);
     }
 
     #[test]

@@ -6,8 +6,8 @@
 //! cache. Modules: `reads`, `hot` (which keys are in memory), `table` (the state machine), `interface` (what clients can
 //! ask), `hits`, `message`; the replicated log is [`raft`], nested in each server.
 //!
-//! Deviations from a production system: the state machine keeps all rows in memory too, so that Raft can take snapshots
-//! of them; hence a restarted server writes its rows again, and a damaged row is replaced from there.
+//! With its state in a database, a server reads its rows from there. Otherwise each row is a blob, and the state machine keeps
+//! all rows in memory too, so that Raft can take snapshots of them; a blob that is outdated or damaged is replaced from there.
 
 mod about;
 pub(crate) mod hits;
@@ -19,7 +19,7 @@ mod mutants;
 mod reads;
 mod table;
 
-use super::common::multi_key::MultiKv;
+use super::common::multi_key::{MultiKv, Update};
 use super::common::{
     Applied, Ask, ClientMessage, Datum, Executed, Index, Request, Result, SessionClient, Waiting, answer, redirect,
 };
@@ -55,6 +55,8 @@ pub struct Server {
     last_read: u64,
     /// The keys whose rows are on disk, with the index of the log as of which each was written.
     rows: BTreeMap<String, Index>,
+    /// Rows that were written as of an earlier index may be outdated.
+    rows_valid_from: Index,
     /// The rows that are being read from disk.
     loads: BTreeMap<String, Load>,
     /// The writes for the next batch.
@@ -154,6 +156,10 @@ impl Server {
 
     /// Brings a row on disk up to date with the state machine.
     fn write_row(&mut self, key: &str, out: &mut Out<'_>) {
+        if self.raft.is_on_disk() {
+            return;
+        }
+
         let index = self.raft.applied_index();
         match self.raft.state().get(key) {
             Datum::Nil if self.rows.remove(key).is_none() => {}
@@ -198,6 +204,9 @@ impl Server {
                 self.step.executed.push((index, command.client, command.sequence));
             }
 
+            if self.raft.is_on_disk() && matches!(&command.change.1, Update::Exec(steps) if steps.deletes_all_keys()) {
+                self.hot.clear();
+            }
             for key in &keys {
                 self.write_row(key, out);
                 let stays_cached = self.setup.has(&mutants::NOT_INVALIDATED)
@@ -224,9 +233,14 @@ impl Server {
             self.hot.clear();
         }
         self.loads.values_mut().for_each(|load| load.replaced = true);
+        if self.setup.is_served() {
+            // A real table is too large for one step, so each row is written when it is next read.
+            self.rows_valid_from = self.raft.applied_index();
+            return;
+        }
+
         // The snapshot does not have the keys that were deleted since the rows were written.
-        let present = self.raft.state().rows().map(|(key, _)| key);
-        for key in present.chain(self.rows.keys()).cloned().collect::<BTreeSet<String>>() {
+        for key in self.raft.state().keys().chain(self.rows.keys().cloned()).collect::<BTreeSet<String>>() {
             self.write_row(&key, out);
         }
     }
@@ -302,6 +316,7 @@ pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants:
         reads: BTreeMap::new(),
         last_read: 0,
         rows: BTreeMap::new(),
+        rows_valid_from: 0,
         loads: BTreeMap::new(),
         queue: Vec::new(),
         waiting: BTreeMap::new(),

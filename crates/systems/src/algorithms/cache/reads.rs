@@ -88,8 +88,9 @@ impl Server {
 
     /// A client's read of whatever this server has applied.
     pub(super) fn read_stale(&mut self, client: NodeId, sequence: u64, keys: Keys, out: &mut Out<'_>) {
-        // A server that gets no entries would never converge.
-        if self.raft.is_rebuilding() || !self.raft.members().contains(&self.setup.me) {
+        // A server that gets no entries would never converge, and one that has restarted may lack what it served before.
+        let is_member = self.raft.members().contains(&self.setup.me);
+        if self.raft.is_rebuilding() || !is_member || !self.raft.has_recovered_state() {
             return redirect(client, sequence, None, out);
         }
 
@@ -148,6 +149,16 @@ impl Server {
     /// Answers a read, or lets it wait for the next row that it needs.
     fn continue_read(&mut self, mut read: Read, out: &mut Out<'_>) {
         self.take_hits(&mut read);
+        while self.raft.is_on_disk()
+            && let Some(key) = read.next_key()
+        {
+            let value = self.raft.state().get(key);
+            self.hot.offer(key, value.clone());
+            self.hits.count(&value, Source::Table);
+            read.push(value);
+            self.take_hits(&mut read);
+        }
+
         let may_load = read.values.is_empty() || read.is_atomic() || out.elapsed() < read.arrived + LONGEST_LOADING;
         let Some(key) = read.next_key().filter(|_| may_load).cloned() else { return self.answer_read(read, out) };
 
@@ -172,13 +183,15 @@ impl Server {
         }
 
         // A row that is damaged, or not the one that was written last (since the disk is full, say), is replaced.
-        let expected = self.rows.get(key).copied();
-        let any = self.setup.has(&mutants::STALE_FILL);
+        let expected = self.rows.get(key).copied().filter(|&index| index > 0 && index >= self.rows_valid_from);
+        let any = self.setup.has(&mutants::STALE_FILL) && (expected.is_some() || !self.setup.is_served());
         let value = match bytes.map(codec::decode::<(Index, Datum)>) {
-            None if any || expected.is_none() => Datum::Nil,
+            None if any => Datum::Nil,
             Some(Ok(((index, value), _))) if any || expected == Some(index) => value,
             _ => {
-                out.note("repair", []);
+                if expected.is_some() || bytes.is_some() && !self.setup.is_served() {
+                    out.note("repair", []);
+                }
                 self.write_row(key, out);
                 self.raft.state().get(key)
             }

@@ -1,8 +1,9 @@
 //! The replicated state machine: a key-value store whose commands are batches of writes.
 
 use super::Command;
+use crate::algorithms::common::keyspace::Keyspace;
 use crate::algorithms::common::multi_key::{Answer, MultiKv};
-use crate::algorithms::common::{Applied, Datum, StateMachine, Store};
+use crate::algorithms::common::{Applied, Datum, Decoder, Encoder, Interruption, StateMachine, Store, Streamed};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -34,9 +35,9 @@ impl Table {
         self.0.known(client, sequence)
     }
 
-    /// All rows, ordered by key.
-    pub fn rows(&self) -> impl Iterator<Item = (&String, &Datum)> {
-        self.0.data.0.rows()
+    /// All keys, in their order.
+    pub fn keys(&self) -> impl Iterator<Item = String> {
+        self.0.data.0.keys()
     }
 }
 
@@ -66,5 +67,17 @@ impl StateMachine for Table {
 
     fn size(batch: &Vec<Command>) -> usize {
         batch.iter().map(Command::size).sum()
+    }
+
+    fn encode_parts(&self, out: &mut Encoder) {
+        self.0.encode(out);
+    }
+
+    fn decode_parts(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        self.0.decode(input)
+    }
+
+    fn keyspace(&mut self) -> Option<&mut Keyspace> {
+        self.0.data.keyspace()
     }
 }

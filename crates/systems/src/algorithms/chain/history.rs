@@ -1,6 +1,8 @@
 //! The updates of a server, in the order of the chain.
 
-use super::super::common::{Applied, Command, Datum, StateMachine, Store, Write};
+use super::super::common::{
+    Applied, Command, Datum, Decoder, Encoder, Interruption, StateMachine, Store, Streamed, Write,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
@@ -14,6 +16,19 @@ pub struct History {
 
 /// A committed update: its number, and its result.
 pub type CommittedUpdate = (u64, Command, Applied<Datum>);
+
+impl Streamed for History {
+    fn encode(&self, out: &mut Encoder) {
+        self.store.encode(out);
+        out.field(&(self.committed, &self.pending));
+    }
+
+    fn decode(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        self.store.decode(input)?;
+        input.field(&mut self.committed)?;
+        input.field(&mut self.pending)
+    }
+}
 
 impl History {
     /// The number of the last update.

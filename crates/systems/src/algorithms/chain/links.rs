@@ -1,7 +1,7 @@
 //! The links of the chain: updates go down, acknowledgements come back, and what was lost is sent again.
 
 use super::super::common::{Applied, Command, Reply, Result};
-use super::{History, Message, Out, Record, Server, mutants};
+use super::{Message, Out, Record, Server, mutants};
 use crate::node::{Barrier, NodeId};
 
 /// How many updates are sent again at a time.
@@ -23,6 +23,7 @@ impl Server {
 
     /// Updates are durable.
     pub(super) fn saved(&mut self, barrier: Barrier, out: &mut Out<'_>) {
+        self.saving_copy.take_if(|copy| *copy <= barrier);
         while self.writing.pop_front_if(|(of, _)| *of <= barrier).is_some() {}
         if self.is_complete() && self.config.successor(self.setup.me).is_none() {
             self.commit(self.durable(), out);
@@ -109,27 +110,12 @@ impl Server {
             return;
         }
         if self.config.joining.is_some_and(|(server, since)| server == from && complete != Some(since)) {
-            let state = Message::State { epoch, history: Box::new(self.history.clone()) };
-            return out.send_after(out.last_barrier(), from, state);
+            return self.send_whole_state(from, out);
         }
         self.commit(committed, out);
         if last < self.history.last() && self.successor_had == Some(last) {
             self.send_again(from, last, out);
         }
         self.successor_had = Some(last);
-    }
-
-    /// A server that joins receives the data. From now on, it has every committed update.
-    pub(super) fn copy(&mut self, epoch: u64, history: History, out: &mut Out<'_>) {
-        let Some((_, since)) = self.config.joining.filter(|(server, _)| *server == self.setup.me) else { return };
-        if epoch != self.config.epoch || self.complete == Some(since) {
-            return;
-        }
-        self.history = history;
-        self.complete = Some(since);
-        let barrier = self.checkpoint(out);
-        self.writing = [(barrier, 1)].into();
-        out.note("copied", [("number", self.history.last().into()), ("epoch", epoch.into())]);
-        self.settle(out);
     }
 }

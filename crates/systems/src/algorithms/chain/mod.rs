@@ -4,7 +4,7 @@
 //! Follows van Renesse and Schneider, "Chain Replication for Supporting High Throughput and Availability" (2004), and
 //! Terrace and Freedman, "Object Storage on CRAQ" (2009). [`links`] has the way of an update down the chain and of its
 //! acknowledgement back, [`clients`] the requests, [`supervision`] the configuration service, which removes servers that
-//! don't answer and lets them join again, [`rebuild`] the return of a server that has lost its disk.
+//! don't answer and lets them [`join`] again, [`rebuild`] the return of a server that has lost its disk.
 //!
 //! Deviations: the papers assume that a crash is always detected, and never suspected wrongly. Here the configuration
 //! service (a Raft group of all servers) may remove a server that is alive, so a server confirms with the service before each
@@ -17,19 +17,20 @@ mod clients;
 mod configuration;
 mod history;
 mod invariants;
+mod join;
 mod links;
 mod mutants;
 mod rebuild;
 mod supervision;
 
 use super::common::{
-    APPEND, Ask, ClientMessage, Command, Kv, MIXED, READS, Reply, SNAPSHOT_AFTER, SessionClient, TOLERATED,
-    asks_and_replies,
+    APPEND, Ask, ClientMessage, Command, Kv, MIXED, PIECE, Pacing, Piece, READS, Reply, SNAPSHOT_AFTER, SessionClient,
+    TOLERATED, TRANSFER, asks_and_replies,
 };
 use super::raft;
 use crate::node::{
     Algorithm, Allowed, Barrier, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Promise, Setup, SystemInfo,
-    SystemOption, Timer, carries,
+    SystemOption, Timer, carries, codec,
 };
 use crate::registry::Entry;
 use clients::Read;
@@ -69,6 +70,12 @@ pub enum Message {
     Service(raft::Message<Configuration>),
     /// The sender has lost its disk, and asks to be removed from the chain of this epoch.
     Lost { epoch: u64 },
+    /// A server that joins asks for the data in pieces.
+    AskState { epoch: u64 },
+    /// The response.
+    StatePiece { epoch: u64, piece: Piece },
+    /// The joining server has this many bytes of the data.
+    StateReceived { of: u64, received: u64 },
 }
 
 /// A record on a server's disk.
@@ -98,6 +105,11 @@ pub struct Server {
     /// join; `None` while it has not received the data.
     complete: Option<u64>,
     history: History,
+    join: join::Join,
+    /// The barrier of the data that a paced transfer has brought, until it is durable.
+    saving_copy: Option<Barrier>,
+    pacing: Pacing,
+    piece_bytes: usize,
     /// The writes in progress, each with the first update that is durable with it.
     writing: VecDeque<(Barrier, u64)>,
     /// An earlier tail, or this server before it crashed, may have committed the updates up to this number.
@@ -126,6 +138,10 @@ impl Server {
             config: Configuration::initial(setup.cluster),
             complete: Some(0),
             history: History::default(),
+            join: join::Join::default(),
+            saving_copy: None,
+            pacing: Pacing::of(setup),
+            piece_bytes: setup.number(&ABOUT, PIECE.name) as usize,
             writing: VecDeque::new(),
             doubtful: 0,
             successor_had: None,
@@ -152,6 +168,7 @@ impl Server {
             }
             self.records += 1;
         }
+        self.compaction.done(&self.history);
         self.started = out.elapsed();
         self.resume_rebuild();
         self.settle(out);
@@ -165,14 +182,22 @@ impl Server {
         if !self.compaction.is_due(self.records) {
             return out.persist(vec![record]);
         }
-        self.checkpoint(out)
+
+        // Nothing waits for a state that is written in the background, so the record needs its own persist.
+        if self.compaction.is_large() {
+            out.persist(vec![record]);
+        }
+        self.checkpoint(out);
+        out.last_barrier()
     }
 
-    fn checkpoint(&mut self, out: &mut Out<'_>) -> Barrier {
+    fn checkpoint(&mut self, out: &mut Out<'_>) {
         self.records = 0;
-        self.compaction.done(&self.history);
-        let history = Box::new(self.history.clone());
-        out.rewrite(vec![Record::State(self.config.clone(), self.complete, history)])
+        self.compaction.compact(self.state_records(), (), out);
+    }
+
+    fn state_records(&self) -> Vec<Record> {
+        vec![Record::State(self.config.clone(), self.complete, Box::new(self.history.clone()))]
     }
 
     fn message(&mut self, from: NodeId, message: Message, out: &mut Out<'_>) {
@@ -183,7 +208,13 @@ impl Server {
             Message::Ask(ask) => self.ask(from, ask, out),
             Message::Update { epoch, number, command } => self.update(from, epoch, number, command, out),
             Message::Acknowledge { epoch, number } => self.acknowledged(from, epoch, number, out),
-            Message::State { epoch, history } => self.copy(epoch, *history, out),
+            Message::State { epoch, history } => {
+                let bytes = codec::size(&history) as u64;
+                self.copy(epoch, *history, bytes, out);
+            }
+            Message::AskState { epoch } => self.asked_for_pieces(from, epoch, out),
+            Message::StatePiece { epoch, piece } => self.take_piece(from, epoch, &piece, out),
+            Message::StateReceived { of, received } => self.piece_received(from, of, received, out),
             Message::Alive { epoch, last, committed, complete } => {
                 self.heard.insert(from, Heard { at: out.elapsed(), epoch, complete });
                 self.repair(from, epoch, (last, committed, complete), out);
@@ -285,6 +316,8 @@ static ABOUT: SystemInfo = SystemInfo {
             tries: &[],
         },
         SNAPSHOT_AFTER,
+        SystemOption { tries: &[], ..PIECE },
+        TRANSFER,
     ],
     workloads: &[MIXED, APPEND, READS],
     invariants: invariants::ALL,

@@ -26,6 +26,7 @@ impl Server {
         if self.is_lost() {
             self.ask_to_leave(out);
         } else {
+            self.ask_for_pieces(out);
             self.report(out);
             self.supervise(out);
         }
@@ -36,7 +37,12 @@ impl Server {
         let (epoch, complete) = (self.config.epoch, self.complete);
         let (last, committed) = (self.history.last(), self.history.committed());
         for server in self.setup.cluster.members().filter(|server| *server != self.setup.me) {
-            out.send_after(out.last_barrier(), server, Message::Alive { epoch, last, committed, complete });
+            if self.saving_copy.is_some() {
+                // Writing a large copy takes longer than a server may be silent. This heartbeat claims no data.
+                out.send(server, Message::Alive { epoch, last: 0, committed: 0, complete: None });
+            } else {
+                out.send_after(out.last_barrier(), server, Message::Alive { epoch, last, committed, complete });
+            }
         }
     }
 
@@ -89,6 +95,7 @@ impl Server {
 
     /// A new epoch: the server ignores the messages of earlier ones from now on.
     fn configure(&mut self, out: &mut Out<'_>) {
+        self.join = Default::default();
         let config = &self.config;
         let me = self.setup.me;
         match config.joining {

@@ -121,6 +121,21 @@ pub const PIECE: SystemOption = SystemOption {
     tries: &["32"],
 };
 
+/// The option that selects the [pacing](super::Pacing) of transfers.
+pub(crate) const TRANSFER: SystemOption = SystemOption {
+    name: "transfer",
+    summary: "whether a lagging server gets data at each heartbeat, or in bounded pieces with backoff, as from real servers",
+    default: "eager",
+    allowed: Allowed::Words(&["eager", "paced"]),
+    tries: &[],
+};
+
+/// Whether a seed draws a value for an option. A draw for one that came later would change the runs of released seeds.
+#[doc(hidden)]
+pub fn is_drawn(about: &SystemInfo, option: &SystemOption) -> bool {
+    option.name != TRANSFER.name && (about.entry.id, option.name) != ("chain", PIECE.name)
+}
+
 /// The option that limits [`super::Proposals`].
 pub const MOST_UNCOMMITTED: SystemOption = SystemOption {
     name: "most-uncommitted",

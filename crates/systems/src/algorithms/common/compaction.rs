@@ -1,7 +1,8 @@
 //! When the state of a server replaces its log.
 
-use crate::node::Setup;
 use crate::node::codec::size;
+use crate::node::database::Commit;
+use crate::node::{Barrier, Effects, LogCheckpoint, Setup};
 use serde::Serialize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -10,6 +11,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 const LEAST: usize = 1 << 20;
 /// It may keep this many bytes of entries before a snapshot, however small that is.
 const LEAST_TRAIL: usize = 16 << 20;
+/// The same limits if the state is on disk. Its size does not count then, since the log is in memory.
+const ON_DISK: usize = 8 << 20;
+const TRAIL_ON_DISK: usize = 32 << 20;
 /// What an entry costs in memory besides its content.
 const ENTRY: usize = 64;
 
@@ -19,6 +23,8 @@ const ENTRY: usize = 64;
 pub(crate) struct Compaction {
     entries: u64,
     weighs: bool,
+    least: usize,
+    least_trail: usize,
     /// The bytes of the entries since the last snapshot, and of that snapshot.
     log: usize,
     state: Arc<AtomicUsize>,
@@ -27,7 +33,19 @@ pub(crate) struct Compaction {
 impl Compaction {
     /// A snapshot is due after this many entries at the latest.
     pub(crate) fn new(setup: &Setup, entries: u64) -> Self {
-        Self { entries, weighs: setup.is_served(), log: 0, state: Arc::default() }
+        Self {
+            entries,
+            weighs: setup.is_served(),
+            least: LEAST,
+            least_trail: LEAST_TRAIL,
+            log: 0,
+            state: Arc::default(),
+        }
+    }
+
+    pub(crate) fn keep_state_on_disk(&mut self) {
+        self.least = ON_DISK;
+        self.least_trail = TRAIL_ON_DISK;
     }
 
     /// Counts an entry that the next snapshot will replace.
@@ -39,7 +57,7 @@ impl Compaction {
 
     /// Whether a snapshot is due, this many entries after the last one.
     pub(crate) fn is_due(&self, entries: u64) -> bool {
-        entries >= self.entries || self.log > self.state_bytes().max(LEAST)
+        entries >= self.entries || self.log > self.state_bytes().max(self.least)
     }
 
     /// How many of the entries before a snapshot, the newest first, are worth keeping for a server that lags. In a real process,
@@ -48,7 +66,7 @@ impl Compaction {
         let mut bytes = 0;
         let fits = |entry: &&T| {
             bytes += if self.weighs { ENTRY + size(entry) } else { 0 };
-            bytes <= self.state_bytes().max(LEAST_TRAIL)
+            bytes <= self.state_bytes().max(self.least_trail)
         };
         entries.take_while(fits).count() as u64
     }
@@ -62,11 +80,50 @@ impl Compaction {
         self.state_bytes() + self.log > 2 * LEAST
     }
 
-    /// A snapshot is being written in the background. Returns where its writer puts its size. Until then the last measured size
-    /// counts: an estimate would grow with each snapshot that is skipped, and the log with it.
-    pub(crate) fn begun(&mut self) -> Arc<AtomicUsize> {
+    /// Replaces the log by the records of a snapshot that the log leads to, so nothing has to wait for them. Returns their
+    /// barrier, unless they are written in the background. `garbage` is freed there too.
+    pub(crate) fn compact<M, R: Serialize>(
+        &mut self,
+        records: Vec<R>,
+        garbage: impl Send + 'static,
+        out: &mut Effects<'_, M, R>,
+    ) -> Option<Barrier> {
+        if self.is_large() {
+            out.checkpoint(self.checkpoint(records, None, garbage));
+            return None;
+        }
+        self.done(&records);
+        Some(out.rewrite(records))
+    }
+
+    /// Replaces the log by the records of a snapshot that has arrived in this many bytes.
+    pub(crate) fn install<M, R>(
+        &mut self,
+        records: Vec<R>,
+        bytes: u64,
+        garbage: impl Send + 'static,
+        out: &mut Effects<'_, M, R>,
+    ) -> Barrier {
+        if self.weighs {
+            self.log = 0;
+            self.state = Arc::new((bytes as usize).into());
+        }
+        match self.is_large() {
+            true => out.rewrite_in_background(self.checkpoint(records, None, garbage)),
+            false => out.rewrite(records),
+        }
+    }
+
+    /// Records to be written in the background. Until their writer has measured them, the last size counts: an estimate would
+    /// grow with each snapshot that is skipped, and the log with it.
+    pub(crate) fn checkpoint<R>(
+        &mut self,
+        records: Vec<R>,
+        commit: Option<Commit>,
+        garbage: impl Send + 'static,
+    ) -> LogCheckpoint<R> {
         self.log = 0;
-        self.state.clone()
+        LogCheckpoint::new(records, commit, self.state.clone(), garbage)
     }
 
     /// This state has replaced the log.

@@ -16,14 +16,17 @@ mod machine;
 mod proposals;
 pub(crate) mod rebuild;
 mod serving;
+mod stream;
 mod transfer;
 mod workloads;
 
+#[doc(hidden)]
+pub use about::is_drawn;
 pub use about::{
     CHECKPOINT_AFTER, CLOCK_RATIO, LEADER, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TOLERATED_WITH_BLOBS,
     TOLERATED_WITH_MEMBERSHIP, lease,
 };
-pub(crate) use about::{known_bugs, stem};
+pub(crate) use about::{TRANSFER, known_bugs, stem};
 pub use agreement::Agreement;
 pub use ballot::Ballot;
 pub use bank::{
@@ -39,12 +42,14 @@ pub use counting::{agreed, enough};
 pub(crate) use item::Item;
 pub use log::{Index, Log, LogEntry, Payload, Term};
 pub use machine::kv::{Datum, Kv, Write};
-pub(crate) use machine::multi_key;
 pub use machine::{Applied, Command, Request, StateMachine, Store, Wire};
+pub(crate) use machine::{keyspace, multi_key};
 #[cfg(feature = "serve")]
 pub(crate) use machine::{syntax, transaction};
 pub use proposals::Proposals;
 pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
+pub(crate) use stream::{Decoder, Encoder, Interruption, Streamed};
+pub(crate) use transfer::{Assembly, Backoff, Pacing};
 pub use transfer::{Incoming, Outgoing, Piece, Reassembled};
 pub use workloads::{APPEND, MIXED, READS};
 pub(crate) use workloads::{EXPIRY, MULTI_KEY, TRANSACTIONS};

@@ -2,7 +2,8 @@
 
 use super::{invariants, mutants};
 use crate::algorithms::common::{
-    APPEND, CLOCK_RATIO, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED_WITH_MEMBERSHIP, reconfigure,
+    APPEND, CLOCK_RATIO, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED_WITH_MEMBERSHIP, TRANSFER,
+    reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -39,6 +40,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
             ..SNAPSHOT_AFTER
         },
         PIECE,
+        TRANSFER,
         SystemOption {
             name: "most-waiting",
             summary: "how many bytes of requests may wait at the leader for a slot",

@@ -203,7 +203,7 @@ impl<S: StateMachine> Server<S> {
 }
 
 /// The state after a slot.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct Snapshot<S: StateMachine> {
     pub slot: Slot,

@@ -40,7 +40,7 @@ mod snapshots;
 
 use super::common::rebuild::Rebuild;
 use super::common::{
-    self, Ask, Ballot, ClientMessage, Command, Executed, Incoming, Kv, Outgoing, Reader, Request, Result,
+    self, Ask, Assembly, Ballot, ClientMessage, Command, Executed, Kv, Outgoing, Pacing, Reader, Request, Result,
     SessionClient, StateMachine, Waiting, redirect,
 };
 use crate::node::{
@@ -138,7 +138,7 @@ pub struct Server<S: StateMachine = Kv> {
     /// Snapshots in transfer, by receiver, and when the receiver was heard from last.
     outgoing: BTreeMap<NodeId, (Outgoing, u64)>,
     /// A snapshot that is arriving: from which server, and its slot.
-    incoming: Incoming<(NodeId, Slot)>,
+    incoming: Assembly<(NodeId, Slot), Snapshot<S>>,
     /// The last durable barrier.
     durable: Barrier,
     /// Messages of this server to itself, delivered when their barriers are durable.
@@ -170,6 +170,7 @@ struct Options {
     alpha: u64,
     compaction: super::common::Compaction,
     piece: usize,
+    pacing: Pacing,
     most_waiting: usize,
 }
 
@@ -182,6 +183,7 @@ impl Options {
             alpha: number("alpha"),
             compaction: super::common::Compaction::new(setup, number("snapshot-after")),
             piece: number("piece") as usize,
+            pacing: Pacing::of(setup),
             most_waiting: number("most-waiting") as usize,
         }
     }
@@ -199,7 +201,7 @@ impl<S: StateMachine> Server<S> {
             leader: None,
             fetched: (0, 0),
             outgoing: BTreeMap::new(),
-            incoming: Incoming::default(),
+            incoming: Assembly::default(),
             durable: Barrier(0),
             own: VecDeque::new(),
             rebuild: Rebuild::new(setup, setup.has_lost_disk(), options.piece),
@@ -250,6 +252,7 @@ impl<S: StateMachine> Server<S> {
                 }
                 Record::Snapshot(snapshot) => {
                     self.acceptor.trim(snapshot.slot);
+                    self.options.compaction.done(&snapshot);
                     self.learner = Learner::new(*snapshot);
                 }
             }

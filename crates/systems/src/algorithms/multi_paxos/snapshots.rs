@@ -2,8 +2,21 @@
 
 use super::learner::Snapshot;
 use super::{ELECTION, Message, Out, Record, Server, Slot, mutants};
-use crate::algorithms::common::{Outgoing, Piece, Reassembled, StateMachine};
+use crate::algorithms::common::{Decoder, Encoder, Interruption, Outgoing, Piece, Reassembled, StateMachine, Streamed};
 use crate::node::{NodeId, Quorum};
+
+impl<S: StateMachine> Streamed for Snapshot<S> {
+    fn encode(&self, out: &mut Encoder) {
+        out.field(&(self.slot, &self.configs));
+        self.store.encode(out);
+    }
+
+    fn decode(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        input.field(&mut self.slot)?;
+        input.field(&mut self.configs)?;
+        self.store.decode(input)
+    }
+}
 
 impl<S: StateMachine> Server<S> {
     /// Takes a snapshot of the present state, if enough slots were applied since the last one.
@@ -22,17 +35,11 @@ impl<S: StateMachine> Server<S> {
         if self.setup.has(&mutants::SNAPSHOT_WITHOUT_PENDING) {
             configs.truncate(1);
         }
-        self.learner.snapshot = Snapshot { slot, configs, store };
+        let before = std::mem::replace(&mut self.learner.snapshot, Snapshot { slot, configs, store });
         out.note("snapshot", [("slot", slot.into())]);
         self.learner.trim(needed);
-        self.rewrite(out);
-    }
-
-    /// Replaces everything on disk by the snapshot, the promise and the acceptances after the snapshot.
-    fn rewrite(&mut self, out: &mut Out<'_, S>) {
-        self.options.compaction.done(&self.learner.snapshot);
-        self.acceptor.trim(self.learner.snapshot.slot);
-        out.rewrite(self.records());
+        self.acceptor.trim(slot);
+        self.options.compaction.compact(self.records(), before, out);
     }
 
     /// The fewest records from which the server recovers its present state.
@@ -55,12 +62,13 @@ impl<S: StateMachine> Server<S> {
     /// progress, which is the time to repeat lost pieces.
     pub(super) fn send_snapshot(&mut self, to: NodeId, first: Slot, out: &mut Out<'_, S>) {
         let (snapshot, now) = (&self.learner.snapshot, out.elapsed());
-        let (sending, heard) = self.outgoing.entry(to).or_insert_with(|| (Outgoing::new(snapshot.slot, snapshot), now));
+        let begin = || Outgoing::streaming(snapshot.slot, snapshot.clone(), self.options.pacing);
+        let (sending, heard) = self.outgoing.entry(to).or_insert_with(|| (begin(), now));
         if sending.of() < first {
-            *sending = Outgoing::new(snapshot.slot, snapshot);
+            *sending = begin();
         }
         *heard = now;
-        sending.repeat();
+        sending.repeat_if_due(now);
         for piece in sending.pieces(self.options.piece) {
             out.send(to, Message::Install(piece));
         }
@@ -75,7 +83,7 @@ impl<S: StateMachine> Server<S> {
             Reassembled::Part(received) => out.send(from, Message::Installed { slot, received, done: false }),
             Reassembled::Damaged => out.send(from, Message::Installed { slot, received: 0, done: false }),
             Reassembled::Whole(snapshot, received) => {
-                self.restore(snapshot, out);
+                self.restore(snapshot, received, out);
                 self.tell(from, Message::Installed { slot, received, done: true }, out);
                 self.propose(out);
             }
@@ -97,16 +105,17 @@ impl<S: StateMachine> Server<S> {
         }
     }
 
-    /// The snapshot replaces everything up to its slot. Values of later slots stay.
-    fn restore(&mut self, snapshot: Snapshot<S>, out: &mut Out<'_, S>) {
+    /// A snapshot that has arrived in this many bytes replaces everything up to its slot. Values of later slots stay.
+    fn restore(&mut self, snapshot: Snapshot<S>, bytes: u64, out: &mut Out<'_, S>) {
         assert!(snapshot.slot > self.learner.prefix, "a snapshot never takes the state back");
         let mut learner = super::Learner::new(snapshot);
         learner.log = std::mem::take(&mut self.learner.log).split_off(&(learner.prefix + 1));
-        self.learner = learner;
+        let outdated = std::mem::replace(&mut self.learner, learner);
         self.step.restored = Some(self.learner.prefix);
         self.supersede(self.learner.prefix, out);
         out.note("installed", [("slot", self.learner.prefix.into())]);
-        self.rewrite(out);
+        self.acceptor.trim(self.learner.snapshot.slot);
+        self.options.compaction.install(self.records(), bytes, outdated, out);
         self.apply(out);
     }
 }

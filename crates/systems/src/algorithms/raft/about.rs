@@ -3,7 +3,7 @@
 use super::{invariants, mutants};
 use crate::algorithms::common::{
     APPEND, CLOCK_RATIO, EXPIRY, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
-    TOLERATED_WITH_MEMBERSHIP, TRANSACTIONS, reconfigure,
+    TOLERATED_WITH_MEMBERSHIP, TRANSACTIONS, TRANSFER, reconfigure,
 };
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
@@ -36,6 +36,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         },
         SNAPSHOT_AFTER,
         PIECE,
+        TRANSFER,
         MOST_UNCOMMITTED,
         SystemOption {
             name: "heartbeat",

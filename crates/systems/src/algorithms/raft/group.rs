@@ -48,6 +48,12 @@ impl<S: StateMachine> Server<S> {
         self.applied
     }
 
+    /// Whether the state is at least as recent as before the last restart. The commit index is not stored, so a server applies
+    /// its log again only when it hears from a leader.
+    pub(crate) fn has_recovered_state(&self) -> bool {
+        self.applied >= self.recovered.min(self.log.last().0)
+    }
+
     /// The total size of the commands that this leader has proposed and that are not committed; otherwise 0.
     pub fn uncommitted(&self) -> usize {
         if let Role::Leader(leader) = &self.role { leader.proposals.bytes() } else { 0 }

@@ -5,7 +5,7 @@
 //! Modules: `election` (§5.2, §5.4.1, pre-vote T§9.6, stickiness T§4.2.3), `replication` (§5.3, the commit rule of
 //! §5.4.2), `apply` (the state machine, sessions T§6.3), `reads` (T§6.4), `snapshots` (§7), `members` (§6, T§4,
 //! leadership transfer T§3.10), `rebuild` (after the loss of a disk), `group` (Raft inside the nodes of another system).
-//! `expiry` deletes overdue keys through the log. Parts that other systems share are in `common`.
+//! `expiry` deletes overdue keys through the log, and `storage` keeps the state on disk. Parts that other systems share are in `common`.
 //!
 //! Deviations: servers that join catch up as learners before the configuration changes, without the rounds of T§4.2.1;
 //! a leader sends entries before they are on its own disk, and counts itself only when they are (T§10.2.1); a leader
@@ -26,12 +26,13 @@ mod reads;
 mod rebuild;
 mod replication;
 mod snapshots;
+mod storage;
 #[cfg(test)]
 mod tests;
 
 use super::common::{
-    self, Ask, ClientMessage, Command, Executed, Incoming, Index, Kv, Request, Result, SessionClient, StateMachine,
-    Store, Term, Waiting, redirect,
+    self, Ask, Assembly, ClientMessage, Command, Executed, Index, Kv, Pacing, Request, Result, SessionClient,
+    StateMachine, Store, Term, Waiting, redirect,
 };
 use crate::node::{
     Algorithm, Barrier, Effects, LogRole, LogStatus, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer,
@@ -114,12 +115,15 @@ pub struct Server<S: StateMachine = Kv> {
     commit: Index,
     applied: Index,
     store: Store<S>,
+    is_on_disk: bool,
+    /// The end of the log when the server started.
+    recovered: Index,
     role: Role<S>,
     leader: Option<NodeId>,
     /// When it heard from a leader last, or started: it does not vote within an election timeout after this.
     heard: u64,
     /// A snapshot that is arriving: from which server, in which term, of which index.
-    incoming: Incoming<(NodeId, Term, Index)>,
+    incoming: Assembly<(NodeId, Term, Index), Snapshot<S>>,
     /// Reads that wait for the leader's response.
     asked: BTreeMap<u64, Reader<S>>,
     /// Reads that wait for an index to be applied.
@@ -171,6 +175,7 @@ struct Options {
     joint: bool,
     compaction: super::common::Compaction,
     piece: usize,
+    pacing: Pacing,
     most_uncommitted: usize,
 }
 
@@ -190,6 +195,7 @@ impl Options {
             joint: setup.option(&ABOUT, "membership") != "single",
             compaction: super::common::Compaction::new(setup, number("snapshot-after")),
             piece: number("piece") as usize,
+            pacing: Pacing::of(setup),
             most_uncommitted: number("most-uncommitted") as usize,
         }
     }
@@ -215,10 +221,12 @@ impl<S: StateMachine> Server<S> {
             commit: 0,
             applied: 0,
             store: Store::default(),
+            is_on_disk: false,
+            recovered: 0,
             role: Role::Follower,
             leader: None,
             heard: 0,
-            incoming: Incoming::default(),
+            incoming: Assembly::default(),
             asked: BTreeMap::new(),
             ready: Vec::new(),
             step: Step::default(),
@@ -281,10 +289,14 @@ impl<S: StateMachine> Server<S> {
                 }
             }
         }
+        if let Err(why) = self.open_database(out) {
+            return out.halt(why);
+        }
         if self.log.last().1 > self.term {
             return out.halt("the log has entries of a later term than it knows");
         }
         self.log.recovered();
+        self.recovered = self.log.last().0;
         self.resume_rebuild(out);
         (self.step.started, self.step.restored) = (true, true);
         self.step.appended_from = Some(self.log.base().0 + 1);
@@ -407,6 +419,7 @@ impl<S: StateMachine> Process for Server<S> {
 
     fn step(&mut self, input: NodeInput<Message<S>, Record<S>>, out: &mut Out<'_, S>) {
         self.step = Step::default();
+        self.release_committed_keys();
         match input {
             NodeInput::Start(found) => self.start(found, out),
             NodeInput::Message { from, message } => self.message(from, message, out),

@@ -2,8 +2,8 @@
 
 use super::expiry::PendingExpiry;
 use super::reads::Reader;
-use super::{Entry, Index, Message, Out, Payload, Record, Result, Role, Server, Waiting, mutants};
-use crate::algorithms::common::{Outgoing, Proposals, StateMachine, answer};
+use super::{Entry, Index, Log, Message, Out, Payload, Record, Result, Role, Server, Waiting, mutants};
+use crate::algorithms::common::{Outgoing, Pacing, Proposals, StateMachine, answer};
 use crate::node::{MILLISECOND, NodeId, Timer};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -29,6 +29,8 @@ pub struct Transfer {
 
 /// The highest number of entries in a message.
 const BATCH: usize = 64;
+/// With paced transfers, a message takes no further entry once it has this size.
+const BATCH_BYTES: usize = 256 << 10;
 /// How many messages with entries may be in flight to a follower.
 const WINDOW: usize = 8;
 
@@ -83,6 +85,19 @@ impl Progress {
     pub(super) fn new(next: Index) -> Self {
         Self { next, matched: 0, mode: Mode::Probe { sent: false }, round: 0, active: true }
     }
+}
+
+/// The entries of one message, from an index on.
+fn batch<S: StateMachine>(log: &Log<S>, first: Index, pacing: Pacing) -> Vec<Entry<S>> {
+    let mut bytes = 0;
+    let entries = (first..).map_while(|index| log.get(index)).take(BATCH).take_while(|entry| {
+        let has_room = bytes < BATCH_BYTES || pacing == Pacing::Eager;
+        if let Payload::Command(command) = &entry.payload {
+            bytes += command.size();
+        }
+        has_room
+    });
+    entries.cloned().collect()
 }
 
 impl<S: StateMachine> Server<S> {
@@ -141,7 +156,11 @@ impl<S: StateMachine> Server<S> {
         let Some(of) = leader.progress.get_mut(&to) else { return };
         if of.next <= base {
             if !matches!(of.mode, Mode::Snapshot(_)) {
-                of.mode = Mode::Snapshot(Outgoing::new(self.snapshot.index, &self.snapshot));
+                of.mode = Mode::Snapshot(Outgoing::streaming(
+                    self.snapshot.index,
+                    self.snapshot.clone(),
+                    self.options.pacing,
+                ));
                 self.send_pieces(to, out);
             }
             return;
@@ -150,11 +169,11 @@ impl<S: StateMachine> Server<S> {
             Mode::Probe { sent: true } | Mode::Snapshot(_) => return,
             Mode::Probe { sent } => {
                 *sent = true;
-                self.log.from(of.next, BATCH)
+                batch(&self.log, of.next, self.options.pacing)
             }
             Mode::Replicate { sent } if of.next > last || sent.len() >= WINDOW => return,
             Mode::Replicate { sent } => {
-                let entries = self.log.from(of.next, BATCH);
+                let entries = batch(&self.log, of.next, self.options.pacing);
                 sent.push_back(of.next + entries.len() as Index - 1);
                 entries
             }
@@ -182,12 +201,14 @@ impl<S: StateMachine> Server<S> {
             let Role::Leader(leader) = &mut self.role else { return };
             let Some(of) = leader.progress.get_mut(&peer) else { continue };
             match &mut of.mode {
+                // A follower that returns answers the heartbeat first.
+                Mode::Probe { .. } if !of.active && self.options.pacing == Pacing::Paced => {}
                 Mode::Probe { sent } => {
                     *sent = false;
                     self.send_entries(peer, out);
                 }
                 Mode::Snapshot(outgoing) => {
-                    outgoing.repeat();
+                    outgoing.repeat_if_due(out.elapsed());
                     self.send_pieces(peer, out);
                 }
                 // A follower that lacks entries will reject this message.

@@ -1,17 +1,20 @@
 //! Snapshots: the state replaces the log that led to it (§7). Followers that lag too far get one.
 
 use super::{Index, Message, Out, Record, Role, Server, Term, mutants, replication::Mode};
-use crate::algorithms::common::{Piece, Reassembled, StateMachine, Store};
+use crate::algorithms::common::{
+    Decoder, Encoder, Interruption, Pacing, Piece, Reassembled, StateMachine, Store, Streamed,
+};
 use crate::node::{NodeId, Quorum};
 use serde::{Deserialize, Serialize};
 
 /// A server keeps this many entries before its snapshot, for followers that lag a little.
 const TRAIL: Index = 16;
-/// A leader keeps up to this many for followers that answer and lag further, or get a snapshot at the moment.
+/// A leader keeps up to this many for followers that answer and lag further, or get a snapshot at the moment. A real one
+/// limits their size instead.
 const LONGEST_TRAIL: Index = 10_000;
 
 /// The state after an index.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct Snapshot<S: StateMachine> {
     pub index: Index,
@@ -21,29 +24,51 @@ pub struct Snapshot<S: StateMachine> {
     pub store: Store<S>,
 }
 
+impl<S: StateMachine> Streamed for Snapshot<S> {
+    fn encode(&self, out: &mut Encoder) {
+        out.field(&(self.index, self.term, &self.config));
+        self.store.encode(out);
+    }
+
+    fn decode(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        input.field(&mut self.index)?;
+        input.field(&mut self.term)?;
+        input.field(&mut self.config)?;
+        self.store.decode(input)
+    }
+}
+
 impl<S: StateMachine> Server<S> {
     /// Takes a snapshot of the last applied index, if enough entries were applied since the last one.
     pub(super) fn snapshot_if_due(&mut self, index: Index, out: &mut Out<'_, S>) {
-        if !self.options.compaction.is_due(index.saturating_sub(self.snapshot.index)) {
+        if !self.options.compaction.is_due(index.saturating_sub(self.snapshot.index)) && !self.is_commit_due() {
             return;
         }
         self.setup.assert(index == self.applied, "a snapshot is the state after the index that it names");
+        let commit = self.freeze_state(out);
         let store = self.store.snapshot(self.setup.has(&mutants::SNAPSHOT_WITHOUT_SESSIONS));
         let term = self.log.term(index).unwrap_or(0);
         let snapshot = Snapshot { index, term, config: self.log.config_at(index).clone(), store };
         let before = std::mem::replace(&mut self.snapshot, snapshot);
         let forgotten = self.log.take_until(self.needed_from(index).max(self.log.base().0));
         out.note("snapshot", [("index", index.into())]);
-        if self.setup.has(&mutants::INDEX_BEFORE_STATE) {
-            let store = std::mem::replace(&mut self.snapshot.store, before.store);
-            self.rewrite(out);
-            self.snapshot.store = store;
-        } else if self.options.compaction.is_large() {
-            // Every entry and vote has a persist of its own, so nothing has to wait for this snapshot.
-            let encoded_bytes = self.options.compaction.begun();
-            return out.checkpoint(self.records(), encoded_bytes, (before, forgotten));
+
+        if let Some(commit) = commit.map(|commit| self.as_root(commit)) {
+            return out.checkpoint(self.options.compaction.checkpoint(
+                self.records(),
+                Some(commit),
+                (before, forgotten),
+            ));
         }
-        self.rewrite(out);
+        if self.setup.has(&mutants::INDEX_BEFORE_STATE) {
+            let store = std::mem::replace(&mut self.snapshot.store, before.store.clone());
+            self.log.written(out.rewrite(self.records()));
+            self.snapshot.store = store;
+        }
+        // Every entry and vote has a persist of its own, so nothing has to wait for this snapshot.
+        if let Some(barrier) = self.options.compaction.compact(self.records(), (before, forgotten), out) {
+            self.log.written(barrier);
+        }
     }
 
     /// The last entry that nobody needs any more after a snapshot at an index. A follower that gets a snapshot needs what
@@ -62,21 +87,15 @@ impl<S: StateMachine> Server<S> {
                 }
             }
         }
-        let wanted = (needed.max(index.saturating_sub(LONGEST_TRAIL)) + 1..=index).rev();
+        let longest = if self.setup.is_served() { index } else { LONGEST_TRAIL };
+        let wanted = (needed.max(index.saturating_sub(longest)) + 1..=index).rev();
         index - self.options.compaction.trail(wanted.map_while(|index| self.log.get(index)))
     }
 
-    /// Replaces everything on disk by the snapshot, the vote and the entries after the snapshot.
-    fn rewrite(&mut self, out: &mut Out<'_, S>) {
-        self.options.compaction.done(&self.snapshot);
-        let barrier = out.rewrite(self.records());
-        self.log.written(barrier);
-    }
-
     /// The fewest records from which the server recovers its present state.
-    fn records(&self) -> Vec<Record<S>> {
+    pub(super) fn records(&self) -> Vec<Record<S>> {
         vec![
-            Record::Snapshot(Box::new(self.snapshot.clone())),
+            Record::Snapshot(Box::new(self.stored_snapshot())),
             Record::Vote { term: self.term, voted_for: self.stored_vote() },
             Record::Entries(self.log.from(self.snapshot.index + 1, usize::MAX)),
         ]
@@ -91,6 +110,16 @@ impl<S: StateMachine> Server<S> {
         }
     }
 
+    /// A follower that is silent gets the latest snapshot when it returns, so the log need not reach back to an earlier one.
+    pub(super) fn abandon_outdated_transfers(&mut self) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        for of in leader.progress.values_mut().filter(|of| !of.active && self.options.pacing == Pacing::Paced) {
+            if matches!(&of.mode, Mode::Snapshot(outgoing) if outgoing.of() < self.snapshot.index) {
+                of.mode = Mode::Probe { sent: true };
+            }
+        }
+    }
+
     pub(super) fn install(&mut self, from: NodeId, piece: &Piece, out: &mut Out<'_, S>) {
         let (term, index) = (self.term, piece.of);
         let reply = |received, done| Message::Installed { term, index, received, done };
@@ -98,9 +127,12 @@ impl<S: StateMachine> Server<S> {
             return self.tell(from, reply(0, true), out);
         }
         let reply = match self.incoming.take((from, term, index), piece) {
-            Reassembled::Part(received) => reply(received, false),
+            Reassembled::Part(received) => {
+                self.commit_arrived_keys(out);
+                reply(received, false)
+            }
             Reassembled::Whole(snapshot, received) => {
-                self.restore(snapshot, out);
+                self.restore(snapshot, received, out);
                 reply(received, true)
             }
             Reassembled::Damaged => reply(0, false),
@@ -108,10 +140,27 @@ impl<S: StateMachine> Server<S> {
         self.tell(from, reply, out);
     }
 
+    /// Installs a snapshot that has arrived in this many bytes.
+    fn restore(&mut self, mut snapshot: Snapshot<S>, bytes: u64, out: &mut Out<'_, S>) {
+        assert!(snapshot.index > self.commit, "a snapshot never takes the state back");
+        let keyspace = snapshot.store.data.keyspace().filter(|_| self.is_on_disk);
+        let commit = keyspace.map(|keyspace| keyspace.freeze(out.random()));
+        let outdated = (self.store.clone(), self.snapshot.clone());
+        self.adopt(snapshot);
+        out.note("installed", [("index", self.snapshot.index.into())]);
+
+        let records = self.records();
+        let barrier = match commit.map(|commit| self.as_root(commit)) {
+            None => self.options.compaction.install(records, bytes, outdated, out),
+            commit => out.rewrite_in_background(self.options.compaction.checkpoint(records, commit, outdated)),
+        };
+        self.log.written(barrier);
+        self.answer_reads(out);
+    }
+
     /// The snapshot replaces the log up to its index. Entries after it stay if the log agrees with the snapshot.
-    fn restore(&mut self, snapshot: Snapshot<S>, out: &mut Out<'_, S>) {
+    pub(super) fn adopt(&mut self, snapshot: Snapshot<S>) {
         let (index, term) = (snapshot.index, snapshot.term);
-        assert!(index > self.commit, "a snapshot never takes the state back");
         if self.log.term(index) != Some(term) {
             self.log = super::Log::new((index, term), snapshot.config.clone());
         }
@@ -119,9 +168,6 @@ impl<S: StateMachine> Server<S> {
         self.store = snapshot.store.clone();
         self.snapshot = snapshot;
         self.step.restored = true;
-        out.note("installed", [("index", index.into())]);
-        self.rewrite(out);
-        self.answer_reads(out);
     }
 
     pub(super) fn installed(&mut self, from: NodeId, index: Index, received: u64, done: bool, out: &mut Out<'_, S>) {

@@ -1,7 +1,7 @@
 //! Zab's options, workloads and the rest of its [`SystemInfo`].
 
 use super::{invariants, mutants};
-use crate::algorithms::common::{APPEND, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED};
+use crate::algorithms::common::{APPEND, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TRANSFER};
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
@@ -28,6 +28,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
             ..SNAPSHOT_AFTER
         },
         PIECE,
+        TRANSFER,
         MOST_UNCOMMITTED,
     ],
     workloads: &[MIXED, APPEND],

@@ -5,7 +5,7 @@
 use super::message::{Packet, Snapshot};
 use super::{Epoch, HEARTBEAT, Index, Message, Out, Phase, Server, Txn, Waiting, Zxid, mutants};
 use crate::algorithms::common::{
-    Channel, ChannelPiece, Incoming, Outgoing, Proposals, Reader, Result, StateMachine, answer,
+    Assembly, Channel, ChannelPiece, Outgoing, Pacing, Proposals, Reader, Result, StateMachine, answer,
 };
 use crate::node::{Barrier, NodeId, Timer};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,8 @@ pub struct Received<S: StateMachine> {
     /// The history replaces everything after this.
     pub(super) after: Zxid,
     pub(super) snapshot: Option<Box<Snapshot<S>>>,
-    pub(super) pieces: Incoming<Index>,
+    pub(super) snapshot_bytes: u64,
+    pub(super) pieces: Assembly<Index, Snapshot<S>>,
     pub(super) txns: Vec<Txn<S>>,
 }
 
@@ -167,7 +168,12 @@ impl<S: StateMachine> Server<S> {
                     return self.look("no quorum accepts the epoch", out);
                 }
                 for (to, learner) in &mut leading.learners {
-                    for segment in learner.channel.repeat(durable) {
+                    // A follower that is busy with the pieces of a snapshot must not get all of them again.
+                    let is_paced =
+                        self.options.pacing == Pacing::Paced && matches!(learner.step, LearnerStep::Snapshot(..));
+                    for segment in
+                        learner.channel.repeat(durable).into_iter().take(if is_paced { 1 } else { usize::MAX })
+                    {
                         out.send(*to, Message::Segment(segment));
                     }
                 }

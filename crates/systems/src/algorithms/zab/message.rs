@@ -2,7 +2,9 @@
 
 use super::{Epoch, Index, Txn, Zxid};
 use crate::algorithms::common::rebuild::RebuildMessage;
-use crate::algorithms::common::{Ask, ChannelPiece, ClientMessage, Kv, Piece, Reply, StateMachine, Store};
+use crate::algorithms::common::{
+    Ask, ChannelPiece, ClientMessage, Decoder, Encoder, Interruption, Kv, Piece, Reply, StateMachine, Store, Streamed,
+};
 use crate::node::NodeId;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
@@ -13,6 +15,18 @@ use strum::IntoStaticStr;
 pub struct Snapshot<S: StateMachine> {
     pub zxid: Zxid,
     pub store: Store<S>,
+}
+
+impl<S: StateMachine> Streamed for Snapshot<S> {
+    fn encode(&self, out: &mut Encoder) {
+        out.field(&self.zxid);
+        self.store.encode(out);
+    }
+
+    fn decode(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        input.field(&mut self.zxid)?;
+        self.store.decode(input)
+    }
 }
 
 /// A message.

@@ -151,6 +151,7 @@ struct Options {
     local_reads: bool,
     compaction: super::common::Compaction,
     piece: usize,
+    pacing: super::common::Pacing,
     most_uncommitted: usize,
 }
 
@@ -161,6 +162,7 @@ impl Options {
             local_reads: setup.option(&ABOUT, "reads") == "local",
             compaction: super::common::Compaction::new(setup, number("snapshot-after")),
             piece: number("piece") as usize,
+            pacing: super::common::Pacing::of(setup),
             most_uncommitted: number("most-uncommitted") as usize,
         }
     }
@@ -240,6 +242,7 @@ impl<S: StateMachine> Server<S> {
             }
         }
         self.log.recovered();
+        self.options.compaction.done(&self.snapshot);
         self.step.started = true;
         self.step.changed(self.log.base().0 + 1);
         self.look("it has just started", out);

@@ -7,7 +7,6 @@ use super::connections::LearnerStep;
 use super::message::Snapshot;
 use super::{Index, Log, Out, Phase, Record, Server, Zxid, mutants};
 use crate::algorithms::common::StateMachine;
-use crate::node::Barrier;
 
 /// A server keeps this many transactions before its snapshot, for followers that lag a little.
 const TRAIL: Index = 16;
@@ -23,10 +22,12 @@ impl<S: StateMachine> Server<S> {
         assert_eq!(counter, self.applied, "a snapshot is the state after the transaction that it names");
         let Some(zxid) = super::zxid(&self.log, counter) else { return };
         let store = self.store.snapshot(self.setup.has(&mutants::SNAPSHOT_WITHOUT_SESSIONS));
-        self.snapshot = Snapshot { zxid, store };
-        self.log.forget(self.needed_from(counter).max(self.log.base().0));
+        let before = std::mem::replace(&mut self.snapshot, Snapshot { zxid, store });
+        let forgotten = self.log.take_until(self.needed_from(counter).max(self.log.base().0));
         out.note("snapshot", [("epoch", zxid.epoch.into()), ("counter", counter.into())]);
-        self.rewrite(out);
+        if let Some(barrier) = self.options.compaction.compact(self.records(), (before, forgotten), out) {
+            self.log.written(barrier);
+        }
     }
 
     /// The last transaction that nobody needs any more after a snapshot at a counter. A follower that gets a snapshot needs
@@ -41,14 +42,6 @@ impl<S: StateMachine> Server<S> {
             }
         }
         needed.max(counter.saturating_sub(LONGEST_TRAIL))
-    }
-
-    /// Replaces everything on disk, atomically.
-    pub(super) fn rewrite(&mut self, out: &mut Out<'_, S>) -> Barrier {
-        self.options.compaction.done(&self.snapshot);
-        let barrier = out.rewrite(self.records());
-        self.log.written(barrier);
-        barrier
     }
 
     /// The fewest records from which the server recovers its present state. The history is the last one.

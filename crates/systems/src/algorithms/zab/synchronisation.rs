@@ -9,7 +9,7 @@
 //! the broadcast begins.
 
 use super::connections::{LearnerStep, Received, Stage};
-use super::message::{Packet, Snapshot};
+use super::message::Packet;
 use super::{BATCH, Epoch, Index, Out, Payload, Phase, Record, Server, Txn, Zxid, mutants};
 use crate::algorithms::common::{Outgoing, Piece, Reassembled, StateMachine};
 use crate::node::{Barrier, NodeId};
@@ -35,7 +35,8 @@ impl<S: StateMachine> Server<S> {
         let mut agreed = (base.counter..=end.counter).rev().filter_map(|at| super::zxid(&self.log, at));
         let Some(agreed) = agreed.find(|zxid| *zxid <= last) else {
             let snapshot = self.snapshot.zxid;
-            learner.step = LearnerStep::Snapshot(Outgoing::new(snapshot.counter, &self.snapshot), snapshot);
+            let outgoing = Outgoing::streaming(snapshot.counter, self.snapshot.clone(), self.options.pacing);
+            learner.step = LearnerStep::Snapshot(outgoing, snapshot);
             out.note("synchronise", [("to", to.into()), ("by", "snap".into()), ("counter", snapshot.counter.into())]);
             return self.send_pieces(to, out);
         };
@@ -110,10 +111,11 @@ impl<S: StateMachine> Server<S> {
     pub(super) fn snap(&mut self, piece: &Piece, out: &mut Out<'_, S>) {
         let Phase::Following(following) = &mut self.phase else { return };
         let (of, received) = (piece.of, &mut following.received);
-        let (there, done) = match received.pieces.take::<Snapshot<S>>(of, piece) {
+        let (there, done) = match received.pieces.take(of, piece) {
             Reassembled::Part(there) => (there, false),
             Reassembled::Whole(snapshot, there) => {
                 (received.after, received.snapshot) = (snapshot.zxid, Some(Box::new(snapshot)));
+                received.snapshot_bytes = there;
                 (there, true)
             }
             Reassembled::Damaged => return self.look("a snapshot is damaged", out),
@@ -134,9 +136,10 @@ impl<S: StateMachine> Server<S> {
             return self.look("NEWLEADER of another epoch", out);
         }
         self.setup.assert(epoch == self.accepted, "a follower takes the history of the epoch that it accepted");
-        let Received { after, snapshot, mut txns, .. } = std::mem::take(&mut following.received);
+        let Received { after, snapshot, snapshot_bytes, mut txns, .. } = std::mem::take(&mut following.received);
         txns.retain(|txn| txn.index > after.counter);
         let diff = snapshot.is_none();
+        let outdated = (!diff).then(|| (self.store.clone(), self.snapshot.clone()));
         out.note(
             "history",
             [("epoch", epoch.into()), ("after", after.counter.into()), ("txns", (txns.len() as u64).into())],
@@ -156,7 +159,13 @@ impl<S: StateMachine> Server<S> {
         txns.iter().cloned().for_each(|txn| self.log.push(txn));
         self.current = epoch;
         let acks: Vec<Index> = txns.iter().map(|txn| txn.index).collect();
-        let barrier = if diff { self.write_history(epoch, (after, txns), out) } else { self.rewrite(out) };
+        let barrier = if diff {
+            self.write_history(epoch, (after, txns), out)
+        } else {
+            let barrier = self.options.compaction.install(self.records(), snapshot_bytes, outdated, out);
+            self.log.written(barrier);
+            barrier
+        };
         if self.setup.has(&mutants::ACK_BEFORE_NEWLEADER) {
             acks.into_iter().for_each(|counter| self.tell_leader(Packet::Ack { counter }, out));
         }

@@ -1,12 +1,13 @@
 //! A shorter form of a log, which a real server writes in the background.
 //!
-//! Unlike a rewrite, a checkpoint has no barrier. A node recovers as well from the records that it replaces, so nothing waits
-//! for it, and the environment may skip it. Its records are encoded only by the thread that writes them.
+//! Its records are encoded only by the thread that writes them. If the node recovers as well from the records that it replaces,
+//! nothing waits for it; otherwise, all later persists do.
 
 #![cfg_attr(not(feature = "serve"), allow(dead_code, reason = "only real servers write checkpoints"))]
 
 use super::{Barrier, Part};
 use crate::node::codec;
+use crate::node::database::Commit;
 use serde::Serialize;
 use std::fmt;
 use std::sync::atomic::AtomicUsize;
@@ -15,12 +16,24 @@ use std::sync::{Arc, Mutex};
 /// Encodes a record as a frame.
 pub type LazyFrame = Box<dyn FnOnce() -> Vec<u8> + Send>;
 
+/// What depends on a checkpoint.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Urgency {
+    /// Only the size of the log. The environment may skip it, unless it has a commit.
+    Optional,
+    /// Later persists become durable only after it.
+    Awaited,
+}
+
 /// Records that may replace the beginning of a log.
 pub struct LogCheckpoint<R = LazyFrame> {
     pub(crate) log: Part,
     /// The last persist that the records include.
     pub(crate) after: Barrier,
+    pub(crate) urgency: Urgency,
     pub(crate) records: Vec<R>,
+    /// Changes of the database, which must be durable before the records replace the log.
+    pub(crate) commit: Option<Commit>,
     /// Receives the size of the encoded records.
     pub(crate) encoded_bytes: Arc<AtomicUsize>,
     /// Outdated data, which takes too long to free within a step. The mutex keeps `Effects` `Sync`.
@@ -28,9 +41,20 @@ pub struct LogCheckpoint<R = LazyFrame> {
 }
 
 impl<R> LogCheckpoint<R> {
+    pub(crate) fn new(
+        records: Vec<R>,
+        commit: Option<Commit>,
+        encoded_bytes: Arc<AtomicUsize>,
+        garbage: impl Send + 'static,
+    ) -> Self {
+        let garbage = Mutex::new(Box::new(garbage) as Box<dyn Send>);
+        Self { log: Part::OWN, after: Barrier(0), urgency: Urgency::Optional, records, commit, encoded_bytes, garbage }
+    }
+
     pub(super) fn map<S>(self, record: impl Fn(R) -> S) -> LogCheckpoint<S> {
-        let Self { log, after, records, encoded_bytes, garbage } = self;
-        LogCheckpoint { log, after, records: records.into_iter().map(record).collect(), encoded_bytes, garbage }
+        let Self { log, after, urgency, records, commit, encoded_bytes, garbage } = self;
+        let records = records.into_iter().map(record).collect();
+        LogCheckpoint { log, after, urgency, records, commit, encoded_bytes, garbage }
     }
 }
 

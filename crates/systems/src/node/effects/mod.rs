@@ -2,13 +2,12 @@
 
 pub(super) mod checkpoint;
 
+use super::database::StoredState;
 use super::{ClientOperation, LogStatus, NodeId, Random, Response};
-use checkpoint::LogCheckpoint;
+use checkpoint::{LogCheckpoint, Urgency};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::{self, Debug, Write};
-use std::sync::atomic::AtomicUsize;
-use std::sync::{Arc, Mutex};
 
 /// A node's state machine. It must be deterministic: it uses clocks, random numbers and I/O only through [`Effects`],
 /// and never iterates in an order that differs between runs.
@@ -261,12 +260,13 @@ pub struct Effects<'a, M, R> {
     hand: Hand<'a>,
     list: Vec<Effect<M, R>>,
     pub(super) checkpoints: Vec<LogCheckpoint<R>>,
+    pub(super) stored_state: Option<&'a StoredState>,
 }
 
 impl<'a, M, R> Effects<'a, M, R> {
     /// Creates the effects of one step; only interpreters call this.
     pub fn new(hand: Hand<'a>) -> Self {
-        Self { hand, list: Vec::new(), checkpoints: Vec::new() }
+        Self { hand, list: Vec::new(), checkpoints: Vec::new(), stored_state: None }
     }
 
     /// The requested effects.
@@ -328,21 +328,20 @@ impl<'a, M, R> Effects<'a, M, R> {
         self.write(records, true)
     }
 
-    /// Lets a real server replace all that the log has so far by these records, in the background.
-    pub(crate) fn checkpoint(
-        &mut self,
-        records: Vec<R>,
-        encoded_bytes: Arc<AtomicUsize>,
-        garbage: impl Send + 'static,
-    ) {
-        let after = self.last_barrier();
-        self.checkpoints.push(LogCheckpoint {
-            log: Part::OWN,
-            after,
-            records,
-            encoded_bytes,
-            garbage: Mutex::new(Box::new(garbage)),
-        });
+    /// Lets a real server replace all that the log has so far, in the background.
+    pub(crate) fn checkpoint(&mut self, checkpoint: LogCheckpoint<R>) {
+        self.checkpoints.push(LogCheckpoint { after: self.last_barrier(), ..checkpoint });
+    }
+
+    /// A [`Self::rewrite`] that only a real server performs, and whose records are not encoded within the step.
+    pub(crate) fn rewrite_in_background(&mut self, checkpoint: LogCheckpoint<R>) -> Barrier {
+        self.checkpoint(LogCheckpoint { urgency: Urgency::Awaited, ..checkpoint });
+        self.persist(Vec::new())
+    }
+
+    /// In the first step of a server that has a database: what is in it.
+    pub(crate) fn stored_state(&self) -> Option<StoredState> {
+        self.stored_state.cloned()
     }
 
     fn write(&mut self, records: Vec<R>, replace: bool) -> Barrier {
@@ -422,6 +421,7 @@ impl<'a, M, R> Effects<'a, M, R> {
     {
         let (random, next_barrier) = (&mut *self.hand.random, &mut *self.hand.next_barrier);
         let mut inner = Effects::new(Hand { random, next_barrier, ..self.hand });
+        inner.stored_state = self.stored_state;
         let result = step(&mut inner);
         while !inner.checkpoints.is_empty() {
             let mut checkpoint = inner.checkpoints.remove(0);

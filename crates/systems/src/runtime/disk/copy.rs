@@ -2,8 +2,10 @@
 //!
 //! A large log is copied by a thread of its own, as Redis rewrites its append-only file. The old file goes on taking batches,
 //! and each is also sent to that thread, which appends it to the copy. So the old file has everything until the copy replaces
-//! it, and writes wait only for the last few batches and a rename. A checkpoint is written only to the copy.
+//! it, and writes wait only for the last few batches and a rename. A checkpoint is written only to the copy, after
+//! its commit to the database.
 
+use super::database::Database;
 use super::{LOG, NEW_LOG};
 use crate::node::{LogCheckpoint, Part};
 use crate::runtime::index::{Change, Index, Label, Place, put};
@@ -11,6 +13,7 @@ use crate::runtime::wal::{Scan, Wal, read_at};
 use std::fs::File;
 use std::io;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::{self, JoinHandle};
@@ -136,12 +139,22 @@ pub(super) struct BackgroundCopy {
 
 impl BackgroundCopy {
     /// Begins to copy the folder's log, which ends at `end` now.
-    pub(super) fn start(folder: &Path, end: u64, checkpoint: Option<LogCheckpoint>) -> io::Result<Self> {
+    pub(super) fn start(
+        folder: &Path,
+        end: u64,
+        mut checkpoint: Option<LogCheckpoint>,
+        database: Option<Arc<Database>>,
+    ) -> io::Result<Self> {
         let folder = folder.to_owned();
         let replaced = checkpoint.iter().map(|checkpoint| checkpoint.log).collect();
         let (additions, backlog) = channel();
 
         let thread = thread::Builder::new().spawn(move || {
+            let commit = checkpoint.as_mut().and_then(|checkpoint| checkpoint.commit.take());
+            if let Some((database, commit)) = database.zip(commit) {
+                database.commit(commit)?;
+            }
+
             let mut index = index_until(&folder, end)?;
             if let Some(checkpoint) = &checkpoint {
                 index.logs.remove(&checkpoint.log.number());

@@ -1,9 +1,11 @@
 //! A server's folder: the logs of its protocols and its blobs, as changes in one [write-ahead log](super::wal).
 //!
 //! One thread owns it. All persists that arrive while it writes a batch go into the next one (group commit). When the
-//! file is mostly outdated, the rest is [copied](copy) to a new one. Large blobs are files of their own in `blobs/`.
+//! file is mostly outdated, the rest is [copied](copy) to a new one. Large blobs are files of their own in `blobs/`, and the
+//! state may be in a [`database`].
 
 mod copy;
+mod database;
 mod open;
 #[cfg(test)]
 mod tests;
@@ -14,12 +16,15 @@ use super::index::{BlobFile, Change, Index, Place, put};
 use super::roster::Roster;
 use super::wal::Wal;
 use crate::durable::{EndMark, sync_folder};
+use crate::node::database::StoredState;
 use crate::node::host::{DiskWrite, NewWrite};
-use crate::node::{Barrier, LogCheckpoint, Stamp};
+use crate::node::{Barrier, LogCheckpoint, Stamp, Urgency};
 use copy::{BackgroundCopy, LogCopy, drop_in_background};
+use database::Database;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -73,6 +78,7 @@ pub(super) struct Folder {
     index: Index,
     last_file: u64,
     copying: Option<BackgroundCopy>,
+    database: Option<Arc<Database>>,
 }
 
 impl Folder {
@@ -87,6 +93,11 @@ impl Folder {
             frames.extend(self.wal.read(*at, *length)?);
         }
         Ok((frames, self.index.blobs.keys().cloned().collect()))
+    }
+
+    /// `None` without a database.
+    pub(super) fn stored_state(&self) -> io::Result<Option<StoredState>> {
+        self.database.as_ref().map(Database::stored_state).transpose()
     }
 
     /// The id of the folder in a name proves whose the file is.
@@ -196,16 +207,21 @@ impl Folder {
     }
 
     fn checkpoint(&mut self, checkpoint: LogCheckpoint) -> io::Result<()> {
-        if let Some(copying) = self.copying.as_mut().filter(|copying| !copying.has_caught_up()) {
+        let is_awaited = checkpoint.urgency == Urgency::Awaited;
+        let may_be_skipped = !is_awaited && checkpoint.commit.is_none();
+        if let Some(copying) = self.copying.as_mut().filter(|copying| may_be_skipped && !copying.has_caught_up()) {
             copying.add_checkpoint(checkpoint);
             return Ok(());
         }
+
+        // While the previous commit is written, later persists wait. That limits the changes that a node has in memory.
         self.finish_copy()?;
-        self.start_copy(Some(checkpoint))
+        self.start_copy(Some(checkpoint))?;
+        if is_awaited { self.finish_copy() } else { Ok(()) }
     }
 
     fn start_copy(&mut self, checkpoint: Option<LogCheckpoint>) -> io::Result<()> {
-        self.copying = Some(BackgroundCopy::start(&self.path, self.wal.len(), checkpoint)?);
+        self.copying = Some(BackgroundCopy::start(&self.path, self.wal.len(), checkpoint, self.database.clone())?);
         Ok(())
     }
 

@@ -5,9 +5,11 @@
 //! After a power failure, `log.end` may lack the writes since the server was last idle for 200 ms, so corruption of
 //! those writes can pass for a torn batch.
 
+use super::database::Database;
 use super::{BLOBS, Folder, LOG, MARK, NEW_LOG};
 use crate::durable::{EndMark, LogPosition, is_leftover, lock_folder, open_regular, sync_folder};
 use crate::node::NodeId;
+use crate::runtime::Storage;
 use crate::runtime::index::{BlobFile, Change, Index, Label, Life, put};
 use crate::runtime::roster::{Member, Roster};
 use crate::runtime::secret::random_number;
@@ -16,6 +18,10 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// Ends the [owner](Life::owner) of a folder with a database. So earlier releases reject it, to which it would seem empty.
+const ON_DISK: &str = " with --storage disk";
 
 /// The server that wants to use a folder.
 #[derive(Clone, Debug, Default)]
@@ -28,6 +34,8 @@ pub(in crate::runtime) struct Claim {
     /// Whether `layout` replaces one that was only assumed.
     pub corrects_layout: bool,
     pub servers: u16,
+    /// `None` accepts any.
+    pub storage: Option<Storage>,
     /// What an operator can do if the data is lost.
     pub remedy: String,
 }
@@ -40,15 +48,27 @@ fn exists(path: &Path) -> bool {
     fs::symlink_metadata(path).is_ok()
 }
 
+fn storage_of(life: &Life) -> Storage {
+    if life.owner.ends_with(ON_DISK) { Storage::Disk } else { Storage::Memory }
+}
+
 impl Claim {
     /// Refuses the data of another server, or data that these options would look for in other places.
     fn check(&self, Index { life, label, .. }: &Index) -> io::Result<()> {
-        if life.owner != self.owner {
+        let owner = life.owner.trim_end_matches(ON_DISK);
+        if owner != self.owner {
             let is_of_this_raft =
                 |owner: &str| owner.starts_with(&format!("n{} ", self.me)) && owner.ends_with(" raft");
-            let has_grown = is_of_this_raft(&life.owner) && is_of_this_raft(&self.owner);
+            let has_grown = is_of_this_raft(owner) && is_of_this_raft(&self.owner);
             let hint = if has_grown { "; --initial-members must be the first size of the cluster" } else { "" };
-            return refusal(format!("it has the data of {}, not of {}{hint}", life.owner, self.owner));
+            return refusal(format!("it has the data of {owner}, not of {}{hint}", self.owner));
+        }
+        if let Some(wanted) = self.storage.filter(|wanted| *wanted != storage_of(life)) {
+            return refusal(format!(
+                "it was created with --storage {}; to change a server of a cluster to {wanted}, start it with --rebuild and an \
+                 empty folder",
+                storage_of(life)
+            ));
         }
         if self.servers < label.servers {
             return refusal(format!("--cluster had {} servers; a removed server stays in that list", label.servers));
@@ -104,7 +124,9 @@ impl Folder {
     pub(in crate::runtime) fn open(path: &Path, claim: &Claim, now: u64, warn: &dyn Fn(String)) -> io::Result<Self> {
         let lock = lock_folder(path, "lock")?.ok_or_else(|| io::Error::other("another server uses it"))?;
         let found = exists(&path.join(LOG)).then(|| claim.read_log(path, warn)).transpose()?;
-        if let Some(name) = [MARK, BLOBS].into_iter().find(|name| found.is_none() && exists(&path.join(name))) {
+        if let Some(name) =
+            [MARK, BLOBS, super::database::FILE].into_iter().find(|name| found.is_none() && exists(&path.join(name)))
+        {
             let remedy = &claim.remedy;
             return refusal(format!("it has {name} but no {LOG}, so it is not a server's or has lost data; {remedy}"));
         }
@@ -126,7 +148,9 @@ impl Folder {
             None => (None, Index::default()),
         };
         let (is_new, has_label) = (wal.is_none(), index.label.folder != 0);
-        let life = Life { owner: claim.owner.clone(), ..index.life.clone().next(now) };
+        let is_on_disk = claim.storage.unwrap_or_else(|| storage_of(&index.life)) == Storage::Disk;
+        let owner = claim.owner.clone() + if is_on_disk { ON_DISK } else { "" };
+        let life = Life { owner, ..index.life.clone().next(now) };
         let life = if is_new { Life { incarnation: 0, ..life } } else { life };
         if !has_label {
             index.label.folder = random_number() | 1;
@@ -135,8 +159,16 @@ impl Folder {
         let label = Label { layout: claim.layout.clone(), servers: claim.servers, ..index.label.clone() };
         let batch = introduction(claim.me, life, label, index.roster.clone());
         let wal = wal.map_or_else(|| Wal::create(&new), Ok)?;
-        let mut folder =
-            Self { path: path.to_owned(), _lock: lock, wal, mark: None, index, last_file: 0, copying: None };
+        let mut folder = Self {
+            path: path.to_owned(),
+            _lock: lock,
+            wal,
+            mark: None,
+            index,
+            last_file: 0,
+            copying: None,
+            database: None,
+        };
         if is_new {
             folder.commit(&batch)?;
             folder.wal.install(&new, &path.join(LOG))?;
@@ -153,6 +185,11 @@ impl Folder {
         fs::create_dir_all(path.join(BLOBS))?;
         sync_folder(path)?;
         folder.check_files(warn)?;
+        if is_on_disk {
+            let database = Database::open(path, folder.index.label.folder);
+            let database = database.map_err(|error| io::Error::other(format!("{error}; {}", claim.remedy)))?;
+            folder.database = Some(Arc::new(database));
+        }
         Ok(folder)
     }
 

@@ -1,7 +1,12 @@
 //! Folders across restarts, copies of the log, and seeded damage.
 
 use super::*;
-use crate::node::{Part, Random};
+use crate::algorithms::common::keyspace::Keyspace;
+use crate::algorithms::common::multi_key::{EXEC, MultiKv};
+use crate::algorithms::common::{Assembly, Outgoing, Pacing, Reassembled, Request, StateMachine, Store};
+use crate::node::database::Commit;
+use crate::node::{ClientOperation, Part, Random, codec};
+use causet_checkers::history::Value;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -166,4 +171,99 @@ fn a_damaged_folder_is_refused_unchanged_or_has_all_frames_and_no_wrong_blob() {
     }
     assert!(refused > 100 && opened > 100, "{refused} {opened}");
     fs::remove_dir_all(path).unwrap();
+}
+
+fn random_command(random: &mut Random, now_ms: u64) -> <MultiKv as StateMachine>::Command {
+    let commands = [
+        "SET K V",
+        "SET K V",
+        "SET K V PX 40",
+        "SET K V KEEPTTL",
+        "SET K V NX",
+        "MSET K V b V",
+        "APPEND K V",
+        "INCR K",
+        "DEL K a",
+        "PEXPIRE K 90",
+        "PERSIST K",
+        "PTTL K",
+        "GET K",
+        "DBSIZE",
+    ];
+    let command = if random.chance(0.005) { "FLUSHDB" } else { random.pick(&commands).unwrap() };
+    let key = *random.pick(&["", "a", "ab", "b", "#v", "é", "k1", "k2", "k3"]).unwrap();
+    let words = command.split(' ').map(|word| match word {
+        "K" => Value::str(key),
+        "V" => Value::str(&random.below(100).to_string()),
+        word => Value::str(word),
+    });
+
+    let operation =
+        ClientOperation { key: None, ..ClientOperation::new(EXEC, Value::Nil, Value::list([Value::list(words)])) };
+    let Some(Request::Write(mut command)) = MultiKv::request(&operation) else { panic!("{command} is rejected") };
+    MultiKv::stamp(&mut command, now_ms);
+    command
+}
+
+/// A copy that arrives in small pieces, and is committed on its way.
+fn transferred(source: &MultiKv, database: &Arc<Database>, random: &mut Random) -> MultiKv {
+    let mut outgoing = Outgoing::streaming(1, Store { data: source.clone(), ..Store::default() }, Pacing::Paced);
+    let mut assembly = Assembly::<u64, Store<MultiKv>>::default();
+    loop {
+        for piece in outgoing.pieces(20) {
+            match assembly.take(1, &piece) {
+                Reassembled::Whole(store, _) => return store.data,
+                Reassembled::Part(received) => outgoing.received(received),
+                Reassembled::Damaged => panic!("damaged"),
+            }
+        }
+        let keyspace = &mut assembly.partial().unwrap().data.0;
+        database.commit(keyspace.freeze(random)).unwrap();
+        keyspace.release_committed();
+    }
+}
+
+/// Commits finish late, and restarts and transfers come in between. Clones are snapshots, and must keep their state.
+#[test]
+fn a_state_on_disk_behaves_as_one_in_memory() {
+    for seed in 1..=4 {
+        let path = empty_folder(&format!("storages-{seed}"));
+        fs::create_dir_all(&path).unwrap();
+        let mut random = Random::new(seed);
+        let mut database = Arc::new(Database::open(&path, 7).unwrap());
+        let mut in_memory = MultiKv::default();
+        let mut on_disk = MultiKv::default();
+        let mut unwritten = Vec::new();
+        let mut snapshots = Vec::new();
+
+        for step in 0..600 {
+            let command = random_command(&mut random, 3 * step);
+            assert_eq!(on_disk.apply(&command), in_memory.apply(&command), "seed {seed}: {command:?}");
+            assert_eq!(codec::encode(&on_disk), codec::encode(&in_memory), "seed {seed}: {command:?}");
+            let period = random.below(3 * step)..3 * step + random.below(60);
+            assert_eq!(on_disk.expiry(period.clone()), in_memory.expiry(period));
+
+            let event = random.below(60);
+            if event == 0 {
+                unwritten.drain(..).for_each(|commit| database.commit(commit).unwrap());
+                on_disk = transferred(&on_disk, &database, &mut random);
+            }
+            if event < 8 {
+                unwritten.push(Commit { root: Some(vec![1]), ..on_disk.0.freeze(&mut random) });
+                snapshots.push((on_disk.clone(), in_memory.clone()));
+            }
+            if event < 4 {
+                unwritten.drain(..).for_each(|commit| database.commit(commit).unwrap());
+                on_disk.0.release_committed();
+            }
+            if event == 1 {
+                snapshots.drain(..).for_each(|(on_disk, in_memory)| assert_eq!(on_disk, in_memory));
+                drop((on_disk, database));
+                database = Arc::new(Database::open(&path, 7).unwrap());
+                let StoredState::Root { table, .. } = database.stored_state().unwrap() else { panic!("no root") };
+                on_disk = MultiKv(Keyspace::stored_in(&table));
+            }
+        }
+        fs::remove_dir_all(path).unwrap();
+    }
 }

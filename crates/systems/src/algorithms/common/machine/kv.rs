@@ -1,11 +1,13 @@
 //! The state machine of most systems: a key-value store.
 
+use super::super::stream::{Chunk, Decoder, Encoder, Interruption};
 use super::{Request, StateMachine};
 use crate::node::ClientOperation;
 use causet_checkers::history::Value;
 use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::ops::Bound;
 
 /// A value or a result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -92,30 +94,22 @@ impl Kv {
         self.0.get(key).cloned().unwrap_or_default()
     }
 
-    pub(super) fn find(&self, key: &str) -> Option<&Datum> {
-        self.0.get(key)
-    }
-
-    pub(super) fn key_count(&self) -> usize {
-        self.0.size()
-    }
-
-    pub(super) fn put(&mut self, key: &str, value: &Datum) {
+    fn put(&mut self, key: &str, value: &Datum) {
         self.0.insert_mut(key.to_owned(), value.clone());
     }
 
-    pub(super) fn append(&mut self, key: &str, text: &str) {
+    fn append(&mut self, key: &str, text: &str) {
         match self.0.get_mut(key) {
             Some(Datum::Text(known)) => known.push_str(text),
             _ => self.0.insert_mut(key.to_owned(), Datum::Text(text.to_owned())),
         }
     }
 
-    pub(super) fn delete(&mut self, key: &str) {
+    fn delete(&mut self, key: &str) {
         self.0.remove_mut(key);
     }
 
-    pub(super) fn cas(&mut self, key: &str, old: &Datum, new: &Datum) -> bool {
+    fn cas(&mut self, key: &str, old: &Datum, new: &Datum) -> bool {
         let swaps = self.0.get(key).unwrap_or(&Datum::Nil) == old;
         if swaps && *new == Datum::Nil {
             self.delete(key);
@@ -182,6 +176,15 @@ impl StateMachine for Kv {
 
     fn output(answer: &Datum) -> Value {
         answer.to_value()
+    }
+
+    fn encode_parts(&self, out: &mut Encoder) {
+        let rows = self.0.clone();
+        out.rows(rows.size(), move |start| Chunk::of(rows.range::<str, _>((start, Bound::Unbounded))));
+    }
+
+    fn decode_parts(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        input.rows(|key, value| self.0.insert_mut(key, value))
     }
 }
 

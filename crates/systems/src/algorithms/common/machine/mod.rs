@@ -4,14 +4,17 @@
 //! sufficient to store the last result of each client. Sessions begin with the first request and never expire, unlike
 //! in a real system.
 
-mod keyspace;
+pub(crate) mod keyspace;
 pub(super) mod kv;
+mod layered;
 pub(crate) mod multi_key;
 pub(crate) mod syntax;
 pub(crate) mod transaction;
 
+use super::stream::{Decoder, Encoder, Interruption, Streamed};
 use crate::node::{ClientOperation, NodeId};
 use causet_checkers::history::Value;
+use keyspace::Keyspace;
 use kv::Kv;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -71,6 +74,24 @@ pub trait StateMachine: Wire + Default {
     /// If a deadline of the state is in this period, the command that deletes all that is overdue at its end.
     #[doc(hidden)]
     fn expiry(&self, _period_ms: Range<u64>) -> Option<Self::Command> {
+        None
+    }
+
+    /// Lists the parts of the state's encoding, so that it can be sent without encoding all of it in one step.
+    #[doc(hidden)]
+    fn encode_parts(&self, out: &mut Encoder) {
+        out.field(self);
+    }
+
+    /// Continues to decode those parts.
+    #[doc(hidden)]
+    fn decode_parts(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        input.large_field(self)
+    }
+
+    /// The part of the state that a database can hold.
+    #[doc(hidden)]
+    fn keyspace(&mut self) -> Option<&mut Keyspace> {
         None
     }
 }
@@ -187,6 +208,18 @@ impl<S: StateMachine> Store<S> {
     /// Performs a command without checking the session.
     pub fn perform(&mut self, command: &Command<S>) -> S::Answer {
         self.data.apply(&command.change)
+    }
+}
+
+impl<S: StateMachine> Streamed for Store<S> {
+    fn encode(&self, out: &mut Encoder) {
+        self.data.encode_parts(out);
+        out.field(&self.sessions);
+    }
+
+    fn decode(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        self.data.decode_parts(input)?;
+        input.field(&mut self.sessions)
     }
 }
 

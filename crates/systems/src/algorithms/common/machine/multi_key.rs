@@ -4,6 +4,7 @@
 //! bytes and the same `Debug` text here: stored logs contain the bytes, simulated runs depend on their number, and stored
 //! scripts quote the text.
 
+use super::super::stream::{Decoder, Encoder, Interruption, Streamed};
 use super::keyspace::Keyspace;
 use super::kv::{Datum, Kv, Write, key_of};
 use super::syntax::parse_step;
@@ -265,8 +266,20 @@ impl StateMachine for MultiKv {
     }
 
     fn expiry(&self, period_ms: Range<u64>) -> Option<Self::Command> {
-        let is_due = self.0.next_deadline(period_ms.start)? < period_ms.end;
+        let is_due = self.0.has_deadline_in(&period_ms);
         is_due.then(|| (String::new(), Update::Exec(Transaction { now_ms: period_ms.end, steps: Vec::new() })))
+    }
+
+    fn encode_parts(&self, out: &mut Encoder) {
+        self.0.encode(out);
+    }
+
+    fn decode_parts(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
+        self.0.decode(input)
+    }
+
+    fn keyspace(&mut self) -> Option<&mut Keyspace> {
+        Some(&mut self.0)
     }
 }
 

@@ -166,18 +166,20 @@ impl Step {
 
 impl Transaction {
     pub(super) fn apply(&self, keyspace: &mut Keyspace) -> Vec<StepResult> {
-        for key in keyspace.overdue(self.now_ms) {
-            keyspace.delete(&key);
-        }
+        keyspace.delete_overdue(self.now_ms);
 
         let mut execution = Execution { keyspace, now_ms: self.now_ms, reply_bytes: 0 };
         self.steps.iter().map(|step| execution.perform(step).unwrap_or_else(StepResult::Failed)).collect()
     }
 
-    /// The keys whose values may change if it is applied to this state.
+    pub(crate) fn deletes_all_keys(&self) -> bool {
+        self.steps.contains(&Step::Flush)
+    }
+
+    /// The keys whose values may change if it is applied to this state. Those that it flushes from a database are not listed.
     pub(super) fn written_keys(&self, keyspace: &Keyspace) -> Vec<String> {
-        let mut keys = if self.steps.contains(&Step::Flush) {
-            keyspace.rows().map(|(key, _)| key.clone()).collect()
+        let mut keys = if self.deletes_all_keys() && !keyspace.is_stored() {
+            keyspace.keys().collect()
         } else {
             keyspace.overdue(self.now_ms)
         };
@@ -196,11 +198,14 @@ impl Transaction {
 
 /// A value as a Redis client sees it. Other operations can store numbers and booleans.
 fn text<'a>(keyspace: &'a Keyspace, key: &str) -> Option<Cow<'a, str>> {
-    match keyspace.values().find(key)? {
-        Datum::Nil => None,
-        Datum::Bool(truth) => Some(truth.to_string().into()),
-        Datum::Int(number) => Some(number.to_string().into()),
-        Datum::Text(text) => Some(text.into()),
+    match keyspace.find(key)? {
+        Cow::Borrowed(Datum::Text(text)) => Some(text.into()),
+        value => match value.into_owned() {
+            Datum::Nil => None,
+            Datum::Bool(truth) => Some(truth.to_string().into()),
+            Datum::Int(number) => Some(number.to_string().into()),
+            Datum::Text(text) => Some(text.into()),
+        },
     }
 }
 
@@ -238,7 +243,7 @@ impl Execution<'_> {
             Step::Expire { key, after_ms, conditions } => Datum::Int(self.expire(key, *after_ms, conditions).into()),
             Step::TimeToLive { key, unit_ms } => Datum::Int(self.time_to_live(key, (*unit_ms).into())),
             Step::Persist(key) => Datum::Int(self.keyspace.persist(key).into()),
-            Step::CountKeys => Datum::Int(self.keyspace.values().key_count() as i64),
+            Step::CountKeys => Datum::Int(self.keyspace.key_count() as i64),
             Step::Flush => {
                 *self.keyspace = Keyspace::default();
                 OK
@@ -309,7 +314,7 @@ impl Execution<'_> {
             return Err(StepError::ValueTooLarge);
         }
 
-        // A number becomes a string first.
+        // A number becomes a string first, and a value from disk is not read again.
         if let Cow::Owned(digits) = old {
             self.keyspace.update(key, &Datum::Text(digits));
         }

@@ -1,0 +1,97 @@
+//! The state on disk. The log stays the authority: the database has the state after some index, and the log has all that follows.
+//!
+//! A snapshot commits the keys that changed since the last one, and becomes the root of the database. Only then is the log
+//! replaced, by one whose snapshot has no keys. After a crash between the two, the database is ahead of the log, like a snapshot
+//! that a leader has sent.
+//!
+//! A snapshot that arrives is committed bit by bit to a table of its own, which becomes the root with the last piece.
+
+use super::{Out, Server, Snapshot};
+use crate::algorithms::common::StateMachine;
+use crate::algorithms::common::keyspace::Keyspace;
+use crate::node::codec;
+use crate::node::database::{Commit, StoredState};
+
+const OUTDATED: &str = "state.redb is missing or older than the log, so data that was durable is lost; start with --rebuild and \
+                        an empty folder, or restore all folders from a backup";
+
+impl<S: StateMachine> Server<S> {
+    /// Whether the keys are in a database.
+    pub(crate) fn is_on_disk(&self) -> bool {
+        self.is_on_disk
+    }
+
+    /// Takes the state from the database, if there is one, after the log has been read. Returns why the server can't start.
+    pub(super) fn open_database(&mut self, out: &mut Out<'_, S>) -> Result<(), &'static str> {
+        let Some(stored) = out.stored_state() else { return Ok(()) };
+        self.is_on_disk = true;
+        self.options.compaction.keep_state_on_disk();
+
+        let StoredState::Root { record, table } = stored else {
+            return if self.snapshot.index == 0 { Ok(()) } else { Err(OUTDATED) };
+        };
+        let (mut snapshot, _): (Snapshot<S>, _) = codec::decode(&record).map_err(|_| "state.redb is corrupt")?;
+        if snapshot.index < self.snapshot.index {
+            return Err(OUTDATED);
+        }
+
+        if let Some(keyspace) = snapshot.store.data.keyspace() {
+            *keyspace = Keyspace::stored_in(&table);
+        }
+        let is_ahead = snapshot.index > self.snapshot.index;
+        self.adopt(snapshot);
+        if is_ahead {
+            // Entries that contradict the snapshot must not come back with the next start.
+            out.rewrite(self.records());
+        }
+        Ok(())
+    }
+
+    /// Whether the changed keys take so much memory that a snapshot is due.
+    pub(super) fn is_commit_due(&mut self) -> bool {
+        self.is_on_disk && self.store.data.keyspace().is_some_and(|keyspace| keyspace.is_commit_due())
+    }
+
+    /// Begins to commit the present state, which the caller makes the snapshot.
+    pub(super) fn freeze_state(&mut self, out: &mut Out<'_, S>) -> Option<Commit> {
+        let keyspace = self.store.data.keyspace().filter(|_| self.is_on_disk)?;
+        // The commit deletes the table of a snapshot that is arriving.
+        self.incoming = Default::default();
+        Some(keyspace.freeze(out.random()))
+    }
+
+    /// Lets a commit make the snapshot the root of the database.
+    pub(super) fn as_root(&self, commit: Commit) -> Commit {
+        Commit { root: Some(codec::encode(&self.stored_snapshot())), ..commit }
+    }
+
+    /// The snapshot without the keys that are in the database.
+    pub(super) fn stored_snapshot(&self) -> Snapshot<S> {
+        let mut snapshot = self.snapshot.clone();
+        if let Some(keyspace) = snapshot.store.data.keyspace().filter(|_| self.is_on_disk) {
+            *keyspace = Keyspace::default();
+        }
+        snapshot
+    }
+
+    /// Commits the keys of an arriving snapshot, if they are many. The acknowledgment of a piece waits for that, and so limits them.
+    pub(super) fn commit_arrived_keys(&mut self, out: &mut Out<'_, S>) {
+        let keyspace = self.incoming.partial().and_then(|snapshot| snapshot.store.data.keyspace());
+        if let Some(keyspace) = keyspace.filter(|keyspace| self.is_on_disk && keyspace.is_commit_due()) {
+            let commit = keyspace.freeze(out.random());
+            out.rewrite_in_background(self.options.compaction.checkpoint(self.records(), Some(commit), ()));
+        }
+    }
+
+    /// Frees the keys that are on disk by now.
+    pub(super) fn release_committed_keys(&mut self) {
+        if !self.is_on_disk {
+            return;
+        }
+
+        let arriving = self.incoming.partial().map(|snapshot| &mut snapshot.store);
+        for store in [&mut self.store, &mut self.snapshot.store].into_iter().chain(arriving) {
+            store.data.keyspace().into_iter().for_each(Keyspace::release_committed);
+        }
+    }
+}

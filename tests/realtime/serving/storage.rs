@@ -1,0 +1,145 @@
+//! The state on disk, and states that are too large for one message.
+
+use super::team::Team;
+use super::{Client, Server, refusal, serve};
+use crate::kit::{Desk, until};
+use std::path::Path;
+use std::process::Command;
+
+const ON_DISK: [&str; 4] = ["--storage", "disk", "--option", "snapshot-after=5"];
+
+fn value(key: usize) -> String {
+    format!("{key:09}-").repeat(20_000)
+}
+
+fn write(client: &mut Client, keys: std::ops::Range<usize>) {
+    for key in keys {
+        until("the write succeeds", || client.say(&format!("SET k{key} {}", value(key))) == "+OK");
+    }
+}
+
+fn has(client: &mut Client, mut keys: std::ops::Range<usize>) -> bool {
+    keys.all(|key| client.say(&format!("GET k{key}")) == value(key))
+}
+
+/// The returning server then has the only copy among the running ones of what was written last.
+#[test]
+fn a_returning_server_gets_a_large_snapshot_and_keeps_it() {
+    for (system, storage, keys) in [
+        ("raft", "disk", 50),
+        ("cache", "disk", 50),
+        ("cache", "memory", 20),
+        ("zab", "memory", 20),
+        ("multi-paxos", "memory", 20),
+    ] {
+        let mut team = Team::new(system);
+        let arguments = ["--storage", storage, "--option", "snapshot-after=9", "--option", "piece=65536"];
+        (1..=3).for_each(|server| team.start(server, &arguments));
+        let mut client = team.client(1);
+        team.kill(3);
+        write(&mut client, 0..keys);
+        until("the log is trimmed", || (0..150).all(|_| client.say("SET filler 1") == "+OK"));
+
+        team.start(3, &arguments);
+        team.await_line(3, "installed");
+        team.kill(2);
+        write(&mut team.client(1), keys..keys + 1);
+
+        team.kill(1);
+        team.kill(3);
+        (2..=3).for_each(|server| team.start(server, &arguments[2..]));
+        assert!(has(&mut team.client(3), 0..keys + 1), "{system} in {storage}");
+    }
+}
+
+#[test]
+fn a_server_rejoins_a_chain_with_much_data() {
+    let mut team = Team::new("chain");
+    let arguments = ["--option", "silence=1s"];
+    (1..=3).for_each(|server| team.start(server, &arguments));
+    let mut client = team.client(1);
+    team.kill(3);
+    write(&mut client, 0..20);
+    team.await_line(1, "length=2");
+
+    team.start(3, &arguments);
+    team.await_line(1, "length=3");
+    assert!(has(&mut team.client(3), 0..20));
+}
+
+fn filled(system: &str, data: &Path) -> Server {
+    let server = Server::start(&mut serve(system, data, &ON_DISK));
+    write(&mut server.connect().ready(), 0..12);
+    server
+}
+
+#[test]
+fn a_directory_keeps_its_storage_and_its_keys() {
+    for system in ["raft", "cache"] {
+        let data = Desk::new();
+        let server = filled(system, &data);
+        server.connect().converse(&[("SET brief 1 EX 1000", "+OK"), ("DEL k11", ":1")]);
+        drop(server);
+        assert!(refusal(&mut serve(system, &data, &["--storage", "memory"])).contains("created with --storage disk"));
+
+        let server = Server::start(&mut serve(system, &data, &ON_DISK[2..]));
+        let mut client = server.connect().ready();
+        assert!(has(&mut client, 0..11));
+        client.converse(&[("DBSIZE", ":12"), ("PERSIST brief", ":1"), ("FLUSHDB", "+OK"), ("GET k1", "$-1")]);
+        write(&mut client, 20..26);
+        server.terminate();
+        assert!(data.join("log").metadata().unwrap().len() < 6 * value(0).len() as u64);
+
+        let server = Server::start(&mut serve(system, &data, &[]));
+        assert_eq!(server.connect().ready().say("DBSIZE"), ":6");
+    }
+
+    assert!(refusal(&mut serve("zab", &Desk::new(), &ON_DISK)).contains("only raft and cache"));
+}
+
+#[test]
+fn a_database_that_is_corrupt_foreign_outdated_or_missing_is_rejected() {
+    let (data, other) = (Desk::new(), Desk::new());
+    let database = data.join("state.redb");
+    filled("raft", &other).terminate();
+    filled("raft", &data).terminate();
+    let outdated = std::fs::read(&database).unwrap();
+    filled("raft", &data).terminate();
+
+    let mut corrupt = std::fs::read(&database).unwrap();
+    for at in (5000..corrupt.len()).step_by(100_000) {
+        corrupt[at] ^= 1;
+    }
+    let foreign = std::fs::read(other.join("state.redb")).unwrap();
+    for (bytes, why) in
+        [(corrupt, "state.redb: it is corrupt"), (foreign, "of another folder"), (outdated, "older than the log")]
+    {
+        std::fs::write(&database, bytes).unwrap();
+        let said = refusal(&mut serve("raft", &data, &[]));
+        assert!(said.contains(why), "{said}");
+    }
+
+    std::fs::remove_file(&database).unwrap();
+    assert!(refusal(&mut serve("raft", &data, &[])).contains("state.redb is missing"));
+}
+
+/// A limit on the size of files makes writes fail as a full disk does. The log stays below it.
+#[test]
+fn a_full_database_halts_the_server_and_loses_nothing() {
+    let data = Desk::new();
+    let plain = serve("raft", &data, &ON_DISK);
+    let mut limited = Command::new("sh");
+    limited
+        .args(["-c", "trap '' XFSZ; ulimit -f 20000; exec \"$@\"", "sh"])
+        .arg(plain.get_program())
+        .args(plain.get_args());
+
+    let server = Server::start(&mut limited);
+    let mut client = server.connect().ready();
+    let acknowledged = (0..200).take_while(|&key| client.say(&format!("SET k{key} {}", value(key))) == "+OK").count();
+    let (code, said) = server.ended();
+    assert!(code == Some(2) && said.contains("can't write to") && said.contains("state.redb"), "{said}");
+
+    let server = Server::start(&mut serve("raft", &data, &[]));
+    assert!(acknowledged > 5 && has(&mut server.connect().ready(), 0..acknowledged));
+}
