@@ -250,7 +250,28 @@ fn a_history_keeps_each_miss_and_hides_no_violation() {
         let desk = desk_with(&overlapping(&format!("{text} | SET j 1 | GET j -> 1"), 1, until), "");
         desk.run("check spans.jsonl --model kv").exits(1);
         desk.run("check spans.jsonl --model map").exits(3).says("rules of Redis");
+        desk.run("check spans.jsonl --model map --lenient").exits(3).says("rules of Redis");
         desk.run("convert spans.jsonl --to jsonl=history.jsonl").exits(3).says("rules of Redis");
+    }
+}
+
+#[test]
+fn a_history_does_not_hide_a_torn_batch() {
+    for (values, code) in [(r#"["1","0"]"#, 3), (r#"["1","1"]"#, 0)] {
+        let text = format!("SET j 1 | MSET x 0 y 0 | MSET x 1 y 1 | MGET x y -> {values}");
+        desk_with(&overlapping(&text, 2, 3), "").run("convert spans.jsonl --to jsonl=history.jsonl").exits(code);
+    }
+}
+
+#[test]
+fn a_retry_violates_no_weaker_level() {
+    let text = "SET k z | SET k a | GET k -> a | SET k b | GET k -> b | GET k -> a | GET k -> a";
+    for (until, code) in [(4, 3), (2, 1)] {
+        let mut spans = overlapping(text, 1, until);
+        for (position, span) in spans.iter_mut().enumerate() {
+            span.attributes.insert("causet.op.process".into(), if position == 1 { "slow" } else { "other" }.into());
+        }
+        desk_with(&spans, "").run("check spans.jsonl --model kv --property sequential").exits(code);
     }
 }
 
@@ -264,7 +285,12 @@ fn a_weaker_level_counts_the_misses_that_it_did_not_check() {
 
 #[test]
 fn only_results_that_show_something_decide_a_job() {
-    for (text, code) in [("INCR k -> 55", 3), ("SET k b NX -> null", 3), ("INCR k -> 55 | GET k -> 55", 0)] {
+    for (text, code) in [
+        ("INCR k -> 55", 3),
+        ("SET k b NX -> null", 3),
+        ("SET k a PX 60000 | SET k b NX -> true", 1),
+        ("INCR k -> 55 | GET k -> 55", 0),
+    ] {
         let check = "[[check]]\ninputs = [\"spans.jsonl\"]\nproperty = \"linearizable\"\n";
         desk_with(&script(text, command), check).run("gate").exits(code);
         desk_with(&script(text, command), "").run("check spans.jsonl --model kv").exits(code);

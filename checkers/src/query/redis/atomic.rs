@@ -8,7 +8,7 @@ use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::commands::CommandField;
 use crate::history::{Status, Value};
-use crate::models::redis::{RedisKeys, Retrying};
+use crate::models::redis::{RedisKeys, RedisString, Retrying};
 use crate::order::Sort;
 use crate::properties::{Subject, linearizability};
 use crate::query::Prepared;
@@ -97,7 +97,7 @@ impl Prepared<'_> {
             let mut reached = vec![first];
             while let Some(key) = reached.pop() {
                 let Some(own) = by_key.remove(key) else { continue };
-                group.keys.push((key.clone(), self.new_redis_model(self.operations_on(key), &premises)));
+                group.keys.push((key.clone(), RedisString::new(self.history, self.operations_on(key), &premises)));
                 for parts in
                     own.into_iter().map(|batch| std::mem::take(&mut batches[batch])).filter(|it| !it.is_empty())
                 {
@@ -124,12 +124,9 @@ impl Prepared<'_> {
         };
 
         let model = Retrying::new(group, self.history, &object.1, may_repeat);
-        match self.search_for_retries(&model, &object, &example, budget) {
-            Some(Verdict::Violated(mut found)) if self.fails_later(&found[0], &example) => {
-                example = found.swap_remove(0)
-            }
-            Some(Verdict::Violated(_)) | None => {}
-            Some(_) => return Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: RETRIED.to_owned() }),
+        let with_retries = self.search_for_retries(&model, &object, &example, budget);
+        if !self.survives(&mut example, with_retries) {
+            return Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: RETRIED.to_owned() });
         }
         Verdict::Violated(vec![self.with_all_parts(&model.keys, &example)])
     }

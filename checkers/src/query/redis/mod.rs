@@ -15,7 +15,7 @@ pub use plain::PlainHistory;
 use super::Prepared;
 use super::rounds::AFTER_VIOLATION;
 use crate::budget::{Budget, Shrink};
-use crate::history::commands::{EXISTS, EXPIRE, REMOVE, is_command, is_plain};
+use crate::history::commands::{EXISTS, EXPIRE, REMOVE, UNKNOWN_WRITE, is_command, is_plain};
 use crate::history::{History, Value};
 use crate::models::redis::{Premises, RedisString};
 use crate::models::{AnyModel, ModelEntry, Options};
@@ -35,10 +35,6 @@ impl Prepared<'_> {
         Premises::new(self.history, Options(&self.options), !self.has_unknown_starts())
     }
 
-    fn new_redis_model(&self, indices: &[u32], premises: &Premises) -> RedisString {
-        RedisString::new(self.history, indices, premises)
-    }
-
     pub(super) fn checks_commands(&self) -> bool {
         self.history.has_commands() && self.entry.id == "kv" && self.has_single_values()
     }
@@ -51,7 +47,7 @@ impl Prepared<'_> {
 
         let premises = Premises::new(self.history, Options(&self.options), is_start_known);
         let model_of = |(key, indices): &Object| {
-            let model = self.history.is_cache_key(key).then(|| self.new_redis_model(indices, &premises))?;
+            let model = self.history.is_cache_key(key).then(|| RedisString::new(self.history, indices, &premises))?;
             model.is_needed(self.history, indices).then(|| (key.clone(), Box::new(model) as Box<dyn AnyModel>))
         };
         match &self.objects[..] {
@@ -96,7 +92,9 @@ impl Prepared<'_> {
     /// Whether there are conditional or computing commands, but no result that could have been wrong.
     #[doc(hidden)]
     pub fn has_only_untested_commands(&self) -> bool {
-        let is_unconditional = |function: &str| is_plain(function) || matches!(function, REMOVE | EXPIRE | EXISTS);
+        // A script has a cause of its own, which names its span.
+        let is_unconditional =
+            |function: &str| is_plain(function) || matches!(function, REMOVE | EXPIRE | EXISTS | UNKNOWN_WRITE);
         self.checks_commands()
             && self.history.functions().iter().any(|function| is_command(function) && !is_unconditional(function))
             && self.observes_nothing()
@@ -107,7 +105,7 @@ impl Prepared<'_> {
         let is_one_key = self.history.is_cache_key(&example.partition) && example.engine != ATOMIC;
         let Some(from) = example.failed_at.filter(|_| self.checks_commands() && is_one_key) else { return };
 
-        let model = self.new_redis_model(&[], &Premises::new(self.history, Options(&self.options), false));
+        let model = RedisString::new(self.history, &[], &Premises::new(self.history, Options(&self.options), false));
         let text = if model.found_nothing(self.history, from) { EVICTED } else { UNTRACED };
         let position = example.because.iter().position(|step| step.kind == "anomaly").unwrap_or(example.because.len());
         example.because.insert(position, Because { kind: "assumption", from, to: None, text: text.to_owned() });
@@ -121,7 +119,10 @@ pub(super) fn needs_no_store(entry: &ModelEntry, history: &History) -> bool {
 
 /// Searches for a linearization of one key, where something else was asked for.
 fn decide_briefly(history: &History, model: &RedisString, object: &Object) -> Verdict {
-    let steps = AFTER_VIOLATION + STEPS_PER_COMMAND * object.1.len() as u64;
     let subject = Subject { history, model, objects: std::slice::from_ref(object), shrink: Shrink::Off };
-    linearizability::decide(&subject, object, &Budget { steps: Some(steps), ..Budget::default() })
+    linearizability::decide(&subject, object, &brief_budget(object.1.len()))
+}
+
+fn brief_budget(commands: usize) -> Budget {
+    Budget { steps: Some(AFTER_VIOLATION + STEPS_PER_COMMAND * commands as u64), ..Budget::default() }
 }

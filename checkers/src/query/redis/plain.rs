@@ -2,16 +2,18 @@
 //!
 //! Every read stays a read. Beside each miss that may have found its key expired, a `delete` of another process stands for the
 //! expiry. Such a `delete` can excuse too much, and the results of `DEL` and `EXPIRE` have no place. So the model of Redis judges
-//! each key first, and a key that it does not accept is left out and named, unless its plain form is violated too.
+//! each key first, and a key that it does not accept is left out and named, unless its plain form is violated too. So are the keys
+//! of a batch that was not atomic, since its parts become separate operations.
 
-use super::decide_briefly;
-use crate::history::commands::{EXISTS, EXPIRE, Parse, REMOVE, parsed};
+use super::{ATOMIC, brief_budget, decide_briefly};
+use crate::budget::Shrink;
+use crate::history::commands::{CommandField, EXISTS, EXPIRE, Parse, REMOVE, parsed};
 use crate::history::{Completion, History, HistoryBuilder, Recording, Value};
 use crate::models::Options;
 use crate::models::redis::{Premises, RedisString};
 use crate::models::store::CONTENTS;
-use crate::properties::Object;
-use crate::query::by_key;
+use crate::properties::{Object, linearizability};
+use crate::query::{Query, by_key, prepare};
 use crate::verdict::Verdict;
 use rayon::prelude::*;
 use std::collections::BTreeSet;
@@ -60,11 +62,13 @@ impl History {
         let objects: Vec<Object> = by_key(self).into_iter().filter(|(key, _)| self.is_cache_key(key)).collect();
         let judged: Vec<Option<Vec<u32>>> = objects.par_iter().map(|it| commands.expiries(it, &premises)).collect();
 
+        let torn = commands.keys_of_torn_batches();
+
         let mut expiries = BTreeSet::new();
         let mut omitted_keys = BTreeSet::new();
         let mut omitted_positions = BTreeSet::new();
         for ((key, indices), found) in objects.into_iter().zip(judged) {
-            if let Some(misses) = found {
+            if let Some(misses) = found.filter(|_| !torn.contains(&key)) {
                 expiries.extend(misses);
             } else {
                 omitted_keys.insert(key);
@@ -92,6 +96,20 @@ impl History {
         let all = (key.clone(), Vec::from_iter(0..plain.len() as u32));
         let model = RedisString::new(&plain, &all.1, premises);
         matches!(decide_briefly(&plain, &model, &all), Verdict::Violated(_)).then_some(misses)
+    }
+
+    /// The keys that are valid one by one, but not if batches are atomic.
+    fn keys_of_torn_batches(&self) -> BTreeSet<Value> {
+        let has_batches = (0..self.len()).any(|index| CommandField::Batch.of(self.fields(index)).is_some());
+        let query =
+            Query { model: Some("kv"), shrink: Shrink::Off, budget: brief_budget(self.len()), ..Query::default() };
+        let prepared = has_batches.then(|| prepare(self, &query).ok()).flatten();
+        let Some(Verdict::Violated(examples)) = prepared.map(|it| it.settle(&linearizability::ENTRY).verdict) else {
+            return BTreeSet::new();
+        };
+
+        let torn = examples.iter().filter(|example| example.engine == ATOMIC);
+        torn.flat_map(|example| &example.operations).map(|&index| self.operation(index).key.clone()).collect()
     }
 
     fn translated(&self, indices: impl Iterator<Item = u32>, expiries: &BTreeSet<u32>) -> Self {

@@ -6,7 +6,7 @@ use crate::budget::{Budget, Shrink};
 use crate::history::commands::{EXISTS, UNKNOWN_WRITE, is_command, is_cumulative};
 use crate::history::{OPEN, Value};
 use crate::models::AnyModel;
-use crate::models::redis::{Premises, RedisKeys, Retries, Retrying};
+use crate::models::redis::{Premises, RedisKeys, RedisString, Retries, Retrying};
 use crate::properties::linearizability::{self, TIED_KEYS};
 use crate::properties::{Object, Subject};
 use crate::query::Prepared;
@@ -39,21 +39,22 @@ impl Prepared<'_> {
 
     pub(in crate::query) fn unless_retried(&self, mut outcome: Outcome, budget: &Budget) -> Outcome {
         let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome };
-        if outcome.property != linearizability::ENTRY.id || !self.checks_commands() {
+        if !self.checks_commands() {
             return outcome;
         }
 
         let premises = self.premises();
         let mut excused = Vec::new();
         for example in examples {
-            match self.decide_with_any_retries(example, &premises, budget) {
-                // The counterexample is still a proof, unless retries take the search past it.
-                Some(Verdict::Violated(mut found)) if self.fails_later(&found[0], example) => {
-                    *example = found.swap_remove(0);
-                }
-                Some(Verdict::Violated(_)) | None => {}
-                Some(_) => excused.push(example.partition.clone()),
-            }
+            let with_retries = self.decide_with_any_retries(example, &premises, budget);
+            let is_excused = if outcome.property == linearizability::ENTRY.id {
+                !self.survives(example, with_retries)
+            } else {
+                // What is linearizable has each weaker level.
+                let is_on_key = |&index: &u32| self.history.operation(index).key == example.partition;
+                matches!(with_retries, Some(Verdict::Holds(_))) && example.operations.iter().all(is_on_key)
+            };
+            excused.extend(is_excused.then(|| example.partition.clone()));
         }
         excused.sort();
         outcome.excusing(&excused, RETRIED)
@@ -74,7 +75,7 @@ impl Prepared<'_> {
         }
 
         // The model of one key bounds what repeated increments and appends can leave.
-        let once = self.new_redis_model(indices, premises);
+        let once = RedisString::new(self.history, indices, premises);
         let counting = once.with_retries(Retries::Anywhere, history, indices);
         let counts = counting.is_some();
         let keys = RedisKeys { keys: vec![(key.clone(), counting.unwrap_or(once))], ..RedisKeys::default() };
@@ -104,7 +105,17 @@ impl Prepared<'_> {
         Some(self.search(model, object, self.query.shrink, &budget)).filter(|it| !matches!(it, Verdict::Unknown(_)))
     }
 
-    pub(super) fn fails_later(&self, one: &Counterexample, other: &Counterexample) -> bool {
+    /// Whether a violation remains, given the verdict with retries. If these take the search past its counterexample, a later one
+    /// replaces that.
+    pub(super) fn survives(&self, example: &mut Counterexample, with_retries: Option<Verdict>) -> bool {
+        let Some(Verdict::Violated(mut found)) = with_retries else { return with_retries.is_none() };
+        if self.fails_later(&found[0], example) {
+            *example = found.swap_remove(0);
+        }
+        true
+    }
+
+    fn fails_later(&self, one: &Counterexample, other: &Counterexample) -> bool {
         one.failed_at.is_some_and(|index| self.history.operation(index).ret > self.last_return(other))
     }
 

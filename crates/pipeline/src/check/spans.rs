@@ -194,8 +194,11 @@ impl CheckOptions {
         let span = source.spans.map_or(*position, |spans| spans.span(*position as usize).id());
         let detail = format!("span {span:016x}: {}", PlainHistory::WHY_OMITTED);
         let doubts = [Doubt::unverified(0, Vec::from_iter(plain.omitted_keys.iter().cloned()), String::new())];
+
+        // These keys may be violated, which `lenient` does not accept.
+        let strict = Self { lenient: false, ..self.clone() };
         for result in &mut report.results[first..] {
-            self.withhold(result, &plain.history, &doubts, detail.clone());
+            strict.withhold(result, &plain.history, &doubts, detail.clone());
         }
     }
 
