@@ -58,7 +58,9 @@ pub use algorithm::{
 };
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use codec::Bytes;
-pub(crate) use effects::checkpoint::{LogCheckpoint, Urgency};
+pub(crate) use effects::checkpoint::LogCheckpoint;
+#[cfg(feature = "serve")]
+pub(crate) use effects::checkpoint::Urgency;
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
 pub use effects::{Carries, Part};
 #[doc(hidden)]

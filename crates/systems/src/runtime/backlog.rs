@@ -94,7 +94,7 @@ impl Backlog {
                     losses.remark = Some(reason);
                 }
                 Err(ExportError::PartlyRejected { spans, reason }) => {
-                    losses.add(self.remove_oldest().min(spans), &reason)
+                    losses.add(self.remove_oldest().min(spans), &reason);
                 }
                 Err(ExportError::Retryable { reason, retry_after }) => {
                     let backoff = earlier.map_or(FIRST_BACKOFF, |outage| MAX_BACKOFF.min(2 * outage.backoff));

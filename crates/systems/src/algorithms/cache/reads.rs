@@ -128,12 +128,15 @@ impl Server {
         }
     }
 
-    /// The value of a key, without waiting for the disk.
+    /// The value of a key, without waiting for a blob.
     fn value_now(&mut self, key: &str) -> Datum {
         let (value, source) = match self.hot.get(key) {
             Some(value) => (value, Source::HotKeys),
             None => (self.raft.state().get(key), Source::Table),
         };
+        if self.raft.is_on_disk() && matches!(source, Source::Table) {
+            self.hot.offer(key, value.clone());
+        }
         self.hits.count(&value, source);
         value
     }
@@ -148,17 +151,14 @@ impl Server {
 
     /// Answers a read, or lets it wait for the next row that it needs.
     fn continue_read(&mut self, mut read: Read, out: &mut Out<'_>) {
-        self.take_hits(&mut read);
-        while self.raft.is_on_disk()
-            && let Some(key) = read.next_key()
-        {
-            let value = self.raft.state().get(key);
-            self.hot.offer(key, value.clone());
-            self.hits.count(&value, Source::Table);
-            read.push(value);
-            self.take_hits(&mut read);
+        if self.raft.is_on_disk() {
+            while let Some(value) = read.next_key().map(|key| self.value_now(key)) {
+                read.push(value);
+            }
+            return self.answer_read(read, out);
         }
 
+        self.take_hits(&mut read);
         let may_load = read.values.is_empty() || read.is_atomic() || out.elapsed() < read.arrived + LONGEST_LOADING;
         let Some(key) = read.next_key().filter(|_| may_load).cloned() else { return self.answer_read(read, out) };
 

@@ -15,7 +15,7 @@ const PATIENCE: u64 = 20 * HEARTBEAT;
 pub(super) struct Join {
     /// At the tail: the pieces for the joining server, and when it last asked for them.
     outgoing: Option<(Outgoing, u64)>,
-    /// At the tail: when to send the data in one message again.
+    /// At the tail: when to send the data in one message.
     repeat_whole: Option<Backoff>,
     incoming: Assembly<u64, History>,
 }
@@ -29,7 +29,7 @@ impl Server {
 
     /// Called before each heartbeat.
     pub(super) fn ask_for_pieces(&self, out: &mut Out<'_>) {
-        let lacks_data = self.awaits_data_since().is_some() || self.saving_copy.is_some();
+        let lacks_data = self.awaits_data_since().is_some();
         if let Some(tail) = self.config.tail().filter(|_| lacks_data && self.pacing == Pacing::Paced) {
             out.send(tail, Message::AskState { epoch: self.config.epoch });
         }
@@ -75,11 +75,9 @@ impl Server {
             return;
         }
 
-        if self.pacing == Pacing::Paced {
-            if self.join.repeat_whole.as_mut().is_some_and(|backoff| !backoff.is_due(now)) {
-                return;
-            }
-            self.join.repeat_whole.get_or_insert(Backoff::new(now));
+        // The first timeout also gives the server time to ask for pieces.
+        if self.pacing == Pacing::Paced && !self.join.repeat_whole.get_or_insert(Backoff::new(now)).is_due(now) {
+            return;
         }
         let state = Message::State { epoch: self.config.epoch, history: Box::new(self.history.clone()) };
         out.send_after(out.last_barrier(), to, state);

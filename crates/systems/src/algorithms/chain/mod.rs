@@ -183,8 +183,8 @@ impl Server {
             return out.persist(vec![record]);
         }
 
-        // Nothing waits for a state that is written in the background, so the record needs its own persist.
-        if self.compaction.is_large() {
+        // A real server may write the state in the background, and nothing waits for that.
+        if self.setup.is_served() {
             out.persist(vec![record]);
         }
         self.checkpoint(out);

@@ -38,8 +38,9 @@ impl Server {
         let (last, committed) = (self.history.last(), self.history.committed());
         for server in self.setup.cluster.members().filter(|server| *server != self.setup.me) {
             if self.saving_copy.is_some() {
-                // Writing a large copy takes longer than a server may be silent. This heartbeat claims no data.
-                out.send(server, Message::Alive { epoch, last: 0, committed: 0, complete: None });
+                // Writing a large copy takes longer than a server may be silent. A heartbeat of an outdated epoch neither
+                // claims the data nor denies it.
+                out.send(server, Message::Alive { epoch: 0, last: 0, committed: 0, complete: None });
             } else {
                 out.send_after(out.last_barrier(), server, Message::Alive { epoch, last, committed, complete });
             }
@@ -70,7 +71,8 @@ impl Server {
         }
         if let Some((server, since)) = config.joining {
             let heard = self.heard.get(&server).filter(|heard| heard.epoch == config.epoch);
-            let complete = if server == me { self.complete } else { heard.and_then(|heard| heard.complete) };
+            let durable = self.complete.filter(|_| self.saving_copy.is_none());
+            let complete = if server == me { durable } else { heard.and_then(|heard| heard.complete) };
             let copied = complete == Some(since);
             return (copied || self.setup.has(&mutants::JOIN_WITHOUT_DATA)).then(|| config.joined());
         }

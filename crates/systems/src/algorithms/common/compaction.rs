@@ -76,7 +76,7 @@ impl Compaction {
     }
 
     /// Whether the next snapshot may be too large to write within a step. It never is in a simulation.
-    pub(crate) fn is_large(&self) -> bool {
+    fn is_large(&self) -> bool {
         self.state_bytes() + self.log > 2 * LEAST
     }
 

@@ -17,6 +17,8 @@ use std::sync::{Mutex, PoisonError};
 
 /// The maximum number of pieces in flight.
 const WINDOW: usize = 8;
+/// A receiver may have much of a value from an earlier transfer. The sender skips at most this many bytes in a step.
+const MAX_SKIPPED_BYTES: usize = 1 << 20;
 const FIRST_TIMEOUT: u64 = 250 * MILLISECOND;
 const MAX_TIMEOUT: u64 = 2000 * MILLISECOND;
 
@@ -98,14 +100,20 @@ impl Source {
     }
 
     /// The bytes that the value has in a range, and whether they are its last. Those before `needed_from` may be discarded.
+    /// There are none while the encoder is still far behind.
     fn read(&mut self, range: Range<usize>, needed_from: usize) -> (&[u8], bool) {
         if range.start < self.start {
             self.rewind();
         }
 
+        let reach = self.start + self.buffer.len() + MAX_SKIPPED_BYTES;
         while self.start + self.buffer.len() <= range.end
             && let Some(encoder) = &mut self.encoder
         {
+            if (reach..range.start).contains(&(self.start + self.buffer.len())) {
+                return (&[], false);
+            }
+
             let unneeded = needed_from.saturating_sub(self.start).min(self.buffer.len());
             if unneeded > self.buffer.len() / 2 {
                 self.buffer.drain(..unneeded);
