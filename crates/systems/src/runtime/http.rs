@@ -185,9 +185,12 @@ impl Api {
             Err(error) => return Err(refuse(StatusCode::BAD_REQUEST, error.to_string())),
         };
 
-        let set: SetRequest = serde_json::from_slice(&body).map_err(|error| {
-            refuse(StatusCode::BAD_REQUEST, format!(r#"expected {{"key": STRING, "value": BASE64}}: {error}"#))
-        })?;
+        // serde would also take a struct from an array.
+        let object = serde_json::from_slice::<serde_json::Map<_, _>>(&body);
+        let set =
+            object.and_then(|object| SetRequest::deserialize(serde_json::Value::Object(object))).map_err(|error| {
+                refuse(StatusCode::BAD_REQUEST, format!(r#"expected {{"key": STRING, "value": BASE64}}: {error}"#))
+            })?;
         let new = BASE64_STANDARD.decode(&set.value);
         let new = new.map_err(|error| refuse(StatusCode::BAD_REQUEST, format!("the value is not base64: {error}")))?;
         check_sizes(session, &[set.key.as_bytes(), &new])?;

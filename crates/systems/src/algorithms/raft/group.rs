@@ -48,10 +48,10 @@ impl<S: StateMachine> Server<S> {
         self.applied
     }
 
-    /// Whether the state is at least as recent as before the last restart. The commit index is not stored, so a server applies
+    /// Whether it has applied anything, and its state is at least as recent as before the last restart. The commit index is not stored, so a server applies
     /// its log again only when it hears from a leader.
     pub(crate) fn has_recovered_state(&self) -> bool {
-        self.applied >= self.recovered.min(self.log.last().0)
+        self.applied >= self.recovered.min(self.log.last().0).max(1)
     }
 
     /// The total size of the commands that this leader has proposed and that are not committed; otherwise 0.

@@ -12,8 +12,8 @@ use crate::algorithms::common::keyspace::Keyspace;
 use crate::node::codec;
 use crate::node::database::{Commit, StoredState};
 
-const OUTDATED: &str = "state.redb is missing or older than the log, so data that was durable is lost; start with --rebuild and \
-                        an empty folder, or restore all folders from a backup";
+const OUTDATED: &str = "state.redb is missing or older than the log, so data that was durable is lost; in a cluster, start with \
+                        --rebuild and an empty folder, and otherwise restore the folder from a backup";
 
 impl<S: StateMachine> Server<S> {
     /// Whether the keys are in a database.
