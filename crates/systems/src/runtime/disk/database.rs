@@ -1,6 +1,7 @@
 //! The [database](crate::node::database) of a server whose state is on disk, in redb.
 //!
-//! redb verifies its pages only when it is opened, so each value also has a checksum, of its key and itself.
+//! redb verifies its pages only by reading the whole file, which takes too long for a large one. So each row has a checksum of its
+//! key and value, and a key counts as absent only between two intact rows that enclose it.
 
 use crate::durable::sync_folder;
 use crate::node::database::{Commit, StoredState, TableVersion};
@@ -17,6 +18,8 @@ pub(super) const FILE: &str = "state.redb";
 const NEW_FILE: &str = "state.redb.new";
 /// The operating system caches the file too.
 const CACHE_BYTES: usize = 32 << 20;
+/// A file up to this size is verified completely when it is opened, which takes about half a second.
+const MAX_VERIFIED_BYTES: u64 = 256 << 20;
 
 /// It has one row.
 const HEAD: TableDefinition<'_, (), &[u8]> = TableDefinition::new("head");
@@ -73,9 +76,13 @@ impl Head {
 }
 
 impl Database {
-    /// Opens the database of the folder with this id, and verifies all of it. An empty one replaces a missing one: only the log
+    /// Opens the database of the folder with this id. An empty one replaces a missing one: only the log
     /// shows whether it had data.
     pub(super) fn open(directory: &Path, folder: u64) -> io::Result<Self> {
+        Self::open_verifying(directory, folder, MAX_VERIFIED_BYTES)
+    }
+
+    pub(super) fn open_verifying(directory: &Path, folder: u64, max_verified_bytes: u64) -> io::Result<Self> {
         let path = directory.join(FILE);
         if !path.try_exists()? {
             create(&directory.join(NEW_FILE), folder)?;
@@ -84,7 +91,7 @@ impl Database {
         }
 
         let mut builder = redb::Builder::new();
-        builder.set_cache_size(CACHE_BYTES).set_check_integrity_on_open(true);
+        builder.set_cache_size(CACHE_BYTES).set_check_integrity_on_open(path.metadata()?.len() <= max_verified_bytes);
         let file = attempt(|| Ok(builder.open(&path)?))?;
 
         let database = Self { file, path, folder };
@@ -116,7 +123,9 @@ impl Database {
         attempt(|| {
             let root = root.map(|record| Root { table, record }).or(self.head()?.root);
             let needed = [Some(table), root.as_ref().map(|root| root.table)];
-            let transaction = self.file.begin_write()?;
+            let mut transaction = self.file.begin_write()?;
+            // Otherwise, the start after a crash reads the whole file.
+            transaction.set_quick_repair(true);
 
             let mut rows = transaction.open_table(definition(&table.to_string()))?;
             for (key, value) in changes() {
@@ -154,18 +163,21 @@ fn create(path: &Path, folder: u64) -> io::Result<()> {
     })
 }
 
-fn checksum(key: &str, value: &[u8]) -> [u8; 4] {
-    crc32c::crc32c_append(crc32c::crc32c(key.as_bytes()), value).to_le_bytes()
+fn checksum(key: &[u8], value: &[u8]) -> [u8; 4] {
+    crc32c::crc32c_append(crc32c::crc32c(key), value).to_le_bytes()
 }
 
 fn sealed(key: &str, mut value: Vec<u8>) -> Vec<u8> {
-    value.extend(checksum(key, &value));
+    value.extend(checksum(key.as_bytes(), &value));
     value
 }
 
-fn unsealed(key: &str, row: &[u8]) -> Result<Vec<u8>, redb::Error> {
-    let intact = row.split_last_chunk().filter(|(value, stored)| **stored == checksum(key, value));
-    intact.map(|(value, _)| value.to_vec()).ok_or_else(|| corrupt("a row has the wrong checksum"))
+/// The value of an intact row that is in its place.
+fn unsealed<'r>(key: &[u8], row: &'r [u8], is_in_order: bool) -> Result<&'r [u8], redb::Error> {
+    match row.split_last_chunk() {
+        Some((value, stored)) if *stored == checksum(key, value) && is_in_order => Ok(value),
+        _ => Err(corrupt("a row has the wrong checksum or place")),
+    }
 }
 
 /// A table as a read transaction sees it. redb keeps its pages for as long as it exists.
@@ -192,18 +204,39 @@ impl TableVersion for Version {
     }
 
     fn get(&self, key: &str) -> Option<Vec<u8>> {
-        self.read_or_halt(|| self.rows.get(key.as_bytes())?.map(|row| unsealed(key, row.value())).transpose())
+        let wanted = key.as_bytes();
+        self.read_or_halt(|| {
+            let mut cursor = self.rows.lower_bound(Bound::Included(wanted))?;
+            if let Some((key, row)) = cursor.peek_next()? {
+                let value = unsealed(key.value(), row.value(), key.value() >= wanted)?;
+                if key.value() == wanted {
+                    return Ok(Some(value.to_vec()));
+                }
+            }
+
+            if let Some((key, row)) = cursor.peek_prev()? {
+                unsealed(key.value(), row.value(), key.value() < wanted)?;
+            }
+            Ok(None)
+        })
     }
 
     fn rows(&self, start: Bound<&str>) -> Box<dyn Iterator<Item = (String, Vec<u8>)> + '_> {
+        let mut least = Vec::new();
+        if let Bound::Included(key) | Bound::Excluded(key) = start {
+            // This verifies that the search for the start ends in the right place.
+            self.get(key);
+            least.extend(key.bytes());
+        }
+
         let range = (start.map(str::as_bytes), Bound::Unbounded);
         let mut rows = self.read_or_halt(|| Ok(self.rows.range(range)?));
         Box::new(std::iter::from_fn(move || {
             self.read_or_halt(|| {
                 let Some((key, row)) = rows.next().transpose()? else { return Ok(None) };
-                let key = String::from_utf8_lossy(key.value()).into_owned();
-                let value = unsealed(&key, row.value())?;
-                Ok(Some((key, value)))
+                let value = unsealed(key.value(), row.value(), key.value() >= &least[..])?.to_vec();
+                least = key.value().to_vec();
+                Ok(Some((String::from_utf8_lossy(&least).into_owned(), value)))
             })
         }))
     }

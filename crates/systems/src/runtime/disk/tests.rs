@@ -267,3 +267,41 @@ fn a_state_on_disk_behaves_as_one_in_memory() {
         fs::remove_dir_all(path).unwrap();
     }
 }
+
+/// A large database is not verified when it is opened.
+#[test]
+fn a_corrupt_row_is_neither_returned_nor_taken_for_absent() {
+    use crate::node::guarded;
+    use std::io::{Seek, SeekFrom};
+
+    let path = empty_folder("corrupt-rows");
+    fs::create_dir_all(&path).unwrap();
+    let row = |number: u64| (format!("key-{number:04}"), format!("value-{number:04}").into_bytes());
+    let mut random = Random::new(1);
+
+    for round in 0..10 {
+        let _ = fs::remove_file(path.join(database::FILE));
+        let database = Arc::new(Database::open(&path, 7).unwrap());
+        let changes = Box::new(move || (0..500).map(row).map(|(key, value)| (key, Some(value))).collect());
+        database.commit(Commit { table: 1, changes, root: Some(Vec::new()), committed: Arc::default() }).unwrap();
+        drop(database);
+
+        let (key, value) = row(random.below(500));
+        let target = if round % 2 == 0 { key.as_bytes() } else { &value };
+        let bytes = fs::read(path.join(database::FILE)).unwrap();
+        let mut file = File::options().write(true).open(path.join(database::FILE)).unwrap();
+        for start in memchr::memmem::find_iter(&bytes, target) {
+            let at = start + random.below(target.len() as u64) as usize;
+            file.seek(SeekFrom::Start(at as u64)).unwrap();
+            file.write_all(&[bytes[at] ^ (1 << random.below(7))]).unwrap();
+        }
+
+        let database = Arc::new(Database::open_verifying(&path, 7, 0).unwrap());
+        let StoredState::Root { table, .. } = database.stored_state().unwrap() else { panic!("no root") };
+        assert!(guarded(|| table.get(&key)).is_err_and(|error| error.contains("it is corrupt")), "round {round}");
+        for (key, value) in (0..500).map(row) {
+            assert!(guarded(|| table.get(&key)).ok().is_none_or(|found| found == Some(value)), "round {round}: {key}");
+        }
+    }
+    fs::remove_dir_all(path).unwrap();
+}
