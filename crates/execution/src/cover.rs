@@ -111,6 +111,9 @@ pub(crate) fn explain(
             }
         }
 
+        // A node that the partition fits as well, but that has lost nothing itself, is a bystander.
+        accused.retain(|node| own.iter().any(|at| samples[*at].message.link.peer_of(*node).is_some()));
+
         // Only the links that no other fault explains remain in doubt.
         let troubled = if accused.is_empty() && !is_network { own } else { stretch.troubled.clone() };
         explanations.push(Explanation { accused, is_network, troubled });

@@ -137,7 +137,7 @@ impl Finder<'_, '_> {
     }
 
     fn crashes(&self) -> Vec<Disturbance> {
-        let downtimes = outages::downtimes(self.execution).into_iter();
+        let downtimes = outages::downtimes(self.execution, &[]).into_iter();
         downtimes.map(|down| self.of_node(Trouble::Crash, down.event, down.start, down.end)).collect()
     }
 

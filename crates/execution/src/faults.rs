@@ -15,9 +15,10 @@ pub fn faults(execution: &Execution<'_>, stop: &Stop) -> Option<Vec<InferredFaul
     let mut messages = Messages::of(execution);
     go_on(stop)?;
 
-    let mut faults = outages::downtimes(execution);
+    let pauses = outages::pauses(execution, &messages, outages::MIN_PAUSE);
+    let mut faults = outages::downtimes(execution, &pauses);
     faults.extend(unrecorded::downtimes(execution));
-    faults.extend(outages::pauses(execution, &messages, outages::MIN_PAUSE));
+    faults.extend(pauses);
     messages.set_aside(&faults);
 
     for fate in [Fate::Lost, Fate::Late] {

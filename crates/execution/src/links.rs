@@ -132,6 +132,33 @@ fn remainder(samples: &[Sample], explanations: &[Explanation]) -> Vec<Sample> {
     rest
 }
 
+/// Loss comes in bursts, and in one burst either end of a link may look worse. A server that loses nothing to its other peers in
+/// the whole episode is not accused; the other end is, if that does.
+fn reviewed(episode: &[Sample], spell: &Spell, accused: Vec<Party>) -> Vec<Party> {
+    let &[server] = &accused[..] else { return accused };
+    let link = spell.0[0].link.undirected();
+    let Some(peer) = link.peer_of(server) else { return accused };
+    if spell.0.iter().any(|message| message.link.undirected() != link) {
+        return accused;
+    }
+
+    let with_others = |node: Party| {
+        episode.iter().filter(move |Sample { message, is_between_peers, .. }| {
+            *is_between_peers && message.link.peer_of(node).is_some() && message.link.undirected() != link
+        })
+    };
+    let has_own_loss = |node: Party| with_others(node).any(|sample| sample.is_troubled);
+    let period = spell.start() - MOMENT / 2..=spell.end() + MOMENT / 2;
+    match with_others(server).filter(|sample| period.contains(&sample.message.sent)).count() {
+        // A follower may talk to nobody but its leader.
+        0 => accused,
+        _ if has_own_loss(server) => accused,
+        _ if has_own_loss(peer) => vec![peer],
+        MIN_MESSAGES.. => Vec::new(),
+        _ => accused,
+    }
+}
+
 impl Search<'_, '_> {
     fn is_spared(&self, message: &Message) -> bool {
         message.fate == Fate::Timely || self.fate == Fate::Lost && message.arrived.is_some()
@@ -206,12 +233,14 @@ impl Search<'_, '_> {
     /// The troubled messages by their culprit, unless that is a client.
     fn blame(&self, stop: &Stop) -> Option<BTreeMap<Culprit, Vec<Spell>>> {
         let mut blamed: BTreeMap<Culprit, Vec<Spell>> = BTreeMap::new();
-        let mut record = |samples: &[Sample], explanations: Vec<Explanation>, is_random_loss: bool| {
-            for Explanation { accused: servers, is_network, troubled } in explanations {
-                let spell = Spell(troubled.into_iter().map(|at| samples[at].message).collect());
-                blamed.entry(Culprit { servers, is_network, is_random_loss }).or_default().push(spell);
-            }
-        };
+        let mut record =
+            |episode: &[Sample], samples: &[Sample], explanations: Vec<Explanation>, is_random_loss: bool| {
+                for Explanation { accused, is_network, troubled } in explanations {
+                    let spell = Spell(troubled.into_iter().map(|at| samples[at].message).collect());
+                    let servers = if self.fate == Fate::Lost { reviewed(episode, &spell, accused) } else { accused };
+                    blamed.entry(Culprit { servers, is_network, is_random_loss }).or_default().push(spell);
+                }
+            };
 
         for episode in episodes(&self.samples(), 2 * MOMENT) {
             let mut scopes = simple_scopes(episode);
@@ -221,9 +250,9 @@ impl Search<'_, '_> {
             let outright = cover::explain(self.execution, episode, &scopes, stop)?;
 
             for rest in episodes(&remainder(episode, &outright), MOMENT) {
-                record(rest, rates::explain(self.execution, rest, stop)?, self.fate == Fate::Lost);
+                record(episode, rest, rates::explain(self.execution, rest, stop)?, self.fate == Fate::Lost);
             }
-            record(episode, outright, false);
+            record(episode, episode, outright, false);
         }
 
         blamed.retain(|culprit, _| culprit.servers.iter().all(|node| self.execution.is_server(*node)));
@@ -280,6 +309,8 @@ impl Search<'_, '_> {
         let spared = self.spared(&links, start, end);
         let flow = self.flow(&culprit.servers, &peers, spell);
         let ailment = match self.fate {
+            // Bursts with mostly good messages between them are no partition.
+            Fate::Lost if is_proven && spared > count => Ailment::LossyLink,
             Fate::Lost if !culprit.is_random_loss || MOSTLY * spared <= count => Ailment::CutOff,
             Fate::Lost if !is_proven => return None,
             Fate::Lost => Ailment::LossyLink,

@@ -19,7 +19,7 @@ fn servers<'e>(execution: &'e Execution<'_>) -> impl Iterator<Item = Party> + 'e
 }
 
 /// The times between two incarnations, and after the last one.
-pub(crate) fn downtimes(execution: &Execution<'_>) -> Vec<InferredFault> {
+pub(crate) fn downtimes(execution: &Execution<'_>, pauses: &[InferredFault]) -> Vec<InferredFault> {
     let mut found = Vec::new();
     for server in servers(execution) {
         for pair in execution.lanes[server].windows(2) {
@@ -28,7 +28,7 @@ pub(crate) fn downtimes(execution: &Execution<'_>) -> Vec<InferredFault> {
                 found.push(downtime(execution, server, pair[1], last.time, Some(first.time)));
             }
         }
-        found.extend(final_downtime(execution, server));
+        found.extend(final_downtime(execution, server, pauses));
     }
     found
 }
@@ -53,7 +53,7 @@ fn downtime(execution: &Execution<'_>, server: Party, event: EventId, last: i64,
 }
 
 /// A server whose records end while the others keep sending to it, and clients keep calling or waiting.
-fn final_downtime(execution: &Execution<'_>, server: Party) -> Option<InferredFault> {
+fn final_downtime(execution: &Execution<'_>, server: Party, pauses: &[InferredFault]) -> Option<InferredFault> {
     // In a journal of messages, a server that is cut off is as silent.
     let last = *execution.lanes[server].last().filter(|_| execution.basis != WhyBasis::Messages)?;
     let fault = downtime(execution, server, last, execution.time(last), None);
@@ -64,7 +64,13 @@ fn final_downtime(execution: &Execution<'_>, server: Party) -> Option<InferredFa
     let is_in_use = later
         .clone()
         .any(|id| execution.operations.is_empty() || matches!(execution.events[id].act, Act::Call | Act::Return));
-    let is_complete = !later.into_iter().any(|id| execution.lacks_partner(id));
+    // A server that was paused handles the last messages of the dead one late, and the spans that sent them died with it.
+    let is_backlog = |id: EventId| {
+        let Event { node, time, .. } = execution.events[id];
+        let mut own = pauses.iter().filter(|pause| pause.server == node && pause.start <= fault.start + MOMENT);
+        own.any(|pause| pause.overlaps(time - MOMENT, time))
+    };
+    let is_complete = !later.into_iter().any(|id| execution.lacks_partner(id) && !is_backlog(id));
     (fault.affected.len() > 1 && answers && is_in_use && is_complete).then_some(fault)
 }
 

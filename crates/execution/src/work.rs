@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 const FACTOR: i64 = 5;
 /// Any server is slow now and then.
 const MIN_TASKS: usize = 4;
+/// The most that the chance may be that any of the servers has such a series by coincidence.
+const MAX_CHANCE: f64 = 0.01;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Task {
@@ -112,6 +114,15 @@ fn faults(tasks: &Tasks, ailment: Ailment, known: &[InferredFault]) -> Vec<Infer
         })
     };
 
+    // Every task of every server could begin a series (Bonferroni), and the other servers show how often a task is slow.
+    let all_series = tasks.slow_series(FACTOR);
+    let slow_tasks: usize = all_series.iter().map(Vec::len).sum();
+    let is_coincidence = |series: &[Task]| {
+        let own = all_series.iter().filter(|other| other[0].server == series[0].server);
+        let rate = (slow_tasks - own.map(Vec::len).sum::<usize>()) as f64 / tasks.all.len() as f64;
+        rate.powf(series.len() as f64) * tasks.all.len() as f64 > MAX_CHANCE
+    };
+
     let fault = |mut series: Vec<Task>| {
         series.retain(|task| !is_explained(task));
         let (first, last) = (series.first()?, series.last()?);
@@ -125,12 +136,13 @@ fn faults(tasks: &Tasks, ailment: Ailment, known: &[InferredFault]) -> Vec<Infer
         // A handler may wait for something that has no spans, so only a comparison with its peers can accuse it.
         let stands_out = stands_out.unwrap_or(ailment == Ailment::SlowDisk);
 
-        (series.len() >= MIN_TASKS && last.start - first.start >= MOMENT && stands_out).then(|| InferredFault {
+        let is_lasting = series.len() >= MIN_TASKS && last.start - first.start >= MOMENT;
+        (is_lasting && stands_out && !is_coincidence(&series)).then(|| InferredFault {
             affected: series.iter().map(|task| task.event).collect(),
             time,
             usual_time: tasks.usual_time,
             ..InferredFault::new(ailment, first.server, first.event, first.start, Some(last.end))
         })
     };
-    tasks.slow_series(FACTOR).into_iter().filter_map(fault).collect()
+    all_series.iter().cloned().filter_map(fault).collect()
 }

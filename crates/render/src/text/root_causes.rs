@@ -26,7 +26,12 @@ const HINT: &str = "use --reference to compare with normal operation";
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     let analysis = &report.analysis;
-    faulty_servers(out, report, look);
+    // The report opens with the cause, which is not always the fault of a server.
+    let is_other_cause = |first: &RootCause| first.confidence > Confidence::Low && analysis.fault_of(first).is_none();
+    let has_other_cause = analysis.compared.is_some() && analysis.root_causes.first().is_some_and(is_other_cause);
+    if !has_other_cause {
+        faulty_servers(out, report, look);
+    }
     if !analysis.server_faults().is_empty()
         && analysis.root_causes.first().is_none_or(|first| analysis.fault_of(first).is_some())
     {
@@ -75,6 +80,9 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         let line = format!("{}. {} ({likely}): {}", other.rank, name(other), other.reason);
         let line = if look.height.is_some() { shorten(&line, look.width) } else { line };
         put!(out, "{line}");
+    }
+    if has_other_cause {
+        faulty_servers(out, report, look);
     }
     let (now, normal) = (compared.suspect, compared.reference);
     if normal.traces == 0 {

@@ -26,8 +26,8 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
     let mut severities = vec![None; account.faults.len()];
     let mut suspects = Vec::new();
     for suspect in std::mem::take(&mut analysis.root_causes) {
-        let busy = suspect.instance.as_deref().filter(|_| suspect.fault.as_deref() == Some("cpu"));
-        let fault = fault_behind(&account, &suspect.service, busy, suspect.onset_ns);
+        let is_beyond = |fault: &ServerFault| is_beyond(&account, fault, &suspect);
+        let fault = fault_behind(&account, &suspect.service, suspect.onset_ns, is_beyond);
         let is_ordinary = is_role_or_clock(&account, &suspect, reference)
             || is_background(&account, &suspect)
             || (reference.is_none()
@@ -46,7 +46,8 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
         }
     }
     analysis.findings.retain(|finding| {
-        let fault = fault_behind(&account, &finding.span.service, finding.instance.as_deref(), None);
+        let is_beyond = |fault: &ServerFault| is_elsewhere(fault, finding.instance.as_deref());
+        let fault = fault_behind(&account, &finding.span.service, None, is_beyond);
         let Some(fault) = fault.filter(|_| finding.rule == Finding::PASSING) else { return true };
         severities[fault] = severities[fault].max(Some(finding.severity));
         false
@@ -78,9 +79,14 @@ pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) 
     analysis.servers = Some(account);
 }
 
-/// The position of the most harmful fault that can explain a change in a service. A fault that no client noticed does not
-/// explain why the work of other servers, the `busy` ones, became slower.
-fn fault_behind(account: &ServerAccount, service: &str, busy: Option<&str>, onset: Option<u64>) -> Option<usize> {
+/// The position of the most harmful fault that can explain a change in a service. One that no client noticed does not explain a
+/// change that `is_beyond` it.
+fn fault_behind(
+    account: &ServerAccount,
+    service: &str,
+    onset: Option<u64>,
+    is_beyond: impl Fn(&ServerFault) -> bool,
+) -> Option<usize> {
     let is_peer = |fault: &ServerFault| {
         account.lanes.iter().any(|lane| lane.service == service && fault.peers.contains(&lane.instance))
     };
@@ -90,11 +96,28 @@ fn fault_behind(account: &ServerAccount, service: &str, busy: Option<&str>, onse
 
     account.faults.iter().position(|fault| {
         let near = fault.start_ns.saturating_sub(NEAR)..=fault.end_ns.map_or(u64::MAX, |end| end.saturating_add(NEAR));
-        let is_own = |names| fault.instance.as_ref().is_none_or(|server| is_named(server, names));
         (fault.service == service || is_client_or_address || is_peer(fault))
-            && (fault.harmed > 0 || busy.is_none_or(is_own))
+            && (fault.harmed > 0 || !is_beyond(fault))
             && onset.is_none_or(|onset| near.contains(&onset))
     })
+}
+
+fn is_elsewhere(fault: &ServerFault, accused: Option<&str>) -> bool {
+    fault.instance.as_ref().zip(accused).is_some_and(|(server, names)| !is_named(server, names))
+}
+
+/// Whether a change is that of other servers than the faulty one: their own work is slower, or the change mostly lasts while that
+/// server is sound.
+fn is_beyond(account: &ServerAccount, fault: &ServerFault, change: &RootCause) -> bool {
+    let start = change.onset_ns.unwrap_or(account.start_ns);
+    let lasted = change.evidence.iter().find(|number| number.name == RootCause::LASTED);
+    let end = lasted.map_or(account.end_ns, |lasted| start.saturating_add((lasted.value * 1e9) as u64));
+
+    let own = account.faults.iter().filter(|other| other.instance == fault.instance);
+    let overlaps =
+        own.map(|own| own.end_ns.map_or(end, |until| until.min(end)).saturating_sub(own.start_ns.max(start)));
+    let is_brief = overlaps.fold(0, u64::saturating_add) < end.saturating_sub(start) / 2;
+    is_elsewhere(fault, change.instance.as_deref()) && (is_brief || change.fault.as_deref() == Some("cpu"))
 }
 
 /// Whether the cluster kept a fault and its symptom from the clients. Harm is measured against the rest of the same run, so it
