@@ -7,7 +7,8 @@
 //!
 //! - Most steps, and at least 4, take 1.25 times as long.
 //! - Without the most affected service, half of the steps, or 4, still do.
-//! - No step takes twice as long as the median factor and the upper quartile of the delays explain.
+//! - No step takes twice as long as the median factor and the upper quartile of the delays explain. The step with the longest
+//!   delay is judged by the others alone: of a few steps, it would be that quartile itself.
 
 use super::number::severity_of_number;
 use crate::calls::Family;
@@ -86,6 +87,13 @@ impl Drift {
         }
     }
 
+    /// Whether the drift of the other steps explains the one with the longest delay.
+    fn explains_worst(steps: &[Step<'_>]) -> bool {
+        let mut others = steps.to_vec();
+        others.order_by(|a, b| (a.head_ns - a.base_ns).total_cmp(&(b.head_ns - b.base_ns)));
+        others.pop().is_none_or(|worst| !others.iter().any(Step::is_slower) || Self::of(&others).explains(&[worst]))
+    }
+
     fn explains(&self, steps: &[Step<'_>]) -> bool {
         steps.iter().all(|step| step.head_ns < OUTSTANDING * (step.base_ns * self.factor + self.delay_ns))
     }
@@ -152,7 +160,10 @@ impl Pace {
 
         let drift = Drift::of(&steps);
         let tails = self.common_steps(head, TAIL);
-        let is_alike = drift.explains(&medians) && Drift::of(&tails).explains(&tails);
+        let is_alike = drift.explains(&medians)
+            && Drift::of(&tails).explains(&tails)
+            && Drift::explains_worst(&steps)
+            && Drift::explains_worst(&tails);
         (is_general && is_alike).then_some(GeneralSlowdown { slower, steps: steps.len(), factor: drift.factor })
     }
 

@@ -4,6 +4,7 @@ use super::calls::parties::Column;
 use super::clue::{Change, Clue};
 use super::contrast::{Baseline, Contrast, Explained};
 use super::evidence::failures::InstanceFailures;
+use super::evidence::silent_callee::SilentCallee;
 use super::evidence::work::MoreWork;
 use super::measures::error_origin::Failing;
 use super::measures::point::Point;
@@ -19,7 +20,7 @@ const MAX_EXAMPLES: usize = 8;
 
 #[derive(Clone)]
 pub(crate) struct Cause<'a> {
-    /// Who is blamed. That is the service of the clue, unless it only does more work or `shifts` has an entry.
+    /// Who is blamed. That is the service of the clue, unless it only does more work, lacks its callee, or `shifts` has an entry.
     pub service: String,
     pub operation: Option<String>,
     pub instance: Option<String>,
@@ -72,6 +73,7 @@ pub(crate) struct Story<'a> {
     /// Whether its calls became slower, but hardly its own work.
     pub is_network: bool,
     pub work: Option<MoreWork<'a>>,
+    pub silent: Option<SilentCallee<'a>>,
     /// The calls per second, normally and now, if they have surged.
     pub rates: Option<[f64; 2]>,
     /// The route of the callee, or the call that timed out, where the name in the clue would mislead.
@@ -288,6 +290,7 @@ impl<'a> Story<'a> {
             is_recorded: suspect.is_recorded,
             is_network: suspect.facts.slowness.is_network(),
             work: None,
+            silent: None,
             rates: None,
             call: None,
             trend: Trend::Rose,

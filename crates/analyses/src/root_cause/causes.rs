@@ -4,7 +4,7 @@ use super::calls::parties::Column;
 use super::cause::{Cause, Location, Remark, Story};
 use super::clue::{Change, Clue, Scope};
 use super::contrast::Contrast;
-use super::evidence::{host, load, work};
+use super::evidence::{host, load, silent_callee, work};
 use super::measures::timing::{End, Place};
 use super::rules::Rule;
 use super::shift::MIN_EFFECT;
@@ -56,6 +56,15 @@ pub(super) fn among<'a>(contrast: Contrast<'a>, all: &[Suspect<'a>]) -> Vec<Caus
                     continue;
                 }
                 blame_work(&mut cause, place, work);
+            } else if let Change::Timing(place, shift) = &clue.change
+                && contrast.is_over_time()
+                && shift.is_of_most_calls()
+                && let Some(silent) = silent_callee::at(contrast, place)
+            {
+                if causes.iter().any(|known| matches!(known.change(), Change::Timing(at, _) if at == place)) {
+                    continue;
+                }
+                blame_both(&mut cause, silent);
             } else if contrast.is_over_time() && matches!(clue.change, Change::Timing(..) | Change::Load(..)) {
                 cause.story.rates = load::surge(suspect.service, contrast.normal, contrast.now);
             }
@@ -105,6 +114,18 @@ fn blame_work<'a>(cause: &mut Cause<'a>, place: &Place<String>, work: work::More
     cause.confidence = cause.confidence.min(Confidence::Medium);
     cause.facts.has_more_work = true;
     cause.story.work = Some(work);
+}
+
+/// The caller stands for itself and its callee without spans.
+fn blame_both<'a>(cause: &mut Cause<'a>, silent: silent_callee::SilentCallee<'a>) {
+    if cause.service != silent.caller.service {
+        cause.service.clone_from(&silent.caller.service);
+        cause.instance = None;
+    }
+    cause.operation = Some(silent.caller.name.clone());
+    cause.connection = None;
+    cause.confidence = cause.confidence.min(Confidence::Medium);
+    cause.story.silent = Some(silent);
 }
 
 /// The errors of a suspect whose clue is about its own time, or its own time if the clue is about errors. A timeout is no other change.

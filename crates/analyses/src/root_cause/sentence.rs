@@ -89,6 +89,12 @@ fn change(story: &Story<'_>) -> String {
 
     match &story.clue.change {
         Change::Timing(place, shift) if let Some(work) = story.work => more_work(work, place, &slower(shift)),
+        Change::Timing(_, shift) if let Some(silent) = story.silent => format!(
+            "its time in `{}` {}, and the spans of its usual callee {} are missing, so either may be at fault",
+            quoted(&silent.caller.name),
+            slower(shift),
+            silent.callee
+        ),
         Change::Timing(place, shift) => timing(story, place, shift),
         Change::Failures(of, shares) => failures(story, of, *shares),
 

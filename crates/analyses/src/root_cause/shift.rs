@@ -206,7 +206,11 @@ impl CallDurations {
         let tail = if now.len() >= 100 { ("99th percentile", 0.99) } else { ("95th percentile", 0.95) };
         let ranks = [("median", 0.5), ("75th percentile", 0.75), tail];
         let is_of_most_calls = telling(&drawn, &ranks, means).0 == "median";
-        let telling = telling(&drawn, &risen(&drawn, &ranks), means);
+        // Of few calls, a high percentile is the slowest one.
+        let rests_on_several =
+            |q: f64| drawn.iter().all(|side| nearest_rank(q, side.len() as u64) as usize + 1 < side.len());
+        let quotable = Vec::from_iter(ranks.into_iter().filter(|(name, q)| *name == "median" || rests_on_several(*q)));
+        let telling = telling(&drawn, &risen(&drawn, &quotable), means);
         let mut calls =
             Self { medians: at(0.5), p95: at(0.95), means, counts, telling, is_of_most_calls, ..Self::default() };
         calls.of_spans = slower(sides, |request| request.whole_ns);

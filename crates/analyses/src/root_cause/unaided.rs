@@ -67,7 +67,7 @@ pub(super) fn search<E>(poll: &mut Poll<'_, E>) -> Result<Search, E> {
 /// Adds the causes that a search shows. The census may have only a sample of the traces that were counted.
 pub(super) fn add_causes(search: &Search, calls: &Calls<'_>, census: &Census<'_>, analysis: &mut Analysis) {
     let mut conclusion = Conclusion::default();
-    for Compared { sides, counted } in &search.comparisons {
+    for Compared { sides, counted } in search.comparisons.iter().filter(|of| !of.counted.lacks_reference()) {
         let ([normal, now], baseline) = (&counted.traffic, sides.baseline());
         let share = bad_share(counted.requests);
         let reach = match sides {
@@ -86,5 +86,6 @@ pub(super) fn add_causes(search: &Search, calls: &Calls<'_>, census: &Census<'_>
         conclusion.add(calls, (contrast, reach), release, |trace| is_now[trace] == Some(true), is_wanted);
     }
     conclusion.write(analysis);
-    analysis.steady = analysis.compared.is_none() && search.has_enough_traces;
+    let has_compared_all = search.comparisons.iter().all(|of| !of.counted.lacks_reference());
+    analysis.steady = analysis.compared.is_none() && search.has_enough_traces && has_compared_all;
 }

@@ -137,7 +137,9 @@ impl<'a, 'b> Errors<'a, 'b> {
                 {
                     inner
                 }
-                Ending::Error if gave_up(family, &failures, span) => Ending::GaveUp,
+                Ending::Error if gave_up(family, &failures, span) || stopped_waiting(family, erring, span) => {
+                    Ending::GaveUp
+                }
                 ending => ending,
             };
             errors.endings.insert(span.index(), ending);
@@ -288,6 +290,22 @@ fn gave_up(family: &Family, failures: &Failures, call: StoredSpan<'_>) -> bool {
     };
     let is_call = !matches!(call.kind(), SpanKind::Server | SpanKind::Consumer) && call.duration() > 0;
     is_call && call.has_failed() && !failures.has_http_code(call) && family.children_of(call).any(is_working)
+}
+
+/// Whether a visit failed while the call in which it had spent most of its time was still running, and no failed call explains that.
+fn stopped_waiting(family: &Family, erring: &FixedBitSet, visit: StoredSpan<'_>) -> bool {
+    if matches!(visit.kind(), SpanKind::Client | SpanKind::Producer) || !visit.has_failed() || !visit.is_timed() {
+        return false;
+    }
+
+    // Another process has another clock, so only its duration counts.
+    let start = |call: StoredSpan<'_>| if call.process_id() == visit.process_id() { offset(visit, call) } else { 0 };
+    let is_running = |call: StoredSpan<'_>| outlasts(start(call).saturating_add(call.duration()), visit);
+    let calls = || family.children_of(visit).filter(|call| family.kind(*call) != SpanKind::Consumer);
+    let is_awaited = |call: StoredSpan<'_>| {
+        family.kind(call) != SpanKind::Producer && is_running(call) && offset(visit, call) < visit.duration() / 2
+    };
+    calls().any(is_awaited) && calls().all(|call| is_running(call) || !erring.contains(call.index()))
 }
 
 impl InnerErrors {

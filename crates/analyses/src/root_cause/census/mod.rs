@@ -48,6 +48,16 @@ pub(super) struct Counted {
     pub traffic: [Traffic; 2],
     /// Their requests before sampling: samplers often keep those that fail or are slow.
     pub requests: [f64; 2],
+    /// How many of them have no root span.
+    fragments: [f64; 2],
+}
+
+impl Counted {
+    /// Whether whole traces would be compared with fragments, which only seem fast and successful.
+    pub(super) fn lacks_reference(&self) -> bool {
+        let [normal, now] = [0, 1].map(|side| 2.0 * self.fragments[side] > self.requests[side]);
+        normal && !now
+    }
 }
 
 /// Two groups of traces with their counts.
@@ -105,6 +115,7 @@ impl Answer {
         for (ours, theirs) in self.sides.iter_mut().zip(other.sides) {
             ours.traffic.iter_mut().zip(theirs.traffic).for_each(|(ours, theirs)| ours.merge(theirs));
             ours.requests = [0, 1].map(|side| ours.requests[side] + theirs.requests[side]);
+            ours.fragments = [0, 1].map(|side| ours.fragments[side] + theirs.fragments[side]);
         }
     }
 
@@ -192,11 +203,13 @@ impl<'a> Census<'a> {
         let extent = Extent { parts, peers: peers.as_deref(), is_by_outcome: first.is_by_outcome() };
         let counted =
             Traffic::count(steps, &divisions, extent).into_iter().zip(divisions).map(|(traffic, division)| {
-                let mut requests = [0.0; 2];
+                let mut counted = Counted { traffic, requests: [0.0; 2], fragments: [0.0; 2] };
                 for (trace, _, root) in steps.roots() {
-                    division.sides[trace].into_iter().for_each(|side| requests[side] += root.weight);
+                    let Some(side) = division.sides[trace] else { continue };
+                    counted.requests[side] += root.weight;
+                    counted.fragments[side] += if root.is_fragment { root.weight } else { 0.0 };
                 }
-                Counted { traffic, requests }
+                counted
             });
         counted.collect()
     }

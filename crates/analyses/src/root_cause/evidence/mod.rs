@@ -9,6 +9,7 @@ pub(super) mod load;
 pub(super) mod more_calls;
 pub(super) mod release;
 pub(super) mod repertoire;
+pub(super) mod silent_callee;
 pub(super) mod slowdowns;
 pub(super) mod vanished;
 pub(super) mod work;

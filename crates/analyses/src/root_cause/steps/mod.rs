@@ -59,6 +59,8 @@ pub(super) struct Root {
     /// The number of requests that it stands for.
     pub weight: f64,
     pub has_failed: bool,
+    /// Whether its parent is missing, so that the duration and the outcome of the request are not known.
+    pub is_fragment: bool,
     /// Whether an error begins in the trace that is no proper response, as "not found" is.
     pub has_error: bool,
 }

@@ -72,6 +72,7 @@ fn traces(calls: &Calls<'_>) -> Vec<Trace> {
         sampled_as: calls.kinds.of(root),
         busy_ns: calls.account.busy(root),
         weight: calls.sampling.weight(root),
+        is_fragment: root.parent() != 0,
         has_failed: calls.all_spans.has_failed_request(root),
         has_error: false,
     };
