@@ -8,6 +8,16 @@ fn batches_workflows_and_streams() {
 }
 
 #[test]
+fn queues_late_work_and_routes() {
+    run("asynchronous");
+}
+
+#[test]
+fn links_of_real_clusters() {
+    run("links");
+}
+
+#[test]
 fn spans_that_follow_the_conventions() {
     run("conventions");
 }

@@ -8,13 +8,13 @@ use super::tally::{Count, Examples, Numbers, Rate};
 use super::{attributes, requests};
 use crate::calls::{Family, Sampling};
 use crate::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
-use crate::conditions::{Condition, Name, Names, condition};
+use crate::conditions::{Condition, Name, Names, condition, trace_periods};
 use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 
-pub(super) const METRICS: [(&str, Unit); 27] = [
+pub(super) const METRICS: [(&str, Unit); 34] = [
     ("latency.min", Unit::Nanos),
     ("latency.mean", Unit::Nanos),
     ("latency.p50", Unit::Nanos),
@@ -22,6 +22,13 @@ pub(super) const METRICS: [(&str, Unit); 27] = [
     ("latency.p95", Unit::Nanos),
     ("latency.p99", Unit::Nanos),
     ("latency.max", Unit::Nanos),
+    ("trace_duration.min", Unit::Nanos),
+    ("trace_duration.mean", Unit::Nanos),
+    ("trace_duration.p50", Unit::Nanos),
+    ("trace_duration.p90", Unit::Nanos),
+    ("trace_duration.p95", Unit::Nanos),
+    ("trace_duration.p99", Unit::Nanos),
+    ("trace_duration.max", Unit::Nanos),
     ("attribute.sum", Unit::Count),
     ("attribute.min", Unit::Count),
     ("attribute.mean", Unit::Count),
@@ -106,6 +113,10 @@ pub(super) fn gather(
             count(met.collect(), subject.unseen(&condition))
         }
         _ if name.starts_with("attribute.") => Seen::Numbers(attributes::gather(call, limit, subject, names)?),
+        _ if name.starts_with("trace_duration.") => {
+            let selection = selection(call, arguments, names)?;
+            Seen::Numbers(trace_durations(limit, (!arguments.is_empty()).then_some(&selection), subject))
+        }
         _ => calls(limit, (&selection(call, arguments, names)?, arguments.is_empty()), subject, undecided),
     })
 }
@@ -141,23 +152,54 @@ fn calls(
     unseen += subject.count_open(spans.iter().map(|&span| store.span(span)).filter(|span| !span.is_timed()));
     spans.retain(|&span| store.span(span).is_timed());
     let timed = spans.iter().map(|&span| store.span(span));
-    let mut durations: Vec<(u64, usize)> =
-        timed.map(|span| (if whole { family.request_duration(span) } else { span.duration() }, span.index())).collect();
+    let durations =
+        timed.map(|span| (if whole { family.request_duration(span) } else { span.duration() }, span.index()));
+    let polls = if whole { family.busy_polls(store) } else { Vec::new() };
+    Seen::Numbers(numbers(limit, store, durations.collect(), polls, unseen))
+}
+
+/// For `trace_duration.…` of the traces whose root span meets a condition, or of all but idle polls.
+fn trace_durations(limit: &Limit, condition: Option<&Condition>, subject: &Observed<'_>) -> Numbers {
+    let (store, family) = (subject.store, subject.family);
+    let (periods, polls) = (trace_periods(store), family.idle_polls(store));
+    let is_chosen = |root: &StoredSpan<'_>| condition.map_or(!polls[root.trace()], |of| of.meets(store, *root));
+    let roots: Vec<StoredSpan<'_>> = family.requests(store).filter(is_chosen).collect();
+
+    // A trace with a span that has not ended may take any time longer.
+    let is_open = |root: &StoredSpan<'_>| {
+        family.by_trace().of(root.trace() as u32).iter().any(|span| !store.span(*span as usize).is_timed())
+    };
+    let unseen = subject.unseen(condition.unwrap_or(&Condition::All(Vec::new())))
+        + subject.count_open(roots.iter().copied().filter(is_open));
+
+    let duration = |root: &StoredSpan<'_>| periods[root.trace()].as_ref().map(|of| (of.end - of.start, root.index()));
+    let polls = if condition.is_none() { family.busy_polls(store) } else { Vec::new() };
+    numbers(limit, store, roots.iter().filter_map(duration).collect(), polls, unseen)
+}
+
+/// `durations` are nanoseconds with the position of their span. `polls` may be requests too.
+fn numbers(
+    limit: &Limit,
+    store: &SpanStore,
+    mut durations: Vec<(u64, usize)>,
+    mut polls: Vec<(StoredSpan<'_>, u64)>,
+    unseen: usize,
+) -> Numbers {
     durations.order_by_number(|&(ns, span)| (std::cmp::Reverse(ns), span));
+    polls.order_by_number(|(_, ns)| *ns);
+
     let sampling = Sampling::new(store);
     let slowest = || durations.iter().map(|&(ns, span)| (ns as f64, span));
     // Only spans beyond the limit are examples.
     let examples = Examples::worst(store, slowest().filter(|(ns, _)| !limit.operator.holds(*ns, limit.number)));
-    let mut polls = if whole { family.busy_polls(store) } else { Vec::new() };
-    polls.order_by_number(|(_, ns)| *ns);
-    Seen::Numbers(Numbers {
-        count: Count { all: spans.len(), found: 0, unseen, examples },
+    Numbers {
+        count: Count { all: durations.len(), found: 0, unseen, examples },
         ascending: slowest().rev().map(|(ns, span)| (ns, sampling.weight(store.span(span)))).collect(),
         sum: 0.0,
         slowest: Examples::worst(store, slowest().take(1)),
         polls: polls.into_iter().map(|(root, ns)| (ns as f64, sampling.weight(root))).collect(),
         limit: limit.number,
-    })
+    }
 }
 
 /// For `errors.…` of some calls, beside which there may be `unseen` ones.

@@ -122,7 +122,8 @@ fn range(name: &str, numbers: &Numbers, [lowest, highest]: [f64; 2], facts: &Fac
 }
 
 fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Measured {
-    let (what, durations) = (if is_of_all { "trace" } else { "call" }, &numbers.ascending);
+    let what = if is_of_all || name.starts_with("trace_duration.") { "trace" } else { "call" };
+    let durations = &numbers.ascending;
     if durations.is_empty() {
         return no_data(format!("no {what} has a known duration"));
     }

@@ -59,6 +59,7 @@ fn published(report: &Report) -> Cow<'_, Report> {
     {
         tables.requests.clear();
         tables.only_trace = None;
+        tables.common_error = None;
         tables.undecided_spans = None;
     }
     report

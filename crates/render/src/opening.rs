@@ -52,8 +52,11 @@ pub(crate) fn sentences(report: &Report) -> Vec<String> {
             let error = waterfall(analysis).and_then(|trace| first_error(trace, summary.timed));
             time.into_iter().chain(error).collect()
         }
-        Kind::Steady if summary.timed => analysis.tables.as_ref().map(costliest_requests).unwrap_or_default(),
-        Kind::Steady | Kind::Incident => Vec::new(),
+        Kind::Steady => {
+            let costs = analysis.tables.iter().filter(|_| summary.timed).flat_map(costliest_requests);
+            common_error(analysis).into_iter().chain(costs).collect()
+        }
+        Kind::Incident => Vec::new(),
     }
 }
 
@@ -62,7 +65,8 @@ pub(crate) fn is_secondary(report: &Report) -> bool {
     let analysis = &report.analysis;
     let is_comparison = analysis.changes.is_some() || report.selection_values.is_some();
     let mut errors = analysis.findings.iter().filter(|finding| finding.rule == "error-status");
-    kind(analysis) == Kind::Steady && (is_comparison || errors.any(|finding| finding.severity >= Severity::High))
+    let omits_errors = common_error(analysis).is_none() && errors.any(|finding| finding.severity >= Severity::High);
+    kind(analysis) == Kind::Steady && (is_comparison || omits_errors)
 }
 
 fn label(service: &str, operation: &str) -> String {
@@ -92,8 +96,7 @@ pub(crate) fn waterfall(analysis: &Analysis) -> Option<&Waterfall> {
 
 fn time_of_trace(analysis: &Analysis) -> Option<String> {
     let SlowTrace { root, root_ns, duration_ns, critical_path, .. } = analysis.tables.as_ref()?.slowest.first()?;
-    let path_ns = critical_path.iter().map(|step| step.self_ns).fold(0, u64::saturating_add);
-    if path_ns == 0 {
+    if critical_path.is_empty() {
         return None;
     }
 
@@ -106,11 +109,9 @@ fn time_of_trace(analysis: &Analysis) -> Option<String> {
     let is_unended = rows.iter().any(|row| row.span.span_id == root.span_id && row.end_ns.is_none());
     let verb = if is_unended { "has not ended after" } else { "took" };
 
-    // The path follows asynchronous work that far outlasts the root span.
-    let path = if path_ns > *root_ns { "critical path of its longest span" } else { "critical path" };
     let steps: Vec<String> = greatest(critical_path, |step| step.share).iter().map(path_step).collect();
     let request = quoted_label(&root.service, &root.operation);
-    Some(format!("{request} {verb} {}{other_duration}; {path}: {}", duration(*root_ns), steps.join(", ")))
+    Some(format!("{request} {verb} {}{other_duration}; critical path: {}", duration(*root_ns), steps.join(", ")))
 }
 
 fn path_step(PathStep { span, self_ns, share }: &PathStep) -> String {
@@ -140,6 +141,18 @@ fn aligned_end(row: &WaterfallRow) -> Option<u64> {
 }
 
 // ---- steady traffic --------------------------------------------------------------------------------------------
+
+/// The error that all of a few traces have, in the words of its finding.
+fn common_error(analysis: &Analysis) -> Option<String> {
+    let span = analysis.tables.as_ref()?.common_error.as_ref()?;
+    let mut errors = analysis.findings.iter().filter(|finding| finding.rule == "error-status");
+    let finding = errors.find(|of| of.span.service == span.service && of.span.operation == span.operation)?;
+    Some(format!(
+        "every trace has the same error in {}: {}",
+        quoted_label(&span.service, &span.operation),
+        finding.title
+    ))
+}
 
 fn costliest_requests(tables: &Tables) -> Vec<String> {
     greatest(&tables.requests, |request| request.time_share).iter().map(request_cost).collect()

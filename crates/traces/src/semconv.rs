@@ -20,30 +20,33 @@ pub const CONTAINER: Spellings = &["container.id", "k8s.pod.uid", "faas.instance
 pub const ENVIRONMENT: Spellings = &["deployment.environment.name", "deployment.environment"];
 
 /// The service that a client calls.
-pub const PEER_SERVICE: Spellings = &["service.peer.name", "peer.service"];
+pub const PEER_SERVICE: Spellings = &["server.service.name", "service.peer.name", "peer.service"];
 /// The server as the client names it.
 pub const SERVER_ADDRESS: Spellings = &["server.address", "net.peer.name"];
 /// The port of that server.
 pub const SERVER_PORT: Spellings = &["server.port", "net.peer.port"];
 /// The server, else the other end of the socket, which may be a proxy.
-pub const REMOTE_ADDRESS: Spellings = &["server.address", "net.peer.name", "network.peer.address", "net.peer.ip"];
+pub const REMOTE_ADDRESS: Spellings =
+    &["server.address", "net.peer.name", "network.peer.address", "net.sock.peer.addr", "net.peer.ip"];
 /// The port of the server, else of the other end of the socket.
-pub const REMOTE_PORT: Spellings = &["server.port", "net.peer.port", "network.peer.port"];
+pub const REMOTE_PORT: Spellings = &["server.port", "net.peer.port", "network.peer.port", "net.sock.peer.port"];
 /// Where a request came from.
 pub const CLIENT_ADDRESS: Spellings = &["client.address", "http.client_ip"];
 /// In a server span: the port of the client.
-pub const CLIENT_PORT: Spellings = &["client.port", "net.peer.port", "network.peer.port"];
+pub const CLIENT_PORT: Spellings = &["client.port", "net.peer.port", "network.peer.port", "net.sock.peer.port"];
 
 /// The method of a request.
 pub const HTTP_METHOD: Spellings = &["http.request.method", "http.method"];
 /// The status code of a response.
 pub const HTTP_STATUS: Spellings = &["http.response.status_code", "http.status_code"];
 /// How often a request was sent before.
-pub const HTTP_RESEND_COUNT: Spellings = &["http.request.resend_count", "http.resend_count"];
+pub const HTTP_RESEND_COUNT: Spellings = &["http.request.resend_count", "http.resend_count", "http.retry_count"];
 /// The absolute URL.
 pub const URL: Spellings = &["url.full", "http.url"];
 /// The path. The older attribute includes the query.
 pub const URL_PATH: Spellings = &["url.path", "http.target"];
+/// The template of the path, on a server and on a client.
+pub(crate) const ROUTE: Spellings = &["http.route", "url.template"];
 /// The scheme, such as `https`.
 pub const URL_SCHEME: Spellings = &["url.scheme", "http.scheme"];
 /// The `User-Agent` header.
@@ -56,9 +59,17 @@ pub const RPC_STATUS: Spellings = &["rpc.grpc.status_code", "rpc.response.status
 /// The database product, such as `postgresql`.
 pub const DB_SYSTEM: Spellings = &["db.system.name", "db.system"];
 /// The name of the database, or its index in Redis.
-pub const DB_NAMESPACE: Spellings = &["db.namespace", "db.redis.database_index", "db.name"];
+pub const DB_NAMESPACE: Spellings = &[
+    "db.namespace",
+    "db.redis.database_index",
+    "db.name",
+    "db.cassandra.keyspace",
+    "db.hbase.namespace",
+    "db.elasticsearch.cluster.name",
+];
 /// The table or collection.
-pub const DB_COLLECTION: Spellings = &["db.collection.name", "db.sql.table"];
+pub const DB_COLLECTION: Spellings =
+    &["db.collection.name", "db.sql.table", "db.mongodb.collection", "db.cassandra.table", "db.cosmosdb.container"];
 /// The verb or command.
 pub const DB_OPERATION: Spellings = &["db.operation.name", "db.operation"];
 /// The text of a statement.
@@ -66,6 +77,8 @@ pub const DB_STATEMENT: Spellings = &["db.query.text", "db.statement", "sql.quer
 /// The number of commands in a batch.
 pub const DB_BATCH_SIZE: Spellings = &["db.operation.batch.size", "db.redis.pipeline_length", "db.redis.num_cmd"];
 
+/// The broker product, such as `kafka`.
+pub(crate) const MESSAGING_SYSTEM: Spellings = &["messaging.system.name", "messaging.system"];
 /// What a span does with a message.
 pub const MESSAGING_OPERATION: Spellings =
     &["messaging.operation.type", "messaging.operation", "messaging.operation.name"];
@@ -91,11 +104,23 @@ pub const CONSUMER_GROUP: Spellings = &[
 /// The id of a message.
 pub const MESSAGE_ID: Spellings = &["messaging.message.id", "messaging.message_id"];
 /// The key of a Kafka record.
-pub const MESSAGE_KEY: Spellings = &["messaging.kafka.message.key", "messaging.kafka.message_key"];
+pub const MESSAGE_KEY: Spellings = &["kafka.message.key", "messaging.kafka.message.key", "messaging.kafka.message_key"];
 /// The offset of a Kafka record.
-pub const MESSAGE_OFFSET: Spellings = &["messaging.kafka.offset", "messaging.kafka.message.offset"];
+pub const MESSAGE_OFFSET: Spellings = &["kafka.offset", "messaging.kafka.offset", "messaging.kafka.message.offset"];
 /// The routing key of an AMQP message.
-pub const ROUTING_KEY: Spellings = &["messaging.rabbitmq.destination.routing_key", "messaging.rabbitmq.routing_key"];
+pub const ROUTING_KEY: Spellings = &[
+    "rabbitmq.destination.routing_key",
+    "messaging.rabbitmq.destination.routing_key",
+    "messaging.rabbitmq.routing_key",
+];
+/// How often a broker has delivered a message, from 1.
+#[doc(hidden)]
+pub const DELIVERY_COUNT: Spellings = &[
+    "gcp.pubsub.message.delivery_attempt",
+    "messaging.gcp_pubsub.message.delivery_attempt",
+    "azure.servicebus.message.delivery_count",
+    "messaging.servicebus.message.delivery_count",
+];
 
 /// The source file that created a span.
 pub const CODE_FILE: Spellings = &["code.file.path", "code.filepath"];
@@ -118,10 +143,26 @@ const RENAMED: &[Spellings] = &[
     RPC_STATUS,
     DB_SYSTEM,
     DB_OPERATION,
+    MESSAGING_SYSTEM,
+    MESSAGE_KEY,
+    MESSAGE_OFFSET,
+    ROUTING_KEY,
     // Without the keys of single libraries.
     &["db.namespace", "db.name"],
     &["db.query.text", "db.statement"],
 ];
+
+/// The current name of a broker product. Producers and consumers may follow different versions of the conventions.
+pub(crate) fn messaging_system(name: &str) -> &str {
+    match name {
+        "aws_sqs" => "aws.sqs",
+        "eventgrid" => "azure.eventgrid",
+        "eventhubs" => "azure.eventhubs",
+        "gcp_pubsub" => "gcp.pubsub",
+        "servicebus" => "azure.servicebus",
+        _ => name,
+    }
+}
 
 /// Each renamed key with each of its other names.
 pub(crate) fn renamings<'a>() -> impl Iterator<Item = (&'a str, &'a str)> {

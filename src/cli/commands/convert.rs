@@ -106,7 +106,7 @@ fn convert(
     if !filter.is_empty() || !context.conditions().is_empty() {
         data.check_filterable()?;
         let selected = context.selected_traces(&data.spans)?;
-        data.spans = filter.whole_traces(&data.spans, |id| selected.contains(id))?;
+        data.spans = filter.whole_traces(&data.spans, context.routes(), |id| selected.contains(id))?;
         context.note(&format!("the filters select {} of {read} traces", data.spans.traces().len()));
     }
     if data.spans.is_empty() && data.histories.is_empty() {

@@ -6,6 +6,7 @@ mod calls;
 mod gaps;
 mod headlines;
 mod incidents;
+mod late_work;
 mod lost_spans;
 mod openings;
 mod properties;

@@ -4,7 +4,7 @@ use super::extent;
 use super::nodes::Nodes;
 use crate::calls::waiting::aligned;
 use crate::calls::{Failures, Family, raised_at};
-use crate::latency::{critical_path, self_times};
+use crate::latency::{TracePath, self_times};
 use crate::outcome::{CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace};
 use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
@@ -171,7 +171,8 @@ impl Copier<'_> {
         let all = aligned(store, family, family.by_trace().of(trace as u32));
         let (start, end) = extent(all.iter().copied());
         let mut critical: BTreeMap<usize, Vec<(u64, u64)>> = BTreeMap::new();
-        for segment in family.roots()[trace].iter().flat_map(|root| critical_path(store, family, *root as usize)) {
+        let path = family.roots()[trace].map(|root| TracePath::new(store, family, store.span(root as usize)));
+        for segment in path.unwrap_or_default().segments {
             critical.entry(segment.span).or_default().push((segment.from, segment.to));
         }
         let kept = self.telling(&all, &critical);

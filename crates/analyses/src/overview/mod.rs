@@ -16,16 +16,17 @@ pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 pub use waterfall::{span_events, span_nodes};
 
 use crate::calls::waiting::aligned;
-use crate::calls::{Call, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph, Stretch};
+use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
-use crate::latency::{Bottlenecks, PathSegment, critical_path};
+use crate::latency::{Bottlenecks, TracePath, costliest_requests};
 use crate::outcome::{
-    Analysis, CausalSummary, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, Summary, Tables,
+    Analysis, CausalSummary, Changes, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, SpanRef, Summary,
+    Tables,
 };
 use crate::statistics::grouped;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of slowest traces shown.
 #[doc(hidden)]
@@ -53,6 +54,7 @@ pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -
         dependencies: dependencies(store, graph, asked),
         critical_path: bottlenecks.operations,
         requests: bottlenecks.requests,
+        common_error: common_error(store, graph.family()),
         timeline: timeline(store, graph.family()),
         ..tables
     };
@@ -65,12 +67,17 @@ pub fn totals(store: &SpanStore) -> Analysis {
     Analysis { summary: Some(summary(store, store.iter())), ..Analysis::default() }
 }
 
-/// What a report without tables needs: findings are grouped by the calls between services, and a slow trace is suggested.
+/// What a report without tables needs: it has an opening, findings are grouped by the calls between services, and a slow trace is suggested.
 #[doc(hidden)]
 pub fn brief_overview(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> Analysis {
     let summary = summary(store, store.iter().filter(|span| asked(*span)));
-    let tables =
-        Tables { dependencies: dependencies(store, graph, asked), slowest: slowest(store, graph), ..Tables::default() };
+    let tables = Tables {
+        dependencies: dependencies(store, graph, asked),
+        slowest: slowest(store, graph),
+        requests: costliest_requests(store, graph.family()),
+        common_error: common_error(store, graph.family()),
+        ..Tables::default()
+    };
     Analysis { summary: Some(summary), tables: Some(tables), ..Analysis::default() }
 }
 
@@ -219,11 +226,6 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
         // Without parents in a cycle, every trace has a root.
         let root = roots[store.span(*members.first()? as usize).trace()]? as usize;
         let span = store.span(root);
-        // Asynchronous work may take far longer than the root that began it.
-        let parts = members.iter().map(|member| store.span(*member as usize));
-        let longest = parts.max_by_key(|part| (account.busy(*part), std::cmp::Reverse((part.start(), part.id()))));
-        let top =
-            longest.filter(|part| span.is_timed() && account.busy(*part) / 2 > account.busy(span)).unwrap_or(span);
         Some(SlowTrace {
             trace_id: format!("{:032x}", span.trace_id()),
             prefix: prefix(store, span.trace_id()),
@@ -232,7 +234,7 @@ fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
             root_ns: graph.family().by_waits(store).duration(span),
             spans: members.len() as u64,
             errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
-            critical_path: path_steps(store, graph, top.index(), |span| !account.is_idle(span)),
+            critical_path: path_steps(store, graph.family(), &TracePath::new(store, graph.family(), span)),
         })
     };
     slow.into_iter().filter_map(trace).collect()
@@ -247,30 +249,63 @@ fn prefix(store: &SpanStore, id: u128) -> String {
     format!("{id:032x}")[..(zeros + PREFIX).max(same + 1).min(32)].to_owned()
 }
 
-/// The time that the critical path spends in each operation and in its gaps, the longest first. Only the selected spans count.
-pub(super) fn path_steps(
-    store: &SpanStore,
-    graph: &CausalOutline,
-    root: usize,
-    counts: impl Fn(StoredSpan<'_>) -> bool,
-) -> Vec<PathStep> {
-    let (segments, omitted): (Vec<PathSegment>, Vec<PathSegment>) =
-        critical_path(store, graph.family(), root).into_iter().partition(|segment| counts(store.span(segment.span)));
-    let omitted_ns = omitted.iter().map(|segment| segment.to - segment.from).sum();
-    let whole = graph.family().by_waits(store).duration(store.span(root)).saturating_sub(omitted_ns).max(1) as f64;
+/// A time on a critical path.
+struct PathTime {
+    span: usize,
+    /// Why the span waits; empty for its own work.
+    wait: &'static str,
+    ns: u64,
+}
 
-    let gaps = graph.family().gaps(store);
-    let stretches = segments.into_iter().flat_map(|segment| gaps.divide(segment.span, [segment.from, segment.to]));
-    let stretches = stretches.map(|stretch| ((Operation::of(store.span(stretch.owner)), stretch.gap), stretch));
-    let step = |(_, stretches): (_, Vec<Stretch>)| {
-        let self_ns = stretches.iter().map(|stretch| stretch.ns()).sum();
-        let mut span = span_ref(store, stretches[0].owner);
-        span.operation = Gap::label(stretches[0].gap, &span.operation);
+/// The time that a critical path spends in each operation and in its waits, the longest first. The time in which a worker is idle
+/// only counts if there is no other.
+pub(super) fn path_steps(store: &SpanStore, family: &Family, path: &TracePath) -> Vec<PathStep> {
+    let (account, gaps) = (family.account(store), family.gaps(store));
+    let is_idle = |span: usize| account.is_idle(store.span(span));
+    let is_poll = path.segments.iter().all(|segment| is_idle(segment.span));
+    let segments = path.segments.iter().filter(|segment| is_poll || !is_idle(segment.span));
+
+    let stretches = segments.flat_map(|segment| gaps.divide(segment.span, [segment.from, segment.to]));
+    let stays = stretches.map(|of| PathTime { span: of.owner, wait: of.gap.map_or("", Gap::id), ns: of.ns() });
+    let delays =
+        path.delays.iter().map(|of| PathTime { span: of.span, wait: of.gap.map_or("wait", Gap::id), ns: of.ns });
+    let stays: Vec<PathTime> = stays.chain(delays).collect();
+    let total_ns = |stays: &[PathTime]| stays.iter().map(|stay| stay.ns).fold(0, u64::saturating_add);
+    let whole = total_ns(&stays).max(1) as f64;
+
+    let step = |(_, stays): (_, Vec<PathTime>)| {
+        let (self_ns, mut span) = (total_ns(&stays), span_ref(store, stays[0].span));
+        if !stays[0].wait.is_empty() {
+            span.operation = format!("[{}] {}", stays[0].wait, span.operation);
+        }
         PathStep { span, self_ns, share: self_ns as f64 / whole }
     };
-    let mut steps: Vec<PathStep> = grouped(stretches).into_iter().map(step).collect();
+    let keyed = stays.into_iter().map(|stay| ((Operation::of(store.span(stay.span)), stay.wait), stay));
+    let mut steps: Vec<PathStep> = grouped(keyed).into_iter().map(step).collect();
     steps.order_by_number(|step| std::cmp::Reverse(step.self_ns));
     steps
+}
+
+/// A span with the error that begins in each of a few traces: too few to search them for a cause.
+fn common_error(store: &SpanStore, family: &Family) -> Option<SpanRef> {
+    let traces = store.traces().len();
+    if traces as u64 >= 2 * Changes::MIN_TRACES {
+        return None;
+    }
+
+    let failures = Failures::new(store);
+    let failed = store.failed_spans().ones().map(|span| store.span(span));
+    let origins = failed.filter(|span| !family.children_of(*span).any(StoredSpan::has_failed));
+    let mut traces_by_error: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
+    for span in origins {
+        let error = (Operation::of(span), failures.reason(span).to_string());
+        let with_error = traces_by_error.entry(error).or_default();
+        with_error.insert(span.trace());
+        if with_error.len() == traces {
+            return Some(span_ref(store, span.index()));
+        }
+    }
+    None
 }
 
 fn causal(store: &SpanStore, graph: &CausalOutline) -> CausalSummary {

@@ -5,7 +5,7 @@ use super::{extent, path_steps};
 use crate::calls::Failures;
 use crate::calls::waiting::aligned;
 use crate::causal::{CausalOutline, Diagnosis, TraceProblem, span_ref};
-use crate::latency::critical_path;
+use crate::latency::TracePath;
 use crate::outcome::{LinkDirection, ProblemCount, SpanRef, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
 use crate::store::{Event, LogKeys, SpanId, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
@@ -72,10 +72,9 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
     let selves = graph.self_times(store);
     let mut critical: Vec<Vec<(u64, u64)>> = vec![Vec::new(); store.len()];
     let root = graph.family().requests(store).next().map(StoredSpan::index);
-    if let Some(root) = root {
-        for segment in critical_path(store, graph.family(), root) {
-            critical[segment.span].push((segment.from, segment.to));
-        }
+    let path = root.map(|root| TracePath::new(store, graph.family(), store.span(root))).unwrap_or_default();
+    for segment in &path.segments {
+        critical[segment.span].push((segment.from, segment.to));
     }
     let ids: HashSet<SpanId> = store.iter().map(|span| span.id()).collect();
     let mut aligned = aligned(store, graph.family(), graph.family().by_trace().items());
@@ -118,7 +117,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         spans_total: rows.len() as u64,
         errors: rows.iter().filter(|row| row.error).count() as u64,
         rows,
-        critical_path: root.map_or_else(Vec::new, |root| path_steps(store, graph, root, |_| true)),
+        critical_path: path_steps(store, graph.family(), &path),
     }
 }
 

@@ -56,6 +56,9 @@ pub struct SpanMapping {
     pub(crate) ignore: Option<OneOrMore>,
     /// Which of two fields that contradict each other is right, in traces of any format.
     pub(crate) trust: Option<TrustedField>,
+    /// Templates such as `/articles/{slug}`, which group the span names with a matching path, in traces of any format.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) routes: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]

@@ -21,7 +21,7 @@ pub(crate) struct KeyedRule<'a> {
     pub(super) subject: &'a Node,
     /// The spans that meet the demand: B of `leads_to`, and A of `before`.
     pub(super) partner: Option<&'a Node>,
-    /// The parts of the key. Each names attributes or columns, separated by `|`.
+    /// The parts of the key. Each names attributes or columns, separated by `|`. Without any, the key is the trace.
     pub(super) by: Vec<&'a str>,
     pub(super) clock_uncertainty: Option<Duration>,
 }
@@ -62,12 +62,20 @@ impl<'a> KeyedRule<'a> {
             _ => return Err((call.at, format!("expected {name}{usage}"))),
         };
 
-        let by = options.remove("by").ok_or_else(|| (call.at, format!("expected a key, as in {name}{usage}")))?;
-        let by = arguments(by).iter().map(field).collect::<Result<_, _>>()?;
+        let by = match options.remove("by") {
+            Some(by) => arguments(by).iter().map(field).collect::<Result<_, _>>()?,
+            None if name == "leads_to" => Vec::new(),
+            None => return Err((call.at, format!("expected a key, as in {name}{usage}"))),
+        };
         let uncertainty = if name == "unique" { None } else { options.remove("clock_uncertainty") };
         let clock_uncertainty = uncertainty.map(nanoseconds).transpose()?.map(Duration::from_nanos);
         no_more(name, &options)?;
         Ok(Some(Self { demand, subject, partner, by, clock_uncertainty }))
+    }
+
+    /// What messages count.
+    pub(super) fn unit(&self) -> &'static str {
+        if self.by.is_empty() { "trace" } else { "key" }
     }
 
     /// How messages name the subject.

@@ -194,6 +194,9 @@ impl<'a> Reader<'a> {
 
     fn key(&mut self, span: StoredSpan<'_>) -> Option<Vec<String>> {
         let rule = self.rule;
+        if rule.by.is_empty() {
+            return Some(vec![format!("{:032x}", span.trace_id())]);
+        }
         rule.by.iter().map(|part| self.field(span, part)).collect()
     }
 

@@ -75,7 +75,7 @@ pub(crate) fn judged(
     let spans = example.spans(&frame);
     let breach = spans.decide(rule.demand).expect("the key was kept for its breach");
 
-    let keys = counted(seen.subjects.by_key.key_count() as u64, "key");
+    let keys = counted(seen.subjects.by_key.key_count() as u64, rule.unit());
     let troubles =
         counts.iter().rev().map(|(trouble, count)| format!("for {count} of {keys}, {}", describe(rule, *trouble)));
     let mut parts: Vec<String> = troubles.collect();
@@ -100,14 +100,16 @@ pub(crate) fn judged(
     let show: &dyn Fn(&str) -> String = if is_private { recording.stand_in } else { &str::to_owned };
     let key: Vec<String> =
         rule.by.iter().zip(&example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
-    parts.push(format!("the first is {}", key.join(", ")));
+    let first = if rule.by.is_empty() { format!("trace {}", example.key.concat()) } else { key.join(", ") };
+    parts.push(format!("the first is {first}"));
     Ok(Evaluation { timeline: timeline.draw(show), ..Evaluation::new(answer, parts.join("; "), timeline.spans()) })
 }
 
 fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'_>) -> Evaluation {
     let (answer, detail) = match seen.subjects.by_key.key_count() {
+        0 if rule.by.is_empty() => (Answer::Empty, format!("there is no {}", rule.subject_name())),
         0 => (Answer::Empty, format!("no {} has a key", rule.subject_name())),
-        keys => (Answer::Holds, format!("it holds for {keys} of {}", counted(keys as u64, "key"))),
+        keys => (Answer::Holds, format!("it holds for {keys} of {}", counted(keys as u64, rule.unit()))),
     };
 
     // A further partner only matters if it can be one too many.
@@ -134,6 +136,9 @@ impl Recording<'_> {
 
 fn unplaced(rule: &KeyedRule<'_>, side: &Side) -> Option<String> {
     let spans = counted(Some(side.unplaced.found).filter(|spans| *spans > 0)? as u64, "span");
+    if rule.by.is_empty() {
+        return Some(format!("a time, a commit or other data is missing in {spans}; narrow the condition"));
+    }
     let number =
         if let Demand::Increasing { field } = rule.demand { format!(", a number in `{field}`") } else { String::new() };
     Some(format!(

@@ -153,7 +153,7 @@ fn each_piece(
     data.check_filterable()?;
     partitions.each((inputs, context), &mut data.inputs, |spans| {
         let selected = context.selected_traces(spans)?;
-        write(&filter.whole_traces(spans, |id| selected.contains(id))?)
+        write(&filter.whole_traces(spans, context.routes(), |id| selected.contains(id))?)
     })?;
     Ok((data, 0))
 }

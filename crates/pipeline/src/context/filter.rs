@@ -294,8 +294,13 @@ impl Filter {
 
     /// The traces that an analysis would select, whole and as they were recorded.
     #[doc(hidden)]
-    pub fn whole_traces(&self, recorded: &SpanStore, is_wanted: impl Fn(u128) -> bool) -> Result<SpanStore, String> {
-        let repaired = recorded.repaired().with_names(&Renaming::of(&[recorded])).store;
+    pub fn whole_traces(
+        &self,
+        recorded: &SpanStore,
+        routes: &[String],
+        is_wanted: impl Fn(u128) -> bool,
+    ) -> Result<SpanStore, String> {
+        let repaired = recorded.repaired().with_names(&Renaming::of(&[recorded]).with_routes(routes)).store;
         let keep = self.select(&repaired)?.keep;
         let mut selected = vec![false; repaired.traces().len()];
         repaired.iter().for_each(|span| selected[span.trace()] = keep[span.index()] && is_wanted(span.trace_id()));

@@ -246,6 +246,12 @@ impl Context {
         Self { shows_tables, ..self }
     }
 
+    /// `routes` under `[spans]`.
+    #[doc(hidden)]
+    pub fn routes(&self) -> &[String] {
+        self.reading().spans.routes()
+    }
+
     pub(super) fn shows_tables(&self) -> bool {
         self.shows_tables
     }

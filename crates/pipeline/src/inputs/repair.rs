@@ -57,6 +57,7 @@ fn described(defect: Defect) -> (&'static str, &'static str) {
         }
         Defect::OnlyLinked => ("only-linked", "no parent, but a link within the trace; placed below the linked span"),
         Defect::MissingStart => ("missing-start", "a duration, but no start; kept without times"),
+        Defect::PathInName => ("path-in-name", "a concrete path in the span's name; replaced by its declared route"),
         Defect::IdInName => ("id-in-name", "an id in the span's name; replaced by `{id}`"),
         Defect::SameServiceName => {
             ("same-service-name", "one service name in several namespaces; named `namespace/name`")

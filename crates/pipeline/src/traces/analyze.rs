@@ -84,7 +84,7 @@ impl AnalyzeOptions {
 
 /// Analyzes traces. If a limit is reached, the report has the partial result.
 pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<Report, String> {
-    analyze_renamed(data, Renaming::of(&[&data.spans]), options, context)
+    analyze_renamed(data, Renaming::of(&[&data.spans]).with_routes(context.routes()), options, context)
 }
 
 /// Analyzes traces against a reference. With both sides at hand, it recognizes the same ids in names as `diff` does.
@@ -94,7 +94,7 @@ pub(crate) fn analyze_against(
     mut options: AnalyzeOptions,
     context: &Context,
 ) -> Result<Report, String> {
-    let shared = Renaming::between(&reference, &data.spans);
+    let shared = Renaming::between(&reference, &data.spans).with_routes(context.routes());
 
     {
         let renamed = reference.repaired().with_names(&shared.for_side(&reference)).store;
@@ -242,7 +242,7 @@ fn overview(store: &SpanStore, graph: &CausalOutline, part: Part, filter: &Filte
     }
     if let Some(tables) = &mut analysis.tables {
         tables.distinctions = distinctions(store, graph.family());
-        if part.is_only_trace && context.shows_tables() && store.len() <= MAX_UNASKED_WATERFALL_SPANS {
+        if part.is_only_trace && store.len() <= MAX_UNASKED_WATERFALL_SPANS {
             tables.only_trace =
                 store.traces().first().map(|trace| waterfall(store, graph, links_of_trace(store, *trace)));
         }

@@ -52,6 +52,7 @@ pub fn diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Resul
         [base, head] => Renaming::between(&base.spans, &head.spans),
         _ => Renaming::of(&inputs.iter().map(|data| &data.spans).collect::<Vec<_>>()),
     };
+    let renaming = renaming.with_routes(context.routes());
     let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
     report.add_repairs(repaired.iter().flat_map(crate::inputs::repair::repairs_of));
     let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];

@@ -153,7 +153,7 @@ fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
 /// The opening of one trace or of steady traffic. That of an incident is printed with its evidence.
 fn time_spent(out: &mut String, report: &Report, look: &Look) {
     let shown = match look.height {
-        _ if look.verbosity < 0 => 0,
+        _ if look.verbosity < 0 => usize::from(!opening::is_secondary(report)),
         // On a small screen, the opening would displace the spans that `--trace-id` asks for.
         Some(..overview::TALL) if report.analysis.trace.is_some() => 0,
         Some(..overview::TALL) => 1,

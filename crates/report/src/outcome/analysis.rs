@@ -182,6 +182,11 @@ pub struct Tables {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(skip)]
     pub only_trace: Option<Waterfall>,
+    /// A span with the error that each of a few traces has. The JSON report omits it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
+    #[doc(hidden)]
+    pub common_error: Option<SpanRef>,
     /// The number of spans whose outcome is undecided, if there are any. The JSON report omits it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(skip)]

@@ -18,7 +18,8 @@ use std::ops::Index;
 const CLASS_KEYS: &[&[&str]] = &[
     &[CONTRADICTION_KEY, UNDECIDED_KEY, "error", "error.type"],
     &["asgi.event.type", "celery.task_name", "graphql.operation.name", "http.route", "url.template"],
-    &["rpc.method", "rpc.service", "db.query.summary", "messaging.system"],
+    &["rpc.method", "rpc.service", "db.query.summary"],
+    semconv::MESSAGING_SYSTEM,
     semconv::HTTP_METHOD,
     semconv::URL_SCHEME,
     semconv::RPC_SYSTEM,

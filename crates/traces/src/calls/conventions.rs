@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 /// Attributes that name the other side of a call, from the most specific to the least.
 pub(super) const PEERS: [&[&str]; 4] =
-    [semconv::PEER_SERVICE, semconv::SERVER_ADDRESS, semconv::DB_SYSTEM, &["messaging.system"]];
+    [semconv::PEER_SERVICE, semconv::SERVER_ADDRESS, semconv::DB_SYSTEM, semconv::MESSAGING_SYSTEM];
 /// On one machine, or behind a sidecar, all servers have these addresses.
 const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 

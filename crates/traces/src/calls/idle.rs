@@ -132,7 +132,7 @@ impl Connections {
 struct Receives {
     commands: Vec<Sym>,
     messaging: Vec<Sym>,
-    system: Option<Sym>,
+    systems: Vec<Sym>,
 }
 
 impl Receives {
@@ -140,7 +140,7 @@ impl Receives {
         Self {
             commands: store.keys(&COMMANDS.concat()),
             messaging: store.keys(semconv::MESSAGING_OPERATION),
-            system: store.key("messaging.system"),
+            systems: store.keys(semconv::MESSAGING_SYSTEM),
         }
     }
 
@@ -152,7 +152,7 @@ impl Receives {
         let is_blocking = |word: &str| BLOCKING.iter().any(|command| command.eq_ignore_ascii_case(word));
         let is_receive = |word: &str| ["receive", "poll", "pull"].iter().any(|name| name.eq_ignore_ascii_case(word));
         let words = || span.name_text().split(|letter: char| !letter.is_ascii_alphanumeric());
-        let is_messaging = || span.kind() == SpanKind::Consumer || self.system.as_ref().and_then(text).is_some();
+        let is_messaging = || span.kind() == SpanKind::Consumer || self.systems.iter().any(|key| text(key).is_some());
         match self.messaging.iter().find_map(text) {
             Some(operation) => is_receive(operation) || is_blocking(operation),
             None if is_messaging() && words().any(is_receive) => true,

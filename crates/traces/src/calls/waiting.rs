@@ -154,7 +154,10 @@ pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64
                 SpanKind::Consumer => false,
                 _ => !(span.start()..span.end()).contains(&child.start()),
             };
-            child.process_id() != span.process_id() && nearly_fits(span, *child) && may_be_skewed()
+            child.process_id() != span.process_id()
+                && nearly_fits(span, *child)
+                && may_be_skewed()
+                && !takes_over(span, *child)
         };
         let callees = family.children_of(span).filter(is_callee);
         waits.extend(callees.map(|callee| (callee.start(), callee.start() + callee.duration())));
@@ -210,6 +213,12 @@ fn moved(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<i64> {
     }
     let latest = parent.start() + parent.duration() - child.duration();
     Some(child.start().clamp(parent.start(), latest).wrapping_sub(child.start()) as i64)
+}
+
+/// Whether a child starts just when its parent ends, as the next stage of a pipeline does. Its clock needs no correction.
+#[inline]
+pub(super) fn takes_over(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+    child.start().checked_sub(parent.end()).is_some_and(|delay| delay < parent.duration() / JITTER_OF_PARENT)
 }
 
 /// A server often ends its span just after the response has arrived.

@@ -53,7 +53,8 @@ pub(super) fn extract(
     for span in spans() {
         match reader.transfers(span, &by_id) {
             Ok(transfers) => {
-                let system = reader.attribute_text(span, &["messaging.system"]).unwrap_or_default();
+                let system = reader.attribute_text(span, semconv::MESSAGING_SYSTEM).unwrap_or_default();
+                let system = semconv::messaging_system(&system).to_owned();
                 for (destination, transfer) in transfers {
                     destinations.entry(destination).or_default().entry(system.clone()).or_default().push(transfer);
                 }
@@ -263,7 +264,8 @@ impl Destination<'_> {
             let (function, input, output) =
                 if is_receive { ("dequeue", Value::Nil, id) } else { ("enqueue", id, Value::Nil) };
             if self.is_partial && is_receive {
-                let system = self.reader.attribute_text(span, &["messaging.system"]).unwrap_or_default();
+                let system = self.reader.attribute_text(span, semconv::MESSAGING_SYSTEM).unwrap_or_default();
+                let system = semconv::messaging_system(&system).to_owned();
                 out.origins.push((
                     key.clone(),
                     Origin { domain: format!("{system} {}", transfer.group), ..Origin::default() },

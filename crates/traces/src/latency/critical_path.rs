@@ -103,8 +103,13 @@ fn prefer_servers(family: &Family, parent: StoredSpan<'_>, children: &mut Waits,
 
 /// The critical path of a span, in order of time. O(n log n) in its descendants.
 pub fn critical_path(store: &SpanStore, family: &Family, root: usize) -> Vec<PathSegment> {
+    path_until(store, family, root, u64::MAX)
+}
+
+/// What a span waited for before a time, by its own clock.
+pub(super) fn path_until(store: &SpanStore, family: &Family, span: usize, until: u64) -> Vec<PathSegment> {
     let mut search = PathSearch::default();
-    search_backwards(store, family, root, &mut search);
+    search_backwards(store, family, span, until, &mut search);
     search.path
 }
 
@@ -121,7 +126,7 @@ pub(super) struct PathSearch {
 impl PathSearch {
     /// Like [`critical_path`].
     pub(super) fn path(&mut self, store: &SpanStore, family: &Family, root: usize) -> &[PathSegment] {
-        search_backwards(store, family, root, self);
+        search_backwards(store, family, root, u64::MAX, self);
         &self.path
     }
 }
@@ -130,13 +135,14 @@ fn search_backwards(
     store: &SpanStore,
     family: &Family,
     root: usize,
+    until: u64,
     PathSearch { path, children, stack, entered }: &mut PathSearch,
 ) {
     let family = family.by_waits(store);
     path.clear();
     entered.clear();
     let end = store.span(root).start() + family.duration(store.span(root));
-    stack.push(Frame::new(store, family, root, [0, end], children));
+    stack.push(Frame { now: end.min(until), ..Frame::new(store, family, root, [0, end], children) });
     while let Some(frame) = stack.last_mut() {
         let waited_for = frame.next(children);
         if waited_for.is_some_and(|(child, _)| family.parent(child) != Some(frame.span) && !entered.insert(child)) {

@@ -11,6 +11,12 @@ use std::cmp::Reverse;
 /// The most root operations, and the most waits of each, that are kept.
 const MAX_ROWS: usize = 3;
 
+/// The costliest root operations alone, for a report without tables. O(n log n).
+#[doc(hidden)]
+pub fn costliest_requests(store: &SpanStore, family: &Family) -> Vec<RequestCost> {
+    request_costs(store, family, &CriticalPaths::flat(store, family))
+}
+
 /// By the time on their critical paths, the greatest first.
 pub(super) fn request_costs(store: &SpanStore, family: &Family, paths: &CriticalPaths) -> Vec<RequestCost> {
     let table = family.table(store);

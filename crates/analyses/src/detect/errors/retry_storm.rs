@@ -28,10 +28,7 @@ const STEPS: &[(&str, Severity)] =
 /// Attributes that count retries within a span.
 const WITHIN: [&str; 1] = ["retry.count"];
 /// Attributes that mark a span as a retry if their value is at least this.
-const ITSELF: [(&[&str], i64); 2] = [
-    (semconv::HTTP_RESEND_COUNT, 1),
-    (&["messaging.gcp_pubsub.message.delivery_attempt", "messaging.servicebus.message.delivery_count"], 2),
-];
+const ITSELF: [(&[&str], i64); 2] = [(semconv::HTTP_RESEND_COUNT, 1), (semconv::DELIVERY_COUNT, 2)];
 
 /// Indices in [`Counts::sums`]: all retries, retries within spans, and spans that repeat a failed sibling.
 const RETRIES: usize = 0;

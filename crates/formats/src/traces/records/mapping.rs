@@ -49,6 +49,12 @@ impl SpanMapping {
         self.trust.map(|trust| trust == TrustedField::Failure)
     }
 
+    /// The routes that group span names.
+    #[doc(hidden)]
+    pub fn routes(&self) -> &[String] {
+        &self.routes
+    }
+
     /// The fields in `ignore`.
     #[doc(hidden)]
     pub fn ignored(&self) -> &[String] {

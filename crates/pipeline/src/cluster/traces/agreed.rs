@@ -150,7 +150,7 @@ impl Agreed {
         };
 
         let [head, base] = all.each_ref().map(|side| store_of_names(side.names.iter()));
-        let shared = Renaming::between(&base, &head);
+        let shared = Renaming::between(&base, &head).with_routes(context.routes());
         let renaming = |own: &SpanStore, reference: &SpanStore| {
             let operations: Vec<_> = reference.iter().map(|span| [span.service_text(), span.name_text()]).collect();
             if job.is_diff { shared.clone() } else { shared.for_side(own).like(operations.iter().copied()) }

@@ -2,7 +2,7 @@
 //!
 //! | who waits | how it shows | example |
 //! |---|---|---|
-//! | an ancestor | the span runs after its parent, but within that ancestor | nested resolvers |
+//! | an ancestor | the span runs after its parent, but within that ancestor | nested resolvers, stages of a pipeline |
 //! | the spans that share it | it links to them and runs within each, or they have one name and end with it | a batch of loads |
 //! | nobody | it outlasts the span that started it, which did not fail | workflows and their activities |
 //! | nobody | it is a call of a service that begins a trace, and always ends at its deadline | a background stream |

@@ -5,6 +5,7 @@ use super::{Exception, Walk};
 use crate::calls::Family;
 use crate::calls::call::FAR;
 use crate::calls::timeouts::promptly;
+use crate::calls::waiting::takes_over;
 use crate::store::{SpanKind, StoredSpan};
 
 impl<'a> Walk<'a> {
@@ -65,14 +66,17 @@ impl<'a> Walk<'a> {
             _ if is_call && child.start() > parent.end() && outlasts() => self.hand_off(parent, child),
             (SpanKind::Internal, SpanKind::Internal) if !is_local && outlasts() => self.hand_off(parent, child),
             _ if is_local && child.start() + child.duration() / 2 > parent.end() && is_step(self.family, parent) => {
-                self.nested(parent, child);
+                self.nested(around(self.family, parent), child);
+            }
+            (SpanKind::Server, SpanKind::Server) if !is_local && takes_over(parent, child) => {
+                let family = self.family;
+                self.nested(family.upwards(parent).skip(1).take(FAR), child);
             }
             _ => {}
         }
     }
 
-    fn nested(&mut self, parent: StoredSpan<'a>, child: StoredSpan<'a>) {
-        let mut ancestors = around(self.family, parent);
+    fn nested(&mut self, mut ancestors: impl Iterator<Item = StoredSpan<'a>>, child: StoredSpan<'a>) {
         if let Some(waiter) = ancestors.find(|ancestor| child.start() < ancestor.end() && covers(*ancestor, child)) {
             self.note(child, Exception::Parent(waiter.index()));
         }

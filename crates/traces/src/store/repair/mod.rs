@@ -6,6 +6,7 @@ mod ids;
 mod names;
 mod parts;
 mod regenerated;
+mod routes;
 
 #[doc(hidden)]
 pub use super::synopsis::Name;
@@ -27,6 +28,7 @@ pub enum Defect {
     SharedSpanId,
     OnlyLinked,
     MissingStart,
+    PathInName,
     IdInName,
     SameServiceName,
 }
@@ -92,11 +94,13 @@ impl Repaired<'_> {
         self.defects.extend((spans > 0).then_some((defect, spans)));
     }
 
-    /// Also repairs names: spans whose names have a template get it as their name, and services
+    /// Also repairs names: spans with a declared route, or else a guessed template, get it as their name, and services
     /// of one name in several namespaces are told apart.
     #[doc(hidden)]
     pub fn with_names(mut self, renaming: &Renaming) -> Self {
-        self.apply(Defect::IdInName, |store| names::apply_templates(store, &renaming.templates));
+        let routed = routes::RoutedNames::new(&self.store, &renaming.routes);
+        self.apply(Defect::PathInName, |store| routed.apply(store));
+        self.apply(Defect::IdInName, |store| names::apply_templates(store, &renaming.templates, &routed.all()));
         self.apply(Defect::SameServiceName, |store| names::qualify_services(store, &renaming.services));
         if !renaming.scattered.is_empty() {
             self.store.to_mut().scatter(&renaming.scattered);

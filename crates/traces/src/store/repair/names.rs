@@ -1,9 +1,11 @@
 //! Repairs of the names of spans and services.
 //!
+//! These guesses are for the names without a declared route; see [`super::routes`].
 //! Only path segments count as ids, so `process order 17` keeps its name. A segment is an id if it is a UUID or a long
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
+use super::routes::RoutedNames;
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES, NameTemplate, SEVERAL_NAMES};
 use crate::semconv;
 use crate::store::synopsis::Name;
@@ -28,6 +30,8 @@ fn min_names(id_length: usize) -> usize {
 #[derive(Clone, Serialize, Deserialize)]
 #[doc(hidden)]
 pub struct Renaming {
+    /// Those that the user has listed.
+    pub(super) routes: Vec<String>,
     pub(super) templates: Templates,
     /// The services that are told apart by their namespace.
     pub(super) services: BTreeSet<String>,
@@ -109,7 +113,7 @@ impl Renaming {
         }
         let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
         let services = services.map(|(name, _)| name.to_owned()).collect();
-        Self { templates: name_templates(stores), services, scattered: BTreeSet::new() }
+        Self { routes: Vec::new(), templates: name_templates(stores), services, scattered: BTreeSet::new() }
     }
 
     /// For the two sides of a comparison, which together reveal more ids than each one alone.
@@ -120,10 +124,16 @@ impl Renaming {
         renaming
     }
 
+    /// With the routes that the user has listed.
+    #[doc(hidden)]
+    pub fn with_routes(self, routes: &[String]) -> Self {
+        Self { routes: routes.to_vec(), ..self }
+    }
+
     /// The same span names with the services of one side alone, since a reference may come from another namespace.
     #[doc(hidden)]
     pub fn for_side(&self, side: &SpanStore) -> Self {
-        Self { templates: self.templates.clone(), ..Self::of(&[side]) }
+        Self { routes: self.routes.clone(), templates: self.templates.clone(), ..Self::of(&[side]) }
     }
 
     /// For the parts of some traces, given the [`store_of_names`] of all parts.
@@ -136,6 +146,13 @@ impl Renaming {
     /// and what is kept there is kept.
     #[doc(hidden)]
     pub fn like<'a>(mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) -> Self {
+        // A reference that was counted without the user's routes has the concrete paths.
+        let listed = std::mem::take(&mut self.routes);
+        let is_kept = |[_, name]: [&str; 2]| super::routes::routed(name, listed.iter().map(String::as_str)).is_some();
+        if !reference.clone().any(is_kept) {
+            self.routes = listed;
+        }
+
         self.templates.follow(reference.clone().map(|[_, name]| name));
         for [service, _] in reference.clone() {
             self.services.remove(service);
@@ -161,10 +178,15 @@ fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
 pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
     let server = |span| store.url_server_text(span).unwrap_or_default();
     let mut seen = foldhash::HashSet::default();
-    let used = store.iter().map(|span| (span.resource_id(), span.name(), server(span))).filter(|it| seen.insert(*it));
+    // The attributes that declare a route are no part of the result, so a filter could not find it otherwise.
+    let routed = RoutedNames::new(store, &[]);
+    let used = store.iter().map(|span| (span.resource_id(), span.name(), routed.of(span), server(span)));
+    let used = used.filter(|it| seen.insert(*it)).flat_map(|(resource, name, route, server)| {
+        route.into_iter().chain([store.text(name)]).map(move |name| (resource, name, server))
+    });
     let mut by_template: BTreeMap<_, BTreeMap<(usize, &str), BTreeSet<&str>>> = BTreeMap::new();
     for (resource, name, server) in used {
-        let (of, name) = (&store.resources[resource.index()], store.text(name));
+        let of = &store.resources[resource.index()];
         let NameTemplate { text: template, id_length } = ids::template(name, IdStyles::Numeric)
             .unwrap_or_else(|| NameTemplate { text: name.to_owned(), id_length: 0 });
         let key = (store.text(of.service), namespace(store, of).unwrap_or_default(), template);
@@ -246,7 +268,12 @@ fn names_with_statements(store: &SpanStore) -> BTreeSet<Sym> {
     store.iter().filter(|span| statements.has_any(span.attributes())).map(|span| span.name()).collect()
 }
 
-pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &Templates) -> usize {
+/// The `declared` names stay as they are.
+pub(super) fn apply_templates(
+    store: &mut Cow<'_, SpanStore>,
+    templates: &Templates,
+    declared: &BTreeSet<&str>,
+) -> usize {
     if templates.numeric.is_empty() && templates.any_style.is_empty() && templates.regenerated.is_empty() {
         return 0;
     }
@@ -254,7 +281,7 @@ pub(super) fn apply_templates(store: &mut Cow<'_, SpanStore>, templates: &Templa
     // Redaction recognizes a statement in a name only by the templates that its form suggests.
     let statements = if templates.regenerated.is_empty() { BTreeSet::new() } else { names_with_statements(store) };
     let template = |name: Sym| {
-        let template = templates.of(store.text(name))?;
+        let template = templates.of(store.text(name)).filter(|_| !declared.contains(store.text(name)))?;
         let is_safe = !statements.contains(&name) || ids::templates(store.text(name)).any(|known| known == *template);
         is_safe.then_some((name, template.as_str()))
     };
