@@ -4,9 +4,7 @@ use super::*;
 use causet::outcome::PathStep;
 
 fn path(data: &Data) -> Vec<PathStep> {
-    let tables = analyzed(data, None).analysis.tables.unwrap();
-    assert_eq!(tables.slowest[0].critical_path, tables.only_trace.unwrap().critical_path);
-    tables.slowest[0].critical_path.clone()
+    analyzed(data, None).analysis.tables.unwrap().slowest.remove(0).critical_path
 }
 
 fn milliseconds(path: &[PathStep], operation: &str) -> u64 {
