@@ -126,7 +126,11 @@ fn a_call_that_times_out_elsewhere_does_not_wait_for_a_delayed_job() {
         request.span(2, "worker", "run", CONSUMER, [5000, 5010]);
         request.span(1, "web", "POST", CLIENT, [5, 305]).with("server.address", "bank").fails("timed out");
     });
-    assert_eq!(longest_step(&data), "web POST → bank");
+    // The response waits for the call. Only the whole trace waits for the job.
+    let Tables { critical_path, slowest, .. } = tables(&data);
+    assert_eq!([&critical_path[0].service, &critical_path[0].operation], ["web", "POST → bank"]);
+    assert!(critical_path[0].twice_as_fast.as_ref().is_some_and(|of| of.faster_p95_ns < of.p95_ns / 4 * 3));
+    assert_eq!(slowest[0].critical_path[0].span.operation, "[queue] run");
 }
 
 #[test]

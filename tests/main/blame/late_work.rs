@@ -52,7 +52,7 @@ fn only_an_error_that_every_trace_has_opens_the_report() {
             request.span(1, "web", "PUT", CLIENT, [1, 29]).error =
                 if request.number == 3 { last } else { Some("refused") };
         });
-        let text = brief(&analyzed(&data, None));
+        let text = super::openings::saved(&data).run("analyze spans.json -q").stdout;
         assert_eq!(text.starts_with("every trace has the same error in web `PUT`"), is_common, "{text}");
     }
 }

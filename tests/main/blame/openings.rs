@@ -5,7 +5,7 @@ use crate::kit::{Desk, run};
 use causet::pipeline::Data;
 use causet::statistics::mixed;
 
-fn saved(data: &Data) -> Desk {
+pub(super) fn saved(data: &Data) -> Desk {
     let desk = Desk::new();
     desk.save("spans.json", "otlp-json", &data.spans);
     desk
