@@ -45,8 +45,6 @@ pub const HTTP_RESEND_COUNT: Spellings = &["http.request.resend_count", "http.re
 pub const URL: Spellings = &["url.full", "http.url"];
 /// The path. The older attribute includes the query.
 pub const URL_PATH: Spellings = &["url.path", "http.target"];
-/// The template of the path, on a server and on a client.
-pub(crate) const ROUTE: Spellings = &["http.route", "url.template"];
 /// The scheme, such as `https`.
 pub const URL_SCHEME: Spellings = &["url.scheme", "http.scheme"];
 /// The `User-Agent` header.
@@ -152,14 +150,15 @@ const RENAMED: &[Spellings] = &[
     &["db.query.text", "db.statement"],
 ];
 
-/// The current name of a broker product. Producers and consumers may follow different versions of the conventions.
+/// One name of a broker product, since producers and consumers may follow different versions of the conventions. It is the older
+/// one, which keys and fingerprints contain.
 pub(crate) fn messaging_system(name: &str) -> &str {
     match name {
-        "aws_sqs" => "aws.sqs",
-        "eventgrid" => "azure.eventgrid",
-        "eventhubs" => "azure.eventhubs",
-        "gcp_pubsub" => "gcp.pubsub",
-        "servicebus" => "azure.servicebus",
+        "aws.sqs" => "aws_sqs",
+        "azure.eventgrid" => "eventgrid",
+        "azure.eventhubs" => "eventhubs",
+        "gcp.pubsub" => "gcp_pubsub",
+        "azure.servicebus" => "servicebus",
         _ => name,
     }
 }

@@ -5,7 +5,6 @@
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
-use super::routes::RoutedNames;
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES, NameTemplate, SEVERAL_NAMES};
 use crate::semconv;
 use crate::store::synopsis::Name;
@@ -178,15 +177,10 @@ fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
 pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
     let server = |span| store.url_server_text(span).unwrap_or_default();
     let mut seen = foldhash::HashSet::default();
-    // The attributes that declare a route are no part of the result, so a filter could not find it otherwise.
-    let routed = RoutedNames::new(store, &[]);
-    let used = store.iter().map(|span| (span.resource_id(), span.name(), routed.of(span), server(span)));
-    let used = used.filter(|it| seen.insert(*it)).flat_map(|(resource, name, route, server)| {
-        route.into_iter().chain([store.text(name)]).map(move |name| (resource, name, server))
-    });
+    let used = store.iter().map(|span| (span.resource_id(), span.name(), server(span))).filter(|it| seen.insert(*it));
     let mut by_template: BTreeMap<_, BTreeMap<(usize, &str), BTreeSet<&str>>> = BTreeMap::new();
     for (resource, name, server) in used {
-        let of = &store.resources[resource.index()];
+        let (of, name) = (&store.resources[resource.index()], store.text(name));
         let NameTemplate { text: template, id_length } = ids::template(name, IdStyles::Numeric)
             .unwrap_or_else(|| NameTemplate { text: name.to_owned(), id_length: 0 });
         let key = (store.text(of.service), namespace(store, of).unwrap_or_default(), template);

@@ -1,13 +1,10 @@
 //! Replaces the concrete path in the name of a span by its declared route: `GET /articles/winter` becomes `GET /articles/{slug}`.
 //!
-//! The span's own `http.route` or `url.template` comes first, and then the user's list. A route applies only if it matches the path
-//! segment by segment. So `/api/*` of a servlet, or the relative route of a mounted router, merges nothing. Neither does a route
-//! without parameters, since some libraries record the concrete path as the route.
+//! The user lists the routes. One applies only if it matches the path segment by segment.
 
-use crate::semconv;
 use crate::store::spans::SpanTraits;
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
-use foldhash::{HashMap, HashSet};
+use crate::store::{SpanStore, StoredSpan, Sym};
+use foldhash::HashMap;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
@@ -44,7 +41,7 @@ fn concrete_path(name: &str) -> Option<(&str, &str)> {
     (!has_parameter(path)).then_some((word, path))
 }
 
-/// The name with the first of some routes that matches its path. One without parameters keeps the name.
+/// The name with the first of some routes that matches its path. One without parameters leaves the name to the guesses.
 pub(super) fn routed<'a>(name: &str, mut routes: impl Iterator<Item = &'a str>) -> Option<String> {
     let (word, path) = concrete_path(name)?;
     let route = routes.find(|route| matches(route, path)).filter(|route| has_parameter(route))?;
@@ -54,54 +51,30 @@ pub(super) fn routed<'a>(name: &str, mut routes: impl Iterator<Item = &'a str>) 
 
 /// The names that routes give to the spans of a store.
 pub(super) struct RoutedNames {
-    keys: Vec<Sym>,
-    /// The names that have a concrete path.
-    concrete: HashSet<Sym>,
-    /// By name and the span's own route.
-    names: HashMap<(Sym, Sym), Option<String>>,
+    names: HashMap<Sym, String>,
 }
 
 impl RoutedNames {
-    /// O(names) unless some have a concrete path and routes are declared; then O(spans).
     pub(super) fn new(store: &SpanStore, listed: &[String]) -> Self {
-        let keys = store.keys(semconv::ROUTE);
-        let mut found = Self { keys, concrete: HashSet::default(), names: HashMap::default() };
-        if !found.keys.is_empty() || !listed.is_empty() {
-            let names = store.traits.iter().map(|traits| traits.name);
-            found.concrete.extend(names.filter(|name| concrete_path(store.text(*name)).is_some()));
-        }
-        if found.concrete.is_empty() {
-            return found;
-        }
-
-        for span in store.iter() {
-            let Some((name, route)) = found.key(span) else { continue };
-            let own = Some(store.text(route)).filter(|route| !route.is_empty());
-            // A concrete path in the place of a route must not hide the user's list.
-            let routes = own.into_iter().filter(|route| has_parameter(route)).chain(listed.iter().map(String::as_str));
-            found.names.entry((name, route)).or_insert_with(|| routed(store.text(name), routes));
-        }
-        found.names.retain(|_, name| name.is_some());
-        found
+        let names = store.traits.iter().map(|traits| traits.name).filter(|_| !listed.is_empty());
+        let routed = |name| Some((name, routed(store.text(name), listed.iter().map(String::as_str))?));
+        Self { names: names.filter_map(routed).collect() }
     }
 
-    fn key(&self, span: StoredSpan<'_>) -> Option<(Sym, Sym)> {
-        self.concrete.contains(&span.name()).then(|| match self.keys.iter().find_map(|key| span.attribute(*key)) {
-            Some(Any::Str(route)) => (span.name(), route),
-            _ => (span.name(), Sym::EMPTY),
-        })
-    }
-
-    pub(super) fn of(&self, span: StoredSpan<'_>) -> Option<&str> {
-        if self.names.is_empty() { None } else { self.names.get(&self.key(span)?)?.as_deref() }
+    fn of(&self, span: StoredSpan<'_>) -> Option<&str> {
+        self.names.get(&span.name()).map(String::as_str)
     }
 
     pub(super) fn all(&self) -> BTreeSet<&str> {
-        self.names.values().flatten().map(String::as_str).collect()
+        self.names.values().map(String::as_str).collect()
     }
 
     /// Renames the spans of the store that this was made of, and returns their number.
     pub(super) fn apply(&self, store: &mut Cow<'_, SpanStore>) -> usize {
+        if self.names.is_empty() {
+            return 0;
+        }
+
         let renamed: Vec<(usize, &str)> =
             store.iter().filter_map(|span| Some((span.index(), self.of(span)?))).collect();
         if renamed.is_empty() {
@@ -112,7 +85,6 @@ impl RoutedNames {
         let names = Vec::from_iter(self.all());
         let symbols: HashMap<&str, Sym> = names.iter().copied().zip(store.strings.intern_all(&names)).collect();
 
-        // Spans of one name may have different routes, so they can't keep sharing their traits.
         let mut added: HashMap<SpanTraits, u32> = HashMap::default();
         for &(span, name) in &renamed {
             let traits = SpanTraits { name: symbols[name], ..store.traits[store.spans.traits[span] as usize] };
