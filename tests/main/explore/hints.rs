@@ -298,11 +298,11 @@ fn a_condition_on_one_name_of_an_attribute_is_told_of_the_other() {
 }
 
 #[test]
-fn a_slow_trace_names_its_longest_part() {
+fn a_slow_trace_names_the_wait_before_its_last_work() {
     let root = Sketch::new(1, "POST /orders", 0, 10 * MS).of("web", SERVER);
     let task = |id, name, start, end| Sketch::new(id, name, start * MS, end * MS).below(&root).of("worker", CONSUMER);
     let desk = recorded(&[task(2, "print", 20, 2000), task(3, "notify", 2500, 2505), root.clone()]);
-    desk.run("analyze spans.jsonl").exits(0).says("100 % worker print");
+    desk.run("analyze spans.jsonl").exits(0).says("99 % worker [queue] notify");
 }
 
 #[test]
