@@ -247,3 +247,25 @@ fn too_many_durations_are_rounded_and_the_report_says_so() {
     let [exact, rounded] = [exact, rounded].map(|report| report.rows.unwrap()[0].p90_ns.unwrap());
     assert!(exact != rounded && exact.abs_diff(rounded) < exact / 100, "{exact} {rounded}");
 }
+
+#[test]
+fn the_marks_of_the_redis_hooks_count_in_no_input() {
+    let (folder, context) = (Desk::new(), Context::default());
+    for (file, spans) in [("both", 30), ("only-marks", 0)] {
+        let mut to = StoreBuilder::new();
+        for id in 1..=spans + 10 {
+            let mark = (to.string("causet.redis.mark"), Any::Str(to.string("alive")));
+            let attributes = if id > spans { to.rows(&[mark]) } else { Default::default() };
+            let (trace_id, start) = (trace_id(100 * spans + id), START_NS + id * SECOND);
+            to.span(NewSpan { trace_id, id, start, end: start + 1000, attributes, ..NewSpan::default() });
+        }
+        folder.write(file, encode_in_groups(&to.finish(), 0, 5).unwrap());
+    }
+
+    let inputs = Inputs::new([folder.display().to_string()]);
+    let early = Filter { until: Some(Moment::At(START_NS + 3 * SECOND)), ..Filter::default() };
+    for filter in [Filter::default(), early] {
+        let report = causet::pipeline::read_selected(&inputs, &filter, false, TINY, &context).new_report("analyze");
+        assert_eq!(Vec::from_iter(report.inputs.iter().map(|input| input.spans)), [30, 0], "{filter:?}");
+    }
+}

@@ -30,6 +30,18 @@ fn rejected(collector: &Collector, body: &str) -> Option<u64> {
 }
 
 #[test]
+fn the_marks_of_the_redis_hooks_are_stored_but_not_counted() {
+    let store = Desk::vacant("store");
+    let collector = Collector::start(&store, &[]);
+    let mark = span(1, r#","attributes":[{"key":"causet.redis.mark","value":{"stringValue":"alive"}}]"#);
+    assert_eq!(rejected(&collector, &document([""; 3], &format!("{mark},{}", span(2, "")))), Some(0));
+
+    assert_eq!(collector.metric("causet_spans_total"), 1);
+    collector.stop();
+    assert_eq!(stored(&store).len(), 2);
+}
+
+#[test]
 fn a_flaw_in_json_costs_at_most_its_span() {
     let store = Desk::vacant("store");
     let collector = Collector::start(&store, &[]);

@@ -222,7 +222,7 @@ impl Receiver {
             (_, _, Some(segments)) => segments.store(held.attach(message)).await?,
             (_, _, None) => {}
         }
-        Counters::add(&self.counters.spans, spans.len() as u64);
+        Counters::add(&self.counters.spans, (spans.len() - spans.marks().count()) as u64);
         self.journal.note_stored(&spans);
         if self.is_judging && forwarded_as != Some(false) && !spans.is_empty() {
             self.live.add(spans);

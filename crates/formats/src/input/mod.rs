@@ -181,6 +181,9 @@ pub struct Loaded {
     pub account: InputAccount,
     #[doc(hidden)]
     pub history: Option<History>,
+    /// Whether its spans are all marks of the Redis hooks.
+    #[doc(hidden)]
+    pub has_only_marks: bool,
     /// The Jepsen run in an archive that the history belongs to.
     #[doc(hidden)]
     pub run: Option<JepsenRun>,
@@ -408,6 +411,7 @@ fn load_source(
             let (unread, unread_fields) = (source.unread.take(), std::mem::take(&mut source.unread_fields));
             Ok(Loaded {
                 account: input,
+                has_only_marks: reading.spans.has_only_marks(),
                 has_next_page,
                 hits: std::mem::take(&mut source.hits),
                 omitted_result: source.omitted_result.take(),

@@ -126,7 +126,7 @@ pub fn diff_paths(
         let mut all = Vec::new();
         for side in &sides {
             let data = selected.next().unwrap_or_else(|| read_selected(side, &options.filter, false, scale, context));
-            account.inputs.extend(data.inputs.iter().cloned());
+            account.inputs.extend(data.accounts());
             account.errors.extend(data.errors.iter().cloned());
             known(account.clone());
             all.push(data);

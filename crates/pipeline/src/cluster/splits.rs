@@ -285,7 +285,8 @@ pub(super) fn read<T: Serialize>(
         task.unless_stopped()?;
         let content = scatter(&split, &mut data, &mut blocks);
         let notes = std::mem::take(&mut *notes.0.lock().expect("nothing panics with the lock"));
-        let Data { inputs, errors, notes: remarks, unread, unread_fields, .. } = data;
+        let inputs = data.accounts();
+        let Data { errors, notes: remarks, unread, unread_fields, .. } = data;
         replies.push(SplitReply { inputs, errors, remarks, unread, unread_fields, notes, lines, shift, content });
     }
     task.reply(blocks, &replies)
@@ -308,7 +309,8 @@ pub(super) fn read_in_pieces<T: Serialize + Default + Send>(
         task.unless_stopped()?;
         data.note_histories(task.context);
         tolerate_damage(&places, task.inputs, &mut data);
-        let Data { inputs, errors, notes: remarks, unread, unread_fields, .. } = data;
+        let inputs = data.accounts();
+        let Data { errors, notes: remarks, unread, unread_fields, .. } = data;
         let (notes, lines, shift) = Default::default();
         replies.push(SplitReply { inputs, errors, remarks, unread, unread_fields, notes, lines, shift, content });
     }

@@ -192,7 +192,7 @@ impl Run<'_> {
     /// expectation.
     fn read(&mut self, data: &Data) {
         self.report.errors.extend(data.errors.iter().cloned());
-        self.report.inputs.extend(data.inputs.iter().cloned());
+        self.report.inputs.extend(data.accounts());
         let is_read = |input: &&InputAccount| input.state == InputState::Read;
         for input in data.inputs.iter().filter(|input| input.spans > 0 || self.inputs.paths.is_empty()).filter(is_read)
         {

@@ -331,8 +331,8 @@ impl Catalog {
         {
             data.spans.set_synopsis(&Arc::new(Synopsis { latest, ..all }));
         }
-        let all: u64 = data.inputs.iter().map(|input| input.spans).sum();
-        let [kept, all] = [data.spans.len() as u64, all].map(show_count);
+        let all: u64 = data.accounts().iter().map(|input| input.spans).sum();
+        let [kept, all] = [(data.spans.len() - data.spans.marks().count()) as u64, all].map(show_count);
         context.note(&format!("{kept} of {all} spans were loaded; the filters can't select the others"));
         Some(data)
     }

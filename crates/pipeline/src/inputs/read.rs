@@ -80,13 +80,24 @@ pub struct Data {
     pub unread_fields: Vec<UnreadField>,
     /// The account of the only history, if it was merged from several.
     pub(crate) merged: Option<InputAccount>,
+    /// The paths of the inputs whose spans are all marks of the Redis hooks. They are traces, but a report counts no span.
+    pub(crate) only_marks: BTreeSet<String>,
 }
 
 impl Data {
     /// A report for a command that contains only the account of the inputs.
     #[doc(hidden)]
     pub fn new_report(&self, command: &str) -> Report {
-        Report { inputs: self.inputs.clone(), errors: self.errors.clone(), ..Report::new(command) }
+        Report { inputs: self.accounts(), errors: self.errors.clone(), ..Report::new(command) }
+    }
+
+    /// The inputs as a report lists them.
+    pub(crate) fn accounts(&self) -> Vec<InputAccount> {
+        let mut accounts = self.inputs.clone();
+        for account in accounts.iter_mut().filter(|account| self.only_marks.contains(&account.path)) {
+            account.spans = 0;
+        }
+        accounts
     }
 
     /// Why no verdict on a history is certain, if a result was not recorded. A Jepsen run is read as Jepsen reads it.
@@ -108,6 +119,7 @@ impl Data {
     fn add(&mut self, place: &InputPlace, loaded: Loaded, context: &Context) {
         let Loaded { account, history, run, notes, unread, omitted_result, mut unread_fields, .. } = loaded;
         let path = &account.path;
+        self.only_marks.extend(loaded.has_only_marks.then(|| path.clone()));
         if let Some(history) = history {
             let origin = run.map(|run| Origin { run, is_whole_run: true }).or_else(|| origin(place));
             self.origins.extend(origin.map(|origin| (path.clone(), origin)));

@@ -76,6 +76,13 @@ impl StoreBuilder {
         (if marks < spans { spans - marks } else { spans }) as u64
     }
 
+    /// Whether the input has added nothing but marks.
+    #[doc(hidden)]
+    pub fn has_only_marks(&self) -> bool {
+        let marks = self.counted_marks();
+        marks > 0 && marks == self.seen() - self.count.seen_before
+    }
+
     fn counted_marks(&self) -> usize {
         self.count.gone_marks + self.store().marks_from(self.count.first).count()
     }

@@ -50,6 +50,8 @@ pub(super) struct Directory {
     pub has_undecided: bool,
     synopsis: Range<usize>,
     pub parts: Vec<Part>,
+    /// How many of the spans are marks of the Redis hooks.
+    pub marks: u64,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -126,6 +128,7 @@ pub(super) fn add(file: &mut Vec<u8>, spans: &SpanStore, is_sound: bool) -> io::
         has_undecided: !spans.undecided_spans().is_clear(),
         synopsis: append(&zstd::bulk::compress(&synopsis, 3)?),
         parts,
+        marks: spans.marks().count() as u64,
     };
     let directory = postcard::to_stdvec(&directory).map_err(io::Error::other)?;
     append(&[&directory[..], &(directory.len() as u32).to_be_bytes(), MAGIC].concat());
@@ -154,8 +157,9 @@ impl IndexedFile {
         let last = file.read(last_block..end)?;
         let (last, length) = last.strip_suffix(MAGIC)?.split_last_chunk()?;
         let start = (end - 12).checked_sub(u32::from_be_bytes(*length) as usize)?;
+        // Files before 0.1.7 lack the last field of the directory, for which the zero stands in.
         let bytes =
-            [&file.read(start.min(last_block)..last_block)?, &last[start.saturating_sub(last_block)..]].concat();
+            [&file.read(start.min(last_block)..last_block)?, &last[start.saturating_sub(last_block)..], &[0]].concat();
         let directory: Directory = postcard::from_bytes(&bytes).ok()?;
         let is_inside = |range: &Range<usize>| range.start <= range.end && range.end <= end;
         let is_valid = |part: &Part| {

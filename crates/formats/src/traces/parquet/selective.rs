@@ -94,6 +94,8 @@ impl WantedTraces {
     /// Reads at least the wanted spans of a file. `None`: nothing was added, and the file must be read whole.
     pub(crate) fn read(&self, path: &Path, name: &str, watch: &mut Watch, into: &mut Reading) -> Option<InputAccount> {
         let indexed = (!self.unindexed.contains(path)).then(|| IndexedFile::open(path))??;
+        // The account of a file with nothing but marks is made by reading it whole.
+        let spans = indexed.spans().checked_sub(indexed.directory.marks).filter(|spans| *spans > 0)?;
         let (file, mut groups) = (indexed.reopen()?, Vec::new());
         for part in &indexed.directory.parts {
             groups.extend(part.groups_in(part.groups_with(&self.hashes, &file)?).map(|(_, group)| (group, None)));
@@ -109,7 +111,7 @@ impl WantedTraces {
         into.spans.begin_input(name);
         into.spans.pass_over((indexed.spans() as usize).saturating_sub(read.spans.len()));
         into.append(&mut read);
-        let (bytes, spans, skipped) = (indexed.length as u64, indexed.spans(), std::mem::take(&mut into.skipped));
+        let (bytes, skipped) = (indexed.length as u64, std::mem::take(&mut into.skipped));
         into.spans.drain_if_full();
         let format = super::FORMAT.entry.id.to_owned();
         Some(InputAccount { path: name.to_owned(), format, bytes, spans, skipped, ..InputAccount::default() })
