@@ -1,6 +1,7 @@
 """Measures what each rule of root causes buys: switches it off, and counts the answers that change.
 
-A FOLDER has labelled recordings (truth.json), field cases (cases.json as a list), or incidents (labels.json).
+A FOLDER has labelled recordings (truth.json), field cases (cases.json as a list), incidents (labels.json), or the
+runs of TraceBench (runs.json).
 With --tests, the test executable also runs its properties without each rule that the folders do not justify.
 """
 
@@ -42,6 +43,11 @@ def grade_cause(services: list[str], run: Run) -> int:
     return 1 if likely[0]["service"] in services else -(likely[0]["confidence"] == "high")
 
 
+def grade_node(faulty: list[str], run: Run) -> int:
+    causes = json.loads(run.stdout).get("root_causes", [])
+    return int(causes[0]["instance"] in faulty if causes else not faulty)
+
+
 def grade_text(case: dict[str, Any], run: Run) -> int:
     text = run.stdout + "\n".join(line for line in run.stderr.splitlines() if "DEBUG" not in line)
     has_texts = all(part in text for part in case["contains"]) and not any(part in text for part in case["absent"])
@@ -59,6 +65,13 @@ def cases(folder: Path) -> Iterator[Case]:
         kind, grade = "faults" if run["services"] else "healthy", partial(grade_cause, run["services"])
         yield Case(folder, f"{kind}, without a reference", (*analyze, run["file"]), grade)
         yield Case(folder, f"{kind}, with one", (*analyze, run["file"], "--reference", run["reference"]), grade)
+
+    if (folder / "runs.json").exists():
+        for name, label in json.loads((folder / "runs.json").read_text()).items():
+            arguments, grade = (*analyze, f"{name}.jsonl"), partial(grade_node, label["faulty"])
+            yield Case(folder, "faulty nodes, without a reference" if label["faulty"] else "healthy", arguments, grade)
+            if label["faulty"]:
+                yield Case(folder, "faulty nodes, with one", (*arguments, "--reference", "reference.jsonl"), grade)
 
     listing = folder / "cases.json"
     if (folder / "labels.json").exists():
