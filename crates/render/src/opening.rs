@@ -54,7 +54,8 @@ pub(crate) fn sentences(report: &Report) -> Vec<String> {
         }
         Kind::Steady => {
             let costs = analysis.tables.iter().filter(|_| summary.timed).flat_map(costliest_requests);
-            common_error(analysis).into_iter().chain(costs).collect()
+            let late_work = late_work(analysis).filter(|_| summary.timed);
+            common_error(analysis).into_iter().chain(costs).chain(late_work).collect()
         }
         Kind::Incident => Vec::new(),
     }
@@ -152,6 +153,13 @@ fn common_error(analysis: &Analysis) -> Option<String> {
         quoted_label(&span.service, &span.operation),
         finding.title
     ))
+}
+
+/// The costs are those of responses, and omit a trace that spends most of its time after its root span.
+fn late_work(analysis: &Analysis) -> Option<String> {
+    let slowest = analysis.tables.as_ref()?.slowest.first()?;
+    let time = time_of_trace(analysis).filter(|_| slowest.duration_ns / 2 > slowest.root_ns)?;
+    Some(format!("in the slowest trace, {time}"))
 }
 
 fn costliest_requests(tables: &Tables) -> Vec<String> {

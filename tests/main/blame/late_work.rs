@@ -76,6 +76,34 @@ fn a_visit_that_fails_beside_a_running_call_has_waited_unless_another_call_faile
 }
 
 #[test]
+fn a_timeout_names_no_call_that_had_finished() {
+    let [normal, now] = [false, true].map(|is_faulty| {
+        record(40, |request| {
+            let noise = request.noise(4);
+            request.root(if is_faulty { 100 } else { 305 + noise }).error = is_faulty.then_some("oops");
+            request.span(1, "prices", "quote", SERVER, [1, 5]);
+            request.call(1, "stock", [2, 300 + noise]);
+        })
+    });
+    let causes = analyzed(&now, Some(&normal)).analysis.root_causes;
+    assert!(causes[0].service == "web" && !causes[0].reason.contains("quote"), "{causes:?}");
+}
+
+#[test]
+fn the_opening_of_several_traces_names_a_queue_after_the_response() {
+    for (wait, is_named) in [(3000, true), (5, false)] {
+        let data = record(6, |request| {
+            request.root(30);
+            request.span(1, "web", "send", PRODUCER, [10, 15]);
+            request.span(2, "worker", "run", CONSUMER, [15 + wait, 25 + wait]);
+        });
+        let text = super::openings::saved(&data).run("analyze spans.json").stdout;
+        let mut sentences = text.lines().filter(|line| line.starts_with("in the slowest trace, "));
+        assert_eq!(sentences.any(|line| line.contains("[queue] run (3.00 s)")), is_named, "{text}");
+    }
+}
+
+#[test]
 fn fragments_without_a_root_are_no_reference() {
     for has_roots in [true, false] {
         let data = record(120, |request| {

@@ -67,7 +67,9 @@ fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, ..
             if failing.overlong_ns().is_some() {
                 let far_above = |span: &StoredSpan<'a>| {
                     let call = calls.account.timed_out(*span)?;
-                    calls.callee(call).filter(|callee| callee.index() != span.index() && call.index() != span.index())
+                    // A visit may have several callees, and have waited for only one.
+                    let above = || calls.family.upwards(*span).skip(1);
+                    calls.callee(call).filter(|callee| above().any(|above| above.index() == callee.index()))
                 };
                 story.call = prevailing_work(calls, bad.iter().map(far_above));
 
