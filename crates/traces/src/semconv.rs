@@ -45,6 +45,8 @@ pub const HTTP_RESEND_COUNT: Spellings = &["http.request.resend_count", "http.re
 pub const URL: Spellings = &["url.full", "http.url"];
 /// The path. The older attribute includes the query.
 pub const URL_PATH: Spellings = &["url.path", "http.target"];
+/// The template of the path, on a server and on a client.
+pub(crate) const ROUTE: Spellings = &["http.route", "url.template"];
 /// The scheme, such as `https`.
 pub const URL_SCHEME: Spellings = &["url.scheme", "http.scheme"];
 /// The `User-Agent` header.

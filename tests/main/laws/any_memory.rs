@@ -248,3 +248,63 @@ fn partitions_find_a_crash_and_name_the_faults_that_they_cannot_see() {
         }
     }
 }
+
+/// Requests for a static page, and for articles whose names are the given paths.
+fn articles(paths: &[&'static str], factor: u64, declares_routes: bool, random: &mut Random) -> String {
+    let request = |number: u64| {
+        let is_static = number.is_multiple_of(2);
+        let name = if is_static { "GET /articles/new" } else { random.choose(paths) };
+        let start = number * 1000 * MS;
+        let duration = random.between(5 * MS, 6 * MS) * if is_static { 1 } else { factor };
+        let span = Sketch::new(number, name, start, start + duration).of("web", SERVER);
+        let route = if is_static { "/articles/new" } else { "/articles/:slug" };
+        if declares_routes { span.with("http.route", route) } else { span }.line()
+    };
+    (1..=160).map(request).collect()
+}
+
+#[test]
+fn a_route_that_either_side_declares_applies_to_both() {
+    let words = [["GET /articles/winter", "GET /articles/spring"], ["GET /articles/summer", "GET /articles/autumn"]];
+    let numbers = [["GET /articles/1000001", "GET /articles/1000002"]; 2];
+    let (desk, mut random) = (Desk::new(), Random::new(3));
+
+    for paths in [words, numbers] {
+        for declares in [[true, true], [true, false], [false, true]] {
+            for (factor, expected) in [(1, Answer::Holds), (60, Answer::Violated)] {
+                desk.write("base", articles(&paths[0], 1, declares[0], &mut random));
+                desk.write("head", articles(&paths[1], factor, declares[1], &mut random));
+
+                for subcommand in [Diff, AnalyzeWithReference] {
+                    let [whole, parts] = [None, Some(any_scale(&mut random))].map(|scale| subcommand.run(&desk, scale));
+                    let case = format!("{paths:?}, {declares:?}, ×{factor}, {subcommand:?}");
+                    assert_eq!([whole.answer(), parts.answer()], [Some(expected); 2], "{case}");
+                    assert_eq!(findings(&parts), findings(&whole), "{case}");
+                    let is_route = |finding: &Finding| finding.span.operation == "GET /articles/:slug";
+                    assert!(whole.analysis.findings.iter().all(is_route), "{case}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_filter_takes_a_route_or_any_name_that_it_replaces() {
+    let desk = Desk::new();
+    desk.write("head", articles(&["GET /articles/1000001", "GET /articles/winter"], 1, true, &mut Random::new(4)));
+
+    for (asked, shown) in
+        [(":slug", ":slug"), ("{id}", ":slug"), ("1000001", ":slug"), ("winter", ":slug"), ("new", "new")]
+    {
+        let operations = vec![format!("GET /articles/{asked}")];
+        let filter = pipeline::Filter { operations, ..Default::default() };
+        let options = AnalyzeOptions { filter, ..AnalyzeOptions::default() };
+        let report: Report =
+            pipeline::analyze_inputs(&Inputs::new([desk.path("head")]), &[], &options, &Context::default())
+                .unwrap()
+                .into();
+
+        assert_eq!(report.filtered.unwrap().matching.spans, 80, "{asked}");
+        assert_eq!(report.analysis.tables.unwrap().operations[0].operation, format!("GET /articles/{shown}"));
+    }
+}

@@ -106,7 +106,7 @@ impl<'a> CoveredCalls<'a> {
 
         let worse = self.possible_routes.worse(|base, head| can_show_change(base, head) && would_fail(base, head));
         for Operation { service, name, .. } in worse {
-            let advice = "their names may differ only in ids; list `routes` under [spans] in causet.toml";
+            let advice = "their names may differ only in ids; record `http.route`, or list `routes` under [spans] in causet.toml";
             let reason = format!("{service} `{name}` and similar operations became worse, if they are one route");
             coverage.doubt(reason, advice.to_owned());
         }

@@ -292,6 +292,26 @@ impl Filter {
         report.filtered.iter_mut().for_each(|filtered| filtered.findings = hidden as u64);
     }
 
+    /// The filter for the renamed spans of a store. A name that a declared route has replaced selects that route.
+    pub(crate) fn following(&self, renaming: &Renaming, recorded: &SpanStore) -> Self {
+        if self.operations.is_empty() {
+            return self.clone();
+        }
+
+        let names = renaming.routed_names(recorded);
+        let mut operations = Vec::new();
+        for asked in &self.operations {
+            let meant = || names.iter().filter(|name| means_operation(asked, &name.guessed));
+            let is_shown = names.iter().any(|name| name.shown == *asked && name.shown != name.guessed);
+            if is_shown || meant().all(|name| name.shown == name.guessed) {
+                operations.push(asked.clone());
+            } else {
+                operations.extend(BTreeSet::from_iter(meant().map(|name| name.shown.clone())));
+            }
+        }
+        Self { operations, ..self.clone() }
+    }
+
     /// The traces that an analysis would select, whole and as they were recorded.
     #[doc(hidden)]
     pub fn whole_traces(
@@ -300,8 +320,9 @@ impl Filter {
         routes: &[String],
         is_wanted: impl Fn(u128) -> bool,
     ) -> Result<SpanStore, String> {
-        let repaired = recorded.repaired().with_names(&Renaming::of(&[recorded]).with_routes(routes)).store;
-        let keep = self.select(&repaired)?.keep;
+        let renaming = Renaming::of(&[recorded]).with_routes(routes);
+        let repaired = recorded.repaired().with_names(&renaming).store;
+        let keep = self.following(&renaming, recorded).select(&repaired)?.keep;
         let mut selected = vec![false; repaired.traces().len()];
         repaired.iter().for_each(|span| selected[span.trace()] = keep[span.index()] && is_wanted(span.trace_id()));
         // An id that a service cut to 64 bits is no longer among the repaired ones, and goes with the whole id.

@@ -120,6 +120,10 @@ fn analyze_renamed(
     let (mut store, mut part) = (repaired.store, Part::default());
     part.is_only_trace = store.traces().len() == 1 && !options.filter.selects_spans();
     let mut options = Cow::Borrowed(options);
+    let filter = options.filter.following(&renaming, &data.spans);
+    if filter != options.filter {
+        options.to_mut().filter = filter;
+    }
     let selected = context.selected_traces(&data.spans)?;
     let (mut contrast, mut plotted) = (None, None);
     if !options.filter.is_empty() || !selected.is_everything() {

@@ -53,6 +53,8 @@ pub fn diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Resul
         _ => Renaming::of(&inputs.iter().map(|data| &data.spans).collect::<Vec<_>>()),
     };
     let renaming = renaming.with_routes(context.routes());
+    let filter = options.filter.following(&renaming, &inputs[inputs.len() - 1].spans);
+    let options = &DiffOptions { filter, ..options.clone() };
     let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
     report.add_repairs(repaired.iter().flat_map(crate::inputs::repair::repairs_of));
     let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];

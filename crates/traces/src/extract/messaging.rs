@@ -53,8 +53,7 @@ pub(super) fn extract(
     for span in spans() {
         match reader.transfers(span, &by_id) {
             Ok(transfers) => {
-                let system = reader.attribute_text(span, semconv::MESSAGING_SYSTEM).unwrap_or_default();
-                let system = semconv::messaging_system(&system).to_owned();
+                let system = reader.messaging_system(span);
                 for (destination, transfer) in transfers {
                     destinations.entry(destination).or_default().entry(system.clone()).or_default().push(transfer);
                 }
@@ -264,8 +263,7 @@ impl Destination<'_> {
             let (function, input, output) =
                 if is_receive { ("dequeue", Value::Nil, id) } else { ("enqueue", id, Value::Nil) };
             if self.is_partial && is_receive {
-                let system = self.reader.attribute_text(span, semconv::MESSAGING_SYSTEM).unwrap_or_default();
-                let system = semconv::messaging_system(&system).to_owned();
+                let system = self.reader.messaging_system(span);
                 out.origins.push((
                     key.clone(),
                     Origin { domain: format!("{system} {}", transfer.group), ..Origin::default() },

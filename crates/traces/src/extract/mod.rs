@@ -311,6 +311,11 @@ impl<'a> Reader<'a> {
         rules::find(self.store, span, keys).map(|any| text(self.store, any))
     }
 
+    fn messaging_system(&self, span: StoredSpan<'_>) -> String {
+        let recorded = self.attribute_text(span, crate::semconv::MESSAGING_SYSTEM).unwrap_or_default();
+        crate::semconv::messaging_system(&recorded).to_owned()
+    }
+
     /// The operation of a span with `causet.op.f`.
     fn native(&self, span: StoredSpan<'_>, function: Any) -> Result<SpanOperation, String> {
         let value = |key| find(span, key).map_or(Value::Nil, |any| self.value(any));

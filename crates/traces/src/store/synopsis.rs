@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// A service, its namespace, the name of one of its spans, and the server in its URL, if any.
+/// A service, its namespace, the name of one of its spans, and the server in its URL, if any, or the route that it declares.
 #[doc(hidden)]
 pub type Name = [String; 4];
 

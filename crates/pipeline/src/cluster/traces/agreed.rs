@@ -63,11 +63,12 @@ impl Side {
     /// Also returns a store with the repaired names.
     fn new(
         all: &Synopsis,
-        mut filter: Filter,
+        filter: &Filter,
         renaming: impl FnOnce(&SpanStore) -> Renaming,
     ) -> Result<(Self, SpanStore), String> {
         let names = store_of_names(all.names.iter());
         let renaming = renaming(&names).for_parts(&names);
+        let mut filter = filter.following(&renaming, &names);
         let mut names = names.repaired().with_names(&renaming).store.into_owned();
         // It is an excerpt, so no message counts its spans.
         names.set_synopsis(&Default::default());
@@ -156,10 +157,10 @@ impl Agreed {
             if job.is_diff { shared.clone() } else { shared.for_side(own).like(operations.iter().copied()) }
         };
         let (mut normal, names) =
-            Side::new(&all[usize::from(!shares_inputs)], filter.of_window().unwrap_or(filter), |own| {
+            Side::new(&all[usize::from(!shares_inputs)], &filter.of_window().unwrap_or(filter), |own| {
                 renaming(own, &SpanStore::default())
             })?;
-        let (mut suspect, _) = Side::new(&all[0], job.filter.clone(), |own| renaming(own, &names))?;
+        let (mut suspect, _) = Side::new(&all[0], &job.filter, |own| renaming(own, &names))?;
 
         if !context.conditions().is_empty() {
             suspect.names_for_conditions = Some(all[0].clone());
@@ -190,11 +191,12 @@ impl Agreed {
     }
 
     /// How the partitions are surveyed. Changes come from their calls, unless the sample has them all.
-    pub(super) fn policy<'a>(&self, options: &'a AnalyzeOptions) -> Policy<'a> {
+    pub(super) fn policy<'a>(&'a self, options: &'a AnalyzeOptions) -> Policy<'a> {
         Policy {
             purpose: if self.is_diff { Purpose::Diff } else { Purpose::Analyze },
             scope: if self.has_reference && self.is_sampled() { Scope::PartWithCalls } else { Scope::Part },
             finds_causes: self.has_reference || options.searches(),
+            filter: &self.sides[0].filter,
             ..options.policy()
         }
     }

@@ -13,7 +13,7 @@ pub use super::synopsis::Name;
 #[doc(hidden)]
 pub use ids::shared_ids;
 #[doc(hidden)]
-pub use names::{Renaming, store_of_names, telling_names};
+pub use names::{Renamed, Renaming, store_of_names, telling_names};
 
 use super::{SpanStore, Synopsis};
 use std::borrow::Cow;

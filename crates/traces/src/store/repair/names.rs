@@ -5,6 +5,7 @@
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
+use super::routes::{RecordedRoute, Routes, recorded_routes};
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES, NameTemplate, SEVERAL_NAMES};
 use crate::semconv;
 use crate::store::synopsis::Name;
@@ -14,6 +15,9 @@ use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Begins the last part of a [`Name`] that has a route in the place of a server, whose name can't contain a slash.
+const ROUTE_PREFIX: &str = "route/";
 
 /// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
 /// status codes.
@@ -29,13 +33,21 @@ fn min_names(id_length: usize) -> usize {
 #[derive(Clone, Serialize, Deserialize)]
 #[doc(hidden)]
 pub struct Renaming {
-    /// Those that the user has listed.
-    pub(super) routes: Vec<String>,
+    pub(super) routes: Routes,
     pub(super) templates: Templates,
     /// The services that are told apart by their namespace.
     pub(super) services: BTreeSet<String>,
     /// Service and name of operations whose URLs name no peers, because other stores have many more of them.
     pub(super) scattered: BTreeSet<[String; 2]>,
+}
+
+/// What becomes of a recorded span name.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct Renamed {
+    /// If no route were declared.
+    pub guessed: String,
+    pub shown: String,
 }
 
 /// The templates that replace span names. `/orders/{id}` may stand for numbers, and still leave `/orders/export2024` alone.
@@ -112,7 +124,12 @@ impl Renaming {
         }
         let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
         let services = services.map(|(name, _)| name.to_owned()).collect();
-        Self { routes: Vec::new(), templates: name_templates(stores), services, scattered: BTreeSet::new() }
+        Self {
+            routes: Routes::recorded_in(stores),
+            templates: name_templates(stores),
+            services,
+            scattered: BTreeSet::new(),
+        }
     }
 
     /// For the two sides of a comparison, which together reveal more ids than each one alone.
@@ -125,8 +142,27 @@ impl Renaming {
 
     /// With the routes that the user has listed.
     #[doc(hidden)]
-    pub fn with_routes(self, routes: &[String]) -> Self {
-        Self { routes: routes.to_vec(), ..self }
+    pub fn with_routes(mut self, routes: &[String]) -> Self {
+        self.routes.listed = routes.to_vec();
+        self
+    }
+
+    /// What becomes of the names of a store, unless no route is declared.
+    #[doc(hidden)]
+    pub fn routed_names(&self, store: &SpanStore) -> BTreeSet<Renamed> {
+        if self.routes.is_empty() {
+            return BTreeSet::new();
+        }
+
+        let unread = store.synopsis().into_iter().flat_map(|all| &all.names);
+        let unread = unread.map(|[service, _, name, _]| [service.as_str(), name]);
+        let recorded: foldhash::HashSet<[&str; 2]> =
+            store.iter().map(|span| [span.service_text(), span.name_text()]).chain(unread).collect();
+        let renamed = |[service, name]: [&str; 2]| {
+            let guessed = self.templates.of(name).map_or(name, String::as_str).to_owned();
+            Renamed { shown: self.routes.name(service, name).unwrap_or_else(|| guessed.clone()), guessed }
+        };
+        recorded.into_iter().map(renamed).collect()
     }
 
     /// The same span names with the services of one side alone, since a reference may come from another namespace.
@@ -145,13 +181,7 @@ impl Renaming {
     /// and what is kept there is kept.
     #[doc(hidden)]
     pub fn like<'a>(mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) -> Self {
-        // A reference that was counted without the user's routes has the concrete paths.
-        let listed = std::mem::take(&mut self.routes);
-        let is_kept = |[_, name]: [&str; 2]| super::routes::routed(name, listed.iter().map(String::as_str)).is_some();
-        if !reference.clone().any(is_kept) {
-            self.routes = listed;
-        }
-
+        self.routes.follow(reference.clone());
         self.templates.follow(reference.clone().map(|[_, name]| name));
         for [service, _] in reference.clone() {
             self.services.remove(service);
@@ -199,6 +229,12 @@ pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
         let calls = calls(min_names(0), enough).chain(of_template.into_iter().take(enough));
         telling.extend(calls.map(|(server, name)| [*service, *namespace, name, server].map(str::to_owned)));
     }
+
+    for RecordedRoute { span, route } in recorded_routes(store) {
+        let namespace = namespace(store, &store.resources[span.resource_id().index()]).unwrap_or_default();
+        let route = format!("{ROUTE_PREFIX}{route}");
+        telling.insert([span.service_text(), namespace, span.name_text(), &route].map(str::to_owned));
+    }
     telling
 }
 
@@ -210,9 +246,13 @@ pub fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
     for (id, [service, namespace, name, server]) in (1..).zip(names.collect::<BTreeSet<_>>()) {
         let resource = builder.resource_of(&[("service.name", service), ("service.namespace", namespace)]);
         let name = builder.string(name);
-        let url = (builder.string("url.full"), Any::Str(builder.string(&format!("http://{server}"))));
-        let attributes = builder.rows(&[url]);
-        builder.span(NewSpan { trace_id: 1, id, name, resource, kind: CLIENT, attributes, ..NewSpan::default() });
+        let (kind, key, value) = match server.strip_prefix(ROUTE_PREFIX) {
+            Some(route) => (0, semconv::ROUTE[0], route.to_owned()),
+            None => (CLIENT, "url.full", format!("http://{server}")),
+        };
+        let attribute = (builder.string(key), Any::Str(builder.string(&value)));
+        let attributes = builder.rows(&[attribute]);
+        builder.span(NewSpan { trace_id: 1, id, name, resource, kind, attributes, ..NewSpan::default() });
     }
     builder.finish()
 }

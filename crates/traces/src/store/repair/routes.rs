@@ -1,12 +1,19 @@
 //! Replaces the concrete path in the name of a span by its declared route: `GET /articles/winter` becomes `GET /articles/{slug}`.
 //!
-//! The user lists the routes. One applies only if it matches the path segment by segment.
+//! A route that one span declares in `http.route` or `url.template` applies to all spans of its service, on both sides of a
+//! comparison. Otherwise adding the attribute would look like a change of traffic. The user's list comes second.
+//!
+//! A route applies only if it matches the path segment by segment. So `/api/*` of a servlet, or the relative route of a mounted
+//! router, merges nothing.
 
+use crate::ids::{self, ID_PLACEHOLDER, IdStyles};
+use crate::semconv;
 use crate::store::spans::SpanTraits;
-use crate::store::{SpanStore, StoredSpan, Sym};
-use foldhash::HashMap;
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use foldhash::{HashMap, HashSet};
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The text before and after the parameter in a segment: `{id}`, `:id`, `<int:id>`, `[id]` or `{name}.json`.
 fn around_parameter(segment: &str) -> Option<[&str; 2]> {
@@ -41,28 +48,115 @@ fn concrete_path(name: &str) -> Option<(&str, &str)> {
     (!has_parameter(path)).then_some((word, path))
 }
 
-/// The name with the first of some routes that matches its path. One without parameters leaves the name to the guesses.
-pub(super) fn routed<'a>(name: &str, mut routes: impl Iterator<Item = &'a str>) -> Option<String> {
-    let (word, path) = concrete_path(name)?;
-    let route = routes.find(|route| matches(route, path)).filter(|route| has_parameter(route))?;
+/// The name with a route in the place of its path. A route without parameters keeps the name.
+fn routed(name: &str, route: &str) -> String {
+    let Some((word, _)) = concrete_path(name).filter(|_| has_parameter(route)) else { return name.to_owned() };
     let route = format!("/{}", route.trim_start_matches('/'));
-    Some(Vec::from_iter(name.split(' ').map(|other| if other == word { &*route } else { other })).join(" "))
+    Vec::from_iter(name.split(' ').map(|other| if other == word { &*route } else { other })).join(" ")
+}
+
+/// A span that declares a route for the concrete path in its name.
+pub(super) struct RecordedRoute<'a> {
+    pub span: StoredSpan<'a>,
+    pub route: &'a str,
+}
+
+/// One for each service and route: that with the least name. O(names) if there are none; otherwise O(spans).
+pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
+    let keys = store.keys(semconv::ROUTE);
+    let names = store.traits.iter().map(|traits| traits.name).filter(|_| !keys.is_empty());
+    let paths: HashMap<Sym, &str> = names.filter_map(|name| Some((name, concrete_path(store.text(name))?.1))).collect();
+
+    let (mut seen, mut examples) = (HashSet::default(), BTreeMap::new());
+    for span in store.iter().take_while(|_| !paths.is_empty()) {
+        if let Some(&path) = paths.get(&span.name())
+            && let Some(Any::Str(route)) = keys.iter().find_map(|key| span.attribute(*key))
+            && seen.insert((span.service(), span.name(), route))
+            && matches(store.text(route), path)
+        {
+            let route = if has_parameter(store.text(route)) { store.text(route) } else { path };
+            // Some libraries record the concrete path as the route.
+            if has_parameter(route) || ids::template(route, IdStyles::Numeric).is_none() {
+                let example: &mut StoredSpan<'_> = examples.entry((span.service_text(), route)).or_insert(span);
+                *example = std::cmp::min_by_key(*example, span, |span| span.name_text());
+            }
+        }
+    }
+    examples.into_iter().map(|((_, route), span)| RecordedRoute { span, route }).collect()
+}
+
+/// The declared routes.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Routes {
+    /// By service: the recorded routes with parameters.
+    recorded: BTreeMap<String, BTreeSet<String>>,
+    /// By service: the paths that are their own route, such as `/articles/new` beside `/articles/{slug}`.
+    literal: BTreeMap<String, BTreeSet<String>>,
+    pub listed: Vec<String>,
+}
+
+impl Routes {
+    pub(super) fn recorded_in(stores: &[&SpanStore]) -> Self {
+        let mut routes = Self::default();
+        for RecordedRoute { span, route } in stores.iter().flat_map(|store| recorded_routes(store)) {
+            let by_service = if has_parameter(route) { &mut routes.recorded } else { &mut routes.literal };
+            by_service.entry(span.service_text().to_owned()).or_default().insert(route.to_owned());
+        }
+        routes
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.recorded.is_empty() && self.listed.is_empty()
+    }
+
+    fn route(&self, service: &str, name: &str) -> Option<&String> {
+        let (_, path) = concrete_path(name)?;
+        let is_literal = self.literal.get(service).is_some_and(|paths| paths.contains(path));
+        let recorded = self.recorded.get(service).filter(|_| !is_literal).into_iter().flatten();
+        // Like most routers, prefer a literal segment to a parameter.
+        let parameters = |route: &&String| Vec::from_iter(route.trim_matches('/').split('/').map(has_parameter));
+        let recorded = recorded.filter(|route| matches(route, path)).min_by_key(parameters);
+        recorded.or_else(|| self.listed.iter().find(|route| matches(route, path)))
+    }
+
+    /// The name of a span, if its route is declared.
+    pub(super) fn name(&self, service: &str, name: &str) -> Option<String> {
+        self.route(service, name).map(|route| routed(name, route))
+    }
+
+    /// Drops the routes that were not applied to a reference, given its services and operations.
+    pub(super) fn follow<'a>(&mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) {
+        let names: BTreeSet<&str> = reference.clone().map(|[_, name]| name).collect();
+        let mut unapplied = BTreeSet::new();
+        for [service, name] in reference {
+            // The reference may have a guessed id, and the namespace in the name of its service.
+            let name = name.replace(ID_PLACEHOLDER, "0");
+            let unqualified = || self.route(service.split_once('/')?.1, &name);
+            let route = self.route(service, &name).or_else(unqualified);
+            unapplied.extend(route.filter(|route| !names.contains(&*routed(&name, route))).cloned());
+        }
+
+        self.listed.retain(|route| !unapplied.contains(route));
+        self.recorded.values_mut().for_each(|routes| routes.retain(|route| !unapplied.contains(route)));
+    }
 }
 
 /// The names that routes give to the spans of a store.
 pub(super) struct RoutedNames {
-    names: HashMap<Sym, String>,
+    /// By service and recorded name.
+    names: HashMap<(Sym, Sym), String>,
 }
 
 impl RoutedNames {
-    pub(super) fn new(store: &SpanStore, listed: &[String]) -> Self {
-        let names = store.traits.iter().map(|traits| traits.name).filter(|_| !listed.is_empty());
-        let routed = |name| Some((name, routed(store.text(name), listed.iter().map(String::as_str))?));
-        Self { names: names.filter_map(routed).collect() }
+    pub(super) fn new(store: &SpanStore, routes: &Routes) -> Self {
+        let spans = store.iter().take_while(|_| !routes.is_empty());
+        let operations: HashSet<(Sym, Sym)> = spans.map(|span| (span.service(), span.name())).collect();
+        let routed = |(service, name)| Some(((service, name), routes.name(store.text(service), store.text(name))?));
+        Self { names: operations.into_iter().filter_map(routed).collect() }
     }
 
     fn of(&self, span: StoredSpan<'_>) -> Option<&str> {
-        self.names.get(&span.name()).map(String::as_str)
+        self.names.get(&(span.service(), span.name())).map(String::as_str).filter(|name| *name != span.name_text())
     }
 
     pub(super) fn all(&self) -> BTreeSet<&str> {
@@ -85,6 +179,7 @@ impl RoutedNames {
         let names = Vec::from_iter(self.all());
         let symbols: HashMap<&str, Sym> = names.iter().copied().zip(store.strings.intern_all(&names)).collect();
 
+        // Spans of one name may be in different services, so they can't keep sharing their traits.
         let mut added: HashMap<SpanTraits, u32> = HashMap::default();
         for &(span, name) in &renamed {
             let traits = SpanTraits { name: symbols[name], ..store.traits[store.spans.traits[span] as usize] };
@@ -100,19 +195,20 @@ impl RoutedNames {
 
 #[cfg(test)]
 mod tests {
-    use super::routed;
+    use super::Routes;
 
     #[test]
     fn a_route_replaces_only_a_concrete_path_that_it_matches() {
-        let named = |name, route| routed(name, [route].into_iter());
+        let named = |name, route: &str| Routes { listed: vec![route.to_owned()], ..Routes::default() }.name("", name);
         for route in ["/a/{slug}", "/a/:slug", "/a/<str:slug>/", "/a/[slug]", "/a/w{rest}"] {
             assert_eq!(named("GET /a/winter?page=2 ok", route), Some(format!("GET {route} ok")));
         }
         assert_eq!(named("/a/winter", "a/<slug>").as_deref(), Some("/a/<slug>"));
 
-        for route in ["/a/*", "/{slug}", "/b/{slug}", "/a/{slug}/c", "/a/{name}.json", "/a/winter"] {
+        for route in ["/a/*", "/{slug}", "/b/{slug}", "/a/{slug}/c", "/a/{name}.json"] {
             assert_eq!(named("GET /a/winter", route), None, "{route}");
         }
+        assert_eq!(named("GET /a/winter", "/a/winter").as_deref(), Some("GET /a/winter"));
         assert_eq!(["GET", "GET /a/", "GET /a/{id}"].map(|name| named(name, "/a/{slug}")), [None, None, None]);
     }
 }
