@@ -157,4 +157,6 @@ fn a_request_needs_the_secret_and_continues_the_trace_of_its_caller() {
         .map(|span| span["name"].clone())
         .collect();
     assert_eq!(children, ["put"]);
+    // The caller's own span is missing, but its write is not.
+    data.run("check --property linearizable --lenient spans.jsonl").exits(0).says("3 operations");
 }

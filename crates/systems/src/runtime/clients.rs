@@ -1,7 +1,7 @@
 //! The connections of clients. Each has a client of the system to itself, and its commands take effect in their order.
 
 use super::ServeOptions;
-use super::input::{Call, Input, Standing};
+use super::input::{Call, Caller, Input, Standing};
 use super::multi::{MAX_QUEUED_BYTES, Multi};
 use super::options::Layout;
 use super::pipelined;
@@ -15,7 +15,6 @@ use crate::algorithms::common::transaction::MAX_VALUE_BYTES;
 use crate::algorithms::filestore::stat::STAT;
 use crate::algorithms::raft;
 use crate::node::{ClientOperation, Response, SystemInfo};
-use crate::trace_context::TraceParent;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -150,7 +149,7 @@ pub(super) struct Session {
     pub(super) version: u8,
     pub(super) level: Option<&'static str>,
     /// The caller's span for the next command.
-    pub(super) parent: Option<TraceParent>,
+    pub(super) parent: Option<Caller>,
     pub(super) ends: bool,
 }
 

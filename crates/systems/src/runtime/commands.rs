@@ -5,6 +5,7 @@
 //! returns comes from a preceding read.
 
 use super::clients::Session;
+use super::input::Caller;
 use super::pipelined::{Get, LONGEST_KEY, MOST_KEYS};
 use super::resp::Frame;
 use crate::algorithms::ResolvingKv;
@@ -127,7 +128,8 @@ impl Session {
             ("EXEC" | "DISCARD", _) => Err(format!("ERR {name} without MULTI")),
             _ if self.is_transactional(&name, &arguments) => self.transact(&name, &arguments).await,
             ("TRACEPARENT", [header]) => {
-                self.parent = TraceParent::parse(&shown(header)).ok();
+                let span = TraceParent::parse(&shown(header)).ok();
+                self.parent = span.map(|span| Caller { span, records_operation: true });
                 return self.parent.map(|_| OK).ok_or_else(|| "ERR expected a W3C traceparent".to_owned());
             }
             ("CALL", [function, rest @ ..]) if rest.len() <= 2 => self.call(function, rest).await,

@@ -3,7 +3,7 @@
 use super::disk::{Done, Folder, Job};
 use super::export::Exporter;
 use super::handshake::Handshake;
-use super::input::{Call, Input, Standing};
+use super::input::{Call, Caller, Input, Standing};
 use super::options::Layout;
 use super::peers::Link;
 use super::surroundings::Surroundings;
@@ -15,7 +15,6 @@ use crate::algorithms::{cache, raft};
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
 use crate::node::record::Recording;
 use crate::node::{MILLISECOND, NodeId, Response, Setup, System};
-use crate::trace_context::TraceParent;
 use std::cmp::Reverse;
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -306,7 +305,7 @@ impl<'a> Engine<'a> {
         self.step(client, HostInput::Invoke { operation, process: String::new() }, parent)
     }
 
-    fn step(&mut self, node: NodeId, input: HostInput, parent: Option<TraceParent>) -> Result<(), String> {
+    fn step(&mut self, node: NodeId, input: HostInput, parent: Option<Caller>) -> Result<(), String> {
         self.env.read_clocks();
         if let Some(tracer) = &mut self.env.tracer {
             tracer.begin(node, &input, parent, self.env.clocks.now);

@@ -6,6 +6,7 @@
 
 use super::clients::{Gateway, PATIENCE, SMALL, Session, linger};
 use super::commands::{bytes, value};
+use super::input::Caller;
 use super::replies::MAX_UNREAD_BYTES;
 use crate::algorithms::cache::interface::EVENTUAL;
 use crate::node::{self, ClientOperation};
@@ -152,7 +153,8 @@ impl Api {
 
         // As W3C Trace Context asks, a malformed header begins a new trace.
         let parent = request.headers().get("traceparent").and_then(|header| header.to_str().ok());
-        session.parent = parent.and_then(|header| TraceParent::parse(header).ok());
+        let span = parent.and_then(|header| TraceParent::parse(header).ok());
+        session.parent = span.map(|span| Caller { span, records_operation: false });
         session.level = None;
 
         let expected = format!("expected POST {SET_PATH} or GET {GET_PATH}");

@@ -23,14 +23,21 @@ pub(super) struct Standing {
     pub(super) hits: Option<Hits>,
 }
 
+/// The span from which an operation was called.
+#[derive(Clone, Copy)]
+pub(super) struct Caller {
+    pub(super) span: TraceParent,
+    /// Whether the operation is recorded there. HTTP clients send their context unasked, and know nothing of histories.
+    pub(super) records_operation: bool,
+}
+
 /// An operation for a client of this process, which has no other.
 pub(super) struct Call {
     pub(super) slot: u16,
     /// Whether a new client takes the slot over, which knows nothing of the last one.
     pub(super) is_new: bool,
     pub(super) operation: ClientOperation,
-    /// The caller's span.
-    pub(super) parent: Option<TraceParent>,
+    pub(super) parent: Option<Caller>,
     /// Gets `None` if the client refuses the operation at once.
     pub(super) reply: oneshot::Sender<Option<Response>>,
 }

@@ -9,6 +9,7 @@
 
 use super::export::Exporter;
 use super::index::Life;
+use super::input::Caller;
 use super::secret::random_number;
 use super::span::{Event, SERVER_BITS, Span};
 use crate::algorithms::common::multi_key::{CAS_AND_PERSIST, MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
@@ -162,11 +163,11 @@ impl Tracer {
     }
 
     /// A step begins.
-    pub(super) fn begin(&mut self, node: NodeId, input: &HostInput, parent: Option<TraceParent>, now: u64) {
+    pub(super) fn begin(&mut self, node: NodeId, input: &HostInput, caller: Option<Caller>, now: u64) {
         self.resume_operation(node, now);
         let (name, kind, peer, about): (Cow<'static, str>, _, _, _) = match input {
             HostInput::Message(parcel) => return self.receive(parcel),
-            HostInput::Invoke { operation, .. } => return self.invoke(node, operation, parent),
+            HostInput::Invoke { operation, .. } => return self.invoke(node, operation, caller),
             HostInput::Timer { timer, .. } if node != self.me || self.samples() => {
                 (format!("timer {}", timer.name).into(), RecordedKind::TimerFire, 0, EventDetail::Timer(timer.name))
             }
@@ -208,8 +209,9 @@ impl Tracer {
         }
     }
 
-    /// Only a complete recording is a history. A caller with a span of its own records the operation there.
-    fn invoke(&mut self, client: NodeId, operation: &ClientOperation, parent: Option<TraceParent>) {
+    /// Only a complete recording is a history.
+    fn invoke(&mut self, client: NodeId, operation: &ClientOperation, caller: Option<Caller>) {
+        let parent = caller.map(|caller| caller.span);
         let is_wanted = parent.map_or_else(|| self.samples(), |parent| parent.flags.contains(Flags::SAMPLED));
         if !is_wanted && !self.is_complete() {
             return;
@@ -223,7 +225,8 @@ impl Tracer {
         let operation = ClientOperation { function, ..operation.clone() };
         // No model has these operations, and they change no data.
         let is_modeled = !matches!(&*operation.function, "members" | STAT);
-        let recorded = (self.is_complete() && parent.is_none() && is_modeled).then(|| {
+        let is_ours = caller.is_none_or(|caller| !caller.records_operation);
+        let recorded = (self.is_complete() && is_ours && is_modeled).then(|| {
             let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
             let process = format!("c{}.{incarnation}/{unknown}", client.0 - self.servers + 1);
             Box::new((operation.clone(), process, Response::Unknown))
