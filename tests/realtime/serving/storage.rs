@@ -123,23 +123,57 @@ fn a_database_that_is_corrupt_foreign_outdated_or_missing_is_rejected() {
     assert!(refusal(&mut serve("raft", &data, &[])).contains("state.redb is missing"));
 }
 
+/// A commit of many rows takes several transactions. Counters show if a restart applies a part of it twice.
+#[test]
+fn a_kill_during_a_large_commit_applies_each_write_once() {
+    const KEYS: usize = 5000;
+    let data = Desk::new();
+    let arguments = ["--storage", "disk", "--option", "snapshot-after=50"];
+    let increment = |client: &mut Client, keys: std::ops::Range<usize>| {
+        assert_eq!(client.say("MULTI"), "+OK");
+        keys.for_each(|key| assert_eq!(client.say(&format!("INCR k{key}")), "+QUEUED"));
+        client.say("EXEC");
+    };
+
+    for round in 1..=4 {
+        let server = Server::start(&mut serve("raft", &data, &arguments));
+        let mut client = server.connect().ready();
+        (0..KEYS).step_by(100).for_each(|first| increment(&mut client, first..first + 100));
+        for key in (0..KEYS).step_by(KEYS / (10 * round)) {
+            assert_eq!(client.say(&format!("GET k{key}")), round.to_string(), "k{key}");
+        }
+    }
+}
+
 /// A limit on the size of files makes writes fail as a full disk does. The log stays below it.
 #[test]
 fn a_full_database_halts_the_server_and_loses_nothing() {
-    let data = Desk::new();
-    let plain = serve("raft", &data, &ON_DISK);
-    let mut limited = Command::new("sh");
-    limited
-        .args(["-c", "trap '' XFSZ; ulimit -f 20000; exec \"$@\"", "sh"])
-        .arg(plain.get_program())
-        .args(plain.get_args());
+    // With many rows, the disk fills between the transactions of one commit.
+    for rows in [1, 1000] {
+        let data = Desk::new();
+        let plain = serve("raft", &data, &ON_DISK);
+        let mut limited = Command::new("sh");
+        limited
+            .args(["-c", "trap '' XFSZ; ulimit -f 20000; exec \"$@\"", "sh"])
+            .arg(plain.get_program())
+            .args(plain.get_args());
+        let part = |key: usize| value(key)[..value(key).len() / rows].to_owned();
+        let pairs = |key: usize| {
+            let part = part(key);
+            Vec::from_iter((0..rows).map(|row| format!("k{key}.{row} {part}"))).join(" ")
+        };
 
-    let server = Server::start(&mut limited);
-    let mut client = server.connect().ready();
-    let acknowledged = (0..200).take_while(|&key| client.say(&format!("SET k{key} {}", value(key))) == "+OK").count();
-    let (code, said) = server.ended();
-    assert!(code == Some(2) && said.contains("can't write to") && said.contains("state.redb"), "{said}");
+        let server = Server::start(&mut limited);
+        let mut client = server.connect().ready();
+        let acknowledged = (0..200).take_while(|&key| client.say(&format!("MSET {}", pairs(key))) == "+OK").count();
+        let (code, said) = server.ended();
+        assert!(code == Some(2) && said.contains("can't write to") && said.contains("state.redb"), "{said}");
 
-    let server = Server::start(&mut serve("raft", &data, &[]));
-    assert!(acknowledged > 5 && has(&mut server.connect().ready(), 0..acknowledged));
+        let server = Server::start(&mut serve("raft", &data, &[]));
+        let mut client = server.connect().ready();
+        assert!(acknowledged > 5);
+        for key in 0..acknowledged {
+            assert!([0, rows - 1].iter().all(|row| client.say(&format!("GET k{key}.{row}")) == part(key)), "k{key}");
+        }
+    }
 }

@@ -11,9 +11,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 const LEAST: usize = 1 << 20;
 /// It may keep this many bytes of entries before a snapshot, however small that is.
 const LEAST_TRAIL: usize = 16 << 20;
-/// The same limits if the state is on disk. Its size does not count then, since the log is in memory.
-const ON_DISK: usize = 8 << 20;
-const TRAIL_ON_DISK: usize = 32 << 20;
+/// Both limits if the state is on disk. Its size does not count then, since the log is in memory.
+const ON_DISK: usize = 32 << 20;
 /// What an entry costs in memory besides its content.
 const ENTRY: usize = 64;
 
@@ -45,7 +44,7 @@ impl Compaction {
 
     pub(crate) fn keep_state_on_disk(&mut self) {
         self.least = ON_DISK;
-        self.least_trail = TRAIL_ON_DISK;
+        self.least_trail = ON_DISK;
     }
 
     /// Counts an entry that the next snapshot will replace.

@@ -12,6 +12,11 @@ use crate::algorithms::common::keyspace::Keyspace;
 use crate::node::codec;
 use crate::node::database::{Commit, StoredState};
 
+/// Changes are committed once they take this much memory. The more a commit has, the more of them share an inner page of the B-tree.
+const MAX_CHANGED_BYTES: usize = 32 << 20;
+/// The keys of a snapshot arrive in order, and share their pages anyway.
+const MAX_ARRIVED_BYTES: usize = 8 << 20;
+
 const OUTDATED: &str = "state.redb is missing or older than the log, so data that was durable is lost; in a cluster, start with \
                         --rebuild and an empty folder, and otherwise restore the folder from a backup";
 
@@ -49,7 +54,8 @@ impl<S: StateMachine> Server<S> {
 
     /// Whether the changed keys take so much memory that a snapshot is due.
     pub(super) fn is_commit_due(&mut self) -> bool {
-        self.is_on_disk && self.store.data.keyspace().is_some_and(|keyspace| keyspace.is_commit_due())
+        self.is_on_disk
+            && self.store.data.keyspace().is_some_and(|keyspace| keyspace.changed_bytes() >= MAX_CHANGED_BYTES)
     }
 
     /// Begins to commit the present state, which the caller makes the snapshot.
@@ -77,7 +83,9 @@ impl<S: StateMachine> Server<S> {
     /// Commits the keys of an arriving snapshot, if they are many. The acknowledgment of a piece waits for that, and so limits them.
     pub(super) fn commit_arrived_keys(&mut self, out: &mut Out<'_, S>) {
         let keyspace = self.incoming.partial().and_then(|snapshot| snapshot.store.data.keyspace());
-        if let Some(keyspace) = keyspace.filter(|keyspace| self.is_on_disk && keyspace.is_commit_due()) {
+        if let Some(keyspace) =
+            keyspace.filter(|keyspace| self.is_on_disk && keyspace.changed_bytes() >= MAX_ARRIVED_BYTES)
+        {
             let commit = keyspace.freeze(out.random());
             out.rewrite_in_background(self.options.compaction.checkpoint(self.records(), Some(commit), ()));
         }

@@ -4,9 +4,9 @@
 //! key and value, and a key counts as absent only between two intact rows that enclose it.
 
 use crate::durable::sync_folder;
-use crate::node::database::{Commit, StoredState, TableVersion};
+use crate::node::database::{Commit, RowChange, StoredState, TableVersion};
 use crate::node::guarded;
-use redb::{ReadOnlyTable, ReadableDatabase, ReadableTable, TableDefinition, TableHandle};
+use redb::{Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, TableDefinition, TableHandle};
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
@@ -18,6 +18,8 @@ pub(super) const FILE: &str = "state.redb";
 const NEW_FILE: &str = "state.redb.new";
 /// The operating system caches the file too.
 const CACHE_BYTES: usize = 32 << 20;
+/// The pages that so many scattered rows change fit into half of that cache. redb would write and read any others twice.
+const ROWS_PER_TRANSACTION: usize = 1000;
 /// A file up to this size is verified completely when it is opened, which takes about half a second.
 const MAX_VERIFIED_BYTES: u64 = 256 << 20;
 
@@ -29,6 +31,8 @@ struct Head {
     /// The id of the folder that the database belongs to.
     folder: u64,
     root: Option<Root>,
+    /// Whether only some transactions of a commit are done. A crash undoes them, but closing the database after an error may not.
+    is_torn: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -95,8 +99,12 @@ impl Database {
         let file = attempt(|| Ok(builder.open(&path)?))?;
 
         let database = Self { file, path, folder };
-        if attempt(|| database.head())?.folder != folder {
+        let head = attempt(|| database.head())?;
+        if head.folder != folder {
             return Err(io::Error::other(format!("{FILE}: it is the database of another folder")));
+        }
+        if head.is_torn {
+            return attempt(|| Err(corrupt("it has only a part of its last commit")));
         }
         Ok(database)
     }
@@ -117,31 +125,32 @@ impl Database {
         Ok(Arc::new(Version { id, rows, database: self.clone() }))
     }
 
-    /// Returns when the commit is durable.
+    /// Returns when the commit is durable. Its last transaction makes all of them durable at once.
     pub(super) fn commit(self: &Arc<Self>, commit: Commit) -> io::Result<()> {
         let Commit { table, changes, root, committed } = commit;
         attempt(|| {
             let root = root.map(|record| Root { table, record }).or(self.head()?.root);
             let needed = [Some(table), root.as_ref().map(|root| root.table)];
+
+            let mut changes = changes().into_iter();
+            while changes.len() > ROWS_PER_TRANSACTION {
+                let mut transaction = self.file.begin_write()?;
+                transaction.set_durability(Durability::None)?;
+                write_rows(&transaction, table, changes.by_ref().take(ROWS_PER_TRANSACTION))?;
+                Head { folder: self.folder, root: None, is_torn: true }.write(&transaction)?;
+                transaction.commit()?;
+            }
+
             let mut transaction = self.file.begin_write()?;
             // Otherwise, the start after a crash reads the whole file.
             transaction.set_quick_repair(true);
-
-            let mut rows = transaction.open_table(definition(&table.to_string()))?;
-            for (key, value) in changes() {
-                match value {
-                    Some(value) => rows.insert(key.as_bytes(), &sealed(&key, value)[..])?,
-                    None => rows.remove(key.as_bytes())?,
-                };
-            }
-            drop(rows);
-
+            write_rows(&transaction, table, changes)?;
             for other in Vec::from_iter(transaction.list_tables()?) {
                 if other.name().parse().is_ok_and(|id| !needed.contains(&Some(id))) {
                     transaction.delete_table(other)?;
                 }
             }
-            Head { folder: self.folder, root }.write(&transaction)?;
+            Head { folder: self.folder, root, is_torn: false }.write(&transaction)?;
             transaction.commit()?;
 
             let version = self.table(table)?;
@@ -151,13 +160,28 @@ impl Database {
     }
 }
 
+fn write_rows(
+    transaction: &redb::WriteTransaction,
+    table: u64,
+    changes: impl Iterator<Item = RowChange>,
+) -> Result<(), redb::Error> {
+    let mut rows = transaction.open_table(definition(&table.to_string()))?;
+    for (key, value) in changes {
+        match value {
+            Some(value) => rows.insert(key.as_bytes(), &sealed(&key, value)[..])?,
+            None => rows.remove(key.as_bytes())?,
+        };
+    }
+    Ok(())
+}
+
 fn create(path: &Path, folder: u64) -> io::Result<()> {
     // This also empties what an interrupted creation has left.
     fs::File::create(path)?;
     attempt(|| {
         let file = redb::Database::create(path)?;
         let transaction = file.begin_write()?;
-        Head { folder, root: None }.write(&transaction)?;
+        Head { folder, root: None, is_torn: false }.write(&transaction)?;
         transaction.commit()?;
         Ok(file.close()?)
     })

@@ -17,8 +17,6 @@ use std::sync::Arc;
 
 /// Begins the encoding of a keyspace with deadlines, where that of a [`Kv`](super::Kv) has its number of keys.
 const HAS_DEADLINES: u64 = u64::MAX;
-/// With a database, changes are committed once they take this much memory.
-const MAX_CHANGED_BYTES: usize = 8 << 20;
 /// The length of a deadline in hexadecimal digits.
 const DEADLINE_DIGITS: usize = 16;
 
@@ -164,9 +162,9 @@ impl Keyspace {
         self.table.is_some()
     }
 
-    pub(crate) fn is_commit_due(&self) -> bool {
+    /// The memory that the changes since the last commit need.
+    pub(crate) fn changed_bytes(&self) -> usize {
         self.values.changed_bytes() + self.deadlines.changed_bytes() + self.by_deadline.changed_bytes()
-            >= MAX_CHANGED_BYTES
     }
 
     /// Returns the commit of all changes since the last one. They stay in memory until it is done.
