@@ -27,13 +27,12 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 pub(super) fn read_operations(
     source: &mut Source,
     mode: KeyMode,
-    check: impl Fn(Event) -> Result<Event, String>,
+    check: impl Fn(Event) -> Result<Event, String> + Sync,
     into: &mut Reading,
 ) -> io::Result<()> {
     let mut events = Events::new(mode, source);
     let key = source.options().mapping.key.clone();
-    let mut forms = Forms::new(source);
-    while let Some((at, found)) = forms.next()? {
+    Forms::new(source).each(|at, found| {
         let event = match found {
             Found::Map(mut pairs) => {
                 super::selectors::take_commit_version(&mut pairs);
@@ -44,7 +43,7 @@ pub(super) fn read_operations(
             Found::Bad(reason) => Err(reason.into_owned()),
         };
         events.add(at, event.and_then(|event| event.map(&check).transpose()), into);
-    }
+    })?;
     source.unread_fields = events.unread_fields();
     events.finish(into);
     Ok(())

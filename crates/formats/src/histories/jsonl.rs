@@ -1,6 +1,6 @@
 //! `jsonl`: causet's own history format, with one event or one complete operation per JSON line.
 //!
-//! Blocks of lines are parsed in parallel into records that borrow from the block; then the records are added in order.
+//! Chunks of lines are parsed in parallel into records that borrow from their block, while earlier records are added in order.
 //! Arrays and indented objects are read one after the other.
 
 use super::assemble::Assembly;
@@ -10,7 +10,8 @@ use crate::options::MAX_DEPTH;
 use crate::stream::at::{At, BOM};
 use crate::stream::filter::is_indented;
 use crate::stream::hits::HitsPage;
-use crate::stream::lines::{Lines, Piece, each_line, is_comment};
+use crate::stream::in_order::{self, Next, locked};
+use crate::stream::lines::{CHUNK, Chunk, Lines, Piece, each_line, is_comment};
 use crate::syntax::json_tokens::Tokens;
 use crate::syntax::records::{self, InnerPositions, Notation, Records, SAMPLE};
 use crate::syntax::strings::Strings;
@@ -18,9 +19,9 @@ use crate::syntax::values::{Bad, Json, write_json};
 use crate::text::names::field;
 use crate::{Format, HEAD, Reading, Source, Writes};
 use causet_checkers::history::{History, OPEN, Status, Value};
-use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::io::{self, Write};
+use std::sync::Mutex;
 
 /// The format.
 pub(crate) const FORMAT: Format = Format {
@@ -90,10 +91,10 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
             Line::PassedOver(record) => assembly.mapper.unused.note_passed_over(at, &record),
             Line::Comment => into.ignored.logs += 1,
         };
-        let mut parser = Parser::new(is_own, options.limits.nesting);
+        let parser = Parser { is_own, nesting: options.limits.nesting, caches: Mutex::default() };
         while let Some(piece) = lines.next()? {
             match piece {
-                Piece::Lines { at, bytes } => parser.block(at, bytes, &mut take),
+                Piece::Lines { at, bytes } => parser.block(Chunk { at, bytes }, &mut take),
                 Piece::TooLong { at, reason } => take(at, Line::Other(Err(reason))),
             }
         }
@@ -122,7 +123,7 @@ fn is_plain(text: &[u8]) -> bool {
 enum Line<'a> {
     Own(Says<'a>),
     Other(Result<Value, String>),
-    /// Comes beside an own line that has a further field for the first time in its block.
+    /// Comes beside an own line that has a further field for the first time in its chunk.
     PassedOver(Value),
     Comment,
 }
@@ -222,39 +223,28 @@ fn names_operation(line: &[u8], cut: bool) -> Option<bool> {
 struct Parser {
     is_own: bool,
     nesting: usize,
-    caches: Vec<Strings>,
+    /// Those that no thread is using.
+    caches: Mutex<Vec<Strings>>,
 }
 
 impl Parser {
-    /// Each thread gets at least so many bytes.
-    const CHUNK: usize = 64 * 1024;
+    /// Passes the lines of a block to `take`, in order.
+    fn block<'a>(&self, block: Chunk<'a>, take: &mut (impl FnMut(At, Line<'a>) + Send)) {
+        if rayon::current_num_threads() == 1 || block.bytes.len() <= CHUNK {
+            return self.chunk(block, take);
+        }
 
-    fn new(is_own: bool, nesting: usize) -> Self {
-        Self { is_own, nesting, caches: (0..rayon::current_num_threads()).map(|_| Strings::default()).collect() }
+        let parse = |chunk: &Chunk<'a>, lines: &mut Vec<_>| self.chunk(*chunk, |at, line| lines.push((at, line)));
+        in_order::decode_each(block.divided(), parse, |next| match next {
+            Next::Parts(chunks) => chunks.iter().for_each(|chunk| self.chunk(*chunk, &mut *take)),
+            Next::Decoded(lines) => lines.drain(..).for_each(|(at, line)| take(at, line)),
+        });
     }
 
-    /// Passes the lines of a block to `take`, in order. One thread does not collect them first.
-    fn block<'a>(&mut self, mut at: At, bytes: &'a [u8], mut take: impl FnMut(At, Line<'a>)) {
-        let how = (self.is_own, self.nesting);
-        let size = bytes.len().div_ceil(self.caches.len()).max(Self::CHUNK);
-        if size >= bytes.len() {
-            return parse_lines(at, bytes, how, &mut self.caches[0], take);
-        }
-        let (mut chunks, mut rest) = (Vec::new(), bytes);
-        while !rest.is_empty() {
-            let size = size.min(rest.len());
-            let end = memchr::memchr(b'\n', &rest[size - 1..]).map_or(rest.len(), |feed| size + feed);
-            let (chunk, after) = rest.split_at(end);
-            chunks.push((at, chunk));
-            (at, rest) = (at.after(chunk), after);
-        }
-        let parse = |((at, chunk), strings): ((At, &'a [u8]), &mut Strings)| {
-            let mut lines = Vec::with_capacity(chunk.len() / 64);
-            parse_lines(at, chunk, how, strings, |at, line| lines.push((at, line)));
-            lines
-        };
-        let parsed: Vec<_> = chunks.into_par_iter().zip(&mut self.caches).map(parse).collect();
-        parsed.into_iter().flatten().for_each(|(at, line)| take(at, line));
+    fn chunk<'a>(&self, Chunk { at, bytes }: Chunk<'a>, take: impl FnMut(At, Line<'a>)) {
+        let mut strings = locked(&self.caches).pop().unwrap_or_default();
+        parse_lines(at, bytes, (self.is_own, self.nesting), &mut strings, take);
+        locked(&self.caches).push(strings);
     }
 }
 

@@ -14,29 +14,41 @@ const TASK: usize = 1 << 20;
 /// No further parts are read while so many bytes wait.
 const WAITING: usize = 64 << 20;
 
-/// Emptied results. Tasks use them again, because growing new ones takes a tenth of their time.
-type Spare = Mutex<Vec<Reading>>;
+/// What is to be stored next.
+pub(crate) enum Next<'a, T, D> {
+    /// No other thread has begun with these.
+    Parts(&'a [T]),
+    /// It must be emptied. Tasks use it again, because growing a new one takes a tenth of their time.
+    Decoded(&'a mut D),
+}
 
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// What a task decodes, and where the result goes; empty once a thread has begun with it.
-struct Task<T>(Mutex<Option<(Vec<T>, SyncSender<Reading>)>>);
+struct Task<T, D>(Mutex<Option<(Vec<T>, SyncSender<D>)>>);
 
-impl<T> Task<T> {
+impl<T, D: Default> Task<T, D> {
     /// Takes the parts, if nobody has begun with them.
-    fn begin(&self) -> Option<(Vec<T>, SyncSender<Reading>)> {
+    fn begin(&self) -> Option<(Vec<T>, SyncSender<D>)> {
         locked(&self.0).take()
     }
 
     /// Decodes the parts, if nobody has begun with them.
-    fn run(&self, decode: &impl Fn(&T, &mut Reading), spare: &Spare) -> bool {
+    fn run(&self, decode: &impl Fn(&T, &mut D), spare: &Mutex<Vec<D>>) -> bool {
         let Some((parts, result)) = self.begin() else { return false };
-        let mut reading = locked(spare).pop().unwrap_or_default();
-        parts.iter().for_each(|part| decode(part, &mut reading));
-        result.send(reading).is_ok()
+        let mut decoded = locked(spare).pop().unwrap_or_default();
+        parts.iter().for_each(|part| decode(part, &mut decoded));
+        result.send(decoded).is_ok()
     }
+}
+
+/// A task whose result has not been stored yet.
+struct Queued<T, D> {
+    task: Arc<Task<T, D>>,
+    result: Receiver<D>,
+    bytes: usize,
 }
 
 /// Decodes all parts that `next` returns; `size` is the number of bytes of a part.
@@ -44,20 +56,47 @@ impl<T> Task<T> {
 /// # Errors
 /// The first error of `next`, after everything before it was decoded.
 pub(crate) fn decode<T: Send>(
-    mut next: impl FnMut() -> io::Result<Option<T>> + Send,
+    next: impl FnMut() -> io::Result<Option<T>> + Send,
     size: impl Fn(&T) -> usize + Sync,
     decode: impl Fn(&T, &mut Reading) + Sync,
     into: &mut Reading,
 ) -> io::Result<()> {
+    into.spans.drain_if_full();
+    overlap(next, size, &decode, |next| {
+        match next {
+            Next::Parts(parts) => parts.iter().for_each(|part| decode(part, into)),
+            Next::Decoded(reading) => into.append(reading),
+        }
+        into.spans.drain_if_full();
+    })
+}
+
+/// Decodes parts that are already in memory, each in a task of its own.
+pub(crate) fn decode_each<T: Send, D: Default + Send>(
+    mut parts: impl Iterator<Item = T> + Send,
+    decode: impl Fn(&T, &mut D) + Sync,
+    store: impl FnMut(Next<'_, T, D>) + Send,
+) {
+    overlap(|| Ok(parts.next()), |_| TASK, &decode, store).expect("only reading can fail");
+}
+
+fn overlap<T: Send, D: Default + Send>(
+    mut next: impl FnMut() -> io::Result<Option<T>> + Send,
+    size: impl Fn(&T) -> usize + Sync,
+    decode: &(impl Fn(&T, &mut D) + Sync),
+    mut store: impl FnMut(Next<'_, T, D>) + Send,
+) -> io::Result<()> {
     let threads = rayon::current_num_threads();
     let ahead = if threads == 1 { 1 } else { 2 * threads };
-    let (decode, spare) = (&decode, &Spare::default());
+    let spare = &Mutex::default();
     rayon::scope(|scope| {
-        let mut tasks: VecDeque<(Arc<Task<T>>, Receiver<Reading>, usize)> = VecDeque::new();
+        let mut tasks: VecDeque<Queued<T, D>> = VecDeque::new();
         let mut end = None;
         loop {
-            into.spans.drain_if_full();
-            while end.is_none() && tasks.len() < ahead && tasks.iter().map(|task| task.2).sum::<usize>() < WAITING {
+            while end.is_none()
+                && tasks.len() < ahead
+                && tasks.iter().map(|queued| queued.bytes).sum::<usize>() < WAITING
+            {
                 let (mut parts, mut bytes) = (Vec::new(), 0);
                 while end.is_none() && bytes < TASK {
                     match next() {
@@ -75,24 +114,24 @@ pub(crate) fn decode<T: Send>(
                 }
                 let (sender, result) = sync_channel(1);
                 let task = Arc::new(Task(Mutex::new(Some((parts, sender)))));
-                tasks.push_back((task.clone(), result, bytes));
+                tasks.push_back(Queued { task: task.clone(), result, bytes });
                 scope.spawn(move |_| {
                     task.run(decode, spare);
                 });
             }
-            let Some((first, result, _)) = tasks.pop_front() else { return end.unwrap_or(Ok(())) };
+            let Some(Queued { task: first, result, .. }) = tasks.pop_front() else { return end.unwrap_or(Ok(())) };
             if let Some((parts, _)) = first.begin() {
-                parts.iter().for_each(|part| decode(part, into));
+                store(Next::Parts(&parts));
                 continue;
             }
             // Another thread decodes them. Until it is done, this one decodes later parts.
-            let mut reading = result.try_recv();
-            while reading.is_err() && tasks.iter().any(|(task, ..)| task.run(decode, spare)) {
-                reading = result.try_recv();
+            let mut decoded = result.try_recv();
+            while decoded.is_err() && tasks.iter().any(|later| later.task.run(decode, spare)) {
+                decoded = result.try_recv();
             }
-            let mut reading = reading.or_else(|_| result.recv()).expect("the decoder does not panic");
-            into.append(&mut reading);
-            locked(spare).push(reading);
+            let mut decoded = decoded.or_else(|_| result.recv()).expect("the decoder does not panic");
+            store(Next::Decoded(&mut decoded));
+            locked(spare).push(decoded);
         }
     })
 }

@@ -7,9 +7,33 @@ use super::at::{At, BOM};
 use crate::{Reading, Source};
 use std::io::{self, Read};
 
-const BLOCK: usize = 2 << 20;
+pub(crate) const BLOCK: usize = 2 << 20;
 /// One thread has nothing to share, and a smaller block stays in the processor's cache.
 const BLOCK_OF_ONE_THREAD: usize = 128 << 10;
+
+/// The size of a [`Chunk`]. What is parsed from it should still be in the processor's cache when it is stored.
+pub(crate) const CHUNK: usize = 64 << 10;
+
+/// Complete lines that one thread parses.
+#[derive(Clone, Copy)]
+pub(crate) struct Chunk<'a> {
+    pub(crate) at: At,
+    pub(crate) bytes: &'a [u8],
+}
+
+impl Chunk<'_> {
+    /// Divides lines into chunks of the usual size.
+    pub(crate) fn divided(mut self) -> impl Iterator<Item = Self> {
+        std::iter::from_fn(move || {
+            let size = CHUNK.min(self.bytes.len());
+            let feed = memchr::memchr(b'\n', &self.bytes[size.checked_sub(1)?..]);
+            let (bytes, rest) = self.bytes.split_at(feed.map_or(self.bytes.len(), |feed| size + feed));
+            let chunk = Self { at: self.at, bytes };
+            self = Self { at: self.at.after(bytes), bytes: rest };
+            Some(chunk)
+        })
+    }
+}
 
 pub(crate) enum Piece<'a> {
     /// Complete lines. Only the last line of the input may lack a line feed.

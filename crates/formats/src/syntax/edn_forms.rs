@@ -6,11 +6,13 @@
 //! running time is linear.
 
 use super::edn::{Form, Parser, Stop, begins_operation};
+use super::edn_lines::leading_maps;
 use super::strings::Strings;
 use super::values::Bad;
 use crate::Source;
 use crate::options::MAX_DEPTH;
 use crate::stream::at::{At, BOM};
+use crate::stream::lines::{self, CHUNK, Chunk};
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 use std::io::{self, Read};
@@ -65,6 +67,33 @@ impl<'s> Forms<'s> {
             torn: false,
             credit: 1 << 20,
         }
+    }
+
+    /// Passes on all that [`Self::next`] would return, while other threads parse ahead.
+    pub(crate) fn each(mut self, mut take: impl FnMut(At, Found) + Send) -> io::Result<()> {
+        let limits = self.source.options().limits;
+        // A form that is whole in the buffer escapes the limit of its size.
+        let is_parallel = rayon::current_num_threads() > 1 && limits.value_bytes > 2 * lines::BLOCK;
+        // Each attempt may parse some chunks in vain. The first chunk is all there is of a small input.
+        let mut next_attempt = self.at.byte + CHUNK as u64;
+
+        while let Some((at, found)) = self.next()? {
+            take(at, found);
+            while is_parallel && self.at.byte >= next_attempt {
+                if self.rest().len() < CHUNK {
+                    self.want(lines::BLOCK)?;
+                }
+                let length = memchr::memrchr(b'\n', self.rest()).map_or(0, |feed| feed + 1);
+                let lines = Chunk { at: self.at, bytes: &self.rest()[..length] };
+                let taken = leading_maps(lines, limits.nesting, |at, pairs| take(at, Found::Map(pairs)));
+
+                self.advance(taken);
+                if taken < length || length == 0 {
+                    next_attempt = self.at.byte + CHUNK as u64;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// The next map or error, with its position; `None` at the end.
@@ -307,6 +336,34 @@ mod tests {
         }
         let maps = all(sample.as_bytes(), 50).iter().filter(|(_, found)| matches!(found, Found::Map(_))).count();
         assert_eq!(maps, 4);
+    }
+
+    #[test]
+    fn threads_make_no_difference() {
+        let usual = ["{:type :ok, :value [1 \"a\"]}\n", "  #jepsen.history.Op{:f :x}\r\n", "\n"];
+        let rare = [
+            "; {:a 1}\n",
+            "[\n",
+            "]\n",
+            "{:type\n :ok}\n",
+            "{:a \"\n{:b 1}\n\"}\n",
+            "{:a [\n",
+            "{:a 1} {:b 2},\n",
+            "#_\n",
+            "7",
+        ];
+        for seed in 0..6_u64 {
+            let piece = |at: u64| match crate::statistics::mixed(seed << 32 | at) as usize {
+                dice if dice.is_multiple_of(100 << seed) => rare[(dice >> 32) % rare.len()],
+                dice => usual[(dice >> 32) % usual.len()],
+            };
+            let text: String = (0..if seed == 5 { 140_000 } else { 20_000 }).map(piece).collect();
+
+            let (mut source, mut found) = (Source::memory(text.as_bytes()), Vec::new());
+            let pool = rayon::ThreadPoolBuilder::new().num_threads(2 + seed as usize % 3).build().unwrap();
+            pool.install(|| Forms::new(&mut source).each(|at, form| found.push((at, form)))).unwrap();
+            assert!(found == all(text.as_bytes(), BLOCK), "seed {seed}");
+        }
     }
 
     #[test]

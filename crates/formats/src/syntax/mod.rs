@@ -3,6 +3,7 @@
 pub(super) mod edn;
 mod edn_atoms;
 pub(super) mod edn_forms;
+mod edn_lines;
 pub(super) mod fressian;
 pub(super) mod json;
 pub(super) mod json_cursor;
