@@ -31,6 +31,7 @@ mod shapes;
 mod spelling;
 mod starts;
 mod transactions;
+mod turns;
 mod warnings;
 
 pub use clocks::{ClockBounds, Clocks};

@@ -460,6 +460,44 @@ const LEVELS: [&str; 13] = [
     "bounded-staleness",
 ];
 
+/// One level never finishes: it uses up its steps in the first round, and all the time in the next.
+#[test]
+fn a_hard_level_takes_no_verdict_from_the_others() {
+    use causet_checkers::verdict::{Cause, CauseKind};
+
+    for seed in 0..cases() as u64 / 500 {
+        let history = history(&mut Random(seed ^ 0x7E57), seed % 4 > 0);
+        let hard = LEVELS[seed as usize % LEVELS.len()];
+        let query = Query { model: Some("kv"), start_is_known: true, ..Query::default() };
+        let prepared = prepare(&history, &query).unwrap();
+        let expected = prepared.levels();
+
+        let turns = std::cell::Cell::new(0);
+        let levels = prepared.levels_in_turns(u64::MAX, |prepared, level| {
+            let mut outcome = prepared.check(level).unwrap();
+            if level == hard {
+                let kind = if turns.replace(turns.get() + 1) == 0 { CauseKind::Steps } else { CauseKind::Timeout };
+                if kind == CauseKind::Timeout {
+                    query.budget.stop.raise(kind);
+                }
+                outcome.verdict = Verdict::Unknown(Cause { kind, detail: String::new() });
+            }
+            outcome
+        });
+
+        for (found, expected) in levels.unwrap().iter().zip(&expected).filter(|(found, _)| found.level != hard) {
+            // What follows only from the hard level has no verdict of its own.
+            let is_checked = expected.outcome.is_some() && expected.holds.is_some();
+            let is_open = found.holds.is_none() || expected.holds.is_none();
+            assert!(
+                found.holds == expected.holds || is_open && !is_checked,
+                "{} beside {hard}, case {seed}",
+                found.level
+            );
+        }
+    }
+}
+
 #[test]
 fn stronger_levels_imply_weaker_ones() {
     let mut counts = [0; LEVELS.len()];

@@ -50,15 +50,13 @@ pub(crate) fn judge(
         source.locate_doubt(&mut result, history, prepared);
         return Ok(vec![result]);
     }
-    // A level that is hard to decide must not hide the others.
-    let steps = Some(query.budget.steps.unwrap_or(LEVEL_STEPS));
-    let query = &Query { budget: Budget { steps, ..query.budget.clone() }, ..query.clone() };
-    let prepared = &prepared.again(history, query)?;
     if let KnownOrder::Times(clocks) = order {
         clocks.fit(history)?;
     }
-    let check = |level| order.check(prepared, level).expect("levels are properties");
-    let levels = prepared.levels_by(check);
+    // A level that is hard to decide must not hide the others.
+    let steps = query.budget.steps.unwrap_or(LEVEL_STEPS);
+    let levels = prepared
+        .levels_in_turns(steps, |prepared, level| order.check(prepared, level).expect("levels are properties"))?;
     let verdict = overall(&levels);
     let model = &source.model_name(prepared.model());
     let about = Circumstances { elapsed_ms: since(begin), model, ..about.clone() };
