@@ -5,8 +5,9 @@ use std::io::Write;
 
 /// A text as it is printed: without colors if they are not wanted, and without passwords and workflow commands.
 pub(super) fn printed(text: &str, syntax: Syntax, color: anstream::ColorChoice) -> String {
+    let has_controls = || text.bytes().any(|byte| byte.is_ascii_control() && byte != b'\n');
     let text = match color {
-        anstream::ColorChoice::Never => anstream::adapter::strip_str(text).to_string(),
+        anstream::ColorChoice::Never if has_controls() => anstream::adapter::strip_str(text).to_string(),
         _ => text.to_owned(),
     };
     report::inert(&super::passwords::hidden(text), syntax).into_owned()

@@ -37,6 +37,10 @@ pub(super) fn print(text: &str) -> u8 {
 fn print_as(text: &str, syntax: Syntax) -> u8 {
     let mut out = anstream::stdout().lock();
     let text = printed(text, syntax, out.current_choice());
+    // The text has no colors to strip by now.
+    if out.current_choice() == anstream::ColorChoice::Never {
+        out = anstream::AutoStream::always_ansi(out.into_inner());
+    }
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
             complain(&format!("standard output: {error}"));

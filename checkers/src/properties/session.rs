@@ -100,6 +100,9 @@ enum Why {
     Saw { seen: u32 },
 }
 
+/// By the nodes of an edge.
+type Reasons = BTreeMap<(u32, u32), Why>;
+
 fn decide(subject: &Subject<'_>, budget: &Budget, guarantee: Guarantee) -> Verdict {
     let sessions = match Sessions::new(subject, Coverage::All, budget) {
         Ok(sessions) => sessions,
@@ -135,7 +138,7 @@ fn decide(subject: &Subject<'_>, budget: &Budget, guarantee: Guarantee) -> Verdi
     if let Err(kind) = followed {
         return Verdict::Unknown(meter.cause(kind, "the order of versions is not complete"));
     }
-    let scene = Scene { subject, sessions: &sessions, rules: &rules };
+    let scene = Scene { subject, sessions: &sessions };
     if let Some((read, write)) = hasty {
         return Verdict::Violated(vec![scene.hasty(read, write)]);
     }
@@ -151,7 +154,8 @@ fn decide(subject: &Subject<'_>, budget: &Budget, guarantee: Guarantee) -> Verdi
         }
     }
     if !cycles.is_empty() {
-        return Verdict::Violated(cycles.values().map(|cycle| scene.explain(cycle)).collect());
+        let reasons = rules.reasons(cycles.values());
+        return Verdict::Violated(cycles.values().map(|cycle| scene.explain(cycle, &reasons)).collect());
     }
     by_choices()
 }
@@ -246,6 +250,20 @@ impl<'s> Rules<'s> {
             newer(touches[seen as usize].version, node, Why::Saw { seen })?;
         }
         Ok(())
+    }
+
+    /// The first reason for each edge of some cycles. The graph keeps none, so this follows all rules once more.
+    fn reasons<'c>(&self, cycles: impl Iterator<Item = &'c Vec<u32>>) -> Reasons {
+        let edges = cycles.flat_map(|cycle| cycle.windows(2));
+        let mut reasons: Reasons = edges.map(|pair| ((pair[0], pair[1]), Why::None)).collect();
+        let looked_up = self.follow(&mut |from, to, why| {
+            if let Some(reason @ Why::None) = reasons.get_mut(&(from, to)) {
+                *reason = why;
+            }
+            Ok(())
+        });
+        debug_assert_eq!(looked_up, Ok(()));
+        reasons
     }
 
     /// Whether the stale reads of an order see what came before the writes that their sessions have seen. All other reads
@@ -356,7 +374,6 @@ type Newer<'a> = dyn FnMut(u32, u32, Why) -> Result<(), CauseKind> + 'a;
 struct Scene<'s> {
     subject: &'s Subject<'s>,
     sessions: &'s Sessions,
-    rules: &'s Rules<'s>,
 }
 
 impl Scene<'_> {
@@ -395,16 +412,7 @@ impl Scene<'_> {
     }
 
     /// A cycle of versions, each at least as new as the next.
-    fn explain(&self, cycle: &[u32]) -> Counterexample {
-        let mut reasons: BTreeMap<(u32, u32), Why> =
-            cycle.windows(2).map(|pair| ((pair[0], pair[1]), Why::None)).collect();
-        let looked_up = self.rules.follow(&mut |from, to, why| {
-            if let Some(reason @ Why::None) = reasons.get_mut(&(from, to)) {
-                *reason = why;
-            }
-            Ok(())
-        });
-        debug_assert_eq!(looked_up, Ok(()));
+    fn explain(&self, cycle: &[u32], reasons: &Reasons) -> Counterexample {
         let (mut steps, mut touches, mut failed, mut source) = (Vec::new(), Vec::new(), None, 0);
         for pair in cycle.windows(2) {
             let (kind, from, to, text) = match reasons[&(pair[0], pair[1])] {

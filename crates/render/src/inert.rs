@@ -23,7 +23,7 @@ pub enum Syntax {
 pub fn inert(text: &str, syntax: Syntax) -> Cow<'_, str> {
     // JSON escapes those of ASCII by itself.
     let is_raw = |c: char| !c.is_ascii() && is_wild(c);
-    if syntax == Syntax::Json && text.contains(is_raw) {
+    if syntax == Syntax::Json && text.lines().any(|line| !line.is_ascii() && line.contains(is_raw)) {
         let escaped = |c: char| if is_raw(c) { format!("\\u{:04x}", u32::from(c)) } else { c.to_string() };
         return Cow::Owned(harmless(&text.chars().map(escaped).collect::<String>(), syntax).into_owned());
     }
@@ -54,10 +54,15 @@ fn harmless(text: &str, syntax: Syntax) -> Cow<'_, str> {
 /// The byte offsets to replace: the second `#` of a command in brackets, the first `:` of a line that begins with `::`.
 fn commands(text: &str, syntax: Syntax) -> Vec<usize> {
     let mut found = Vec::new();
+    let runs_lines = matches!(syntax, Syntax::Text | Syntax::Markup);
+    if !(text.contains("##") || runs_lines && text.contains("::")) {
+        return found;
+    }
+
     for line in text.split_inclusive(['\n', '\r']) {
         let begin = line.as_ptr() as usize - text.as_ptr() as usize;
         let trimmed = line.trim_start();
-        if trimmed.starts_with("::") && matches!(syntax, Syntax::Text | Syntax::Markup) {
+        if runs_lines && trimmed.starts_with("::") {
             found.push(begin + line.len() - trimmed.len());
         }
         let bracketed = line.match_indices('#').filter(|(at, _)| {

@@ -140,9 +140,9 @@ fn orders(
             let earliest = order.iter().rposition(|&other| object.precedes(other, append)).map_or(0, |at| at + 1);
             let latest = order.iter().position(|&other| object.precedes(append, other)).unwrap_or(order.len());
             longer.extend((earliest..=latest).map(|at| [&order[..at], &[append], &order[at..]].concat()));
-        }
-        if longer.len() > MAX_COMBINATIONS {
-            return None;
+            if longer.len() > MAX_COMBINATIONS {
+                return None;
+            }
         }
         orders = longer;
     }

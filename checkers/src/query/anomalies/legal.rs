@@ -48,13 +48,14 @@ impl LegalResults {
         is_legal: impl Fn(&Value) -> Option<bool>,
     ) -> Option<Self> {
         // The read may be wrong only together with later operations.
-        if tried < 2 || is_legal(&object.history.operation(read).output)? {
+        let recorded = &object.history.operation(read).output;
+        if tried < 2 || is_legal(recorded)? {
             return None;
         }
 
         let is_complete = is_exhaustive && tried == candidates.len();
         let mut legal = Self { read, values: BTreeSet::new(), is_complete };
-        for candidate in candidates.into_iter().take(tried) {
+        for candidate in candidates.into_iter().take(tried).filter(|candidate| candidate != recorded) {
             let Some(is_legal) = is_legal(&candidate) else {
                 legal.is_complete = false;
                 // An example may be a result that the model does not support, which says nothing about the next one.

@@ -103,10 +103,13 @@ impl CheckRequest {
         let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
         let mut report = Report { errors, ..Report::new("check") };
         done(&report);
-        self.check_places(&places, inputs, context, |part| {
+        let last = self.check_places(&places, inputs, context, |part| {
             done(&part);
             report.append(part);
         });
+        // Freeing a long history takes a tenth of the time, which the report need not wait for.
+        rayon::spawn(move || drop(last));
+
         // If the limit was reached before the format of any input was recognized, no result has it as its cause.
         // A limit that only kept the keys of the last input from being checked together has cost no verdict.
         let is_complete = report.results.last().is_some_and(|last| {
@@ -121,14 +124,14 @@ impl CheckRequest {
         report
     }
 
-    /// Reads and checks the files of one stream after the other.
+    /// Reads and checks the files of one stream after the other. Returns the data of the last file, unless it continues others.
     pub(crate) fn check_places(
         &self,
         places: &[input::InputPlace],
         how: &Inputs,
         context: &Context,
         mut done: impl FnMut(Report),
-    ) {
+    ) -> Option<Data> {
         let context = &self.reading(context);
         let mut clients = SingleClients::default();
         let mut request = self.clone();
@@ -142,7 +145,11 @@ impl CheckRequest {
                 report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
             }
             done(report);
+            if at + 1 == places.len() {
+                return Some(data);
+            }
         }
+        None
     }
 
     /// Checks the history of one input of the data.
