@@ -31,6 +31,16 @@ fn sarif_is_what_its_schema_says() {
 }
 
 #[test]
+fn a_value_is_no_link_in_sarif() {
+    let history = r#"{"process":1,"f":"write","input":"a","call":1,"return":2}
+{"process":1,"f":"read","output":"[click](https://example.com)","call":3,"return":4}"#;
+    let sarif = Desk::with(&[("h.jsonl", history)]).run("check h.jsonl --report sarif").exits(1).stdout;
+    let sarif: Value = serde_json::from_str(&sarif).unwrap();
+    let text = sarif["runs"][0]["results"][0]["message"]["text"].as_str().unwrap();
+    assert!(text.contains(r"\[click\](") && !text.contains("click]("), "{text}");
+}
+
+#[test]
 fn sarif_has_the_required_properties_and_locates_its_results() {
     for arguments in RUNS {
         let text = report(arguments, "sarif");

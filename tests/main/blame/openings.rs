@@ -12,6 +12,13 @@ pub(super) fn saved(data: &Data) -> Desk {
 }
 
 #[test]
+fn the_life_of_a_simulated_process_is_no_request() {
+    let desk = Desk::new();
+    desk.run("simulate raft --seed 1 --ops 40 --faults none --out run").exits(0);
+    desk.run("analyze run -q").exits(0).says("of all request time").omits("`incarnation`");
+}
+
+#[test]
 fn one_trace_opens_with_its_time_and_its_first_error() {
     let desk = saved(&record(1, |request| {
         request.root(1_000).fails("bad gateway");

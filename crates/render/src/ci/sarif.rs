@@ -33,7 +33,7 @@ fn render(report: &Report, look: &Look) -> String {
     let described = (look.rules)();
     let rules: Value = ids.iter().map(|id| rule(id, &described)).collect();
     let results: Value = wrong.iter().map(|case| result(case, file(case, report), &ids, most)).collect();
-    let notice = |level: &str, text: String| json!({"level": level, "message": {"text": text}});
+    let notice = |level: &str, text: String| json!({"level": level, "message": message(text)});
     let errors = report.errors.iter().map(|error| notice("error", error.to_string()));
     let cut = (found > MOST).then(|| {
         let (kept, found) = (count(MOST as u64), count(found as u64));
@@ -103,7 +103,7 @@ fn result(case: &Case<'_>, (uri, line): (String, u64), ids: &[&str], most: usize
         "ruleId": case.rule,
         "ruleIndex": ids.iter().position(|id| *id == case.rule),
         "level": case.level().id(),
-        "message": {"text": text.unwrap_or_else(|| format!("{}: {}", case.name, case.answer.id()))},
+        "message": message(text.unwrap_or_else(|| format!("{}: {}", case.name, case.answer.id()))),
         "locations": [location],
     });
     if !case.fingerprint.is_empty() {
@@ -117,6 +117,14 @@ fn result(case: &Case<'_>, (uri, line): (String, u64), ids: &[&str], most: usize
         Weight::Counts | Weight::Found | Weight::Tolerated => {}
     }
     result
+}
+
+/// Viewers show `[text](target)` as a link, even in plain text (SARIF 2.1.0, §3.11.6).
+fn message(mut text: String) -> Value {
+    if text.contains("](") {
+        text = text.replace('\\', "\\\\").replace('[', "\\[").replace(']', "\\]");
+    }
+    json!({"text": text})
 }
 
 /// A path as a relative reference or a `file:` URI, without `.` and `..` where possible.
