@@ -192,6 +192,9 @@ fn from_a_serial_test_to_a_race_and_its_harm() {
 
 #[test]
 fn from_a_test_of_a_store_to_a_counterexample() {
+    if std::env::var_os("CAUSET_PYPI").is_none() {
+        return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
+    }
     skip_without!(&["python3"]);
     follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
 }
