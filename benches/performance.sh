@@ -7,7 +7,7 @@ shift
 scripts=$(dirname "$0")/processes
 
 "$causet" --version
-for rows in 'kv, published' 'etcd, published' 'kv, 1M' '100,000 transactions' '1M spans'; do
+for rows in 'kv, published' 'etcd, published' 'kv, 1M' '100,000 transactions' 'two threads' '1M spans'; do
     python3 -B "$scripts/peers.py" "$causet" --only "$rows" "$@"
 done
 

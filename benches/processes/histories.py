@@ -39,6 +39,27 @@ class History:
         return map(encode, rows)
 
 
+@dataclass(frozen=True)
+class InEdn(History):
+    """Transactions without timeouts, as Jepsen writes them."""
+
+    def lines(self, seed: int) -> Iterator[str]:
+        rows = [json.loads(line) for line in super().lines(seed)]
+        calls = [(row["call"], "invoke", row["process"], row["input"]) for row in rows]
+        returns = [(row["return"], "ok", row["process"], row["output"]) for row in rows]
+        for index, (time, kind, process, steps) in enumerate(sorted(calls + returns)):
+            fields = f":index {index}, :time {time}, :type :{kind}, :process {process.removeprefix('c')}"
+            yield f"{{{fields}, :f :txn, :value {edn(steps)}}}"
+
+
+def edn(item: Any) -> str:
+    if isinstance(item, list):
+        return f"[{' '.join(map(edn, item))}]"
+    if isinstance(item, str):
+        return f":{item}"
+    return "nil" if item is None else str(item)
+
+
 def value(shape: History, rng: random.Random, number: int) -> int:
     return rng.randrange(shape.values) if shape.values else number
 

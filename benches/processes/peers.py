@@ -9,8 +9,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Literal
 
-from harness import Bench, Command, Run, bench, existing, measure, parser
-from histories import History
+from harness import Bench, Command, Run, Shape, bench, existing, measure, parser
+from histories import History, InEdn
 from traces import Traces
 
 # CPU seconds: for the searches that may not end, and for everything else.
@@ -27,10 +27,17 @@ FROM ({}) GROUP BY name"""
 FROM_PARQUET = """
 SELECT name, status_code AS code, end_time_unix_nano - start_time_unix_nano AS duration FROM read_parquet('{}')"""
 FROM_JSON = """
-SELECT s.name AS name, s.status.code AS code, s.endTimeUnixNano - s.startTimeUnixNano AS duration
+SELECT s.name AS name, s.status.code AS code, s.endTimeUnixNano::UBIGINT - s.startTimeUnixNano::UBIGINT AS duration
 FROM (SELECT unnest(c.spans) AS s FROM (SELECT unnest(r.scopeSpans) AS c FROM (SELECT unnest(resourceSpans) AS r
-FROM read_json('{}', format = 'newline_delimited', columns = {{resourceSpans: 'STRUCT(scopeSpans STRUCT(spans STRUCT(
+FROM """
+# DuckDB infers the types from a sample, or is told them. The faster way counts.
+FROM_SAMPLED_JSON = FROM_JSON + "read_ndjson('{}', sample_size = 20))))"
+FROM_TYPED_JSON = (
+    FROM_JSON
+    + """
+read_json('{}', format = 'newline_delimited', columns = {{resourceSpans: 'STRUCT(scopeSpans STRUCT(spans STRUCT(
 name VARCHAR, status STRUCT(code INTEGER), startTimeUnixNano UBIGINT, endTimeUnixNano UBIGINT)[])[])[]'}}))))"""
+)
 
 
 @dataclass
@@ -98,13 +105,16 @@ class Comparison:
         self.agree(run, sum(row["count"] for row in rows), MILLION.spans)
         return run, by_operation(rows)
 
-    def beside_duckdb(self, name: str, ours: Run, counts: object, source: str, path: Path) -> None:
+    def beside_duckdb(self, name: str, ours: Run, counts: object, sources: list[str], path: Path) -> None:
         if not self.duckdb:
             return show(name, ours, "")
-        query = "SET threads = 1;" + STATISTICS.format(source.format(str(path).replace("'", "''")))
-        peer, output = self.best([self.duckdb, "-no-init", "-json", "-c", query])
-        self.agree(ours, counts, by_operation(json.loads(output or "[]")))
-        show(name, ours, f"{MILLION.spans:,} spans", ("DuckDB", peer))
+        ways = []
+        for source in sources:
+            query = "SET threads = 1;" + STATISTICS.format(source.format(str(path).replace("'", "''")))
+            peer, output = self.best([self.duckdb, "-no-init", "-json", "-c", query])
+            self.agree(ours, counts, by_operation(json.loads(output or "[]")))
+            ways.append(peer)
+        show(name, ours, f"{MILLION.spans:,} spans", ("DuckDB", min(ways, key=lambda way: way.cpu)))
 
 
 def by_operation(rows: list[dict[str, Any]]) -> dict[str, tuple[int, int]]:
@@ -232,6 +242,16 @@ def strongest(c: Comparison, name: str) -> None:
     show_growth(name, small, large, "unknown" if "unknown" in verdicts else "decided")
 
 
+def two_threads(c: Comparison, name: str, *, shape: Shape, flags: tuple[str, ...]) -> None:
+    """Wall-clock time, so it needs two idle cores."""
+    command: Command = [c.bench.binary, "check", c.bench.file(shape), *flags, "--threads"]
+    runs = [measure([*command, threads], LIMIT, c.bench.scratch) for _ in range(RUNS) for threads in ("1", "2")]
+    for run in runs:
+        c.agree(run, run.code, 0)
+    one, two = (min(run.wall for run in runs[first::2]) for first in (0, 1))
+    print(f"{name:<58} {two * 1000:9,.1f} ms of wall-clock time, {one / two:.2f}x as fast as one thread", flush=True)
+
+
 def root_names(c: Comparison, name: str, *, verb: str) -> None:
     runs = []
     for names in (1_000, 10_000):
@@ -244,7 +264,7 @@ def root_names(c: Comparison, name: str, *, verb: str) -> None:
 def analyze(c: Comparison, name: str) -> None:
     lines = c.bench.file(MILLION)
     from_json, expected = c.counts("analyze", lines)
-    c.beside_duckdb(f"{name}, JSON lines", from_json, expected, FROM_JSON, lines)
+    c.beside_duckdb(f"{name}, JSON lines", from_json, expected, [FROM_SAMPLED_JSON, FROM_TYPED_JSON], lines)
     from_parquet, counts = c.counts("analyze", c.bench.converted(lines, "parquet"))
     c.agree(from_parquet, counts, expected)
     show(f"{name}, Parquet", from_parquet, f"{MILLION.spans:,} spans", ("Causet from JSON lines", from_json))
@@ -253,7 +273,7 @@ def analyze(c: Comparison, name: str) -> None:
 def query(c: Comparison, name: str) -> None:
     parquet = c.bench.converted(c.bench.file(MILLION), "parquet")
     run, counts = c.counts("query", parquet, "--by", "operation")
-    c.beside_duckdb(name, run, counts, FROM_PARQUET, parquet)
+    c.beside_duckdb(name, run, counts, [FROM_PARQUET], parquet)
 
 
 def rows() -> dict[str, Callable[[Comparison, str], None]]:
@@ -288,6 +308,12 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
     ):
         result[f"{shape.model}, {shape.operations:,} transactions, {level}"] = partial(elle, shape=shape, level=level)
     return result | {
+        "two threads, a million kv operations": partial(
+            two_threads, shape=History("kv", 1_000_000, 50, 1_000), flags=("--model", "kv")
+        ),
+        "two threads, 100,000 list-append transactions in EDN": partial(
+            two_threads, shape=InEdn("list-append", 100_000), flags=("--property", "serializable")
+        ),
         "sequential, 50 clients, 1,000 keys, 10,000 operations": partial(
             valid, shape=History("kv", 10_000, 50, 1_000), level="sequential"
         ),
