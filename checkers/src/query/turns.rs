@@ -7,7 +7,7 @@ use super::{Prepared, Query, QueryError};
 use crate::budget::Budget;
 use crate::properties::Standing;
 use crate::properties::linearizability::is_per_key;
-use crate::verdict::{CauseKind, Outcome, Verdict};
+use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
@@ -55,7 +55,8 @@ impl Prepared<'_> {
 /// Whether more steps may tell more.
 fn may_improve(outcome: &Outcome) -> bool {
     match &outcome.verdict {
-        Verdict::Unknown(cause) => cause.kind == CauseKind::Steps,
+        // The searches for a start or an excuse report a lack of steps as missing data.
+        Verdict::Unknown(cause) => cause.kind != CauseKind::Memory,
         Verdict::Violated(_) => !outcome.unknown.is_empty(),
         holds @ Verdict::Holds(_) => is_per_key(holds),
     }
@@ -63,6 +64,10 @@ fn may_improve(outcome: &Outcome) -> bool {
 
 /// A round that is stopped must not lose a verdict of the one before.
 fn better(new: Outcome, old: Option<Outcome>) -> Outcome {
-    let is_unknown = |outcome: &Outcome| matches!(outcome.verdict, Verdict::Unknown(_));
-    old.filter(|old| is_unknown(&new) && !is_unknown(old)).unwrap_or(new)
+    match &new.verdict {
+        Verdict::Unknown(Cause { kind: CauseKind::Timeout | CauseKind::Cancelled, .. }) => {
+            old.filter(|old| !matches!(old.verdict, Verdict::Unknown(_))).unwrap_or(new)
+        }
+        _ => new,
+    }
 }

@@ -9,8 +9,8 @@ use crate::{oracle, sized};
 use causet_checkers::explain::{self, AnomalyName, Conclusion, StepView, Style};
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model};
-use causet_checkers::properties::implies;
-use causet_checkers::verdict::Verdict;
+use causet_checkers::properties::{Standing, implies};
+use causet_checkers::verdict::{Cause, CauseKind, Verdict};
 use causet_checkers::{Query, prepare};
 use std::collections::BTreeSet;
 
@@ -463,14 +463,16 @@ const LEVELS: [&str; 13] = [
 /// One level never finishes: it uses up its steps in the first round, and all the time in the next.
 #[test]
 fn a_hard_level_takes_no_verdict_from_the_others() {
-    use causet_checkers::verdict::{Cause, CauseKind};
-
     for seed in 0..cases() as u64 / 500 {
         let history = history(&mut Random(seed ^ 0x7E57), seed % 4 > 0);
         let hard = LEVELS[seed as usize % LEVELS.len()];
         let query = Query { model: Some("kv"), start_is_known: true, ..Query::default() };
         let prepared = prepare(&history, &query).unwrap();
         let expected = prepared.levels();
+
+        let answers = |levels: &[Standing]| Vec::from_iter(levels.iter().map(|level| level.holds));
+        let undisturbed = prepared.levels_in_turns(u64::MAX, |prepared, level| prepared.check(level).unwrap());
+        assert_eq!(answers(&undisturbed.unwrap()), answers(&expected), "case {seed}");
 
         let turns = std::cell::Cell::new(0);
         let levels = prepared.levels_in_turns(u64::MAX, |prepared, level| {

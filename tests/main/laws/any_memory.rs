@@ -308,3 +308,11 @@ fn a_filter_takes_a_route_or_any_name_that_it_replaces() {
         assert_eq!(report.analysis.tables.unwrap().operations[0].operation, format!("GET /articles/{shown}"));
     }
 }
+
+#[test]
+fn the_route_of_a_server_does_not_rename_its_calls() {
+    let served = Sketch::new(1, "GET /ann/notes", MS, 9 * MS).of("web", SERVER).with("http.route", "/{owner}/{repo}");
+    let call = Sketch::new(2, "GET /v1/rates", 2 * MS, 7 * MS).of("web", crate::kit::CLIENT).below(&served);
+    let desk = Desk::with(&[("head", &*(served.line() + &call.line()))]);
+    desk.run("analyze head").exits(0).says_all(&["GET /{owner}/{repo}", "GET /v1/rates"]);
+}

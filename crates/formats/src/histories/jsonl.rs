@@ -85,10 +85,17 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         }
     } else {
         let (is_own, mut lines) = (assembly.mapper.is_own(), Lines::new(source));
+        let mut noted_fields = 0;
         let mut take = |at: At, line: Line<'_>| match line {
             Line::Own(says) => assembly.own_line(at, says),
             Line::Other(document) => add(&mut assembly, at, document, &[]),
-            Line::PassedOver(record) => assembly.mapper.unused.note_passed_over(at, &record),
+            // Only the first in the file counts, because the chunks depend on the number of threads.
+            Line::PassedOver { record, fields } => {
+                if fields & !noted_fields != 0 {
+                    noted_fields |= fields;
+                    assembly.mapper.unused.note_passed_over(at, &record);
+                }
+            }
             Line::Comment => into.ignored.logs += 1,
         };
         let parser = Parser { is_own, nesting: options.limits.nesting, caches: Mutex::default() };
@@ -123,8 +130,11 @@ fn is_plain(text: &[u8]) -> bool {
 enum Line<'a> {
     Own(Says<'a>),
     Other(Result<Value, String>),
-    /// Comes beside an own line that has a further field for the first time in its chunk.
-    PassedOver(Value),
+    /// Comes beside an own line that has a further field for the first time in its chunk. `fields` has a bit for each.
+    PassedOver {
+        record: Value,
+        fields: u16,
+    },
     Comment,
 }
 
@@ -261,18 +271,19 @@ fn parse_lines<'a>(
         let start = (at.byte - first.byte) as usize;
         let text = text.and_then(|text| text.get(start..start + line.len()));
         let text = text.or_else(|| str::from_utf8(line).ok());
-        let before = passed_over;
+        let mut fields = 0;
         let says = match text {
-            Some(text) if is_own => parse_line(Tokens::new(text, nesting), strings, &mut passed_over),
+            Some(text) if is_own => parse_line(Tokens::new(text, nesting), strings, &mut fields),
             _ => None,
         };
         match says {
             Some(says) => {
                 take(at, Line::Own(says));
-                if passed_over != before
+                if fields & !passed_over != 0
                     && let (_, Line::Other(Ok(record))) = other_line(at, line, nesting)
                 {
-                    take(at, Line::PassedOver(record));
+                    passed_over |= fields;
+                    take(at, Line::PassedOver { record, fields });
                 }
             }
             None => {

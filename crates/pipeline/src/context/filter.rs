@@ -302,11 +302,11 @@ impl Filter {
         let mut operations = Vec::new();
         for asked in &self.operations {
             let meant = || names.iter().filter(|name| means_operation(asked, &name.guessed));
-            let is_shown = names.iter().any(|name| name.shown == *asked && name.shown != name.guessed);
-            if is_shown || meant().all(|name| name.shown == name.guessed) {
+            if meant().all(|name| name.shown == name.guessed) {
                 operations.push(asked.clone());
             } else {
-                operations.extend(BTreeSet::from_iter(meant().map(|name| name.shown.clone())));
+                let named = names.iter().filter(|name| name.shown == *asked);
+                operations.extend(BTreeSet::from_iter(meant().chain(named).map(|name| name.shown.clone())));
             }
         }
         Self { operations, ..self.clone() }

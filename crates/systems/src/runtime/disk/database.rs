@@ -69,7 +69,11 @@ fn definition(name: &str) -> TableDefinition<'_, &'static [u8], &'static [u8]> {
 impl Head {
     fn read(table: &impl ReadableTable<(), &'static [u8]>) -> Result<Self, redb::Error> {
         let head = table.get(())?.and_then(|row| postcard::from_bytes(row.value()).ok());
-        head.ok_or_else(|| corrupt("its head is missing"))
+        match head {
+            None => Err(corrupt("its head is missing")),
+            Some(Self { is_torn: true, .. }) => Err(corrupt("it has only a part of its last commit")),
+            Some(head) => Ok(head),
+        }
     }
 
     fn write(&self, transaction: &redb::WriteTransaction) -> Result<(), redb::Error> {
@@ -99,12 +103,8 @@ impl Database {
         let file = attempt(|| Ok(builder.open(&path)?))?;
 
         let database = Self { file, path, folder };
-        let head = attempt(|| database.head())?;
-        if head.folder != folder {
+        if attempt(|| database.head())?.folder != folder {
             return Err(io::Error::other(format!("{FILE}: it is the database of another folder")));
-        }
-        if head.is_torn {
-            return attempt(|| Err(corrupt("it has only a part of its last commit")));
         }
         Ok(database)
     }

@@ -5,7 +5,7 @@
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
-use super::routes::{RecordedRoute, Routes, recorded_routes};
+use super::routes::{Owner, RecordedRoute, Routes, recorded_routes};
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES, NameTemplate, SEVERAL_NAMES};
 use crate::semconv;
 use crate::store::synopsis::Name;
@@ -16,8 +16,9 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Begins the last part of a [`Name`] that has a route in the place of a server, whose name can't contain a slash.
-const ROUTE_PREFIX: &str = "route/";
+/// These begin the last part of a [`Name`] that has a route in the place of a server, whose name can't contain a slash.
+const SERVED_ROUTE: &str = "served/";
+const CALLED_ROUTE: &str = "called/";
 
 /// By the length of the longest id: how many names must differ only in it. Small numbers are often versions, shards or
 /// status codes.
@@ -154,13 +155,12 @@ impl Renaming {
             return BTreeSet::new();
         }
 
-        let unread = store.synopsis().into_iter().flat_map(|all| &all.names);
-        let unread = unread.map(|[service, _, name, _]| [service.as_str(), name]);
-        let recorded: foldhash::HashSet<[&str; 2]> =
-            store.iter().map(|span| [span.service_text(), span.name_text()]).chain(unread).collect();
-        let renamed = |[service, name]: [&str; 2]| {
+        let unread = store_of_names(store.synopsis().into_iter().flat_map(|all| &all.names));
+        let recorded: foldhash::HashSet<(Owner<'_>, &str)> =
+            store.iter().chain(unread.iter()).map(|span| (Owner::of(span), span.name_text())).collect();
+        let renamed = |(owner, name): (Owner<'_>, &str)| {
             let guessed = self.templates.of(name).map_or(name, String::as_str).to_owned();
-            Renamed { shown: self.routes.name(service, name).unwrap_or_else(|| guessed.clone()), guessed }
+            Renamed { shown: self.routes.name(owner, name).unwrap_or_else(|| guessed.clone()), guessed }
         };
         recorded.into_iter().map(renamed).collect()
     }
@@ -232,7 +232,7 @@ pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
 
     for RecordedRoute { span, route } in recorded_routes(store) {
         let namespace = namespace(store, &store.resources[span.resource_id().index()]).unwrap_or_default();
-        let route = format!("{ROUTE_PREFIX}{route}");
+        let route = format!("{}{route}", if Owner::of(span).is_client { CALLED_ROUTE } else { SERVED_ROUTE });
         telling.insert([span.service_text(), namespace, span.name_text(), &route].map(str::to_owned));
     }
     telling
@@ -241,14 +241,16 @@ pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
 /// A store with a span for each name.
 #[doc(hidden)]
 pub fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
+    const UNSPECIFIED: i32 = 0;
     const CLIENT: i32 = 3;
     let mut builder = StoreBuilder::new();
     for (id, [service, namespace, name, server]) in (1..).zip(names.collect::<BTreeSet<_>>()) {
         let resource = builder.resource_of(&[("service.name", service), ("service.namespace", namespace)]);
         let name = builder.string(name);
-        let (kind, key, value) = match server.strip_prefix(ROUTE_PREFIX) {
-            Some(route) => (0, semconv::ROUTE[0], route.to_owned()),
-            None => (CLIENT, "url.full", format!("http://{server}")),
+        let (kind, key, value) = match (server.strip_prefix(SERVED_ROUTE), server.strip_prefix(CALLED_ROUTE)) {
+            (Some(route), _) => (UNSPECIFIED, semconv::ROUTE[0], route.to_owned()),
+            (_, Some(route)) => (CLIENT, semconv::ROUTE[0], route.to_owned()),
+            _ => (if server.is_empty() { UNSPECIFIED } else { CLIENT }, "url.full", format!("http://{server}")),
         };
         let attribute = (builder.string(key), Any::Str(builder.string(&value)));
         let attributes = builder.rows(&[attribute]);

@@ -1,6 +1,6 @@
 //! Replaces the concrete path in the name of a span by its declared route: `GET /articles/winter` becomes `GET /articles/{slug}`.
 //!
-//! A route that one span declares in `http.route` or `url.template` applies to all spans of its service, on both sides of a
+//! A route that one span declares in `http.route` or `url.template` applies to all spans of its [`Owner`], on both sides of a
 //! comparison. Otherwise adding the attribute would look like a change of traffic. The user's list comes second.
 //!
 //! A route applies only if it matches the path segment by segment. So `/api/*` of a servlet, or the relative route of a mounted
@@ -9,7 +9,7 @@
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles};
 use crate::semconv;
 use crate::store::spans::SpanTraits;
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -55,13 +55,26 @@ fn routed(name: &str, route: &str) -> String {
     Vec::from_iter(name.split(' ').map(|other| if other == word { &*route } else { other })).join(" ")
 }
 
+/// The calls that a service makes, or else its other spans. A server's `/{owner}/{repo}` says nothing about its call to `/v1/rates`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Owner<'a> {
+    pub service: &'a str,
+    pub is_client: bool,
+}
+
+impl<'a> Owner<'a> {
+    pub(super) fn of(span: StoredSpan<'a>) -> Self {
+        Self { service: span.service_text(), is_client: span.kind() == SpanKind::Client }
+    }
+}
+
 /// A span that declares a route for the concrete path in its name.
 pub(super) struct RecordedRoute<'a> {
     pub span: StoredSpan<'a>,
     pub route: &'a str,
 }
 
-/// One for each service and route: that with the least name. O(names) if there are none; otherwise O(spans).
+/// One for each owner and route: that with the least name. O(names) if there are none; otherwise O(spans).
 pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
     let keys = store.keys(semconv::ROUTE);
     let names = store.traits.iter().map(|traits| traits.name).filter(|_| !keys.is_empty());
@@ -71,13 +84,13 @@ pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
     for span in store.iter().take_while(|_| !paths.is_empty()) {
         if let Some(&path) = paths.get(&span.name())
             && let Some(Any::Str(route)) = keys.iter().find_map(|key| span.attribute(*key))
-            && seen.insert((span.service(), span.name(), route))
+            && seen.insert((Owner::of(span), span.name(), route))
             && matches(store.text(route), path)
         {
             let route = if has_parameter(store.text(route)) { store.text(route) } else { path };
             // Some libraries record the concrete path as the route.
             if has_parameter(route) || ids::template(route, IdStyles::Numeric).is_none() {
-                let example: &mut StoredSpan<'_> = examples.entry((span.service_text(), route)).or_insert(span);
+                let example: &mut StoredSpan<'_> = examples.entry((Owner::of(span), route)).or_insert(span);
                 *example = std::cmp::min_by_key(*example, span, |span| span.name_text());
             }
         }
@@ -85,13 +98,28 @@ pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
     examples.into_iter().map(|((_, route), span)| RecordedRoute { span, route }).collect()
 }
 
+/// The routes that the spans of one owner declare.
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct Recorded {
+    with_parameters: BTreeSet<String>,
+    /// The paths that are their own route, such as `/articles/new` beside `/articles/{slug}`.
+    literal: BTreeSet<String>,
+}
+
+impl Recorded {
+    fn route(&self, path: &str) -> Option<&String> {
+        // Like most routers, prefer a literal segment to a parameter.
+        let parameters = |route: &&String| Vec::from_iter(route.trim_matches('/').split('/').map(has_parameter));
+        let best = self.with_parameters.iter().filter(|route| matches(route, path)).min_by_key(parameters);
+        best.filter(|_| !self.literal.contains(path))
+    }
+}
+
 /// The declared routes.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Routes {
-    /// By service: the recorded routes with parameters.
-    recorded: BTreeMap<String, BTreeSet<String>>,
-    /// By service: the paths that are their own route, such as `/articles/new` beside `/articles/{slug}`.
-    literal: BTreeMap<String, BTreeSet<String>>,
+    /// By service, and then by [`Owner::is_client`].
+    recorded: BTreeMap<String, [Recorded; 2]>,
     pub listed: Vec<String>,
 }
 
@@ -99,9 +127,11 @@ impl Routes {
     pub(super) fn recorded_in(stores: &[&SpanStore]) -> Self {
         let mut routes = Self::default();
         for RecordedRoute { span, route } in stores.iter().flat_map(|store| recorded_routes(store)) {
-            let by_service = if has_parameter(route) { &mut routes.recorded } else { &mut routes.literal };
-            by_service.entry(span.service_text().to_owned()).or_default().insert(route.to_owned());
+            let Owner { service, is_client } = Owner::of(span);
+            let own = &mut routes.recorded.entry(service.to_owned()).or_default()[usize::from(is_client)];
+            if has_parameter(route) { &mut own.with_parameters } else { &mut own.literal }.insert(route.to_owned());
         }
+        routes.recorded.retain(|_, owners| owners.iter().any(|own| !own.with_parameters.is_empty()));
         routes
     }
 
@@ -109,54 +139,60 @@ impl Routes {
         self.recorded.is_empty() && self.listed.is_empty()
     }
 
-    fn route(&self, service: &str, name: &str) -> Option<&String> {
+    fn route(&self, owner: Owner<'_>, name: &str) -> Option<&String> {
         let (_, path) = concrete_path(name)?;
-        let is_literal = self.literal.get(service).is_some_and(|paths| paths.contains(path));
-        let recorded = self.recorded.get(service).filter(|_| !is_literal).into_iter().flatten();
-        // Like most routers, prefer a literal segment to a parameter.
-        let parameters = |route: &&String| Vec::from_iter(route.trim_matches('/').split('/').map(has_parameter));
-        let recorded = recorded.filter(|route| matches(route, path)).min_by_key(parameters);
+        let recorded = self.recorded.get(owner.service).and_then(|all| all[usize::from(owner.is_client)].route(path));
         recorded.or_else(|| self.listed.iter().find(|route| matches(route, path)))
     }
 
     /// The name of a span, if its route is declared.
-    pub(super) fn name(&self, service: &str, name: &str) -> Option<String> {
-        self.route(service, name).map(|route| routed(name, route))
+    pub(super) fn name(&self, owner: Owner<'_>, name: &str) -> Option<String> {
+        self.route(owner, name).map(|route| routed(name, route))
     }
 
-    /// Drops the routes that were not applied to a reference, given its services and operations.
+    /// Drops the routes that a reference has paths for, but no name with, given its services and operations.
     pub(super) fn follow<'a>(&mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) {
-        let names: BTreeSet<&str> = reference.clone().map(|[_, name]| name).collect();
+        let words = reference.clone().flat_map(|[_, name]| name.split(' '));
+        let applied: BTreeSet<&str> = words.map(|word| word.trim_start_matches('/')).collect();
+
         let mut unapplied = BTreeSet::new();
         for [service, name] in reference {
             // The reference may have a guessed id, and the namespace in the name of its service.
             let name = name.replace(ID_PLACEHOLDER, "0");
-            let unqualified = || self.route(service.split_once('/')?.1, &name);
-            let route = self.route(service, &name).or_else(unqualified);
-            unapplied.extend(route.filter(|route| !names.contains(&*routed(&name, route))).cloned());
+            for service in [Some(service), service.split_once('/').map(|(_, plain)| plain)].into_iter().flatten() {
+                let routes = [false, true].map(|is_client| self.route(Owner { service, is_client }, &name));
+                let routes = routes.into_iter().flatten();
+                unapplied.extend(routes.filter(|route| !applied.contains(route.trim_start_matches('/'))).cloned());
+            }
         }
 
         self.listed.retain(|route| !unapplied.contains(route));
-        self.recorded.values_mut().for_each(|routes| routes.retain(|route| !unapplied.contains(route)));
+        for own in self.recorded.values_mut().flatten() {
+            own.with_parameters.retain(|route| !unapplied.contains(route));
+        }
     }
 }
 
 /// The names that routes give to the spans of a store.
 pub(super) struct RoutedNames {
-    /// By service and recorded name.
-    names: HashMap<(Sym, Sym), String>,
+    /// By service, kind and recorded name.
+    names: HashMap<(Sym, SpanKind, Sym), String>,
 }
 
 impl RoutedNames {
     pub(super) fn new(store: &SpanStore, routes: &Routes) -> Self {
-        let spans = store.iter().take_while(|_| !routes.is_empty());
-        let operations: HashSet<(Sym, Sym)> = spans.map(|span| (span.service(), span.name())).collect();
-        let routed = |(service, name)| Some(((service, name), routes.name(store.text(service), store.text(name))?));
-        Self { names: operations.into_iter().filter_map(routed).collect() }
+        let mut seen = HashSet::default();
+        let spans = store.iter().take_while(|_| !routes.is_empty()).filter(|span| seen.insert(Self::key(*span)));
+        let routed = |span| Some((Self::key(span), routes.name(Owner::of(span), span.name_text())?));
+        Self { names: spans.filter_map(routed).collect() }
+    }
+
+    fn key(span: StoredSpan<'_>) -> (Sym, SpanKind, Sym) {
+        (span.service(), span.kind(), span.name())
     }
 
     fn of(&self, span: StoredSpan<'_>) -> Option<&str> {
-        self.names.get(&(span.service(), span.name())).map(String::as_str).filter(|name| *name != span.name_text())
+        self.names.get(&Self::key(span)).map(String::as_str).filter(|name| *name != span.name_text())
     }
 
     pub(super) fn all(&self) -> BTreeSet<&str> {
@@ -195,11 +231,13 @@ impl RoutedNames {
 
 #[cfg(test)]
 mod tests {
-    use super::Routes;
+    use super::{Owner, Routes};
 
     #[test]
     fn a_route_replaces_only_a_concrete_path_that_it_matches() {
-        let named = |name, route: &str| Routes { listed: vec![route.to_owned()], ..Routes::default() }.name("", name);
+        let owner = Owner { service: "web", is_client: false };
+        let named =
+            |name, route: &str| Routes { listed: vec![route.to_owned()], ..Routes::default() }.name(owner, name);
         for route in ["/a/{slug}", "/a/:slug", "/a/<str:slug>/", "/a/[slug]", "/a/w{rest}"] {
             assert_eq!(named("GET /a/winter?page=2 ok", route), Some(format!("GET {route} ok")));
         }
