@@ -25,8 +25,8 @@ async function take(name, address, selector, act) {
 report([...STALE_READ, "--out", "run"], folder);
 await take("why", report(["why", "run"], folder), "#why", async () => {});
 await take("space-time", report(["why", "run"], folder), "#why figure", async (page) => {
-  await page.locator("#why .story li").nth(4).focus();
-  await page.addStyleTag({ content: "#why figure button{display:none}" });
+  // The README has neither the numbered steps of the explanation nor the controls.
+  await page.addStyleTag({ content: "#why figure>:not(:has(svg)),#why figure .number{display:none}#why figure .step circle{r:5px}" });
 });
 await take("history", report(["check", "run/history.jsonl", "--model", "kv"], folder), "#history", (page) => page.locator("#history").getByLabel("Zoom in").click());
 await take("traces", report(INCIDENT), "#traces", async (page) => {
