@@ -10,6 +10,7 @@ use super::kind::Kind;
 use super::suspects::Suspects;
 use crate::outcome::UnreadField;
 use crate::stream::at::At;
+use crate::syntax::strings::Strings;
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
 use causet_checkers::vocabulary::fields::OWN;
@@ -50,6 +51,8 @@ pub(super) struct Events {
     functions: Vec<Option<Arc<str>>>,
     /// The clients with a keyword as their name that have a pending call.
     keyword_calls: BTreeSet<Arc<str>>,
+    /// The names of micro-operations, which all transactions share.
+    names: Strings,
     is_literal: bool,
     inventory: Inventory,
 }
@@ -63,10 +66,22 @@ impl Events {
             KeyMode::Tuple => Some(true),
             KeyMode::None => Some(false),
         };
-        let (held, calls, messages, functions, keyword_calls, keyed) = Default::default();
+        let (held, calls, messages, functions, keyword_calls, keyed, names) = Default::default();
         let is_literal = source.options().is_literal;
         let inventory = Inventory::new(source.options().ignored().cloned());
-        Self { keyed, tuples, invoked: false, held, calls, messages, functions, keyword_calls, is_literal, inventory }
+        Self {
+            keyed,
+            tuples,
+            invoked: false,
+            held,
+            calls,
+            messages,
+            functions,
+            keyword_calls,
+            names,
+            is_literal,
+            inventory,
+        }
     }
 
     /// The fields of the records that Jepsen does not define.
@@ -91,7 +106,7 @@ impl Events {
         {
             self.functions.push(event.function.clone());
         }
-        let transaction = name_micro_operations(&mut event);
+        let transaction = name_micro_operations(&mut event, &mut self.names);
         // Jepsen's long-fork workload calls its transactions `read` and `write`.
         if transaction && event.function.as_deref().is_none_or(|name| matches!(name, "read" | "write")) {
             event.function = Some("txn".into());
@@ -298,7 +313,7 @@ fn in_lower_case(function: &str) -> Cow<'_, str> {
 }
 
 /// The name of a micro-operation, as the models expect it.
-fn micro_name(item: &Value) -> Option<&str> {
+fn micro_name(item: &Value) -> Option<&'static str> {
     let [name, _, ..] = item.as_list()? else { return None };
     match name.as_str()?.trim_start_matches(':') {
         "r" | "read" => Some("r"),
@@ -347,29 +362,34 @@ fn is_transaction(value: &Value) -> bool {
 
 /// Normalizes the names of micro-operations in a value or in a `[key value]` pair. Returns whether the value is a
 /// transaction.
-fn name_micro_operations(event: &mut Event) -> bool {
+fn name_micro_operations(event: &mut Event, names: &mut Strings) -> bool {
     let named = event.function.as_deref() == Some("txn");
     if is_transaction(&event.value) {
-        event.value = renamed(&event.value);
+        rename(&mut event.value, names);
         return true;
     }
-    if let Some((key, inner)) = event.value.as_pair()
-        && is_transaction(inner)
-    {
-        event.value = Value::list([key.clone(), renamed(inner)]);
+    if event.value.as_pair().is_some_and(|(_, inner)| is_transaction(inner)) {
+        rename(&mut items_mut(&mut event.value)[1], names);
         return false;
     }
     // A transaction with unknown or no micro-operations is not a `[key value]` pair either.
     named && event.value.as_list().is_some_and(|items| items.iter().all(|item| item.as_list().is_some()))
 }
 
-fn renamed(transaction: &Value) -> Value {
-    let items = transaction.as_list().unwrap_or_default();
-    Value::list(items.iter().map(|item| {
-        let parts = item.as_list().unwrap_or_default();
-        let name = micro_name(item).map_or_else(|| parts[0].clone(), Value::str);
-        Value::list(std::iter::once(name).chain(parts[1..].iter().cloned()))
-    }))
+/// Changes the transaction in place. Another thread may have parsed it, and to free its memory would block that thread's allocator.
+fn rename(transaction: &mut Value, names: &mut Strings) {
+    for item in items_mut(transaction) {
+        if let Some(name) = micro_name(item) {
+            items_mut(item)[0] = Value::Str(names.get(name));
+        }
+    }
+}
+
+fn items_mut(list: &mut Value) -> &mut [Value] {
+    match list {
+        Value::List(items) => Arc::make_mut(items),
+        _ => &mut [],
+    }
 }
 
 /// A transaction as it was called: nothing was read yet.

@@ -16,38 +16,50 @@ type Pairs = Vec<(Value, Value)>;
 /// The maps at the beginning of a chunk.
 #[derive(Default)]
 struct Parsed {
-    maps: Vec<(At, Pairs)>,
+    maps: Vec<Map>,
+    /// The pairs of all maps. If each had a vector, the thread that frees them would block the allocator of the one that parses.
+    pairs: Pairs,
     /// The line after them, if the chunk has one.
     other: Option<At>,
+}
+
+struct Map {
+    at: At,
+    pairs: usize,
 }
 
 /// Passes on the maps at the beginning of some lines, in order. Returns the number of bytes that they take.
 pub(super) fn leading_maps(lines: Chunk<'_>, nesting: usize, mut take: impl FnMut(At, Pairs) + Send) -> usize {
     let first_other: OnceLock<At> = OnceLock::new();
     let mut store = |parsed: &mut Parsed| {
-        let Parsed { maps, other } = std::mem::take(parsed);
+        let (maps, mut pairs, other) = (parsed.maps.drain(..), parsed.pairs.drain(..), parsed.other.take());
         if first_other.get().is_none() {
-            maps.into_iter().for_each(|(at, pairs)| take(at, pairs));
+            maps.for_each(|map| take(map.at, pairs.by_ref().take(map.pairs).collect()));
             other.into_iter().for_each(|at| _ = first_other.set(at));
         }
     };
 
+    let mut own = Parsed::default();
     let chunks = lines.divided().take_while(|_| first_other.get().is_none());
     in_order::decode_each(
         chunks,
-        |chunk, parsed| *parsed = parse(*chunk, nesting),
+        |chunk, parsed| parse(*chunk, nesting, parsed),
         |next| match next {
-            Next::Parts(chunks) => chunks.iter().for_each(|chunk| store(&mut parse(*chunk, nesting))),
+            Next::Parts(chunks) => {
+                for chunk in chunks {
+                    parse(*chunk, nesting, &mut own);
+                    store(&mut own);
+                }
+            }
             Next::Decoded(parsed) => store(parsed),
         },
     );
     first_other.get().map_or(lines.bytes.len(), |other| (other.byte - lines.at.byte) as usize)
 }
 
-fn parse(chunk: Chunk<'_>, nesting: usize) -> Parsed {
+fn parse(chunk: Chunk<'_>, nesting: usize, into: &mut Parsed) {
     // With shared keywords, the thread that parses and the one that stores would compete for their reference counts.
     let mut keywords = Strings::default();
-    let mut maps = Vec::new();
     for (at, line) in each_line(chunk.at, chunk.bytes) {
         let text = line.trim_ascii_start();
         let mut parser = Parser::new(text, true, 0, &mut keywords);
@@ -55,10 +67,13 @@ fn parse(chunk: Chunk<'_>, nesting: usize) -> Parsed {
 
         match parser.form() {
             Ok(Form::Map(pairs)) if matches!(text[0], b'{' | b'#') && parser.consumed() == text.len() => {
-                maps.push((at.after(&line[..line.len() - text.len()]), pairs));
+                into.maps.push(Map { at: at.after(&line[..line.len() - text.len()]), pairs: pairs.len() });
+                into.pairs.extend(pairs);
             }
-            _ => return Parsed { maps, other: Some(at) },
+            _ => {
+                into.other = Some(at);
+                return;
+            }
         }
     }
-    Parsed { maps, other: None }
 }
