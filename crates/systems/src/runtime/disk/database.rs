@@ -271,3 +271,26 @@ impl fmt::Debug for Version {
         f.debug_struct("Version").field("id", &self.id).finish_non_exhaustive()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Closing a database makes its transactions durable, even those of a commit that has failed.
+    #[test]
+    fn a_part_of_a_commit_is_never_taken_for_the_state() {
+        let folder = super::super::tests::empty_folder("torn-commit");
+        fs::create_dir_all(&folder).unwrap();
+
+        let database = Database::open(&folder, 7).unwrap();
+        let mut transaction = database.file.begin_write().unwrap();
+        transaction.set_durability(Durability::None).unwrap();
+        Head { folder: 7, root: None, is_torn: true }.write(&transaction).unwrap();
+        transaction.commit().unwrap();
+        drop(database);
+
+        let error = Database::open(&folder, 7).err().expect("it is rejected").to_string();
+        assert!(error.contains("only a part of its last commit"), "{error}");
+        fs::remove_dir_all(folder).unwrap();
+    }
+}

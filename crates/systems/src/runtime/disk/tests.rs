@@ -11,7 +11,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-fn empty_folder(name: &str) -> PathBuf {
+pub(super) fn empty_folder(name: &str) -> PathBuf {
     let path = std::env::temp_dir().join(format!("causet-{name}-{}", std::process::id()));
     let _ = fs::remove_dir_all(&path);
     path
