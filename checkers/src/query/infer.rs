@@ -5,6 +5,7 @@ use crate::budget::Stop;
 use crate::history::History;
 use crate::history::commands::is_command;
 use crate::models::{self, ConcurrentMap, Kafka, Lease, List, ModelEntry, Options, VersionSurvey};
+use rayon::prelude::*;
 use std::ops::Range;
 
 /// The only model that supports all functions and values of the history. If several models of one family do (they agree
@@ -65,9 +66,9 @@ fn narrow(
     if candidates.len() < 2 {
         return;
     }
-    let indices: Vec<u32> = indices.collect();
     let parses = |entry: &&'static ModelEntry| {
-        build(entry, options, history).is_ok_and(|model| model.prepare(history, &indices, stop).is_ok())
+        let Ok(model) = build(entry, options, history) else { return false };
+        indices.clone().into_par_iter().all(|index| stop.raised().is_none() && model.only_reads(history, index).is_ok())
     };
     let fitting: Vec<_> = candidates.iter().copied().filter(parses).collect();
     if !fitting.is_empty() {
