@@ -14,6 +14,7 @@ use super::rules::Rule;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Reach;
 use super::{MAX_CAUSES, causes, finding, monotonic, score};
+use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
 use crate::outcome::{Analysis, Comparison, Confidence, Finding};
 use causet_checkers::order::Sort;
@@ -224,8 +225,13 @@ impl Told<'_> {
         self.cause.story.contrast.baseline
     }
 
+    /// The operation that fails, if it is about errors.
+    fn failing(&self) -> Option<&Operation<String>> {
+        if let Change::Failures(of, _) = self.cause.change() { Some(of) } else { None }
+    }
+
     fn is_error(&self) -> bool {
-        matches!(self.cause.change(), Change::Failures(..))
+        self.failing().is_some()
     }
 
     /// Whether these are errors that requests also have outside of an incident.
@@ -268,6 +274,18 @@ impl Told<'_> {
         // What explains a queue says nothing about the errors of its service.
         let is_explained = self.seen_in != known.service && self.seen_in == new.seen_in;
         if is_explained && (self.is_error() || !new.is_error()) && Rule::SameQueue.applies_to(&other.service) {
+            return true;
+        }
+
+        // The whole input dilutes the errors of an incident, and successes have no past. Both may blame the other end of a call.
+        let [part, whole] = [known, other].map(|cause| cause.story.contrast.now.traces);
+        let is_diluted =
+            other.story.contrast.has_reference() && whole.start_ns <= part.start_ns && part.end_ns <= whole.end_ns;
+        let is_same_link = self.failing().zip(new.failing()).is_some_and(|(one, next)| {
+            one == next || !one.peer.is_empty() && (&one.service, &one.peer) == (&next.service, &next.peer)
+        });
+        let blames_other_end = is_same_link && other.instance.is_none() && known.service != other.service;
+        if (is_diluted || new.is_chronic()) && blames_other_end && Rule::SameErrors.applies_to(&other.service) {
             return true;
         }
 

@@ -71,6 +71,7 @@ rules! {
     Echo = "echo": "A minor change accompanies a harmless one.",
     KnownCallee = "known-callee": "An instance only differs in its calls to a known cause.",
     SameQueue = "same-queue": "A queue has been explained already.",
+    SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
     Superseded = "superseded": "What is over, rare, or was always there ranks below the present incident.",
 }
 
