@@ -289,6 +289,41 @@ fn a_route_that_either_side_declares_applies_to_both() {
 }
 
 #[test]
+fn a_renamed_parameter_hides_no_regression() {
+    let paths = ["GET /articles/winter", "GET /articles/spring"];
+    let (desk, mut random) = (Desk::new(), Random::new(5));
+    desk.write("base", articles(&paths, 1, true, &mut random));
+
+    for spelling in [":id", ":title", "{slug}", "<str:slug>/"] {
+        for (factor, expected) in [(1, Answer::Holds), (60, Answer::Violated)] {
+            desk.write("head", articles(&paths, factor, true, &mut random).replace(":slug", spelling));
+            for subcommand in [Diff, AnalyzeWithReference] {
+                let answers = [None, Some(any_scale(&mut random))].map(|scale| subcommand.run(&desk, scale).answer());
+                assert_eq!(answers, [Some(expected); 2], "{spelling}, ×{factor}, {subcommand:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn diff_takes_a_replaced_name_from_either_side() {
+    let side = |path| articles(&[path], 1, true, &mut Random::new(6));
+    let desk = Desk::with(&[("base", &*side("GET /articles/winter")), ("head", &*side("GET /articles/spring"))]);
+    for name in ["GET /articles/winter", "GET /articles/spring"] {
+        desk.run(&["diff", "base", "head", "--operation", name]).exits(0).says("80 traces");
+    }
+}
+
+#[test]
+fn a_listed_route_that_can_match_no_path_is_an_error() {
+    let desk = Desk::with(&[("head", &*articles(&["GET /articles/winter"], 1, false, &mut Random::new(7)))]);
+    for route in ["GET /articles/{slug}", "/articles/{slug", "/articles/*"] {
+        desk.write("causet.toml", format!("[spans]\nroutes = [{route:?}]\n"));
+        desk.run("analyze head").exits(2).warns(&format!("`{route}` is no route"));
+    }
+}
+
+#[test]
 fn a_filter_takes_a_route_or_any_name_that_it_replaces() {
     let desk = Desk::new();
     desk.write("head", articles(&["GET /articles/1000001", "GET /articles/winter"], 1, true, &mut Random::new(4)));

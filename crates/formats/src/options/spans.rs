@@ -3,8 +3,9 @@
 use super::history::OneOrMore;
 use crate::text::dates::DateStyle;
 use crate::text::times::TimeUnit;
+use causet_traces::store::repair::is_route;
 use foldhash::HashSet;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
@@ -57,8 +58,18 @@ pub struct SpanMapping {
     /// Which of two fields that contradict each other is right, in traces of any format.
     pub(crate) trust: Option<TrustedField>,
     /// Templates such as `/articles/{slug}`, which group the span names with a matching path, in traces of any format.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_serializing_if = "Vec::is_empty", deserialize_with = "routes")]
     pub(crate) routes: Vec<String>,
+}
+
+fn routes<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<String>, D::Error> {
+    let routes = Vec::<String>::deserialize(list)?;
+    match routes.iter().find(|route| !is_route(route)) {
+        Some(route) => Err(de::Error::custom(format!(
+            "`{route}` is no route: expected a path such as `/articles/{{slug}}`, without a method or a wildcard"
+        ))),
+        None => Ok(routes),
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]

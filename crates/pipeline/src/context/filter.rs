@@ -292,13 +292,13 @@ impl Filter {
         report.filtered.iter_mut().for_each(|filtered| filtered.findings = hidden as u64);
     }
 
-    /// The filter for the renamed spans of a store. A name that a declared route has replaced selects that route.
-    pub(crate) fn following(&self, renaming: &Renaming, recorded: &SpanStore) -> Self {
+    /// The filter for the renamed spans of some stores. A name that a declared route has replaced selects that route.
+    pub(crate) fn following(&self, renaming: &Renaming, recorded: &[&SpanStore]) -> Self {
         if self.operations.is_empty() {
             return self.clone();
         }
 
-        let names = renaming.routed_names(recorded);
+        let names = BTreeSet::from_iter(recorded.iter().flat_map(|store| renaming.routed_names(store)));
         let mut operations = Vec::new();
         for asked in &self.operations {
             let meant = || names.iter().filter(|name| means_operation(asked, &name.guessed));
@@ -322,7 +322,7 @@ impl Filter {
     ) -> Result<SpanStore, String> {
         let renaming = Renaming::of(&[recorded]).with_routes(routes);
         let repaired = recorded.repaired().with_names(&renaming).store;
-        let keep = self.following(&renaming, recorded).select(&repaired)?.keep;
+        let keep = self.following(&renaming, &[recorded]).select(&repaired)?.keep;
         let mut selected = vec![false; repaired.traces().len()];
         repaired.iter().for_each(|span| selected[span.trace()] = keep[span.index()] && is_wanted(span.trace_id()));
         // An id that a service cut to 64 bits is no longer among the repaired ones, and goes with the whole id.

@@ -120,7 +120,7 @@ fn analyze_renamed(
     let (mut store, mut part) = (repaired.store, Part::default());
     part.is_only_trace = store.traces().len() == 1 && !options.filter.selects_spans();
     let mut options = Cow::Borrowed(options);
-    let filter = options.filter.following(&renaming, &data.spans);
+    let filter = options.filter.following(&renaming, &[&data.spans]);
     if filter != options.filter {
         options.to_mut().filter = filter;
     }

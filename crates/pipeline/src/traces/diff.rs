@@ -48,12 +48,13 @@ pub fn diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Resul
         return Ok(report);
     }
     context.begin("comparing calls");
-    let renaming = match inputs {
-        [base, head] => Renaming::between(&base.spans, &head.spans),
-        _ => Renaming::of(&inputs.iter().map(|data| &data.spans).collect::<Vec<_>>()),
+    let recorded = Vec::from_iter(inputs.iter().map(|data| &data.spans));
+    let renaming = match recorded[..] {
+        [base, head] => Renaming::between(base, head),
+        _ => Renaming::of(&recorded),
     };
     let renaming = renaming.with_routes(context.routes());
-    let filter = options.filter.following(&renaming, &inputs[inputs.len() - 1].spans);
+    let filter = options.filter.following(&renaming, &recorded);
     let options = &DiffOptions { filter, ..options.clone() };
     let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
     report.add_repairs(repaired.iter().flat_map(crate::inputs::repair::repairs_of));

@@ -68,7 +68,7 @@ impl Side {
     ) -> Result<(Self, SpanStore), String> {
         let names = store_of_names(all.names.iter());
         let renaming = renaming(&names).for_parts(&names);
-        let mut filter = filter.following(&renaming, &names);
+        let mut filter = filter.following(&renaming, &[&names]);
         let mut names = names.repaired().with_names(&renaming).store.into_owned();
         // It is an excerpt, so no message counts its spans.
         names.set_synopsis(&Default::default());
@@ -144,14 +144,15 @@ impl Agreed {
                 job.reference.join(", ")
             ));
         }
-        let filter = if job.is_diff {
-            job.filter.clone()
-        } else {
-            Filter { reference: job.filter.reference, ..Filter::default() }
-        };
 
         let [head, base] = all.each_ref().map(|side| store_of_names(side.names.iter()));
         let shared = Renaming::between(&base, &head).with_routes(context.routes());
+        let (filter, suspect_filter) = if job.is_diff {
+            let filter = job.filter.following(&shared, &[&base, &head]);
+            (filter.clone(), filter)
+        } else {
+            (Filter { reference: job.filter.reference, ..Filter::default() }, job.filter.clone())
+        };
         let renaming = |own: &SpanStore, reference: &SpanStore| {
             let operations: Vec<_> = reference.iter().map(|span| [span.service_text(), span.name_text()]).collect();
             if job.is_diff { shared.clone() } else { shared.for_side(own).like(operations.iter().copied()) }
@@ -160,7 +161,7 @@ impl Agreed {
             Side::new(&all[usize::from(!shares_inputs)], &filter.of_window().unwrap_or(filter), |own| {
                 renaming(own, &SpanStore::default())
             })?;
-        let (mut suspect, _) = Side::new(&all[0], &job.filter, |own| renaming(own, &names))?;
+        let (mut suspect, _) = Side::new(&all[0], &suspect_filter, |own| renaming(own, &names))?;
 
         if !context.conditions().is_empty() {
             suspect.names_for_conditions = Some(all[0].clone());

@@ -14,6 +14,8 @@ pub use super::synopsis::Name;
 pub use ids::shared_ids;
 #[doc(hidden)]
 pub use names::{Renamed, Renaming, store_of_names, telling_names};
+#[doc(hidden)]
+pub use routes::is_route;
 
 use super::{SpanStore, Synopsis};
 use std::borrow::Cow;

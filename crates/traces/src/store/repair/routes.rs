@@ -9,7 +9,7 @@
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles};
 use crate::semconv;
 use crate::store::spans::SpanTraits;
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, Attribute, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -39,6 +39,18 @@ fn matches(route: &str, path: &str) -> bool {
         None => pattern == segment,
     };
     route.clone().count() == path.clone().count() && route.zip(path).all(fits)
+}
+
+/// Whether two routes differ at most in how they spell their parameters.
+fn is_same_route(one: &str, other: &str) -> bool {
+    has_parameter(one) && matches(one, other) && matches(other, one)
+}
+
+/// Whether a text consists of literal segments and parameters, without a method or a wildcard.
+#[doc(hidden)]
+pub fn is_route(text: &str) -> bool {
+    let is_literal = |part: &str| !part.contains([' ', '*', '{', '}', '<', '>']);
+    text.split('/').all(|segment| around_parameter(segment).unwrap_or([segment, ""]).into_iter().all(is_literal))
 }
 
 /// The word of a name that is a concrete path, and that path without its query.
@@ -150,7 +162,8 @@ impl Routes {
         self.route(owner, name).map(|route| routed(name, route))
     }
 
-    /// Drops the routes that a reference has paths for, but no name with, given its services and operations.
+    /// Drops the routes that a reference has paths for, but no name with, given its services and operations. The others are
+    /// spelled as they are there.
     pub(super) fn follow<'a>(&mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) {
         let words = reference.clone().flat_map(|[_, name]| name.split(' '));
         let applied: BTreeSet<&str> = words.map(|word| word.trim_start_matches('/')).collect();
@@ -166,9 +179,14 @@ impl Routes {
             }
         }
 
+        let as_in_reference = |route: &String| match applied.iter().find(|other| is_same_route(route, other)) {
+            Some(other) if !applied.contains(route.trim_start_matches('/')) => format!("/{other}"),
+            _ => route.clone(),
+        };
         self.listed.retain(|route| !unapplied.contains(route));
         for own in self.recorded.values_mut().flatten() {
             own.with_parameters.retain(|route| !unapplied.contains(route));
+            own.with_parameters = own.with_parameters.iter().map(as_in_reference).collect();
         }
     }
 }
@@ -212,12 +230,14 @@ impl RoutedNames {
         }
 
         let store = store.to_mut();
-        let names = Vec::from_iter(self.all());
-        let symbols: HashMap<&str, Sym> = names.iter().copied().zip(store.strings.intern_all(&names)).collect();
+        let texts = Vec::from_iter(self.all().into_iter().flat_map(|name| name.split(' ').chain([name])));
+        let symbols: HashMap<&str, Sym> = texts.iter().copied().zip(store.strings.intern_all(&texts)).collect();
 
         // Spans of one name may be in different services, so they can't keep sharing their traits.
         let mut added: HashMap<SpanTraits, u32> = HashMap::default();
+        let keys = store.keys(semconv::ROUTE);
         for &(span, name) in &renamed {
+            respell_route(store, span, name, &keys, &symbols);
             let traits = SpanTraits { name: symbols[name], ..store.traits[store.spans.traits[span] as usize] };
             store.spans.traits[span] = *added.entry(traits).or_insert_with(|| {
                 store.traits.push(traits);
@@ -227,6 +247,23 @@ impl RoutedNames {
         store.index_urls_again();
         renamed.len()
     }
+}
+
+/// Makes the route that a span declares read like the one in its new name. Comparisons tell requests apart by that attribute
+/// too, so a renamed parameter would leave each side with an operation of its own.
+fn respell_route(store: &mut SpanStore, span: usize, name: &str, keys: &[Sym], symbols: &HashMap<&str, Sym>) {
+    let rows = store.spans.attributes[span];
+    let declared = keys.iter().find_map(|key| Some((*key, store.attributes.find(rows, *key)?)));
+    let Some((key, Any::Str(route))) = declared else { return };
+    let route = store.text(route);
+    let Some(spelling) = name.split(' ').find(|word| !word.contains(route) && is_same_route(route, word)) else {
+        return;
+    };
+
+    let spelling = Any::Str(symbols[spelling]);
+    let respelled = |(own, value): Attribute| (own, if own == key { spelling } else { value }.into());
+    let attributes = Vec::from_iter(store.attributes.pairs(rows).map(respelled));
+    store.spans.attributes[span] = store.attributes.push_rows(attributes.into_iter());
 }
 
 #[cfg(test)]
