@@ -1,7 +1,7 @@
 //! `porcupine-kv`: the key-value histories of Porcupine's test suite.
 //!
 //! The format resembles Jepsen's operation maps, with a separate field for the key. Reading an absent key returns "",
-//! not null, so the reader sets [`History::initial`].
+//! not null, so the reader sets [`History::initial`]. Other tests write the same maps; a `get` that returned nil shows that.
 //!
 //! [`History::initial`]: causet_checkers::history::History::initial
 
@@ -11,6 +11,7 @@ use super::kind::Kind;
 use crate::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 pub(crate) const FORMAT: Format =
     Format::history("porcupine-kv", include_str!("../docs/porcupine-kv.md"), recognises, read);
@@ -23,12 +24,21 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let check = |event: Event| match event.key.is_none() && matches!(event.kind, Kind::Invoke | Kind::Ok) {
-        true => Err("expected an operation with a `:key`".to_owned()),
-        false => Ok(event),
+    let has_read_nil = AtomicBool::new(false);
+    let check = |event: Event| {
+        if event.key.is_none() && matches!(event.kind, Kind::Invoke | Kind::Ok) {
+            return Err("expected an operation with a `:key`".to_owned());
+        }
+        if matches!(event.kind, Kind::Ok) && event.value.is_nil() && event.function.as_deref() == Some("get") {
+            has_read_nil.store(true, Ordering::Relaxed);
+        }
+        Ok(event)
     };
     read_operations(source, KeyMode::None, check, into)?;
-    into.history.set_initial(Value::str(""));
+
+    if !has_read_nil.into_inner() {
+        into.history.set_initial(Value::str(""));
+    }
     Ok(())
 }
 
@@ -45,6 +55,16 @@ mod tests {
                     {:process 0, :type :info, :f :append, :key \"1\", :value nil}\r\n\
                     {:process 1, :type :ok, :f :get, :key [7 8], :value [1 2]}";
         check(&FORMAT, text, &[r#"0 append "1": "x 0 0 y" -> null [1..open]"#, "1 get [7, 8]: null -> [1, 2] [2..4]"]);
+    }
+
+    #[test]
+    fn an_absent_key_is_empty_unless_a_get_returned_nil() {
+        let initial = |output: &str| {
+            let call = "{:process 0, :type :invoke, :f :get, :key 1, :value nil}";
+            let text = format!("{call}\n{{:process 0, :type :ok, :f :get, :key 1, :value {output}}}");
+            super::super::testing::read(&FORMAT, text).0.initial().cloned()
+        };
+        assert_eq!(["\"\"", "\"x\"", "nil"].map(initial), [Some(Value::str("")), Some(Value::str("")), None]);
     }
 
     #[test]
