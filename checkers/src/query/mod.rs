@@ -19,6 +19,7 @@ mod initial;
 mod lattice;
 mod left_over;
 mod losses;
+mod objects;
 mod partial;
 mod proof;
 mod recheck;
@@ -46,16 +47,16 @@ pub use warnings::{Caveat, CaveatCause};
 
 use crate::budget::{Budget, Shrink};
 use crate::explain::{Style, text};
-use crate::history::{History, Numbers, Value};
+use crate::history::{History, Value};
 use crate::isolation::IsolationAnalysis;
 use crate::models::store::{CONTENTS, Store};
 use crate::models::{self, AnyModel, Model, ModelEntry, Options, Unsupported};
-use crate::order::Sort;
 use crate::properties::{
     self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
 };
 use crate::suggest::{no_such, suggest};
 use crate::verdict::{Outcome, Verdict, Witness};
+use objects::{by_key, everything};
 use recheck::recheck;
 use recorded::Recorded;
 use rounds::decide_all;
@@ -516,34 +517,4 @@ fn build(entry: &'static ModelEntry, options: Options<'_>, history: &History) ->
         false => (entry.build)(&options),
     };
     model.map_err(|(name, expected)| QueryError::BadOption { model: entry.id, name, expected })
-}
-
-fn everything(history: &History) -> Object {
-    (Value::Nil, (0..history.len() as u32).collect())
-}
-
-/// The operations of each key, in order of the keys.
-fn by_key(history: &History) -> Vec<Object> {
-    let ops = history.operations();
-    let Some(first) = ops.first() else { return Vec::new() };
-    if first.key.is_nil() && ops.iter().all(|op| op.key.is_nil()) {
-        return vec![everything(history)];
-    }
-    let mut numbers = Numbers::with_capacity(ops.len() / 4);
-    let mut keys: Vec<(&Value, usize)> = Vec::new();
-    let mut places: Vec<u32> = Vec::with_capacity(ops.len());
-    for op in ops {
-        let number = numbers.of(&op.key);
-        if number as usize == keys.len() {
-            keys.push((&op.key, 0));
-        }
-        keys[number as usize].1 += 1;
-        places.push(number);
-    }
-    let mut parts: Vec<Object> = keys.iter().map(|(key, count)| ((*key).clone(), Vec::with_capacity(*count))).collect();
-    (0..).zip(places).for_each(|(index, place)| parts[place as usize].1.push(index));
-    parts.order_by(|a, b| a.0.cmp(&b.0));
-    assert_eq!(parts.iter().map(|part| part.1.len()).sum::<usize>(), ops.len(), "every operation is on one object");
-    debug_assert!(parts.iter().all(|part| part.1.is_sorted()), "operations of an object keep their order");
-    parts
 }
