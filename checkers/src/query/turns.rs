@@ -43,13 +43,26 @@ impl Prepared<'_> {
                 outcome
             });
 
-            if !needs_more.get() || steps == most_steps || query.budget.stop.raised().is_some() {
+            if !needs_more.get() || steps == most_steps {
                 return Ok(levels);
+            }
+            if let Some(stop) = query.budget.stop.raised() {
+                return Ok(stopped_by(stop, levels));
             }
             // A round with nearly all steps would only be repeated.
             steps = Some(steps.saturating_mul(GROWTH)).filter(|steps| *steps <= most_steps / 2).unwrap_or(most_steps);
         }
     }
+}
+
+/// The levels that used up the steps of a round lack time, since the next round would have given them more.
+fn stopped_by(stop: CauseKind, mut levels: Vec<Standing>) -> Vec<Standing> {
+    for outcome in levels.iter_mut().filter_map(|level| level.outcome.as_mut()) {
+        if let Verdict::Unknown(Cause { kind: kind @ CauseKind::Steps, .. }) = &mut outcome.verdict {
+            *kind = stop;
+        }
+    }
+    levels
 }
 
 /// Whether more steps may tell more.

@@ -501,6 +501,22 @@ fn a_hard_level_takes_no_verdict_from_the_others() {
 }
 
 #[test]
+fn a_timeout_between_two_rounds_is_no_lack_of_steps() {
+    let history = history(&mut Random(1), true);
+    let query = Query { model: Some("kv"), ..Query::default() };
+    let levels = prepare(&history, &query).unwrap().levels_in_turns(u64::MAX, |prepared, level| {
+        query.budget.stop.raise(CauseKind::Timeout);
+        let verdict = Verdict::Unknown(Cause { kind: CauseKind::Steps, detail: String::new() });
+        let mut outcome = prepared.check(level).unwrap();
+        outcome.verdict = verdict;
+        outcome
+    });
+
+    let verdict = causet_checkers::properties::overall(&levels.unwrap());
+    assert!(matches!(verdict, Verdict::Unknown(Cause { kind: CauseKind::Timeout, .. })), "{verdict:?}");
+}
+
+#[test]
 fn stronger_levels_imply_weaker_ones() {
     let mut counts = [0; LEVELS.len()];
     for seed in 0..cases() as u64 / 50 {

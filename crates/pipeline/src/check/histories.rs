@@ -15,6 +15,7 @@ use crate::{Context, Data, Done, Inputs, Limits};
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::models::{self, Options};
+use causet_checkers::order::Sort;
 use causet_checkers::{Clocks, Prepared, Query, prepare, properties};
 use causet_formats::{input, json_value};
 use causet_gate::config::FailOn;
@@ -330,7 +331,11 @@ impl CheckOptions {
             None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
         let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
-        for property in self.property_ids().filter(|id| source.property.is_none_or(|only| only == *id)) {
+
+        // `strongest` uses whatever time is left, so it comes last.
+        let mut turns = Vec::from_iter(self.property_ids().filter(|id| source.property.is_none_or(|only| only == *id)));
+        turns.order_by_key(|id| *id == STRONGEST);
+        for property in turns {
             let about = Circumstances { property, ..self.circumstances(source) };
             let mut results = match unchecked(property) {
                 Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
@@ -367,11 +372,19 @@ impl CheckOptions {
                 }
             }
         }
+        self.restore_order(&mut report.results[first_result..]);
+
         let has_other_order = !matches!(&order, KnownOrder::Times(clocks) if clocks.are_exact());
         let how = filled!(CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order });
         let checked = Checked { history, carrier: source.spans, how, first_result };
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
         self.explain(session, (&checked, prepared.as_ref()), source, context, report);
+    }
+
+    /// Puts results in the order of the properties. Those of other levels belong to `strongest`.
+    fn restore_order(&self, results: &mut [CheckResult]) {
+        let place = |property: &str| self.property_ids().position(|id| id == property);
+        results.order_by_key(|result| place(&result.property).or_else(|| place(STRONGEST)));
     }
 
     /// Says why the violations happened, and keeps the witness and what the page shows.
