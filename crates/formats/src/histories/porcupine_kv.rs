@@ -1,7 +1,7 @@
 //! `porcupine-kv`: the key-value histories of Porcupine's test suite.
 //!
 //! The format resembles Jepsen's operation maps, with a separate field for the key. Reading an absent key returns "",
-//! not null, so the reader sets [`History::initial`]. Other tests write the same maps; a `get` that returned nil shows that.
+//! not null, so the reader sets [`History::initial`]. Other tests write the same maps for stores that return nil instead.
 //!
 //! [`History::initial`]: causet_checkers::history::History::initial
 
@@ -24,21 +24,22 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let has_read_nil = AtomicBool::new(false);
+    let [has_read_nil, has_read_empty] = [false; 2].map(AtomicBool::new);
     let check = |event: Event| {
         if event.key.is_none() && matches!(event.kind, Kind::Invoke | Kind::Ok) {
             return Err("expected an operation with a `:key`".to_owned());
         }
-        if matches!(event.kind, Kind::Ok) && event.value.is_nil() && event.function.as_deref() == Some("get") {
-            has_read_nil.store(true, Ordering::Relaxed);
+        if matches!(event.kind, Kind::Ok) && event.function.as_deref() == Some("get") {
+            has_read_nil.fetch_or(event.value.is_nil(), Ordering::Relaxed);
+            has_read_empty.fetch_or(event.value.as_str() == Some(""), Ordering::Relaxed);
         }
         Ok(event)
     };
     read_operations(source, KeyMode::None, check, into)?;
 
-    if !has_read_nil.into_inner() {
-        into.history.set_initial(Value::str(""));
-    }
+    // Either way the store starts empty, so a value that nobody wrote is a violation.
+    let absent_is_nil = has_read_nil.into_inner() && !has_read_empty.into_inner();
+    into.history.set_initial(if absent_is_nil { Value::Nil } else { Value::str("") });
     Ok(())
 }
 
@@ -58,13 +59,21 @@ mod tests {
     }
 
     #[test]
-    fn an_absent_key_is_empty_unless_a_get_returned_nil() {
-        let initial = |output: &str| {
+    fn an_absent_key_is_nil_only_if_gets_return_nil_and_never_empty_text() {
+        let get = |output: &&str| {
             let call = "{:process 0, :type :invoke, :f :get, :key 1, :value nil}";
-            let text = format!("{call}\n{{:process 0, :type :ok, :f :get, :key 1, :value {output}}}");
-            super::super::testing::read(&FORMAT, text).0.initial().cloned()
+            format!("{call}\n{{:process 0, :type :ok, :f :get, :key 1, :value {output}}}\n")
         };
-        assert_eq!(["\"\"", "\"x\"", "nil"].map(initial), [Some(Value::str("")), Some(Value::str("")), None]);
+        let cases: [(&[&str], Value); 4] = [
+            (&["\"x\""], Value::str("")),
+            (&["\"\""], Value::str("")),
+            (&["nil", "\"\""], Value::str("")),
+            (&["nil", "\"x\""], Value::Nil),
+        ];
+        for (outputs, absent) in cases {
+            let text: String = outputs.iter().map(get).collect();
+            assert_eq!(super::super::testing::read(&FORMAT, text).0.initial(), Some(&absent), "{outputs:?}");
+        }
     }
 
     #[test]
