@@ -66,6 +66,7 @@ fn narrow(
     if candidates.len() < 2 {
         return;
     }
+    // `only_reads` parses an operation without preparing a search.
     let parses = |entry: &&'static ModelEntry| {
         let Ok(model) = build(entry, options, history) else { return false };
         indices.clone().into_par_iter().all(|index| stop.raised().is_none() && model.only_reads(history, index).is_ok())

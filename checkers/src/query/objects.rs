@@ -6,7 +6,7 @@ use crate::properties::Object;
 use rayon::prelude::*;
 
 /// Fewer operations are not worth waking a thread for.
-const LEAST_FOR_A_THREAD: usize = 1 << 14;
+const MIN_PIECE_LENGTH: usize = 1 << 14;
 
 pub(super) fn everything(history: &History) -> Object {
     (Value::Nil, (0..history.len() as u32).collect())
@@ -19,7 +19,7 @@ pub(super) fn by_key(history: &History) -> Vec<Object> {
         return vec![everything(history)];
     }
 
-    let objects = in_pieces(ops, ops.len().div_ceil(rayon::current_num_threads()).max(LEAST_FOR_A_THREAD));
+    let objects = in_pieces(ops, ops.len().div_ceil(rayon::current_num_threads()).max(MIN_PIECE_LENGTH));
     assert_eq!(
         objects.iter().map(|object| object.1.len()).sum::<usize>(),
         ops.len(),

@@ -55,7 +55,7 @@ impl Prepared<'_> {
     }
 }
 
-/// The levels that used up the steps of a round lack time, since the next round would have given them more.
+/// Blames the stop for the levels that ran out of steps, since the next round would have given them more.
 fn stopped_by(stop: CauseKind, mut levels: Vec<Standing>) -> Vec<Standing> {
     for outcome in levels.iter_mut().filter_map(|level| level.outcome.as_mut()) {
         if let Verdict::Unknown(Cause { kind: kind @ CauseKind::Steps, .. }) = &mut outcome.verdict {

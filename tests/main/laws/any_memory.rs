@@ -319,7 +319,7 @@ fn a_listed_route_that_can_match_no_path_is_an_error() {
     let desk = Desk::with(&[("head", &*articles(&["GET /articles/winter"], 1, false, &mut Random::new(7)))]);
     for route in ["GET /articles/{slug}", "/articles/{slug", "/articles/*"] {
         desk.write("causet.toml", format!("[spans]\nroutes = [{route:?}]\n"));
-        desk.run("analyze head").exits(2).warns(&format!("`{route}` is no route"));
+        desk.run("analyze head").exits(2).warns(&format!("`{route}` is not a route"));
     }
 }
 

@@ -66,7 +66,7 @@ fn routes<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<String>, D::Error> {
     let routes = Vec::<String>::deserialize(list)?;
     match routes.iter().find(|route| !is_route(route)) {
         Some(route) => Err(de::Error::custom(format!(
-            "`{route}` is no route: expected a path such as `/articles/{{slug}}`, without a method or a wildcard"
+            "`{route}` is not a route: expected a path such as `/articles/{{slug}}`, without a method or a wildcard"
         ))),
         None => Ok(routes),
     }

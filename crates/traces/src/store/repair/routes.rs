@@ -286,4 +286,15 @@ mod tests {
         assert_eq!(named("GET /a/winter", "/a/winter").as_deref(), Some("GET /a/winter"));
         assert_eq!(["GET", "GET /a/", "GET /a/{id}"].map(|name| named(name, "/a/{slug}")), [None, None, None]);
     }
+
+    #[test]
+    fn a_declared_route_is_spelled_as_in_the_reference() {
+        let owner = Owner { service: "web", is_client: false };
+        let mut routes = Routes::default();
+        let [served, _] = routes.recorded.entry("web".to_owned()).or_default();
+        served.with_parameters.insert("/a/{id}".to_owned());
+
+        routes.follow([["web", "GET /a/{slug}"]].into_iter());
+        assert_eq!(routes.name(owner, "GET /a/winter").as_deref(), Some("GET /a/{slug}"));
+    }
 }
