@@ -21,6 +21,8 @@ pub const RELEASE_0_1_4: &str = "testdata/released/c46daca";
 pub const RELEASE_0_1_5: &str = "testdata/released/7dbe6df";
 /// Its baseline has anomalies, and its store has indexed logs.
 pub const RELEASE_0_1_6: &str = "testdata/released/4d01376";
+/// Its store has numbered commands of Redis, and `lockstep/` has a program for the simulator.
+pub const RELEASE_0_1_7: &str = "testdata/released/4d7f85c";
 
 /// The files of several releases in one folder. The store is that of the last one.
 pub fn stored_by(releases: &[&str]) -> Desk {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-const PINNED: &str = "testdata/released/4d01376/verdicts";
+const PINNED: &str = "testdata/released/4d7f85c/verdicts";
 
 /// What a command gave, as words such as `exit=1`.
 pub type Facts = BTreeSet<String>;

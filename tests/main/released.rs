@@ -5,7 +5,7 @@
 
 use crate::kit::released::{
     LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,
-    assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
+    RELEASE_0_1_7, assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
 };
 use crate::kit::{Desk, run, run_in};
 #[cfg(all(unix, feature = "collect"))]
@@ -108,6 +108,10 @@ fn a_collector_that_starts_on_the_store_keeps_all_its_spans() {
     assert_exceptions_are_whole(collect_on(&folder), "store");
     assert_eq!(spans(collect_on(&stored_by(&[RELEASE_0_1_5])), "store").len(), 43);
     assert_commands_give_what_they_gave(collect_on(&stored_by(&[RELEASE_0_1_6])), 11);
+
+    let folder = stored_by(&[RELEASE_0_1_7]);
+    collect_on(&folder.join("redis"));
+    folder.run("check redis/store --config redis/causet.toml").exits(0).says("12 operations");
 }
 
 /// Starts a collector on the store in a folder, and stops it.
@@ -195,6 +199,23 @@ fn the_files_of_0_1_6_give_what_they_gave() {
     assert_none_lost(witness("witness.jsonl").difference(&witness("new-witness.jsonl")));
 }
 
+#[test]
+fn the_files_of_0_1_7_give_what_they_gave() {
+    let folder = stored_by(&[RELEASE_0_1_7]);
+    assert_commands_give_what_they_gave(&folder, 6);
+
+    let written = folder.run("check gate/history.jsonl --no-config --json").exits(1).stdout;
+    assert_report_is_kept(&folder.join("reports/check.json"), &written);
+
+    if can_simulate_python() {
+        assert_eq!(folder.read("seed-1/history.jsonl"), folder.read("lockstep/seed-1.jsonl"));
+    }
+}
+
+fn can_simulate_python() -> bool {
+    cfg!(unix) && !crate::lacks(&["python3"])
+}
+
 fn assert_exceptions_are_whole(folder: &Path, input: &str) {
     let query = format!("query {input} --no-config --report csv");
     assert!(run_in(folder, &query).exits(0).stdout.contains("\n360,45,"), "{input}");
@@ -230,6 +251,7 @@ fn assert_commands_give_what_they_gave(folder: &Path, count: usize) {
             "run" => cfg!(target_os = "linux"),
             "provoke" => cfg!(all(unix, feature = "provoke")),
             "view" => cfg!(feature = "collect"),
+            "simulate" if arguments.contains(&"python3") => can_simulate_python(),
             _ => true,
         };
         if !is_available {

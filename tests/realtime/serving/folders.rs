@@ -334,3 +334,21 @@ fn the_folders_of_release_4d01376_open_whole() {
         }
     }
 }
+
+/// The servers ran with `--storage disk`, and were killed. `lasting` is only in the database, and `last` only in the log.
+#[test]
+fn the_folders_of_release_4d7f85c_open_whole() {
+    for system in ["raft", "cache"] {
+        let mut team = Team::new(system);
+        let archive = fs::File::open("testdata/released/4d7f85c/stored/serve.tar.gz").unwrap();
+        tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
+        team.data.enter(&format!("serve/{system}"));
+        (1..=3).for_each(|server| team.start(server, &[]));
+
+        for mut client in (1..=3).map(|server| team.client(server)) {
+            let values = ["lasting", "gone", "timed", "count", "last"].map(|key| client.say(&format!("GET {key}")));
+            assert_eq!(values, ["yes", "$-1", "yes", "42", "in the log"], "{system}");
+            assert_eq!(client.say("GET filler7"), "f".repeat(1000), "{system}");
+        }
+    }
+}
