@@ -61,6 +61,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("html-limits" in "docs/report.md", "What the report omits"),
     topic!("jepsen"),
     topic!("json-ids"),
+    topic!("levels" in "docs/histories.md", "A level for each operation"),
     topic!("live-analysis" in "docs/collector.md", "Live analysis"),
     topic!("live-check"),
     topic!("lockstep"),

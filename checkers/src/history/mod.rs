@@ -7,20 +7,25 @@
 mod builder;
 #[doc(hidden)]
 pub mod commands;
+mod declaration;
 mod numbers;
 mod operation;
 mod ordering;
 mod part;
 mod recording;
+mod selection;
 mod steps;
 mod ties;
 mod value;
 
 pub use builder::{Complete, Completion, HistoryBuilder, Malformed};
+#[doc(hidden)]
+pub use declaration::Declaration;
 pub(crate) use numbers::Numbers;
 pub use operation::{OPEN, Operation, Status};
 #[doc(hidden)]
 pub use recording::{Loss, Period, Placement, Recording};
+pub(crate) use selection::Selected;
 pub(crate) use steps::{Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, steps, without_commit};
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
@@ -206,7 +211,11 @@ impl History {
         }
         self.plain = false;
         self.line_order = ties::LineOrderCache::default();
+        self.read_steps_again();
+    }
 
+    /// Reads the steps of all transactions, after their operations have changed.
+    fn read_steps_again(&mut self) {
         if let Some(txn) = self.functions.find("txn") {
             let mut steps = steps::StepsBuilder::new();
             for (index, operation) in self.all.iter().enumerate().filter(|(_, operation)| operation.function == txn) {
@@ -354,12 +363,7 @@ impl History {
             .map(|name| names.find(name).unwrap_or_else(|| names.push(name.into())))
             .collect();
         history.all.iter_mut().for_each(|operation| operation.function = ids[operation.function as usize]);
-        if let Some(txn) = history.functions.find("txn") {
-            let mut steps = steps::StepsBuilder::new();
-            let transactions = history.all.iter().enumerate().filter(|(_, operation)| operation.function == txn);
-            transactions.for_each(|(index, operation)| steps.add(index, operation));
-            history.steps = Arc::new(steps.finish(history.all.len(), |_| {}));
-        }
+        history.read_steps_again();
         history
     }
 

@@ -83,11 +83,14 @@ fn decide(subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
         return Verdict::Unknown(Cause { kind, detail: "reads are not compared yet".into() });
     };
     let class = |op: u32| reads.binary_search(&op).map(|at| classes[at]);
+    // If the recording marks its final reads, an earlier one may be from a process that ended before the pause.
+    let is_final = |op: u32| history.declaration(op as usize).is_final;
+    let has_marks = reads.iter().any(|&op| is_final(op));
     // By function and input: the last read of each process.
     let mut last: BTreeMap<(u32, &Value), BTreeMap<u32, u32>> = BTreeMap::new();
     for &op in &reads {
         let operation = history.operation(op);
-        if operation.status == Status::Ok && operation.call > last_write {
+        if operation.status == Status::Ok && operation.call > last_write && (is_final(op) || !has_marks) {
             let known = last.entry((operation.function, &operation.input)).or_default();
             let latest = known.entry(operation.process).or_insert(op);
             if history.operation(*latest).call <= operation.call {

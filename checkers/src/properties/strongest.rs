@@ -8,10 +8,11 @@ use crate::history::History;
 use crate::isolation::{LEVELS, Level, has_predicates};
 use crate::verdict::{Cause, CauseKind, Outcome, Verdict, Witness};
 
+pub(crate) const ID: &str = "strongest";
 pub(crate) const ENGINE: &str = "lattice";
 
 pub(super) static ENTRY: PropertyEntry = PropertyEntry {
-    id: "strongest",
+    id: ID,
     summary: "which consistency levels hold: the strongest that do and the weakest that do not",
     documentation: "Checks the levels from `linearizable` to `safe`, or the isolation levels if the history consists of \
         transactions. The result lists each level with its verdict, and the weakest violated ones have a counterexample. \

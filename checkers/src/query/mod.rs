@@ -21,6 +21,7 @@ mod left_over;
 mod losses;
 mod objects;
 mod partial;
+mod promises;
 mod proof;
 mod recheck;
 mod recorded;
@@ -40,6 +41,8 @@ pub use custom::CustomModel;
 pub use happens_before::HappensBefore;
 pub use initial::separate_starts;
 pub(crate) use losses::unknown_change;
+#[doc(hidden)]
+pub use promises::{PromiseError, Promised, PromisedHistory};
 #[doc(hidden)]
 pub use redis::PlainHistory;
 pub use replay::Replay;

@@ -28,6 +28,7 @@ pub enum CaveatCause {
     StoredResults,
     MissingCommands,
     Retries,
+    UncheckedLevel,
 }
 
 impl CaveatCause {

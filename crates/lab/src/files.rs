@@ -4,8 +4,9 @@
 
 use super::{Experiment, FaultChoice, Judgement, active_time};
 use crate::formats::{json_text, json_value};
+use crate::node::host::Observed;
 use crate::node::record::{EventRow, Recorder};
-use crate::node::{ClientOperation, Cluster, Performed, Response, System, SystemInfo};
+use crate::node::{ClientOperation, Cluster, Declared, Performed, Response, System, SystemInfo};
 use crate::outcome::FaultWindow;
 use crate::registry::suggest;
 use crate::sim::{Cue, LONGEST, PlannedOperation, Run, Schedule, When, Window, faults};
@@ -19,13 +20,43 @@ use std::io::{self, Write};
 /// # Errors
 /// The error of the output.
 pub fn write_history(performed: &[Performed], cluster: Cluster, to: &mut dyn Write) -> io::Result<()> {
-    for of in performed {
+    let declared = performed.iter().map(|of| Declared::level_only(of.operation.level.as_deref()));
+    write_declared(performed, &declared.collect::<Vec<_>>(), cluster, to)
+}
+
+/// The same with what the system promises for each operation.
+///
+/// # Errors
+/// The error of the output.
+#[doc(hidden)]
+pub fn write_history_of(experiment: &Experiment, run: &Run, to: &mut dyn Write) -> io::Result<()> {
+    write_declared(&run.observed.performed, &declared(experiment, run), experiment.cluster(), to)
+}
+
+/// What the files of a run declare about each of its operations.
+#[doc(hidden)]
+pub fn declared(experiment: &Experiment, run: &Run) -> Vec<Declared> {
+    let Observed { options, performed, .. } = &run.observed;
+    // The workloads of programs promise what a check assumes, and their released files are repeated byte for byte.
+    if experiment.system.command().is_some() {
+        return vec![Declared::default(); performed.len()];
+    }
+    Declared::of_run(experiment.system.about().promises(options), performed)
+}
+
+fn write_declared(
+    performed: &[Performed],
+    declared: &[Declared],
+    cluster: Cluster,
+    to: &mut dyn Write,
+) -> io::Result<()> {
+    for (of, declared) in performed.iter().zip(declared) {
         let mut line = format!("{{\"process\":{},\"f\":\"{}\"", quoted(&of.process), of.operation.function);
         if let Some(key) = &of.operation.key {
             let _ = write!(line, ",\"key\":{}", json_text(key));
         }
-        if let Some(level) = &of.operation.level {
-            let _ = write!(line, ",\"level\":{}", quoted(level));
+        for (name, value) in declared.get().pairs() {
+            let _ = write!(line, ",\"{name}\":{}", json_text(&value));
         }
         let _ = write!(line, ",\"input\":{}", json_text(&of.operation.input));
         if let Response::Ok(output) = &of.outcome {

@@ -1,13 +1,12 @@
 //! Checks a run: its history against the system's promise, its invariants, its liveness and its logical clocks.
 
 use crate::node::host::Observed;
-use crate::node::{Broken, Performed, Promise, Response, System};
+use crate::node::{Broken, Declared, Performed, Promise, Response, System};
 use crate::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
 use crate::restate::{Restated, restate};
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
-use causet_checkers::models::{self, Call};
-use causet_checkers::{Query, Shrink, properties};
+use causet_checkers::{Promised, PromisedHistory, Query, Shrink, properties};
 
 /// The kind of check that found a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -56,65 +55,7 @@ impl Judgement {
 /// # Errors
 /// The operations are not a valid history; this does not occur for the operations of a run.
 pub fn history(performed: &[Performed]) -> Result<History, String> {
-    build(performed.iter().map(|of| (of, Counts::Whole)), false)
-}
-
-/// How an operation counts in the history of a promise.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Counts {
-    /// With its response.
-    Whole,
-    /// As if its outcome were unknown: it may take effect at any time after its call, or never.
-    Effect,
-    /// Not at all.
-    Nothing,
-}
-
-/// The position of a level among the promises. An operation without a level has the strongest one.
-fn rank(level: Option<&str>, promises: &[Promise]) -> usize {
-    promises.iter().position(|promise| promise.level.is_some() && promise.level == level).unwrap_or(0)
-}
-
-/// Whether a client asked for the level of a promise. Otherwise there is nothing to keep.
-fn is_asked(promise: &Promise, promises: &[Promise], performed: &[Performed]) -> bool {
-    let own = |of: &Performed| rank(of.operation.level.as_deref(), promises);
-    promise.level.is_none() || performed.iter().any(|of| own(of) == rank(promise.level, promises))
-}
-
-/// How an operation counts in the history of a promise, if clients choose a level for each operation. The promises are
-/// ordered from the strongest level to the weakest.
-///
-/// - Operations of the promise's level count with their responses: they must have the property.
-/// - *Reads of other levels* change nothing, so no operation needs them as an explanation. What they returned is judged
-///   by the promises of their own level: a weak read may be stale, which is no fault of the strong reads.
-/// - *Writes of stronger levels* count with their responses: a client may rely on them at any weaker level.
-/// - *Writes of weaker levels* must be there, since a read may return their values. But the system has not promised when
-///   they become visible, or that a concurrent write doesn't replace them unseen; so their outcome counts as unknown.
-///
-/// Operations that only the model of another promise has are about other objects, and don't count.
-fn part(of: &Performed, promise: &Promise, promises: &[Promise]) -> Counts {
-    let has = |promise: &Promise| {
-        models::find(promise.model)
-            .is_some_and(|model| model.functions.iter().any(|function| function.name == of.operation.function))
-    };
-    if !has(promise) && promises.iter().any(has) {
-        return Counts::Nothing;
-    }
-    if promise.level.is_none() {
-        return Counts::Whole;
-    }
-    let (own, rank) = (rank(of.operation.level.as_deref(), promises), rank(promise.level, promises));
-    let output = if let Response::Ok(output) = &of.outcome { Some(output) } else { None };
-    let call = Call { function: &of.operation.function, input: &of.operation.input, output, process: 0 };
-    if own == rank {
-        Counts::Whole
-    } else if models::find(promise.model).is_some_and(|model| model.only_reads(&call)) {
-        Counts::Nothing
-    } else if own < rank {
-        Counts::Whole
-    } else {
-        Counts::Effect
-    }
+    build(performed, &[])
 }
 
 /// The model option for a workload, whose promise does not cover results that its model has no rule for, such as the length
@@ -124,30 +65,21 @@ pub fn unchecked_results() -> (String, Value) {
     ("results".to_owned(), "unchecked".into())
 }
 
-/// With `whole_clients`, a client remains one process after operations of unknown outcome, which then stand alone. This is
-/// for `eventual`, which compares the last read of each process: that of a process that has ended says nothing.
-fn build<'a>(
-    operations: impl Iterator<Item = (&'a Performed, Counts)>,
-    whole_clients: bool,
-) -> Result<History, String> {
+/// `declared` is by operation, or empty.
+fn build(performed: &[Performed], declared: &[Declared]) -> Result<History, String> {
     let mut builder = HistoryBuilder::new();
-    for (at, (of, part)) in operations.enumerate() {
-        if part == Counts::Nothing || part == Counts::Effect && of.outcome == Response::Fail {
-            continue;
+    for (at, of) in performed.iter().enumerate() {
+        if let Some(declared) = declared.get(at) {
+            builder.set_fields(declared.get().to_fields());
         }
-        // A process ends with an operation of unknown outcome, but this client continues.
-        let alone = format!("{} (operation {})", of.process, at + 1);
-        let whole = part == Counts::Whole && (of.return_ns.is_some() || !whole_clients);
-        let client = of.process.split('/').next().filter(|_| whole_clients);
         let complete = Complete {
-            process: if whole { client.unwrap_or(&of.process) } else { &alone },
+            process: &of.process,
             function: &of.operation.function,
             key: of.operation.key.clone().unwrap_or_default(),
             input: of.operation.input.clone(),
             call: of.call_ns as i64,
-            ret: of.return_ns.filter(|_| whole).map(|time| time as i64),
+            ret: of.return_ns.map(|time| time as i64),
             completion: match &of.outcome {
-                _ if !whole => Completion::Info,
                 Response::Ok(output) => Completion::Ok(output.clone()),
                 Response::Fail => Completion::Fail,
                 Response::Unknown => Completion::Info,
@@ -158,9 +90,38 @@ fn build<'a>(
     Ok(builder.finish())
 }
 
+/// For each promise that some operation has: the part of the history that must keep it, as `causet check` selects it.
+fn parts<'a>(promises: &'a [Promise], performed: &[Performed]) -> Vec<(&'a Promise, Result<History, String>)> {
+    let history = match build(performed, &Declared::of_run(promises, performed)) {
+        Ok(history) => history,
+        Err(message) => return promises.iter().map(|promise| (promise, Err(message.clone()))).collect(),
+    };
+    if let [only @ Promise { level: None, .. }] = promises {
+        return vec![(only, Ok(history))];
+    }
+
+    let promised = PromisedHistory::new(&history, None, &[]);
+    let mut checks = promised.checks();
+    let mut parts = Vec::new();
+    for promise in promises {
+        let own = Promised::parse(&format!("{}:{}", promise.model, promise.property));
+        match own.as_deref() {
+            // Several levels may have the same promise, which is checked once.
+            Ok(&[own]) => {
+                let asked = checks.extract_if(.., |check| *check == own);
+                parts.extend(asked.map(|check| (promise, Ok(promised.part(check)))));
+            }
+            // The check of this part says what is wrong with the promise.
+            _ => parts.push((promise, Ok(history.clone()))),
+        }
+    }
+    parts
+}
+
 /// The budget for checking the history of one key; if it is exceeded, the result is unknown. Among thousands of seeds,
 /// a few histories have too many concurrent operations to decide.
-const MOST_STEPS: u64 = 30_000_000;
+#[doc(hidden)]
+pub const MOST_STEPS: u64 = 30_000_000;
 const MOST_BYTES: u64 = 1 << 30;
 
 /// Runs all checks on what was observed of a system: its history against the system's promises, its invariants, its
@@ -169,9 +130,9 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
     let Observed { options, performed, liveness, .. } = observed;
     let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
     let Restated { promises, performed } = &restate(system.about().promises(options), performed);
-    for promise in promises.iter().filter(|promise| is_asked(promise, promises, performed)) {
+    for (promise, part) in parts(promises, performed) {
         if properties::find(promise.property).is_some() {
-            judge_history(promise, promises, performed, shrink, &mut judgement);
+            judge_history(promise, part, shrink, &mut judgement);
         } else {
             let Promise { model, property, .. } = promise;
             judgement.unjudged = Some(format!("the system promises {property} {model}, which causet can't check yet"));
@@ -220,23 +181,14 @@ pub fn judged_history(system: &dyn System, observed: &Observed, result: &CheckRe
         (history.len() as u64, history.pending() as u64) == (result.operations, result.pending)
             && operations.iter().all(is_there)
     };
-    let alike = promises.iter().filter(|promise| promise.property == result.property && promise.model == result.model);
-    alike.filter_map(|promise| history_of(promise, promises, &performed).ok()).find(is_same)
+    let is_alike = |promise: &Promise| promise.property == result.property && promise.model == result.model;
+    let alike = parts(promises, &performed).into_iter().filter(|(promise, _)| is_alike(promise));
+    alike.filter_map(|(_, part)| part.ok()).find(is_same)
 }
 
-fn history_of(promise: &Promise, promises: &[Promise], performed: &[Performed]) -> Result<History, String> {
-    build(performed.iter().map(|of| (of, part(of, promise, promises))), promise.property == "eventual")
-}
-
-fn judge_history(
-    promise: &Promise,
-    promises: &[Promise],
-    performed: &[Performed],
-    shrink: Shrink,
-    judgement: &mut Judgement,
-) {
+fn judge_history(promise: &Promise, part: Result<History, String>, shrink: Shrink, judgement: &mut Judgement) {
     let about = Circumstances { property: promise.property, model: promise.model, ..Circumstances::default() };
-    let result = history_of(promise, promises, performed).and_then(|history| {
+    let result = part.and_then(|history| {
         if history.is_empty() {
             return Ok(CheckResult::unchecked(&history, Answer::Empty, None, &about));
         }
@@ -334,8 +286,8 @@ mod tests {
                 operations.complete(NodeId(*client), Response::Ok(output), 10 * at as u64 + 5);
             }
             let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
-            for promise in PROMISES {
-                judge_history(promise, PROMISES, operations.performed(), Shrink::Off, &mut judgement);
+            for (promise, part) in parts(PROMISES, operations.performed()) {
+                judge_history(promise, part, Shrink::Off, &mut judgement);
             }
             judgement.wrong.iter().map(|(_, property, _)| *property).collect::<Vec<_>>()
         };

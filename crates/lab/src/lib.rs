@@ -35,7 +35,7 @@ mod witness;
 pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
 pub use explore::{Exploration, Explored, explore};
 #[doc(hidden)]
-pub use judge::unchecked_results;
+pub use judge::{MOST_STEPS, unchecked_results};
 pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 pub use mutants::{Row, kill};
 #[doc(hidden)]

@@ -49,8 +49,12 @@ pub fn restate_history(history: &History) -> Option<(History, &'static Promise)>
     let Restated { promises, performed: Cow::Owned(restated) } = restate(OF_KEYS, &recorded) else { return None };
 
     let mut builder = HistoryBuilder::new();
-    for Performed { process, operation, call_ns, return_ns, outcome, span_id, .. } in restated {
-        builder.set_position(span_id);
+    for (at, Performed { process, operation, call_ns, return_ns, outcome, span_id, .. }) in (0..).zip(restated) {
+        // An expiry has no record of its own.
+        let index = indices.get(at);
+        builder.set_position(if index.is_some() { span_id } else { u64::MAX });
+        builder.set_fields(index.map_or(Value::Nil, |&index| history.fields(index).clone()));
+
         let complete = Complete {
             process: &process,
             function: &operation.function,

@@ -4,6 +4,7 @@ use crate::cli::output::print;
 use crate::formats::input::IgnoreRules;
 use crate::formats::proposed_mapping;
 use crate::pipeline::plan::Plan;
+use crate::pipeline::presence::Operations;
 use crate::pipeline::{kept, presence};
 use causet_gate::config::{self, FILE_NAME, TEMPLATE};
 use causet_report::outcome::{Gate, InputError};
@@ -14,6 +15,8 @@ use std::path::Path;
 const TRACES: &str = "traces";
 const HISTORIES: &str = "histories";
 
+const CHECK_OF_TRACES: &str =
+    "# The operations in the traces. Each is checked for the property that it promises, by default `linearizable`.";
 const REVIEW: &str =
     "# Proposed from the first records. Review it: `causet convert FILE --to jsonl` shows the operations.";
 const REVIEW_SPANS: &str = "# Proposed from the first records. Review it: `causet analyze FILE` shows the spans.";
@@ -25,7 +28,7 @@ const REVIEW_SPANS: &str = "# Proposed from the first records. Review it: `cause
   causet init --histories store/ && causet gate
   causet init --from recorded.jsonl && causet check recorded.jsonl")]
 pub(in crate::cli) struct Arguments {
-    /// Trace file, directory or glob; without --histories, the history sections are commented out
+    /// Trace file, directory or glob, whose operations get a check; without --histories, the history sections are commented out
     #[arg(long, value_name = "INPUT")]
     traces: Option<String>,
     /// History file, directory or glob; without --traces, the trace sections are commented out
@@ -67,20 +70,44 @@ struct Layout<'a> {
     traces: Option<&'a str>,
     histories: Option<&'a str>,
     optional: Vec<&'a str>,
+    /// A `[[check]]` for the operations in the traces, or nothing.
+    check_of_traces: String,
+}
+
+/// The check for the operations that the traces have already. A backend is not contacted.
+fn check_of(traces: &str) -> String {
+    if traces == "-" || crate::formats::input::is_backend(traces) {
+        return String::new();
+    }
+
+    let Operations { are_in_spans, histories } = Operations::in_input(traces);
+    let inputs = match (are_in_spans, &histories[..]) {
+        (false, []) => return String::new(),
+        (true, []) => String::new(),
+        // In the directory of a run, both have the same operations, which the gate then checks once.
+        (true, _) => format!("inputs = [{}]\n", quoted(traces)),
+        (false, _) => format!("inputs = {}\n", toml::Value::from(histories)),
+    };
+    format!("{CHECK_OF_TRACES}\n[[check]]\nname = \"operations\"\n{inputs}\n")
+}
+
+fn quoted(text: &str) -> String {
+    toml::Value::from(text).to_string()
 }
 
 fn text(args: &Arguments, has_spans: bool) -> String {
     let traces = args.traces.as_deref().or(args.from.as_deref().filter(|_| has_spans));
     let histories = args.histories.as_deref().or(args.from.as_deref().filter(|_| !has_spans));
     if traces.is_some() || histories.is_some() {
-        return template(&Layout { traces, histories, ..Layout::default() });
+        let check_of_traces = traces.map(check_of).unwrap_or_default();
+        return template(&Layout { traces, histories, check_of_traces, ..Layout::default() });
     }
 
     // The tests may not have run yet, so only the data that is already there is required.
     let last_run = kept::last_run().filter(|store| has_files(store));
     let traces = last_run.as_deref().unwrap_or(TRACES);
     let optional = [traces, HISTORIES].into_iter().filter(|path| !has_files(path)).collect();
-    template(&Layout { traces: Some(traces), histories: Some(HISTORIES), optional })
+    template(&Layout { traces: Some(traces), histories: Some(HISTORIES), optional, check_of_traces: check_of(traces) })
 }
 
 fn has_files(path: &str) -> bool {
@@ -95,18 +122,21 @@ pub(super) fn default_plan(traces: &str) -> Result<Plan, Vec<InputError>> {
 /// The plan for a command without a configuration, which may produce either kind of data.
 #[cfg(feature = "collect")]
 pub(super) fn plan_for_any_data() -> Result<Plan, Vec<InputError>> {
-    plan(&Layout { traces: Some(TRACES), histories: Some(HISTORIES), optional: vec![TRACES, HISTORIES] })
+    let optional = vec![TRACES, HISTORIES];
+    plan(&Layout { traces: Some(TRACES), histories: Some(HISTORIES), optional, ..Layout::default() })
 }
 
 fn plan(layout: &Layout<'_>) -> Result<Plan, Vec<InputError>> {
     Plan::new(config::parse(Path::new(Gate::DEFAULTS), template(layout)).map_err(|error| vec![error])?)
 }
 
-fn template(Layout { traces, histories, optional }: &Layout<'_>) -> String {
-    let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
+fn template(Layout { traces, histories, optional, check_of_traces }: &Layout<'_>) -> String {
     let mut out = String::new();
     let mut wanted = true;
     for line in TEMPLATE.lines() {
+        if line.starts_with("# ---- Histories") {
+            out.push_str(check_of_traces);
+        }
         if line.starts_with("# ----") {
             wanted = match line {
                 _ if line.contains("Traces") => traces.is_some(),

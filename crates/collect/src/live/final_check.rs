@@ -81,6 +81,7 @@ impl FinalCheck {
         self,
         options: &CheckOptions,
         losses: &[Loss],
+        follows_promises: bool,
         shows_values: bool,
     ) -> Result<FinalVerdict, Undecided> {
         let spans = self.spans?.finish();
@@ -91,7 +92,8 @@ impl FinalCheck {
             ..options.clone()
         };
         let context = Context::default().with_privacy(Privacy::new(shows_values).into());
-        let Report { mut results, errors, .. } = options.received_spans(&spans, "live", losses, &context);
+        let Report { mut results, errors, .. } =
+            options.received_spans(&spans, "live", losses, follows_promises, &context);
 
         if results.iter().any(|result| result.answer == Answer::Violated) {
             results.retain(|result| result.answer == Answer::Violated);

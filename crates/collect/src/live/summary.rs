@@ -31,6 +31,11 @@ pub struct CheckSummary {
     pub(super) missing: u64,
     pub(super) unfinished: u64,
     pub(super) unselected: u64,
+    /// The operations at levels that the live check can't decide; the reads among them, which the monitor does not get; and
+    /// those that the final check can't judge either.
+    pub(super) weak: u64,
+    pub(super) omitted_reads: u64,
+    pub(super) never_checked: u64,
     /// Whether there were commands on several keys, which the live check judges one by one.
     pub(super) has_batches: bool,
     /// Whether a property relates several keys, which the live check judges one by one.
@@ -66,6 +71,14 @@ impl CheckSummary {
     /// Notes that the final check has decided all spans together, with none from an earlier run left out.
     pub(super) fn settle_whole_run(&mut self) {
         self.settle();
+        // The final check has not said which reads it has judged, so all that it may have omitted stay unchecked.
+        let checked_reads = self.omitted_reads.saturating_sub(self.never_checked);
+        self.omitted_reads -= checked_reads;
+        self.counts.received += checked_reads;
+        self.counts.checked += checked_reads;
+        self.counts.tested += checked_reads;
+        self.weak = self.never_checked;
+
         self.counts.forced_cuts = 0;
         self.has_unusable_spans = false;
         self.may_lack_parents = false;
@@ -81,7 +94,7 @@ impl CheckSummary {
     /// Whether there were operations, but none of them was checked.
     #[doc(hidden)]
     pub fn has_no_verdict(&self) -> bool {
-        self.counts.checked == 0 && self.left() + self.unsettled + self.missing > 0
+        self.counts.checked == 0 && self.left() + self.unsettled + self.missing + self.weak > 0
     }
 
     /// Whether there was a violation unless clocks differ.
@@ -102,7 +115,7 @@ impl CheckSummary {
 
     /// An export that is sent again has no new operations.
     fn operations(&self) -> u64 {
-        self.counts.received.saturating_sub(self.counts.repeated)
+        self.counts.received.saturating_sub(self.counts.repeated) + self.omitted_reads
     }
 
     /// A run in which no result could be checked is unknown.
@@ -114,7 +127,9 @@ impl CheckSummary {
         coverage.omit(self.waiting + self.unsettled, "too close to the end", OmissionEffect::Named);
         coverage.omit(counts.unanswered, "without a response", OmissionEffect::Named);
         coverage.omit(counts.unchecked, "not decided by the live check", OmissionEffect::Named);
+        coverage.omit(self.omitted_reads, "at a weak level not checked", OmissionEffect::Named);
 
+        coverage.name(self.weak.saturating_sub(self.omitted_reads), "write", "at a weak level not checked");
         coverage.name(counts.overflows, "key", "forgotten in whole or in part after an overflow");
         coverage.name(counts.first_reads, "read", "only resolved an unknown start");
         coverage.name(self.malformed, "span", "that could not be checked");

@@ -43,15 +43,17 @@ impl Assembly {
     /// Adds a record, or the reason why there is none.
     pub(crate) fn record(&mut self, at: At, record: Result<&Value, String>) {
         let record = record.map(|record| embedded::opened(record, &self.holders));
-        if self.tables.is_literal
-            && let Ok(Value::Map(pairs)) = record.as_deref()
-        {
-            let fields = other_fields(pairs);
-            self.tables.events.builder.set_fields(fields.clone());
-            self.tables.operations.builder.set_fields(fields);
-        }
+        let fields = match record.as_deref() {
+            Ok(Value::Map(pairs)) if self.tables.is_literal => other_fields(pairs),
+            Ok(Value::Map(pairs)) => self.mapper.unused.inventory.read_declaration(pairs),
+            _ => Value::Nil,
+        };
+        self.tables.set_fields(&fields);
+
         let says = record.and_then(|record| self.mapper.says(at, &record));
         self.tables.take(at, says);
+        // Only one builder has used them, and the next line may not come through here.
+        self.tables.set_fields(&Value::Nil);
     }
 
     /// Adds a line with causet's own names.
@@ -137,6 +139,11 @@ struct Tables {
 }
 
 impl Tables {
+    fn set_fields(&mut self, fields: &Value) {
+        self.events.builder.set_fields(fields.clone());
+        self.operations.builder.set_fields(fields.clone());
+    }
+
     #[inline(always)]
     fn take(&mut self, at: At, says: Result<Says<'_>, String>) {
         if let Ok(says) = &says {

@@ -13,7 +13,8 @@ use super::suspects::Suspects;
 use crate::outcome::{UnreadField, UnreadKind};
 use crate::stream::at::At;
 use crate::text::names::{covers, field, word};
-use causet_checkers::history::Value;
+use causet_checkers::Promised;
+use causet_checkers::history::{Declaration, Value};
 use causet_checkers::order::Sort;
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::ranges::{LISTS, RANGE_DELETES};
@@ -31,6 +32,8 @@ pub(super) struct Inventory {
     /// Whether Jepsen wrote the history, so that an error only describes a `fail` or an `info`.
     pub(super) is_jepsen: bool,
     fields: BTreeMap<String, Sighting>,
+    /// Whether the present record has a valid `promise`, which gives its `level` and `final` a meaning too.
+    has_promise: bool,
 }
 
 impl Inventory {
@@ -56,7 +59,23 @@ impl Inventory {
         self.is_jepsen = own == ["index"];
     }
 
+    /// The fields of the next record that declare its level. A `promise` that names no property remains unread.
+    #[inline]
+    pub(super) fn read_declaration(&mut self, record: &[(Value, Value)]) -> Value {
+        let declaration = Declaration::in_record(record);
+        let is_read = |text: &&str| Promised::parse(text).is_ok() && !self.is_ignored(Declaration::PROMISE);
+        let promise = declaration.promise.filter(is_read);
+
+        self.has_promise = promise.is_some();
+        Declaration { promise, is_final: declaration.is_final && self.has_promise, ..declaration }.to_fields()
+    }
+
     pub(super) fn is_excused(&self, path: &str) -> bool {
+        let is_declared = matches!(path, Declaration::LEVEL | Declaration::PROMISE | Declaration::FINAL);
+        self.has_promise && is_declared || self.is_ignored(path)
+    }
+
+    fn is_ignored(&self, path: &str) -> bool {
         self.excused.iter().any(|entry| covers(entry, path))
     }
 

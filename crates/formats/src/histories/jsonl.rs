@@ -170,6 +170,13 @@ fn write_history(history: &History, to: &mut dyn Write) -> io::Result<()> {
             line.extend(b",\"key\":");
             write_json(&operation.key, &mut line)?;
         }
+        let declaration = history.declaration(index);
+        if declaration.promise.is_some() {
+            for (name, value) in declaration.pairs() {
+                write!(line, ",\"{name}\":")?;
+                write_json(&value, &mut line)?;
+            }
+        }
         line.extend(b",\"input\":");
         write_json(&operation.input, &mut line)?;
         line.extend(b",\"output\":");

@@ -47,6 +47,8 @@ pub(super) struct Client<'a> {
     /// A write that waits until its key has been read again after a crash.
     postponed: Option<ClientOperation>,
     follow_up: Option<FollowUp>,
+    /// Whether it has begun its final reads.
+    reads_finally: bool,
     random: Random,
 }
 
@@ -54,7 +56,18 @@ impl<'a> Client<'a> {
     pub(super) fn new(stage: &'a Stage<'a>, index: usize) -> Self {
         let name: Arc<str> = format!("c{}", index + 1).into();
         let random = Random::stream(stage.trial.seed, &name);
-        Self { stage, index, seat: index, random, name, connection: None, unknown: 0, postponed: None, follow_up: None }
+        Self {
+            stage,
+            index,
+            seat: index,
+            random,
+            name,
+            connection: None,
+            unknown: 0,
+            postponed: None,
+            follow_up: None,
+            reads_finally: false,
+        }
     }
 
     /// Calls operations of the workload until this time on the clock of the run, and after it while there is overtime.
@@ -155,6 +168,7 @@ impl<'a> Client<'a> {
         let Stage { trial, clock, stop, .. } = self.stage;
         let end = clock.elapsed() + trial.settle;
         let mut problem = "did not return";
+        self.reads_finally = true;
         while stop.raised().is_none() {
             let mut pause = RECONNECT_PAUSE;
             if let Some(output) = self.connect().then(|| self.perform(read.clone())).flatten() {
@@ -273,7 +287,8 @@ impl<'a> Client<'a> {
             attempts,
             span_id: span.parent_id,
         };
-        let recorded = Recorded { performed, error, served_by, is_read };
+        let declared = cluster.declared(&performed.operation).final_if(self.reads_finally && self.stage.converges);
+        let recorded = Recorded { performed, error, served_by, is_read, declared };
         if !cluster.traces_operations() {
             let span = self.operation_span(&recorded, span, end_ns);
             self.trace_attempts(&recorded, &span, &attempt_spans);
@@ -295,6 +310,7 @@ impl<'a> Client<'a> {
     fn operation_span(&self, recorded: &Recorded, context: TraceParent, end_ns: u64) -> LiveSpan {
         let Performed { operation, outcome, process, call_ns, .. } = &recorded.performed;
         let attributes = crate::node::record::attributes::of_operation((operation, process, outcome), &json_text);
+        let attributes = attributes.chain(recorded.declared.attributes());
         let resource = (self.stage.client_service.clone(), self.name.clone(), 0);
         LiveSpan {
             end_ns,

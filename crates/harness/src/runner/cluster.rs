@@ -2,7 +2,7 @@
 
 use super::{Disruption, LiveEvent, RunClock, TraceFile};
 use crate::disk::{DamageKind, Disk};
-use crate::node::{Attempt, ClientOperation, NodeId};
+use crate::node::{Attempt, ClientOperation, Declared, NodeId};
 use crate::trace_context::{Flags, TraceParent};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::Value;
@@ -90,6 +90,12 @@ pub trait ClusterUnderTest: Sync {
     /// Whether the cluster's own spans carry the operations, so that the harness must write none.
     fn traces_operations(&self) -> bool {
         false
+    }
+
+    /// What the files of the run declare about an operation.
+    #[doc(hidden)]
+    fn declared(&self, operation: &ClientOperation) -> Declared {
+        Declared::level_only(operation.level.as_deref())
     }
 
     /// The node that faults should prefer, such as the leader.

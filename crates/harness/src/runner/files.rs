@@ -143,13 +143,13 @@ fn status(outcome: &Response) -> &'static str {
 pub(super) fn write_history(folder: &Path, operations: &[Recorded], nodes: &[String]) -> io::Result<()> {
     let mut to = BufWriter::with_capacity(1 << 18, File::create(folder.join(HISTORY_FILE))?);
     let quoted = |text: &str| serde_json::Value::from(text);
-    for Recorded { performed: of, error, served_by, .. } in operations {
+    for Recorded { performed: of, error, served_by, declared, .. } in operations {
         write!(to, "{{\"process\":{},\"f\":{}", quoted(&of.process), quoted(&of.operation.function))?;
         if let Some(key) = &of.operation.key {
             write!(to, ",\"key\":{}", json_text(key))?;
         }
-        if let Some(level) = &of.operation.level {
-            write!(to, ",\"level\":{}", quoted(level))?;
+        for (name, value) in declared.get().pairs() {
+            write!(to, ",\"{name}\":{}", json_text(&value))?;
         }
         write!(to, ",\"input\":{}", json_text(&of.operation.input))?;
         if let Response::Ok(output) = &of.outcome {

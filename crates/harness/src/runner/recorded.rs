@@ -2,7 +2,7 @@
 
 use super::cluster::ServedBy;
 use super::workloads::only_reads;
-use crate::node::{ClientOperation, Performed, Response};
+use crate::node::{ClientOperation, Declared, Performed, Response};
 use causet_checkers::history::Value;
 use std::collections::BTreeMap;
 
@@ -12,12 +12,14 @@ pub(super) struct Recorded {
     pub error: Option<String>,
     pub served_by: ServedBy,
     pub is_read: bool,
+    pub declared: Declared,
 }
 
 impl Recorded {
     #[cfg(test)]
     pub(super) fn plain(performed: Performed) -> Self {
-        Self { is_read: only_reads(&performed.operation), performed, error: None, served_by: ServedBy::Addressee }
+        let is_read = only_reads(&performed.operation);
+        Self { is_read, performed, error: None, served_by: ServedBy::Addressee, declared: Declared::default() }
     }
 
     /// The server that has handled it, if that is known.

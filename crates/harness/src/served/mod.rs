@@ -9,7 +9,7 @@ mod connection;
 mod proxy;
 
 use crate::disk::Disk;
-use crate::node::{Mutant, SystemInfo};
+use crate::node::{ClientOperation, Declared, Mutant, SystemInfo};
 use crate::runner::{
     ChildProcess, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, Surroundings, last_words,
     links_across, lock,
@@ -190,6 +190,10 @@ impl ClusterUnderTest for ServedCluster {
         let connection =
             Connection::open(address, node, strongest).map_err(|error| format!("n{}: {error}", node + 1))?;
         Ok(Box::new(connection))
+    }
+
+    fn declared(&self, operation: &ClientOperation) -> Declared {
+        Declared::new(self.about.promises(&self.options), &operation.function, operation.level.as_deref())
     }
 
     fn stop(&mut self) -> Result<Vec<PathBuf>, String> {

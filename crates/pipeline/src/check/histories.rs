@@ -3,6 +3,7 @@
 use super::clocks::KnownOrder;
 use super::faults;
 use super::merge::{SingleClients, runs_backwards};
+use super::promises::{levels_of, with_promises_of};
 use super::redact::redacted;
 use super::request::{CheckOptions, CheckRequest, Source, known_as};
 use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge};
@@ -77,12 +78,14 @@ impl CheckRequest {
                 }
             };
             let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&data.traces[0].path));
-            if self.run_with_levels(run.as_ref()).is_some() {
-                let text = "the levels of a run are checked in its history; give --property to check its traces";
+            let lacks_promises = data.spans.key("causet.op.promise").is_none() && self.options.model.is_none();
+            if self.follows_workload && lacks_promises && run.as_ref().and_then(levels_of).is_some() {
+                let text = "only the history of this run has its levels; give --property to check its traces";
                 report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
             } else {
                 let traces = Source {
                     start_is_known: recorded.is_some() && self.since.is_none(),
+                    follows_promises: recorded.as_ref().unwrap_or(self).follows_workload,
                     period: self.period_in(&data.spans),
                     run,
                     ..traces
@@ -167,39 +170,30 @@ impl CheckRequest {
         }
         report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| RUNS_BACKWARDS.to_owned()));
         let is_built_in = self.program.is_none();
-        let is_kv = is_built_in && self.options.model.as_deref().is_none_or(|model| model == "kv");
-        let restated = is_kv.then(|| causet_lab::restate_history(history)).flatten();
-        let history = restated.as_ref().map_or(history, |(history, _)| history);
+        let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
+        let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&input.path));
+        let request = recorded.as_ref().unwrap_or(self);
+        let declared = run.as_ref().filter(|_| is_built_in).and_then(|run| with_promises_of(run, history));
+        let history = declared.as_ref().unwrap_or(history);
+
+        let restated = is_built_in.then(|| request.options.restated(history, &input.path, report)).flatten();
+        let (history, options) =
+            restated.as_ref().map_or((history, &request.options), |(history, options)| (history, options));
         let (renamed, assumption) = (is_built_in && !history.has_commands())
             .then(|| renamed(history, self.options.model.as_deref()))
             .flatten()
             .unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
-        let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
-        let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&input.path));
-        let is_inconclusive = run.as_ref().is_some_and(|run| run.inconclusive.is_some());
-        if let Some(run) = self.run_with_levels(run.as_ref()).filter(|_| input.lost().is_none() && !history.is_empty())
-        {
-            return self.levels(&run, &input.path, is_inconclusive, context, report);
-        }
-        let request = recorded.as_ref().unwrap_or(self);
+
         let workload = match is_built_in {
-            true => Workload::of(history, data.origins.get(&input.path), &request.options, request.follows_workload),
+            true => Workload::of(history, data.origins.get(&input.path), options, request.follows_workload),
             false => Workload::default(),
         };
-        let mut options = request.options.clone();
+        let mut options = options.clone();
         options.model = options.model.or(workload.model);
         if !workload.properties.is_empty() {
             options.properties = workload.properties;
-        }
-        if let Some((_, promise)) = &restated {
-            options.model = Some(promise.model.to_owned());
-            for property in options.properties.iter_mut().filter(|property| *property == "linearizable") {
-                promise.property.clone_into(property);
-            }
-            let text = format!("the Redis commands in `exec` are checked as operations of {}", promise.model);
-            report.remark(&input.path, RemarkKind::Assumption, [text]);
         }
         report.remark(&input.path, RemarkKind::Assumption, workload.assumptions);
         report.remark(&input.path, RemarkKind::Warning, workload.warnings);
@@ -208,6 +202,8 @@ impl CheckRequest {
         report.remark(&input.path, RemarkKind::Assumption, as_in_jepsen.map(|text| format!("as in Jepsen, {text}")));
         let source = Source {
             property: None,
+            follows_promises: request.follows_workload,
+            is_part: false,
             input: &input.path,
             known_as: &known_as(&options.folder, &input.path),
             files: data.spans.inputs(),
@@ -234,7 +230,7 @@ impl CheckRequest {
             model_options: &workload.options,
             start_is_known: workload.start_is_known || recorded.is_some(),
         };
-        options.each_property(history, &source, context, report);
+        options.each_promise(history, &source, context, report);
     }
 }
 
@@ -420,7 +416,9 @@ impl CheckOptions {
                 &checked.how.query.budget,
             )
         });
-        context.exhibit_check(checked, &source.surroundings, prepared, order, report);
+        if !source.is_part {
+            context.exhibit_check(checked, &source.surroundings, prepared, order, report);
+        }
     }
 
     fn query<'a>(

@@ -1,138 +1,143 @@
-//! Checks the history of a run of real servers against what their system promises, for each of its levels.
+//! Checks each operation for what its recording promises for it, unless the user has named a property.
+//!
+//! Histories and spans both come through [`CheckOptions::each_promise`]. [`PromisedHistory`] has the rule, which the simulator
+//! and the live check share.
 
-use super::recorded_run::{withhold_passes, without_final_reads};
-use super::request::CheckRequest;
-use crate::{Context, Data, Inputs};
-use causet_checkers::Shrink;
-use causet_checkers::history::{History, OPEN, Status, Value};
-use causet_formats::input::again;
+use super::request::{CheckOptions, Source};
+use super::why::Checked;
+use crate::Context;
+use causet_checkers::history::{Declaration, History};
+use causet_checkers::properties::{self, implies};
+use causet_checkers::{Caveat, CaveatCause, PromisedHistory};
 use causet_harness::runner::RunManifest;
-use causet_lab as lab;
-use causet_report::outcome::{Answer, FaultWindow, InputError, RemarkKind, Report};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, Remark, RemarkKind, Report, Unknown};
+use causet_report::units::counted;
 use causet_systems::algorithms;
-use causet_systems::node::host::Observed;
-use causet_systems::node::{ClientOperation, NodeId, Performed, Response, System};
-use std::path::Path;
+use causet_systems::node::{Declared, Promise};
+use causet_why::CheckedAs;
+use std::collections::BTreeSet;
 
-/// What is known of a run, from the harness or from its files.
-pub(crate) struct SystemRun<'a> {
-    pub system: &'static dyn System,
-    pub options: &'a [(String, String)],
-    pub faults: &'a [FaultWindow],
-    pub has_final_reads: bool,
-}
+const NOTHING_TO_CHECK: &str =
+    "no operation has a promise that can be checked; `eventual` needs final reads after a pause, marked as `final`";
 
-impl SystemRun<'_> {
-    /// `history` is the path of the file that has the operations.
-    pub(crate) fn check(&self, performed: Vec<Performed>, history: &str, context: &Context) -> Report {
-        context.begin("checking");
-        let (broken, options) = (Vec::new(), self.options.to_vec());
-        let observed = Observed { options, performed, broken, liveness: None, record: None };
-        let mut results = lab::judge(self.system, &observed, Shrink::Auto).results;
-        // These are about the state inside the servers, which nobody has seen.
-        results.retain(|result| result.property != "invariants");
-        for result in &mut results {
-            history.clone_into(&mut result.input);
-            if let Some(cause) = without_final_reads(&result.property).filter(|_| !self.has_final_reads) {
-                result.answer = Answer::Unknown;
-                result.cause = Some(cause);
-                result.counterexamples.clear();
-                result.fingerprint.clear();
-                result.measures.clear();
-            }
-            for example in &mut result.counterexamples {
-                example.note_faults(self.faults, |of| Some((of.call_ns?, of.return_ns)));
+impl CheckOptions {
+    pub(super) fn each_promise(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
+        let first_result = report.results.len();
+        if !source.follows_promises || !history.declares_promises() || history.is_empty() {
+            self.each_property(history, source, context, report);
+            let advice = report.results[first_result..].iter().find_map(|result| weaker_levels(result, history));
+            report.remark(source.input, RemarkKind::Warning, advice);
+            return;
+        }
+
+        let promised = PromisedHistory::new(history, self.model.as_deref(), &Vec::from_iter(self.property_ids()));
+        let mut parts = Vec::new();
+        for check in promised.checks() {
+            let part = promised.part(check);
+            if !part.is_empty() {
+                let model = check.model.map(str::to_owned).or_else(|| self.model.clone());
+                let options = Self { model, properties: vec![check.property.to_owned()], ..self.clone() };
+                let mut own = Report::default();
+                options.each_property(&part, &Source { is_part: true, ..source.clone() }, context, &mut own);
+                parts.push(own);
             }
         }
-        context.exhibit_run(|| read_history(history, context), &results, self.faults);
-        let mut report = Report { results, ..Report::new("check") };
-        super::why::explain_recorded_run(self.system, &observed, Path::new(history), context, &mut report);
-        report
+
+        let has_parts = !parts.is_empty();
+        add_parts(parts, report);
+        if !has_parts {
+            let about = Circumstances { property: "promise", ..self.circumstances(source) };
+            let cause = Some(Unknown::new("missing-data", NOTHING_TO_CHECK));
+            self.add(vec![CheckResult::unchecked(history, Answer::Unknown, cause, &about)], report);
+        } else if let count @ 1.. = promised.unchecked(|_| true) {
+            let text = format!("{} at a weak level not checked", counted(count, "operation"));
+            let caveat = Caveat { cause: CaveatCause::UncheckedLevel, text };
+            report.add_caveats(source.input, RemarkKind::Assumption, vec![caveat]);
+        }
+
+        let checked = Checked { history, carrier: source.spans, how: CheckedAs::from_known_start(), first_result };
+        context.exhibit_check(&checked, &source.surroundings, None, None, report);
     }
 
-    /// The same for the operations in the file.
-    fn check_file(&self, history: &str, context: &Context) -> Report {
-        // The level of an operation is among its other fields.
-        let literal = context.clone().with_reading(|reading| reading.is_literal = true);
-        let data = read_history(history, &literal);
-        if !data.errors.is_empty() {
-            return Report { errors: data.errors, ..Report::new("check") };
+    /// The history with the Redis commands of `raft` and `cache` as operations of a model, and the options for that model.
+    pub(super) fn restated(&self, history: &History, input: &str, report: &mut Report) -> Option<(History, Self)> {
+        if self.model.as_deref().is_some_and(|model| model != "kv") {
+            return None;
         }
-        let performed = data.histories.iter().flat_map(|(_, history)| performed(history)).collect();
-        self.check(performed, history, context)
+        let (history, promise) = causet_lab::restate_history(history)?;
+
+        let mut options = Self { model: Some(promise.model.to_owned()), ..self.clone() };
+        for property in options.properties.iter_mut().filter(|property| *property == "linearizable") {
+            promise.property.clone_into(property);
+        }
+        let text = format!("the Redis commands in `exec` are checked as operations of {}", promise.model);
+        report.remark(input, RemarkKind::Assumption, [text]);
+        Some((history, options))
     }
 }
 
-impl CheckRequest {
-    /// The run, if its system has several levels and the user has left the check to it. No one property describes such a
-    /// history: a read at a weak level may be stale.
-    pub(crate) fn run_with_levels<'a>(&self, run: Option<&'a RunManifest>) -> Option<SystemRun<'a>> {
-        let run = run.filter(|run| self.follows_workload && self.options.model.is_none() && run.model.is_none())?;
-        let (system, has_final_reads) = (algorithms::by_id(&run.system)?, !run.lacks_final_reads());
-        let are_valid = run.options.iter().all(|(name, value)| system.about().check_option(name, value).is_ok());
-        are_valid.then_some(SystemRun { system, options: &run.options, faults: &run.faults, has_final_reads })
+/// A random workload may have no response or no read at some level. That is no gap if another level has tested something.
+fn add_parts(mut parts: Vec<Report>, report: &mut Report) {
+    let is_empty = |part: &Report| part.answer() == Some(Answer::Empty);
+    if !parts.iter().all(is_empty) {
+        parts.retain(|part| !is_empty(part));
     }
 
-    /// Checks the history of such a run. Its results count as those of this request do.
-    pub(crate) fn levels(
-        &self,
-        run: &SystemRun<'_>,
-        history: &str,
-        is_inconclusive: bool,
-        context: &Context,
-        report: &mut Report,
-    ) {
-        let mut part = run.check_file(history, context);
-        let mut results = std::mem::take(&mut part.results);
-        results.iter_mut().for_each(|result| result.check.clone_from(&self.options.name));
-        self.options.add(results, &mut part);
-        if is_inconclusive {
-            withhold_passes(&mut part.results);
-        }
-        let has_options = !self.options.model_options.is_empty() || !self.options.order.trusts_times();
-        let unused =
-            "the levels of a run are checked as in that run; options of the model and of clocks need --property";
-        part.remark(history, RemarkKind::Warning, has_options.then(|| unused.to_owned()));
+    let is_tested = parts.iter().any(|part| !part.remarks.iter().any(Remark::says_nothing_was_tested));
+    for mut part in parts {
+        part.remarks.retain(|remark| !is_tested || !remark.says_nothing_was_tested());
+        part.errors.retain(|error| !report.errors.contains(error));
         report.append(part);
     }
 }
 
-/// Reads a file that may be a member of an archive.
-fn read_history(path: &str, context: &Context) -> Data {
-    match (!Path::new(path).is_file()).then(|| again::content(Path::new(path))).flatten() {
-        Some(Ok(bytes)) => crate::read_bytes(path, &bytes, context),
-        Some(Err(message)) => {
-            Data { errors: vec![InputError { path: path.to_owned(), position: None, message }], ..Data::default() }
+/// Says so if a counterexample has operations whose level may promise less than the property that was checked.
+fn weaker_levels(result: &CheckResult, history: &History) -> Option<String> {
+    let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+    let declared: Vec<Declaration<'_>> = operations.map(|it| history.declaration(it.index as usize)).collect();
+    declared.iter().find(|declaration| declaration.level.is_some())?;
+
+    // The name of a level says nothing about its strength, unless it is that of a property. A single level is just a label.
+    let has_several = (1..history.len()).any(|at| history.declaration(at).level != history.declaration(0).level);
+    let may_be_weaker = |declaration: &&Declaration<'_>| {
+        let promised = declaration.promise.and_then(|text| text.rsplit([':', ',']).next());
+        match promised.or(declaration.level).and_then(properties::find) {
+            Some(own) => {
+                own.id != "linearizable" && own.id != "strict-serializable" && !implies(own.id, &result.property)
+            }
+            None => has_several,
         }
-        None => crate::read(&Inputs::new([path]), context),
-    }
+    };
+    let weaker: Vec<&Declaration<'_>> = declared.iter().filter(may_be_weaker).collect();
+    let levels: BTreeSet<String> = weaker.iter().filter_map(|it| Some(format!("`{}`", it.level?))).collect();
+    levels.first()?;
+
+    let advice = if weaker.iter().any(|declaration| declaration.promise.is_some()) {
+        "without a property in the command or the [[check]], each operation is checked for its own `promise`"
+    } else {
+        "if that level promises less, give its operations a field such as \"promise\": \"sequential\" (`causet explain levels`)"
+    };
+    let levels = Vec::from_iter(levels).join(" and ");
+    Some(format!(
+        "a counterexample has operations of the level {levels}, but all were checked for {}; {advice}",
+        result.property
+    ))
 }
 
-fn performed(history: &History) -> impl Iterator<Item = Performed> {
-    history.by_call().map(|index| {
-        let operation = history.operation(index as u32);
-        let field = |name: &str| match history.fields(index) {
-            Value::Map(fields) => fields.iter().find(|(known, _)| known.as_str() == Some(name))?.1.as_str(),
-            _ => None,
-        };
-        Performed {
-            client: NodeId(0),
-            process: history.process(index).to_owned(),
-            operation: ClientOperation {
-                function: history.function(index).to_owned().into(),
-                key: Some(operation.key.clone()).filter(|key| !key.is_nil()),
-                input: operation.input.clone(),
-                level: field("level").map(|level| level.to_owned().into()),
-            },
-            call_ns: operation.call as u64,
-            return_ns: (operation.ret != OPEN).then_some(operation.ret as u64),
-            outcome: match operation.status {
-                Status::Ok => Response::Ok(operation.output.clone()),
-                Status::Fail => Response::Fail,
-                Status::Info => Response::Unknown,
-            },
-            attempts: Vec::new(),
-            span_id: field("span_id").and_then(|id| u64::from_str_radix(id, 16).ok()).unwrap_or(0),
-        }
-    })
+/// What the system of a run promises, if its clients choose among several levels.
+pub(super) fn levels_of(run: &RunManifest) -> Option<&'static [Promise]> {
+    let about = algorithms::by_id(&run.system).filter(|_| run.model.is_none())?.about();
+    let has_valid_options = run.options.iter().all(|(name, value)| about.check_option(name, value).is_ok());
+    let promises = has_valid_options.then(|| about.promises(&run.options))?;
+    (promises.is_empty() || promises.iter().any(|promise| promise.level.is_some())).then_some(promises)
+}
+
+/// The history of a run of 0.1.7 or earlier, which has levels, with what its system promises for them.
+pub(super) fn with_promises_of(run: &RunManifest, history: &History) -> Option<History> {
+    let promises = levels_of(run).filter(|_| !history.declares_promises())?;
+    Some(history.with_fields(|index| {
+        let declared = Declared::new(promises, history.function(index), history.declaration(index).level);
+        // The clients of such a run keep their names, so the last of these marks is on a final read.
+        declared.final_if(!run.lacks_final_reads()).get().to_fields()
+    }))
 }

@@ -81,12 +81,9 @@ pub(crate) fn run_of(file: &str) -> Option<RunManifest> {
 
 /// Why the files of a run can't decide a property.
 pub(crate) fn undecidable(run: Option<&RunManifest>, property: &str) -> Option<Unknown> {
-    without_final_reads(property).filter(|_| run.is_some_and(RunManifest::lacks_final_reads))
-}
-
-/// Why a property has no verdict in a run that ended early, if it takes the last read of a process for the final state.
-pub(crate) fn without_final_reads(property: &str) -> Option<Unknown> {
-    matches!(property, "durable" | "eventual")
+    // These take the last read of a process for the final state.
+    let needs_final_reads = matches!(property, "durable" | "eventual");
+    (needs_final_reads && run.is_some_and(RunManifest::lacks_final_reads))
         .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
 }
 

@@ -54,8 +54,8 @@ pub struct CheckOptions {
 pub struct CheckRequest {
     /// The model, the properties and the limits.
     pub options: CheckOptions,
-    /// Whether what a workload promises replaces `options.properties`: for the folder of a Jepsen or Maelstrom run, and for
-    /// operations that only one workload has.
+    /// Whether what a workload promises replaces `options.properties`: for the folder of a Jepsen or Maelstrom run, for
+    /// operations that only one workload has, and for operations that declare their promise.
     pub follows_workload: bool,
     /// Whether violations are explained also if there are neither traces nor a journal of messages.
     pub always_explains: bool,
@@ -88,6 +88,10 @@ pub(crate) struct Source<'a> {
     pub selected: Option<&'a [bool]>,
     /// The only property to check; `None` for all.
     pub property: Option<&'a str>,
+    /// Whether what the operations declare replaces the properties.
+    pub follows_promises: bool,
+    /// Whether the history is the part for one promise, so that the HTML report gets the whole instead.
+    pub is_part: bool,
     /// The period whose operations are checked.
     pub period: Period,
     /// The losses that neither the spans nor their store show.

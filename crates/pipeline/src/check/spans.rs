@@ -35,10 +35,12 @@ impl CheckOptions {
         spans: &SpanStore,
         name: &str,
         losses: &[Loss],
+        follows_promises: bool,
         context: &Context,
     ) -> causet_report::outcome::Report {
         let mut report = Report::default();
-        self.spans(spans, Source { input: name, known_as: name, losses, ..Source::default() }, context, &mut report);
+        let source = Source { input: name, known_as: name, losses, follows_promises, ..Source::default() };
+        self.spans(spans, source, context, &mut report);
         report
     }
 
@@ -86,6 +88,8 @@ impl CheckOptions {
             if may_lack_operations { Losses::of(spans, &extraction, source.period) } else { Losses::default() };
         let mut recording = extraction.recording();
         let history = extraction.take_history();
+        let restated = source.program.is_none().then(|| self.restated(&history, source.input, report)).flatten();
+        let (history, options) = restated.unwrap_or_else(|| (history, self.clone()));
         let mut numbers = CommandNumbers::default();
         if recording.is_cache || !recording.cache_keys.is_empty() || reads_commands && history.is_empty() {
             numbers.add(spans);
@@ -101,9 +105,10 @@ impl CheckOptions {
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
         let unread = || Proviso::denial(spans, context.reading());
         let lost = lost.or_else(|| idle().or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty()));
-        let source = Source { spans: Some(spans), lost, ..source };
+        let start_is_known = source.start_is_known || extraction.is_simulated && source.period.since.is_none();
+        let source = Source { spans: Some(spans), lost, start_is_known, ..source };
         let first = report.results.len();
-        self.each_property(&history, &source, context, report);
+        options.each_promise(&history, &source, context, report);
         let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
         extraction.doubts.extend(disputes);
         // Of several extractions, one accounts for the input.
@@ -217,7 +222,7 @@ impl CheckOptions {
         }
         let mut trusted = Report::default();
         let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
-        options.each_property(
+        options.each_promise(
             &extraction.history_with_disputed_outputs().recorded(recording),
             source,
             context,

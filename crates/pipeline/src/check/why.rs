@@ -292,26 +292,6 @@ pub(crate) fn explain_promises(
     }
 }
 
-/// The same for a run of real processes, whose traces and faults are beside its history.
-pub(crate) fn explain_recorded_run(
-    system: &dyn System,
-    observed: &Observed,
-    history: &Path,
-    context: &Context,
-    report: &mut Report,
-) {
-    let surroundings = Surroundings { file: Some((history, "jsonl")), ..Surroundings::default() };
-    let mut problems = Vec::new();
-    let is_wanted = report.results.iter().any(|result| !result.counterexamples.is_empty());
-    if is_wanted && let Some(spans) = surroundings.read_traces(context, &mut problems) {
-        context.begin("explaining");
-        let notes = surroundings.sidenotes(context, &mut problems);
-        explain_promises(system, observed, (&spans, &notes), context.stop(), report);
-        context.exhibit_traces(&spans, report);
-    }
-    warn(&history.display().to_string(), problems, is_wanted, context, report);
-}
-
 fn rereading(context: &Context) -> Rereading<'_> {
     let stop = context.stop().clone();
     Rereading { options: context.reading(), go_on: std::sync::Arc::new(move || stop.raised().is_none()) }

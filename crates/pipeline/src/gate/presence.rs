@@ -2,11 +2,15 @@
 
 use super::Run;
 use super::plan::{Plan, beside};
+use crate::inputs::pushdown::Scale;
+use crate::inputs::read::scan_places;
 use crate::{Context, Inputs};
 use causet_formats::input::{self, IgnoreRules, InputPlace};
 use causet_formats::{HEAD, Source};
 use causet_gate::config::DataKind;
 use causet_report::outcome::{Coverage, Issue, Judge, OmissionEffect};
+use causet_traces::extract;
+use causet_traces::store::SpanStore;
 use std::path::Path;
 use toml::Spanned;
 
@@ -42,6 +46,30 @@ pub fn may_be_history(path: &Path, context: &Context) -> bool {
     let data = crate::read(&Inputs::new([path.to_string_lossy()]), context);
     let mut formats = data.inputs.iter().filter_map(|input| causet_formats::by_id(&input.format));
     formats.any(|format| !format.has_traces()) || !crate::check::why::operations_of(&data.spans, &[]).is_empty()
+}
+
+/// Where an input of traces has operations, which a gate must check.
+#[derive(Default)]
+pub struct Operations {
+    /// Whether any span has `causet.op.f`.
+    pub are_in_spans: bool,
+    /// The paths of the histories among the traces.
+    pub histories: Vec<String>,
+}
+
+impl Operations {
+    /// Reads a path or a glob piece by piece, because it may exceed the memory.
+    pub fn in_input(input: &str) -> Self {
+        let places = existing(&[input.to_owned()], &IgnoreRules::default());
+        let context = Context::default();
+
+        let mut are_in_spans = false;
+        let search = |spans: SpanStore| are_in_spans |= extract::count(&spans, |_| true) > 0;
+        let (data, _) = scan_places(&places, &Inputs::default(), &context, Scale::of(&context).piece_spans, search);
+
+        let histories = data.histories.iter().filter(|(_, history)| !history.is_empty());
+        Self { are_in_spans, histories: histories.map(|(input, _)| data.inputs[*input].path.clone()).collect() }
+    }
 }
 
 impl Plan {

@@ -172,6 +172,7 @@ impl Run<'_> {
                 lost,
                 program: request.program.as_ref(),
                 selected: selected.as_deref(),
+                follows_promises: request.follows_workload,
                 seeks_all_anomalies: request.seeks_all_anomalies,
                 ..Source::default()
             };

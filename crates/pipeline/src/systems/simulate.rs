@@ -300,7 +300,9 @@ fn wrong(of: &[(lab::JudgedBy, &'static str, String)]) -> Vec<RunFailure> {
 pub fn traces(experiment: &Experiment, run: &Run) -> SpanStore {
     let mut store = StoreBuilder::new();
     if let Some(record) = &run.observed.record {
-        record.export(experiment.system.about().entry.id, json_text, &mut store);
+        let spans = run.observed.performed.iter().map(|of| of.span_id);
+        let declared = spans.zip(files::declared(experiment, run)).collect();
+        record.export_declared(experiment.system.about().entry.id, &declared, json_text, &mut store);
     }
     store.finish()
 }
@@ -321,7 +323,7 @@ fn write(
         None => Ok(()),
     };
     let files: [(&str, Writing<'_>); 4] = [
-        ("history.jsonl", Box::new(|to| files::write_history(&run.observed.performed, experiment.cluster(), to))),
+        ("history.jsonl", Box::new(|to| files::write_history_of(experiment, run, to))),
         ("traces.otlp.jsonl", Box::new(write_traces)),
         ("truth.json", Box::new(|to| files::write_truth(experiment, run, judgement, to))),
         ("run.toml", Box::new(|to| to.write_all(files::run_file(experiment).as_bytes()))),

@@ -4,7 +4,6 @@ use super::servers;
 use super::stronger::{Stronger, try_stronger};
 use crate::check::acknowledgments;
 use crate::check::faults::TRACES_FILE;
-use crate::check::promises::SystemRun;
 use crate::check::recorded_run::{RECOVERS, options, withhold_passes};
 use crate::{CheckOptions, CheckRequest, Context, Done, Inputs};
 use causet_formats::json_text;
@@ -112,18 +111,20 @@ impl ClusterTest {
     /// Checks a run against the guarantee.
     #[doc(hidden)]
     pub fn judge(&self, run: Conducted, context: &Context) -> Report {
-        let Conducted {
-            mut performed, mut summary, mut failures, gap, has_final_reads, caveats, claim: _claim, ..
-        } = run;
+        let Conducted { performed, mut summary, mut failures, gap, caveats, claim: _claim, .. } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {
             _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command),
             Guarantee::Properties { model, properties } => {
                 self.request(model, properties).judge_each(&Inputs::new([&history]), context, |_| {})
             }
-            Guarantee::System(system, options) => {
-                let run = SystemRun { system: *system, options, faults: &summary.faults, has_final_reads };
-                run.check(std::mem::take(&mut performed), &history, context)
+            Guarantee::System(..) => {
+                let options = CheckOptions { steps: Some(causet_lab::MOST_STEPS), ..CheckOptions::default() };
+                let request = CheckRequest { follows_workload: true, ..options.into() };
+                let mut report = request.judge_each(&Inputs::new([&history]), context, |_| {});
+                // They only say what was taken from the files of this very run.
+                report.remarks.retain(|remark| remark.kind != RemarkKind::Assumption || remark.cause.is_some());
+                report
             }
         };
         failures.extend(self.check_acknowledgments(&history, context, &mut report).err());

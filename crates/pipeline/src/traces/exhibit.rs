@@ -2,7 +2,7 @@
 
 use super::glance::exhibit_glance;
 use crate::check::why::{Checked, Surroundings};
-use crate::{Context, Data, read_bytes};
+use crate::{Context, read_bytes};
 use causet_analyses::overview::{self, Choice};
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
@@ -113,18 +113,13 @@ impl Context {
 
     /// Shows the history of a simulated run as its file has it.
     pub(crate) fn exhibit_simulation(&self, experiment: &Experiment, run: &Run, results: &[CheckResult]) {
-        let data = || {
-            let mut bytes = Vec::new();
-            let written = files::write_history(&run.observed.performed, experiment.cluster(), &mut bytes);
-            written.map(|()| read_bytes("history.jsonl", &bytes, &Self::default())).unwrap_or_default()
-        };
-        self.exhibit_run(data, results, &files::windows(experiment.cluster(), run));
-    }
-
-    /// Shows the history of a run that was checked against the promises of its system, with its faults.
-    pub(crate) fn exhibit_run(&self, data: impl FnOnce() -> Data, results: &[CheckResult], faults: &[FaultWindow]) {
         let Some(first) = results.first().filter(|_| self.has_page()) else { return };
-        for (_, history) in data().histories {
+        let faults = &files::windows(experiment.cluster(), run);
+        let mut bytes = Vec::new();
+        let written = files::write_history_of(experiment, run, &mut bytes);
+        let data = written.map(|()| read_bytes("history.jsonl", &bytes, &Self::default())).unwrap_or_default();
+
+        for (_, history) in data.histories {
             let model = results.iter().find(|result| result.property == LINEARIZABLE).map(|result| &*result.model);
             let query = Query { model, ..Query::default() };
             self.exhibit_history(

@@ -85,7 +85,7 @@ impl Report {
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
         coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
-        for remark in self.remarks.iter().filter(|it| it.is_about_unseen_commands()) {
+        for remark in self.remarks.iter().filter(|it| it.is_about_unseen_commands() || it.is_about_unchecked_levels()) {
             coverage.note(remark.text.clone(), Named);
         }
         if let Some(untested) = self.untested_histories() {

@@ -65,6 +65,7 @@ enum CauseId {
     StoredResults,
     MissingCommands,
     Retries,
+    UncheckedLevel,
 }
 
 impl Remark {
@@ -74,7 +75,13 @@ impl Remark {
         matches!(self.cause, Some(RemarkCause(CaveatCause::MissingCommands | CaveatCause::Retries)))
     }
 
-    pub(super) fn says_nothing_was_tested(&self) -> bool {
+    /// Whether the last line repeats it, since it counts operations that no check has judged.
+    pub(super) fn is_about_unchecked_levels(&self) -> bool {
+        self.cause == Some(RemarkCause(CaveatCause::UncheckedLevel))
+    }
+
+    #[doc(hidden)]
+    pub fn says_nothing_was_tested(&self) -> bool {
         match self.cause {
             Some(RemarkCause(cause)) => cause == CaveatCause::NothingTested,
             // The reports of 0.1.6 and earlier have no causes.

@@ -29,6 +29,7 @@ mod bug_switch;
 mod clocks;
 pub mod codec;
 pub(crate) mod database;
+mod declared;
 mod effects;
 pub mod envelope;
 mod erased;
@@ -58,6 +59,8 @@ pub use algorithm::{
 };
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use codec::Bytes;
+#[doc(hidden)]
+pub use declared::Declared;
 pub(crate) use effects::checkpoint::LogCheckpoint;
 #[cfg(feature = "serve")]
 pub(crate) use effects::checkpoint::Urgency;

@@ -272,8 +272,11 @@ impl Session {
 
     /// Has the system's client perform an operation; `None` if it has no such operation.
     pub(super) async fn submit(&mut self, mut operation: ClientOperation) -> Option<Response> {
-        operation.level = self.level.map(Into::into);
         let is_read = matches!(&*operation.function, "get" | "read" | STAT | GET_MANY | SMALL_MULTI_GET);
+        // The writes of the cache go through the log at any level, and its spans must not promise less.
+        if is_read || !is_cache(self.gateway.about) {
+            operation.level = self.level.map(Into::into);
+        }
         let _permit = if is_read { self.gateway.reads.acquire().await.ok() } else { None };
         let (reply, response) = oneshot::channel();
         let call =

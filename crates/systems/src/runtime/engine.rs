@@ -59,7 +59,7 @@ impl<'a> Engine<'a> {
         if stored_state.is_some() {
             Storage::Disk.check(about, options.mutant)?;
         }
-        let exporter = Exporter::start(options, about.entry.id, layout, life.incarnation, tell)?;
+        let exporter = Exporter::start(options, about, layout, life.incarnation, tell)?;
         let tracer = exporter.map(|exporter| Tracer::new(system, &setup, options.sample, &life, exporter));
         let ((report, done), (jobs, to_do)) = (mpsc::unbounded_channel(), std::sync::mpsc::channel());
         let env = Surroundings {

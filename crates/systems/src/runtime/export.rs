@@ -8,9 +8,9 @@ use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
 use crate::formats::json_text;
 use crate::formats::traces::otlp::{export_request, json_write};
-use crate::node::Cluster;
 use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, resource};
 use crate::node::record::{SpanRole, attributes};
+use crate::node::{Cluster, Declared, Promise, SystemInfo};
 use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -51,7 +51,7 @@ impl Exporter {
     /// Opens the targets; `None` if there are none.
     pub(super) fn start(
         options: &ServeOptions,
-        system: &'static str,
+        about: &SystemInfo,
         layout: Layout,
         incarnation: u32,
         tell: &Tell,
@@ -63,7 +63,8 @@ impl Exporter {
         let sinks: Vec<Sink> = options.spans.iter().map(open).collect::<Result<_, _>>()?;
         let is_eager = options.sample >= 1.0 && sinks.iter().all(|sink| matches!(sink, Sink::File(..)));
         let (queue, tell) = (Arc::new(Queue::default()), tell.clone());
-        let (of_thread, origin) = (queue.clone(), Origin { system, layout, incarnation });
+        let origin = Origin { system: about.entry.id, promises: about.promises(&options.options), layout, incarnation };
+        let of_thread = queue.clone();
         let thread = std::thread::spawn(move || {
             work(&of_thread, sinks, &origin, if is_eager { SHORT_PAUSE } else { PAUSE }, &tell);
         });
@@ -211,6 +212,7 @@ fn end_line(mut file: File) -> io::Result<File> {
 /// The process that the spans are from.
 struct Origin {
     system: &'static str,
+    promises: &'static [Promise],
     layout: Layout,
     incarnation: u32,
 }
@@ -224,7 +226,7 @@ impl Origin {
             let resource = resource(&service, &format!("n{}", self.layout.me), self.incarnation.into(), &mut store);
             for span in spans.iter().filter(|span| (role(span) == SpanRole::Client) == of_clients) {
                 span.events.iter().for_each(|event| add_event(event, self.layout.cluster(), &mut store));
-                let span = new_span(span, &mut store);
+                let span = new_span(span, self.promises, &mut store);
                 store.span(NewSpan { resource, scope, ..span });
             }
         }
@@ -251,7 +253,7 @@ fn add_event(event: &Event, cluster: Cluster, store: &mut StoreBuilder) {
     attributes::add_event((event.kind, &event.about, values), event.time, cluster, pairs, store);
 }
 
-fn new_span(span: &Span, store: &mut StoreBuilder) -> NewSpan {
+fn new_span(span: &Span, promises: &[Promise], store: &mut StoreBuilder) -> NewSpan {
     if let Some(sender) = span.link {
         store.link(NewLink { trace_id: sender.trace_id, span_id: sender.parent_id, ..NewLink::default() });
     }
@@ -259,8 +261,9 @@ fn new_span(span: &Span, store: &mut StoreBuilder) -> NewSpan {
     if let Some(stamp) = &span.stamp {
         pairs.extend(clock_pairs(stamp, lane, store));
     }
-    if let Some((operation, process, outcome)) = span.operation.as_deref() {
-        status_code = operation_pairs(operation, process, outcome, &json_text, &mut pairs, store);
+    if let Some(about @ (operation, ..)) = span.operation.as_deref() {
+        let declared = Declared::new(promises, &operation.function, operation.level.as_deref());
+        status_code = operation_pairs(about, &declared, &json_text, &mut pairs, store);
     }
     NewSpan {
         trace_id: span.context.trace_id,

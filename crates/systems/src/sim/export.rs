@@ -2,10 +2,11 @@
 
 use crate::node::record::attributes::{ExactPlace, add_event, clock_pairs, operation_pairs, resource, text_pair};
 use crate::node::record::{Recorder, SpanRow};
-use crate::node::{NodeId, Role};
+use crate::node::{Declared, NodeId, Role};
 use crate::store::{NewLink, NewScope, NewSpan, ResourceId, ScopeId, StoreBuilder};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use std::collections::BTreeMap;
 
 /// The start of simulated time in exported traces: 1 January 2026, 00:00 UTC.
 const EPOCH_NS: i64 = 1_767_225_600 * 1_000_000_000;
@@ -13,9 +14,22 @@ const EPOCH_NS: i64 = 1_767_225_600 * 1_000_000_000;
 impl Recorder {
     /// Adds all spans to a store. `text` writes a value as JSON.
     pub fn export(&self, system: &str, text: impl Fn(&Value) -> String, store: &mut StoreBuilder) {
+        self.export_declared(system, &BTreeMap::new(), text, store);
+    }
+
+    /// The same with what is declared about the operations, by the ids of their spans.
+    #[doc(hidden)]
+    pub fn export_declared(
+        &self,
+        system: &str,
+        declared: &BTreeMap<u64, Declared>,
+        text: impl Fn(&Value) -> String,
+        store: &mut StoreBuilder,
+    ) {
+        let undeclared = Declared::default();
         let resources: Vec<ResourceId> =
             (0..self.lanes().len()).map(|lane| self.resource(lane, system, store)).collect();
-        let name = store.string("causet-sim");
+        let name = store.string(causet_traces::extract::SIMULATOR_SCOPE);
         let scope = store.scope(NewScope { name, ..NewScope::default() });
         // Group the events by span, each group in the order of the run.
         let mut by_span: Vec<u32> = (0..self.events().len() as u32).collect();
@@ -27,7 +41,14 @@ impl Recorder {
                 self.export_event(event, store);
             }
             rest = &rest[of_span..];
-            self.export_span(span, resources[span.lane as usize], scope, &text, store);
+            self.export_span(
+                span,
+                declared.get(&span.id).unwrap_or(&undeclared),
+                resources[span.lane as usize],
+                scope,
+                &text,
+                store,
+            );
         }
     }
 
@@ -61,6 +82,7 @@ impl Recorder {
     fn export_span(
         &self,
         span: &SpanRow,
+        declared: &Declared,
         resource: ResourceId,
         scope: ScopeId,
         text: &impl Fn(&Value) -> String,
@@ -81,8 +103,7 @@ impl Recorder {
         }
         let mut status_code = 0;
         if let Some(about) = &span.operation {
-            let (operation, process, outcome) = &**about;
-            status_code = operation_pairs(operation, process, outcome, text, &mut pairs, store);
+            status_code = operation_pairs(about, declared, text, &mut pairs, store);
         }
         let (name, attributes) = (store.string(&span.name), store.rows(&pairs));
         store.span(NewSpan {

@@ -130,10 +130,20 @@ pub struct Extraction {
     pub flushes: Vec<Flush>,
     /// Whether a command has `causet.private`.
     pub has_private_values: bool,
+    /// Whether all operations are from the simulator, whose recording begins with the system.
+    pub is_simulated: bool,
+    /// By span: the fields that declare the level of its operation.
+    pub(super) declarations: BTreeMap<usize, Value>,
 }
 
 impl Extraction {
     pub(super) fn add(&mut self, reader: &Reader<'_>, span: StoredSpan<'_>, operation: SpanOperation) {
+        match reader.declarations.fields(span) {
+            Ok(Value::Nil) => {}
+            Ok(fields) => _ = self.declarations.insert(span.index(), fields),
+            Err(error) => return self.refused.push((span.index(), format!("causet.op.promise: {error}"))),
+        }
+
         if operation.process == reader.processes.name(span)
             && super::find(span, reader.process).is_none()
             && !self.inferred.contains(&operation.process)
@@ -259,7 +269,7 @@ impl Extraction {
             let completion = trusted.map_or_else(|| completion.clone(), Completion::Ok);
             let (key, input) = (key.clone(), input.clone());
             builder.set_position(*span as u64);
-            if let Some(fields) = command_fields {
+            if let Some(fields) = command_fields.as_ref().or_else(|| self.declarations.get(span)) {
                 builder.set_fields(fields.clone());
             }
             // `add` has checked the interval.

@@ -409,7 +409,11 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
     }
     // Checks with inputs of their own are about files.
     let checks = plan.iter().flat_map(|plan| plan.checks.iter().zip(&plan.loaded.config.checks));
-    let checks = checks.filter(|(_, check)| check.inputs.is_empty()).map(|(options, _)| options.clone());
+    let checks = checks.filter(|(_, check)| check.inputs.is_empty()).map(|(options, check)| {
+        // Without a property, the collector checks what each operation promises.
+        let properties = if check.property.is_empty() { Vec::new() } else { options.properties.clone() };
+        CheckOptions { properties, ..options.clone() }
+    });
     Ok((checks.collect(), thresholds))
 }
 

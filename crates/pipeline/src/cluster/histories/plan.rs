@@ -177,6 +177,9 @@ impl Whole<'_> {
         if self.pieces.iter().any(|piece| piece.outline.is_of_run) || request.of_recorded_run(input, report).is_some() {
             return Err(refusal("the history of a test run is checked as a whole for what its workload promises"));
         }
+        if request.follows_workload && self.pieces.iter().any(|piece| piece.outline.declares_promises) {
+            return Err(refusal("operations that declare their own `promise` may tie keys together"));
+        }
         if request.program.is_none() && specimens.functions().find("txn").is_some() {
             return Err(refusal("transactions tie keys together"));
         }

@@ -43,6 +43,7 @@ pub(super) struct Scattered {
 pub(super) struct Outline {
     pub input: String,
     pub is_of_run: bool,
+    pub declares_promises: bool,
     pub runs_backwards: bool,
     /// Whether equal timestamps may connect its keys.
     pub has_ties: bool,
@@ -97,6 +98,7 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
     let mut outline = Outline {
         input: String::new(),
         is_of_run: false,
+        declares_promises: history.declares_promises(),
         runs_backwards: !split.is_range() && runs_backwards(history),
         has_ties: history.has_ties_between_keys(),
         initial: history.initial().map(SentValue::from),

@@ -1,7 +1,7 @@
 //! Writes exact events, clocks and operations as attributes of spans: for the simulator, real servers and the harness alike.
 
 use super::{EventDetail, RecordedKind};
-use crate::node::{ClientOperation, Cluster, Field, Part, Response, Stamp};
+use crate::node::{ClientOperation, Cluster, Declared, Field, Part, Response, Stamp};
 use crate::store::{Any, Attribute, NewEvent, NewResource, ResourceId, StoreBuilder};
 use causet_checkers::history::Value;
 use causet_traces::carried;
@@ -142,15 +142,15 @@ pub fn of_operation(
     all.into_iter().filter_map(|(name, text)| Some((name, text?)))
 }
 
-/// Adds these, and returns the span's status.
+/// Adds these and what is declared about the operation, and returns the span's status.
 pub(crate) fn operation_pairs(
-    operation: &ClientOperation,
-    process: &str,
-    outcome: &Response,
+    (operation, process, outcome): &(ClientOperation, String, Response),
+    declared: &Declared,
     text: &impl Fn(&Value) -> String,
     pairs: &mut Vec<Attribute>,
     store: &mut StoreBuilder,
 ) -> i32 {
-    pairs.extend(of_operation((operation, process, outcome), text).map(|(name, text)| text_pair(store, name, &text)));
+    let attributes = of_operation((operation, process, outcome), text).chain(declared.attributes());
+    pairs.extend(attributes.map(|(name, text)| text_pair(store, name, &text)));
     if matches!(outcome, Response::Ok(_)) { 1 } else { 2 }
 }
