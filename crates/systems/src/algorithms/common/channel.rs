@@ -74,10 +74,16 @@ impl<P: Clone> Channel<P> {
         ChannelPiece { connection: self.connection, number, received: self.received, packet }
     }
 
+    /// Whether a segment acknowledges packets that this end never sent. The other end then still has a channel that was closed
+    /// here, and a delayed copy of its first segment has opened it again. The two ends can never agree on their numbers.
+    pub(crate) fn is_half_open(&self, segment: &ChannelPiece<P>) -> bool {
+        segment.received > self.sent
+    }
+
     /// Takes a segment of this channel. Returns the packets that are next in order.
     pub fn take(&mut self, segment: ChannelPiece<P>, now: u64) -> Vec<P> {
         assert_eq!(segment.connection, self.connection, "a channel takes only its own segments");
-        assert!(segment.received <= self.sent, "the other end has received only what was sent");
+        assert!(!self.is_half_open(&segment), "the other end has received only what was sent");
         self.heard = now;
         while self.unanswered.pop_front_if(|(number, _, _)| *number <= segment.received).is_some() {}
         if let Some(packet) = segment.packet.filter(|_| segment.number > self.received) {

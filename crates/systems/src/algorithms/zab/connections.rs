@@ -211,6 +211,11 @@ impl<S: StateMachine> Server<S> {
     pub(super) fn segment(&mut self, from: NodeId, segment: ChannelPiece<Packet<S>>, out: &mut Out<'_, S>) {
         let (connection, now) = (segment.connection, out.elapsed());
         let packets = match self.channel(from, connection) {
+            // Both ends start over, as after TCP's reset of a half-open connection.
+            Some(channel) if channel.is_half_open(&segment) => {
+                out.send(from, Message::Closed { connection });
+                return self.closed(from, connection, out);
+            }
             Some(channel) => channel.take(segment, now),
             None => return self.unknown_segment(from, segment, out),
         };
