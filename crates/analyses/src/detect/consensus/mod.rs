@@ -7,6 +7,7 @@
 pub(super) mod commit_stall;
 pub(super) mod election_storm;
 pub(super) mod leader_flapping;
+mod responder;
 pub(super) mod slow_follower;
 pub(super) mod stale_leader_reads;
 pub(super) mod two_leaders;

@@ -1,9 +1,10 @@
 //! `stale-leader-reads`: reads that a node answered as the leader although another node had been elected.
 
+use super::responder::responder;
 use super::{Act, Cluster, Deed};
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::{Any, SpanKind, StoredSpan, Sym};
+use crate::store::{Any, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 
 /// The detector.
@@ -27,7 +28,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         if stale.is_empty() {
             continue;
         }
-        let seen = |span: StoredSpan<'_>| {
+        let seen = |span| {
             let answer = answer(view, span, function).filter(|answer| answer.service() == cluster.service)?;
             let (node, time) = (answer.resource().instance, view.aligned(answer.index() as u32, answer.start()));
             let lead = stale.iter().find(|lead| lead.node == node && (lead.from..lead.to).contains(&time))?;
@@ -91,26 +92,11 @@ fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead>
 /// The functions of operations that only read.
 const READS: [&str; 2] = ["get", "read"];
 
-/// The span in which a server answered a successful read: the last one that the client called.
-fn answer<'a>(view: &View<'a>, read: StoredSpan<'_>, function: Sym) -> Option<StoredSpan<'a>> {
-    let store = view.store;
+/// The span in which a server answered a successful read.
+fn answer<'a>(view: &View<'a>, read: StoredSpan<'a>, function: Sym) -> Option<StoredSpan<'a>> {
     let Some(Any::Str(function)) = read.attribute(function) else { return None };
-    if !READS.contains(&store.text(function)) || read.has_failed() || read.end() == 0 {
+    if !READS.contains(&view.store.text(function)) || read.has_failed() || read.end() == 0 {
         return None;
     }
-    let mut at = read.index();
-    while store.span(at).service() == read.service() {
-        let children = view.graph.family().children(at).iter();
-        at = children.copied().max_by_key(|&child| (store.span(child as usize).start(), child))? as usize;
-    }
-
-    // A server that is not the leader may have passed the read on. A request that arrived after it had replied gave no answer.
-    let passed_on = |span: &StoredSpan<'a>| {
-        let below = view.graph.family().children(span.index()).iter().map(|child| store.span(*child as usize));
-        let requests = below.filter(|child| child.kind() == SpanKind::Server && child.service() == span.service());
-        let arrival = |child: &StoredSpan<'_>| view.aligned(child.index() as u32, child.start());
-        let reply = view.aligned(span.index() as u32, span.end());
-        requests.filter(|child| arrival(child) <= reply).max_by_key(arrival)
-    };
-    std::iter::successors(Some(store.span(at)), passed_on).take(HIGHEST).last()
+    responder(view, read)
 }
